@@ -3,19 +3,23 @@
 #include "backup/manifest.h"
 #include "storage/version_scan.h"
 
-// On disk: never change.
+// Encoding of row versions in the commit archive. This is an on-disk format and must not change.
 //   versions = { size of the key (varint) key, begin (varint), end (varint) [ size of the row (varint) row ] }*
-// `begin` and `end` count from the window's `from`; 0: before it, and after its `to`. Only one that begins within
-// the window has its row.
+// `begin` and `end` are offsets from the window's `from`. A `begin` of 0 means before the window, and an `end` of 0
+// means after it. The row is stored only for a version that begins within the window.
 namespace aerolith {
 
+/// Appends the encoding of `version` to `versions`.
 void append_version(std::string& versions, const ArchiveWindow& window, const VersionLife& version);
-/// Those that began before the window come with `begin` 0 and no row. XX001: they are none.
+/// Decodes `versions` and calls `each` for every version. A version that began before the window has a `begin` of 0 and
+/// no row. Fails with XX001 if the encoding is invalid.
 Status read_versions(std::string_view versions, const ArchiveWindow& window,
                      const std::function<Status(const VersionLife&)>& each);
 
-/// Windows that lead on from the backup's snapshot without a gap, in their order, up to the first that
-/// reaches `until`. They may overlap: for a moment two nodes may write. `windows`: sorted.
+/// Returns, in order, the windows that cover the commits after the backup's snapshot without a gap, up to the first
+/// window that reaches `until`. The windows may overlap, because two nodes can archive at the same time for a short
+/// while.
+/// REQUIRES: `windows` is sorted.
 std::vector<ArchiveWindow> windows_behind(const Manifest& backup,
                                           const std::vector<ArchiveWindow>& windows,
                                           Timestamp until = VersionLife::kOpenEnd);

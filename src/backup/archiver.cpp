@@ -29,7 +29,7 @@ Status Archiver::hold(Timestamp moment) {
 
 Status Archiver::check_versions() const {
     if (storage_.store().replacements() == replacements_) return {};
-    return Error(SqlState::kSnapshotTooOld, "this node has lacked rows meanwhile");
+    return Error(SqlState::kSnapshotTooOld, "cannot continue the commit archive: this node's data was replaced by a snapshot from another node");
 }
 
 Status Archiver::archive() {
@@ -42,7 +42,7 @@ Status Archiver::archive() {
 Status Archiver::archive_up_to(Timestamp to) {
     TRY(check_versions());
     if (TRY(timeline_of(storage_)) != timeline_)
-        return Error(SqlState::kSnapshotTooOld, "a backup was restored here");
+        return Error(SqlState::kSnapshotTooOld, "cannot continue the commit archive: a backup was restored into this cluster");
     TRY(write({timeline_, reach_, to}));
     has_written_ = true;
     return hold(to);
@@ -54,8 +54,8 @@ Status Archiver::write(const ArchiveWindow& window) const {
     file.sequences = store.watch().states(window.from, window.to);
     const bool known = store.watch().knows_since(window.from);
     if (!known || !has_written_) {
-        // What they are now is at least what the window's commits have used: it has the last word where
-        // changes were missed.
+        // The current sequence states cover every value that the window's commits have used. If changes were missed,
+        // they go last so that they override the recorded states.
         const std::vector<StateChange> now = TRY(logged_sequences(store, window.from));
         file.sequences.insert(known ? file.sequences.begin() : file.sequences.end(), now.begin(),
                               now.end());

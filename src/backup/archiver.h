@@ -8,20 +8,22 @@
 
 namespace aerolith {
 
-/// Writes what was committed to a repository, window by window, out of the versions that the nodes keep;
-/// those that it has yet to write stay there. Calls block their thread.
+/// Writes the commit archive for point-in-time recovery, one time window per call. The changes are read from the MVCC
+/// row versions, and the archiver holds a snapshot so that versions are not garbage-collected before they are archived.
+/// All calls block the calling thread.
 class Archiver {
   public:
-    /// 72000: the versions since `from` are not all there any more.
+    /// Creates an archiver for the commits after `from`. Fails with 72000 if some row versions since `from` have
+    /// already been garbage-collected.
     static Result<std::unique_ptr<Archiver>> begin(const Repository& repository,
                                                    NodeStorage& storage, std::int64_t timeline,
                                                    Timestamp from, CancelToken& cancel);
 
-    /// All that is visible by now. It may be tried again, but not after 72000.
+    /// Archives all commits that are visible now. After a failure the call may be retried, unless the error is 72000.
     Status archive();
 
   private:
-    /// Keeps the versions that a read at some moment needs.
+    /// An open snapshot that keeps the row versions at its timestamp from being garbage-collected.
     struct Hold {
         std::unique_ptr<SessionSlot> slot;
         std::unique_ptr<Transaction> transaction;

@@ -9,42 +9,48 @@
 #include "jobs/lasting_job.h"
 #include "txn/node_storage.h"
 
-// All of these block their thread. Nobody else may write to the repository meanwhile.
+// Backup, verification and restore. All functions block the calling thread. The caller must ensure that there is no
+// other writer to the repository during the call.
 namespace aerolith {
 
-/// One statement's work with a repository.
+/// The context of one backup or restore statement.
 struct BackupRun {
     const Repository& repository;
     NodeStorage& storage;
     const Crew crew;
     CancelToken& cancel;
     Job& job;
-    double busy_share = 1;  ///< see Pace
-    /// For the client, when the work is done.
+    double busy_share = 1;  ///< minimum share of the CPUs; see Pace
+    /// Warnings to send to the client when the work is done.
     std::vector<std::string> warnings = {};
 
-    /// On the crew's threads; the job counts them. `first`: those before it are done. `reached` hears now and
-    /// then, while no work runs, below which all are.
+    /// Calls `work` for each part in [first, parts) on the threads of `crew`, and reports the progress to `job`.
+    /// `reached` is called periodically, while no `work` call is running, with an index below which all parts are done.
     Status for_each_part(std::size_t parts, const std::function<Status(std::size_t part)>& work,
                          std::size_t first = 0,
                          const std::function<Status(std::size_t done)>& reached = {});
 };
 
-/// Until the transaction ends. A backup, which `writes`, may remove what another statement reads or builds on.
+/// Locks the repository at `place` until the transaction ends. A backup passes `writes` for an exclusive lock, because
+/// it may delete files that another statement reads or builds on.
 Status lock_repository(Transaction& transaction, std::string_view place, bool writes);
 
-/// What a backup is to have. Roles are in each, and with a table all definitions of its database.
+/// The objects that a backup includes. Every backup includes the roles, and a backup of tables includes all definitions
+/// in their database.
 struct BackupScope {
-    std::string text;         ///< "DATABASE a, b"; empty: the cluster
-    std::set<Oid> databases;  ///< empty: all
-    std::vector<Oid> tables;  ///< of the only one, with their descendants; empty: all
+    std::string text;  ///< e.g. "DATABASE a, b"; empty for the whole cluster
+    std::set<Oid> databases;  ///< empty for all databases
+    /// Tables of the single database, with their descendants. Empty for all tables.
+    std::vector<Oid> tables;
 
     void fields(auto& archive) { archive(text, databases, tables); }
 };
 
-/// 55000: a place has backups of one scope, as `keep` would remove those of another.
+/// Fails with 55000 if the existing backup `there` has a different scope. A repository holds backups of one scope only,
+/// because the `keep` option would otherwise delete the backups of another scope.
 Status check_same_scope(const Manifest& there, const BackupScope& scope);
 
+/// The parameters of a backup, as stored in its job record.
 struct BackupTask {
     static constexpr std::string_view kJob = "BACKUP";
 
@@ -52,54 +58,62 @@ struct BackupTask {
     RepositoryKeys keys;
     BackupScope scope = {};
     bool is_full = false;
-    std::uint64_t kept = UINT64_MAX;  ///< see expire_backups()
-    bool compares = false;            ///< with the newest backup, though it need not
+    std::uint64_t kept = UINT64_MAX;  ///< number of backups to keep; see expire_backups()
+    /// Forces an incremental backup to find changes by comparing with the newest backup.
+    bool compares = false;
 
     void fields(auto& archive) { archive(place, keys, scope, is_full, kept, compares); }
 };
 
-/// At one snapshot, while others go on. Unless it `is_full`, it writes only what differs from the
-/// newest backup: what has been written since, if this process took that, and once a week or else what it
-/// finds by reading both.
-/// It goes on from the job's checkpoint, if the row versions of then and the
-/// files are still there and no other backup has come since; else it begins anew.
+/// Takes an online backup at one snapshot and returns its manifest.
+/// Unless `task.is_full` is set, the backup is incremental: it stores only the differences from the newest backup. If
+/// this process took that backup, the differences are the keys written since. Otherwise, and at least once a week, they
+/// are found by reading and comparing both.
+/// The backup resumes from the job's checkpoint if the row versions at its snapshot and its files still exist and no
+/// other backup has been taken since. Otherwise it starts over.
 Result<Manifest> take_backup(BackupRun& run, const BackupTask& task, LastingJob& job);
 
-/// Reads all that a restore would.
+/// Reads and checks every file that a restore to `point` would read.
 Status verify_backup(BackupRun& run, const RestorePoint& point);
 
-/// Removes all but the newest backups, and the layers and the archive that none of these needs.
-/// What fails is a warning. REQUIRES: kept > 0.
+/// Deletes all but the newest `kept` backups, and the layers and archive files that the remaining backups do not need.
+/// Failures are added to `run.warnings`.
+/// REQUIRES: kept > 0.
 void expire_backups(BackupRun& run, std::size_t kept);
 
-/// What only a session can do for a restore.
+/// Callbacks for the steps of a restore that need a session.
 struct RestoreHost {
-    /// Before anything is changed: whether the cluster can have the table.
+    /// Checks that this cluster can hold the table. Called before anything is changed.
     std::function<Status(const RelationDescriptor& table)> check_table;
-    /// Before its rows come: gives it its shards and nodes.
+    /// Creates the table's shards and assigns them to nodes. Called before its rows are written.
     std::function<Status(const RelationDescriptor& table, const Catalog& catalog)> place_table;
+    /// Commits the transaction that has written the restored catalog.
     std::function<Status(Transaction& transaction)> commit_catalog;
 };
 
+/// The parameters of a restore, as stored in its job record.
 struct RestoreTask {
     static constexpr std::string_view kJob = "RESTORE";
 
     std::string place;
     RepositoryKeys keys;
-    std::string backup;  ///< these two: see find_restore_point()
+    /// `backup` and `until` select the restore point; see find_restore_point().
+    std::string backup;
     std::optional<Timestamp> until;
-    std::vector<std::string> databases;  ///< with the roles, only these; empty: all
+    /// The databases to restore, in addition to the roles. Empty for all.
+    std::vector<std::string> databases;
 
     void fields(auto& archive) { archive(place, keys, backup, until, databases); }
 };
 
-/// Into a cluster of any size in which nothing was ever made; else 55000. The rows come first and
-/// unseen, then the catalog in one commit, with which the job is done. It goes on from the job's checkpoint.
+/// Restores a backup into an empty cluster of any size and returns the point that was restored. Fails with 55000 if any
+/// object was ever created in the cluster. The rows are written first and stay invisible until a single commit writes
+/// the catalog and completes the job. Resumes from the job's checkpoint.
 Result<RestorePoint> restore_backup(BackupRun& run, const RestoreTask& task, LastingJob& job,
                                     const RestoreHost& host);
 
-/// Writes the rows that some storages had at the point to other ones, which nobody else knows of.
-/// 42P01: the backup is of other tables.
+/// Copies the rows that the storages had at `point` into new storages that no other transaction can see yet. `storages`
+/// maps each ID in the backup to the new ID. Fails with 42P01 if the backup's scope excludes one of the storages.
 Status stage_rows(BackupRun& run, const RestorePoint& point,
                   const std::map<IndexId, IndexId>& storages, Transaction& transaction);
 

@@ -11,7 +11,7 @@ bool archives(const BackupPlan& plan) {
     return !plan.place.empty() && plan.archive_interval.count() > 0;
 }
 
-/// The next backup mends one that is damaged.
+/// Skips corrupt manifests, since the next backup replaces a corrupt one.
 Result<std::optional<Manifest>> newest_whole_backup(const Repository& repository) {
     const std::vector<std::string> names = TRY(repository.backups());
     for (auto name = names.rbegin(); name != names.rend(); ++name) {
@@ -22,8 +22,8 @@ Result<std::optional<Manifest>> newest_whole_backup(const Repository& repository
     return std::optional<Manifest>();
 }
 
-/// Where the archive ends that leads on from the backups before this one, as long as it falls short of
-/// the next; the latest first. A backup can be taken while nobody archives.
+/// Returns where the archive ends after each backup before `newest`, latest first, for as long as it stops short of the
+/// following backup. Such gaps arise because a backup can be taken while no node is archiving.
 Result<std::vector<Timestamp>> open_ends_before(const Manifest& newest,
                                                 const Repository& repository,
                                                 const std::vector<ArchiveWindow>& windows) {
@@ -51,7 +51,7 @@ BackupKeeper::BackupKeeper(Host host)
               const bool is_last = is_stopping_.load();
               if (!is_last) step();
               if (is_last && archiver_)
-                  attempt("archive", archiving_, [&] { return archive_if_due(true); });
+                  attempt("could not archive commits", archiving_, [&] { return archive_if_due(true); });
               if (is_last) has_stopped_.set();
               return false;
           })) {}
@@ -91,15 +91,15 @@ void BackupKeeper::step() {
         backed_up_at_.store(system_clock().wall_micros());
         if (archives(plan_)) archived_at_.store(system_clock().wall_micros());
     }
-    if (!place_) attempt("no backups", opening_, [&] { return open_place(); });
+    if (!place_) attempt("could not start scheduled backups", opening_, [&] { return open_place(); });
     if (!place_) return forget_old_changes();
-    if (archives(plan_)) attempt("archive", archiving_, [&] { return archive_if_due(false); });
-    if (place_) attempt("backup", backing_up_, [&] { return back_up_if_due(); });
+    if (archives(plan_)) attempt("could not archive commits", archiving_, [&] { return archive_if_due(false); });
+    if (place_) attempt("could not write a scheduled backup", backing_up_, [&] { return back_up_if_due(); });
 }
 
 void BackupKeeper::follow_plan() {
     MvccStore& store = host_.storage.store();
-    // In this order: while another node's state is taken over, nothing is visible.
+    // The order of these reads matters: nothing is visible while a snapshot from another node is being installed.
     const std::uint64_t replacements = store.replacements();
     const Timestamp visible = host_.storage.transactions().visible();
     BackupPlan plan = host_.plan();
@@ -111,7 +111,7 @@ void BackupKeeper::follow_plan() {
     replacements_ = replacements;
 }
 
-/// A backup that has begun goes on.
+/// A backup that is already running continues.
 void BackupKeeper::stand_by() {
     archiver_.reset();
     place_.reset();
@@ -120,7 +120,7 @@ void BackupKeeper::stand_by() {
     forget_old_changes();
 }
 
-/// Not those that the last leader may have left unarchived.
+/// Keeps the recent changes, which the previous leader may not have archived.
 void BackupKeeper::forget_old_changes() {
     ChangeWatch& watch = host_.storage.store().watch();
     const Timestamp visible = host_.storage.transactions().visible();
@@ -130,16 +130,14 @@ void BackupKeeper::forget_old_changes() {
     watch.forget(watch.is_filling() ? visible : std::min(visible, old));
 }
 
-/// A node that was started to restore these backups must not put its own emptiness on top of them.
+/// Checks the timeline, so that an empty node started to restore these backups does not back itself up on top of them.
 Status BackupKeeper::open_place() {
     Place place{TRY(Repository::open(plan_.place, plan_.keys, true, stop_)),
                 TRY(timeline_of(host_.storage))};
     const std::optional<Manifest> newest = TRY(newest_whole_backup(place.repository));
     if (newest) TRY(check_same_scope(*newest, {}));
     if (newest && newest->timeline != place.timeline)
-        return Error(SqlState::kObjectNotInPrerequisiteState,
-                     "those there are of another cluster, or of before a restore or a recovery; to "
-                     "go on there all the same, say BACKUP CLUSTER once");
+        return Error(SqlState::kObjectNotInPrerequisiteState, "the existing backups belong to another cluster, or predate a restore or recovery; to use this location anyway, run BACKUP CLUSTER once");
     if (newest) backed_up_at_.store(newest->taken_at);
     needs_backup_ = !newest && !backup_.valid();
     place_ = std::make_shared<const Place>(std::move(place));
@@ -152,7 +150,7 @@ Status BackupKeeper::begin_archive() {
     next_window_ = Deadline::after(std::chrono::seconds(0));
     TRY(storage.transactions().catch_up(stop_));
     const Timestamp now = storage.transactions().visible();
-    // False: the versions since then are gone.
+    // Returns false if the row versions since `from` have been garbage-collected.
     const auto begin_at = [&](Timestamp from) -> Result<bool> {
         auto begun = Archiver::begin(repository, storage, place_->timeline, from, stop_);
         if (!begun.ok() && begun.error().state() == SqlState::kSnapshotTooOld) return false;
@@ -172,7 +170,7 @@ Status BackupKeeper::begin_archive() {
             return {};
         }
         host_.report(Severity::kWarning,
-                     fmt::format("the archive in {} has a gap from {} on: a backup is taken",
+                     fmt::format("the archive in {} has a gap starting at {}; taking a new backup",
                                  plan_.place, moment_text(end.time())));
     }
     needs_backup_ = true;
@@ -204,7 +202,7 @@ Status BackupKeeper::back_up_if_due() {
     } else if (!needs_backup_ && backup_age() < plan_.backup_interval.count()) {
         return {};
     }
-    // Others may be taking one, or have.
+    // Another session or node may be taking a backup, or may have just finished one.
     for (const StoredJob& job : TRY(JobTable(host_.storage.transactions()).list()))
         if (job.record.kind == BackupTask::kJob && job.record.target == plan_.place &&
             !job.record.has_ended())
@@ -232,7 +230,7 @@ Status BackupKeeper::back_up(const Place& place, const BackupPlan& plan) {
                       stop_backup_,     job.shown(),   plan.busy_share};
         const Manifest taken = TRY(take_backup(run, task, job));
         for (const std::string& warning : run.warnings) host_.report(Severity::kWarning, warning);
-        host_.report(Severity::kLog, fmt::format("backup {} is in {}", taken.name, plan.place));
+        host_.report(Severity::kLog, fmt::format("backup {} written to {}", taken.name, plan.place));
         return {};
     });
 }

@@ -6,44 +6,48 @@
 
 namespace aerolith {
 
+/// The settings for scheduled backups and commit archiving.
 struct BackupPlan {
-    std::string place;  ///< empty: nothing is kept
+    std::string place;  ///< repository URI; empty disables both
     RepositoryKeys keys;
     std::chrono::seconds backup_interval{};
-    std::size_t kept = 1;
-    std::chrono::milliseconds archive_interval{};  ///< 0: no archive
-    double busy_share = 1;                         ///< see Pace
+    std::size_t kept = 1;  ///< number of backups to keep
+    std::chrono::milliseconds archive_interval{};  ///< 0 disables archiving
+    double busy_share = 1;  ///< minimum share of the CPUs; see Pace
 
     bool operator==(const BackupPlan&) const = default;
 };
 
-/// Takes backups when they are due and archives the commits in between, at the node that leads. When the
-/// archive cannot go on where it ends, it begins anew, and a backup is due at once.
+/// Takes scheduled backups and archives the commits between them. It is active on the leader only. If the archive
+/// cannot be continued without a gap, it is restarted and a backup is taken immediately.
 class BackupKeeper {
   public:
-    /// Its functions are called on the keeper's threads.
+    /// The dependencies of the scheduler. The callbacks run on its background threads.
     struct Host {
         NodeStorage& storage;
         std::function<BackupPlan()> plan;
         std::function<bool()> leads;
         std::function<void(Severity, const std::string&)> report;
     };
-    /// Seconds since the last backup that it knows of, and since the archive last had everything; at most since
-    /// this node began to keep them. Nothing: it is not this node's matter. Thread-safe.
+    /// Returns the seconds since the last known backup or, if there is none, since this node took over scheduled
+    /// backups. Returns `nullopt` if this node is not responsible for them. Thread-safe.
     std::optional<std::int64_t> backup_age() const { return age_of(backed_up_at_); }
+    /// Returns the seconds since the archive was last up to date, or at most since this node took over archiving.
+    /// Returns `nullopt` if this node is not archiving. Thread-safe.
     std::optional<std::int64_t> archive_age() const { return age_of(archived_at_); }
 
     explicit BackupKeeper(Host host);
-    /// Archives what is left, if that takes no more than some seconds.
+    /// Archives the remaining commits, but gives up after a few seconds.
     ~BackupKeeper();
 
   private:
-    /// A repository that is this cluster's.
+    /// An open repository that was checked to belong to this cluster.
     struct Place {
         Repository repository;
         std::int64_t timeline = 0;
     };
 
+    /// The retry state of one recurring task.
     struct Attempts {
         std::chrono::seconds pause;
         Deadline next = Deadline::after(std::chrono::seconds(0));
@@ -60,7 +64,8 @@ class BackupKeeper {
     Status begin_archive();
     Status back_up_if_due();
     Status back_up(const Place& place, const BackupPlan& plan);
-    /// Tells of a failure when it is another than before, and holds the next attempt back.
+    /// Runs `work` unless it is waiting to be retried. A failure delays the next attempt, and is logged if it differs
+    /// from the previous one.
     void attempt(std::string_view what, Attempts& attempts, const std::function<Status()>& work);
 
     const Host host_;
@@ -68,9 +73,9 @@ class BackupKeeper {
     std::atomic<bool> is_stopping_{false};
     Event has_stopped_;
     std::atomic<std::int64_t> backed_up_at_{0},
-        archived_at_{0};  // microseconds of Unix; 0: standing by
+        archived_at_{0};  // Unix time in microseconds; 0 while on standby
 
-    // Of the service's thread.
+    // Accessed only by the service thread.
     BackupPlan plan_;
     std::uint64_t replacements_ = 0;
     std::shared_ptr<const Place> place_;

@@ -12,34 +12,34 @@
 
 namespace aerolith {
 
-/// Of each database, by their OIDs, as committed at the moment and with what the transaction has written.
-/// `only`: of these; empty: of all.
+/// Returns the catalog of each database in OID order, as committed at `moment` plus the transaction's own writes. A
+/// non-empty `only` restricts the result to those databases.
 Result<std::vector<CatalogPtr>> load_catalogs(Transaction& transaction, Timestamp moment,
                                               const std::set<Oid>& only = {});
-/// Those that are not temporary, of all these databases, by their OIDs; each with its catalog.
+/// Returns the non-temporary relations of all `catalogs` in OID order, each with its catalog.
 std::vector<std::pair<RelationPtr, CatalogPtr>> lasting_relations(
     const std::vector<CatalogPtr>& catalogs);
 
-/// Those of the system too, each with the value that it begins with.
+/// Returns all non-temporary sequences, including the system sequences, each with its start value.
 std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& catalogs);
-/// All that has rows which last, the catalog too.
+/// Returns the IDs of all storages that hold permanent rows, including those of the catalog.
 std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs);
 
-/// The keys that a database has in a storage of the system; invalid: those that all share.
+/// Returns the keys of `database` within a system storage. `kInvalidOid` selects the keys shared by all databases.
 KeySpan keys_of_database(IndexId storage, Oid database);
-/// Whose the key is; nothing: it is in no storage of the system.
+/// Returns the database that a key of a system storage belongs to, or `nullopt` for a key of any other storage.
 std::optional<Oid> database_of_key(std::string_view key);
 
-/// The states of all sequences as this node has them now, said to be of `after`.
+/// Returns the current logged state of every sequence on this node, labeled with the timestamp `after`.
 Result<std::vector<StateChange>> logged_sequences(MvccStore& store, Timestamp after);
 
-/// Tells a cluster's line of commits from that of any other, also of one that was restored or recovered
-/// from it. It is given when it is first asked for.
+/// Returns the timeline ID, assigning one on first use. The ID distinguishes this cluster's commit history from that of
+/// every other cluster, including one that was restored or recovered from it.
 Result<std::int64_t> timeline_of(NodeStorage& storage);
-/// Gives it another.
+/// Assigns a new timeline ID to the cluster and returns it.
 Result<std::int64_t> begin_timeline(NodeStorage& storage);
 
-/// `each` gives whether it wants more.
+/// Calls `each` for every entry of `span` that is visible to `snapshot`, until `each` returns false.
 Status scan_entries(
     Transaction& transaction, const Snapshot& snapshot, const KeySpan& span, CancelToken& cancel,
     const std::function<Result<bool>(std::string_view key, std::string_view row)>& each);

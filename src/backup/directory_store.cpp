@@ -36,7 +36,7 @@ class DirectoryStore final : public ObjectStore {
   private:
     static constexpr std::string_view kUnfinished = ".new";  // see Disk::replace_file()
 
-    /// A file is only as durable as the folders on its way.
+    /// Creates `folder` and syncs each parent: a file is durable only if all directories on its path are.
     Status provide(const std::filesystem::path& folder) {
         if (TRY(disk_.exists(folder))) return {};
         TRY(provide(folder.parent_path()));

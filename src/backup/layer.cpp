@@ -22,7 +22,7 @@ Status LayeredRows::add(std::string layer) {
         std::uint64_t has_row = 0;
         if (!take_sized(rest, entry.key) || entry.key <= last_key || !take_varint(rest, has_row) ||
             has_row > 1 || (has_row && !take_sized(rest, entry.row)))
-            return Error(SqlState::kDataCorrupted, "rows of the backup are damaged");
+            return Error(SqlState::kDataCorrupted, "could not read the backup: row data is corrupt");
         last_key = entry.key;
         for (; older != entries_.end() && older->key <= entry.key; ++older)
             if (older->key != entry.key) merged.push_back(*older);

@@ -8,15 +8,15 @@
 
 #include "common/result.h"
 
-// On disk: never change.
+// A layer is a sorted run of rows and deletions in a backup. This is an on-disk format and must not change.
 //   layer = { size of the key (varint) key, 0 (it is deleted) | 1 size of the row (varint) row }*
-// Keys ascend. They and the rows are as the store has them, of tables, indexes and the catalog alike.
+// Keys are in ascending order. Keys and rows use the store's own encoding, for tables, indexes and the catalog alike.
 namespace aerolith {
 
-/// No row: a deletion.
+/// Appends an entry to `layer`. A `row` of `nullopt` records a deletion.
 void append_to_layer(std::string& layer, std::string_view key, std::optional<std::string_view> row);
 
-/// What some layers say together.
+/// The rows that result from merging a stack of layers.
 class LayeredRows {
   public:
     struct Entry {
@@ -28,11 +28,11 @@ class LayeredRows {
     LayeredRows(LayeredRows&&) = default;
     LayeredRows(const LayeredRows&) = delete;
 
-    /// Over those before. XX001: it is no layer.
+    /// Merges in a layer, which overrides the layers added before. Fails with XX001 if the encoding is invalid.
     Status add(std::string layer);
-    /// Ascending; valid until the next add().
+    /// Returns the live rows in key order. The result is valid until the next add().
     const std::vector<Entry>& entries() const { return entries_; }
-    /// Of memory.
+    /// Returns the memory usage in bytes.
     std::size_t bytes() const;
 
   private:

@@ -7,30 +7,31 @@
 #include "storage/change_watch.h"
 #include "storage/fields.h"
 
-// What a backup consists of. Changing a layout needs a new cluster version. Each record starts
-// with its version, so that any binary can check it.
+// The metadata records of backups and of the commit archive. Changing a layout requires a new cluster version. Each
+// record starts with its version, so that any binary can check it.
 namespace aerolith {
 
-/// A file of rows (layer.h).
+/// A reference to a stored layer (see layer.h) or to a piece of an archive file.
 struct LayerFile {
-    std::string name;      ///< "FILE", or "FILE@n": from that byte on in a bundle of several
-    std::string checksum;  ///< SHA-256 of its bytes
-    std::uint64_t bytes = 0;
-    std::uint64_t plain_bytes = 0;
+    std::string name;  ///< "FILE", or "FILE@n" for byte offset n within a bundle of layers
+    std::string checksum;  ///< SHA-256 of the stored bytes
+    std::uint64_t bytes = 0;  ///< stored size
+    std::uint64_t plain_bytes = 0;  ///< size before compression
 
     std::string file() const { return name.substr(0, name.find('@')); }
     void fields(auto& archive) { archive(name, checksum, bytes, plain_bytes); }
 };
 
-/// The rows of a span of keys within one storage: what its layers say, the later over the earlier.
+/// The rows of one key range within one storage, as a stack of layers. Later layers override earlier ones.
 struct BackupPart {
     KeySpan span;
-    std::uint64_t entries = 0;  ///< at most
+    std::uint64_t entries = 0;  ///< upper bound on the number of rows
     std::vector<LayerFile> layers;
 
     void fields(auto& archive) { archive(span.start, span.end, entries, layers); }
 };
 
+/// The state of a sequence at the time of a backup.
 struct BackupSequence {
     Oid oid = kInvalidOid;
     std::uint64_t generation = 0;
@@ -40,22 +41,29 @@ struct BackupSequence {
     void fields(auto& archive) { archive(oid, generation, last_value, is_called); }
 };
 
-/// One backup. It needs no other manifest, though earlier backups may have written some of its layers.
+/// Describes one backup. A manifest does not depend on other manifests, but it may refer to layers that earlier backups
+/// wrote.
 struct Manifest {
-    std::string name;           ///< "20261227T031500.123Z": they sort by their time
-    std::int64_t taken_at = 0;  ///< microseconds of Unix; what was acknowledged by then is in it
+    std::string name;  ///< e.g. "20261227T031500.123Z"; names sort chronologically
+    /// Unix time in microseconds. The backup includes every commit acknowledged before it.
+    std::int64_t taken_at = 0;
     Timestamp snapshot;
     std::uint32_t cluster_version = 0;      ///< see written_version()
-    std::int64_t timeline = 0;              ///< see timeline_of(); 0: no archive leads on from it
-    std::string scope;                      ///< "DATABASE a, b"; empty: the cluster
-    std::vector<Oid> databases;             ///< that a scope has all of
-    std::vector<BackupSequence> sequences;  ///< ascending
-    /// As a crash would leave them: later commits may use values up to these without a word.
+    /// See timeline_of(). 0 if the backup cannot be rolled forward with the archive.
+    std::int64_t timeline = 0;
+    std::string scope;  ///< e.g. "DATABASE a, b"; empty for the whole cluster
+    std::vector<Oid> databases;  ///< The databases that a backup with a `scope` contains in full.
+    std::vector<BackupSequence> sequences;  ///< sorted by OID and generation
+    /// The sequence states that crash recovery would see. Later commits may use values up to these without logging a
+    /// new state.
     std::vector<StateChange> logged_sequences;
-    std::vector<BackupPart> parts;  ///< ascending; those of a storage cover all of it
+    /// In key order. The parts of a storage cover its whole key range.
+    std::vector<BackupPart> parts;
+    /// Identifies the process that took the backup and the state of its store. 0 if that node did not hold all rows.
     std::uint64_t source =
-        0;  ///< tells the process that has taken it, and its state, from all others; 0: it lacked rows
-    std::int64_t compared_at = 0;  ///< when all its parts were last written, or read and compared
+        0;
+    /// When all parts were last written in full or compared with the database, as Unix time in microseconds.
+    std::int64_t compared_at = 0;
 
     void fields(auto& archive) {
         archive(cluster_version, name, taken_at, snapshot, timeline, scope, databases, sequences,
@@ -63,7 +71,7 @@ struct Manifest {
     }
 };
 
-/// The commits of a timeline in (from, to].
+/// Identifies the commits of one timeline with timestamps in (from, to].
 struct ArchiveWindow {
     std::int64_t timeline = 0;
     Timestamp from, to;
@@ -72,12 +80,13 @@ struct ArchiveWindow {
     void fields(auto& archive) { archive(timeline, from, to); }
 };
 
-/// What they have changed. Versions are as archive_format.h has them.
+/// The changes made by the commits of one window. See archive_format.h for the encoding of row versions.
 struct ArchiveFile {
     ArchiveWindow window;
     std::uint32_t cluster_version = 0;
-    std::vector<StateChange> sequences;  ///< in their order
-    std::vector<LayerFile> pieces;       ///< versions that would make it too large
+    std::vector<StateChange> sequences;  ///< sequence state changes, in order
+    /// Separate files for the row versions that would make this record too large.
+    std::vector<LayerFile> pieces;
     std::string versions;
 
     void fields(auto& archive) { archive(cluster_version, window, sequences, pieces, versions); }

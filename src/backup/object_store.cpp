@@ -10,8 +10,7 @@ Status check_place(std::string_view uri) {
     if (uri.starts_with("file:///") ||
         (uri.starts_with(kS3Scheme) && uri.size() > kS3Scheme.size()))
         return {};
-    return error(SqlState::kInvalidParameterValue, "\"{}\" is no place for backups", uri)
-        .hint("Write file:///an/absolute/path or s3://bucket/prefix.");
+    return error(SqlState::kInvalidParameterValue, "invalid backup location \"{}\"", uri).hint("Use file:///an/absolute/path or s3://bucket/prefix.");
 }
 
 Result<std::unique_ptr<ObjectStore>> open_object_store(std::string_view uri, CancelToken& cancel) {

@@ -10,28 +10,32 @@
 
 namespace aerolith {
 
-/// Whole files by names like "folder/file". Calls block their thread. Thread-safe.
+/// Stores whole files under names of the form "folder/file". All calls block the calling thread. Thread-safe.
 class ObjectStore {
   public:
     virtual ~ObjectStore() = default;
 
-    /// Durable when it returns; nobody ever sees a part of it.
+    /// Writes a file atomically: readers never see a partial file. The file is durable when the call returns.
     virtual Status put(const std::string& name, std::string_view bytes) = 0;
-    /// 58P01: there is none.
+    /// Returns the contents of a file. Fails with 58P01 if it does not exist.
     virtual Result<std::string> get(const std::string& name) = 0;
-    /// Of its files, without the folder, ascending; none if there is no such folder.
+    /// Returns the sorted names of the files in `folder`, without the folder prefix. Returns an empty list if the
+    /// folder does not exist.
     virtual Result<std::vector<std::string>> list(const std::string& folder) = 0;
     virtual Status remove(const std::string& name) = 0;
 };
 
-/// file:///path, or s3://bucket/prefix. `cancel` ends what takes long, and outlives it.
+/// Opens the store at file:///path or s3://bucket/prefix. `cancel` interrupts long operations and must outlive the
+/// store.
 Result<std::unique_ptr<ObjectStore>> open_object_store(std::string_view uri, CancelToken& cancel);
 
+/// Opens a store in a local directory, which is created on the first write.
 std::unique_ptr<ObjectStore> open_directory_store(std::string path);
-/// `place`: "bucket/prefix". The rest is in the environment, as for Amazon's tools: AWS_ACCESS_KEY_ID,
-/// AWS_SECRET_ACCESS_KEY, and if need be AWS_SESSION_TOKEN, AWS_REGION, AWS_ENDPOINT_URL.
+/// Opens an S3 store. `place` is "bucket/prefix". The configuration comes from the standard AWS environment variables:
+/// AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally, AWS_SESSION_TOKEN, AWS_REGION and AWS_ENDPOINT_URL. Fails
+/// with 55000 if the credentials are not set.
 Result<std::unique_ptr<ObjectStore>> open_s3_store(std::string_view place, CancelToken& cancel);
-/// 22023: it names no place of a kind that there is.
+/// Fails with 22023 unless `uri` is a file:/// or s3:// URI.
 Status check_place(std::string_view uri);
 
 }  // namespace aerolith

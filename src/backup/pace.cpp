@@ -21,7 +21,7 @@ ProcessorUse Pace::so_far() {
 std::int64_t Pace::account(ProcessorUse use, std::int64_t own) {
     const auto wall = static_cast<double>(use.wall);
     const auto others = static_cast<double>(std::max<std::int64_t>(use.process - own, 0));
-    // Statements would use more than they got, and so do their clients and the kernel for them.
+    // Leave headroom: statements would use more CPU than they got, and their clients and the kernel need some too.
     const double headroom = std::min(3 * others, 1.5 * wall);
     const double allowed = std::max(least_ * wall, processors_ * wall - others - headroom);
     debt_ = std::max(0.0, debt_ + static_cast<double>(own) - allowed);

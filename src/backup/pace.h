@@ -6,22 +6,24 @@
 
 namespace aerolith {
 
-/// Nanoseconds that have passed, and of processor time that was used meanwhile.
+/// Elapsed wall-clock time and the CPU time that the process used during it, both in nanoseconds.
 struct ProcessorUse {
     std::int64_t wall = 0, process = 0;
 };
 
-/// Lets long work have the processors that the rest of the process leaves, and at least a share of
-/// them. By resting, not by priority: a thread that the kernel starves may hold a lock of the store.
+/// Throttles long-running work to the CPU capacity that the rest of the process leaves idle, with a guaranteed minimum
+/// share. It sleeps instead of lowering the thread priority, because a thread that the kernel starves may be holding a
+/// lock of the store.
 class Pace {
   public:
     Pace(double processors, double least_share)
         : processors_(processors), least_(processors * least_share) {}
 
-    /// `own`: the work's part of that use. Gives the nanoseconds that it has had too many, in all.
+    /// Records an interval in which the throttled work used `own` nanoseconds of the process's CPU time. Returns the
+    /// accumulated CPU time in excess of its allowance, in nanoseconds.
     std::int64_t account(ProcessorUse use, std::int64_t own);
-    /// After the work has used so much since the last call: blocks until it owes nothing. Gives whether
-    /// it had to.
+    /// Records that the work has used `own` nanoseconds of CPU time since the last call, then sleeps until it is back
+    /// within its allowance. Returns whether it slept.
     Result<bool> rest(std::int64_t own, CancelToken& cancel);
 
   private:
@@ -32,7 +34,7 @@ class Pace {
     double debt_ = 0;
 };
 
-/// Nanoseconds that the calling thread has used.
+/// Returns the CPU time that the calling thread has used, in nanoseconds.
 std::int64_t thread_processor_time();
 
 }  // namespace aerolith

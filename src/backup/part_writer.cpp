@@ -5,7 +5,8 @@
 namespace aerolith {
 namespace {
 
-/// In bytes of a layer: the changes of all backups together may be half of what the part began with.
+/// Returns the maximum size of the next layer in bytes. All incremental layers together may be half the size of the
+/// first.
 std::int64_t room_for_changes(const BackupPart& part) {
     constexpr std::size_t kMostLayers = 32;
     std::int64_t room = 0;
@@ -59,7 +60,7 @@ Result<std::optional<BackupPart>> PartWriter::write_changes(BackupPart part,
                          if (!was_there || old->row != row) append_to_layer(layer, key, row);
                          old += was_there;
                          ++part.entries;
-                         live_bytes += key.size() + row.size() + 3;  // about, as in a layer
+                         live_bytes += key.size() + row.size() + 3;  // approximate size in a layer
                          return std::ssize(layer) <= room;
                      }));
     for (; old != end; ++old) append_to_layer(layer, old->key, std::nullopt);
@@ -74,7 +75,7 @@ Result<std::optional<BackupPart>> PartWriter::write_written(BackupPart part, Com
                                                             Timestamp since, LayerBundle& bundle) {
     constexpr std::size_t kBundleBytes = 1 << 20;
     const std::int64_t room = room_for_changes(part);
-    // A deletion takes little room, and leaves its row in the layers below.
+    // Limit deletions separately: they are small, but their rows remain in the older layers.
     auto deletions_left = static_cast<std::int64_t>(part.entries / 4);
     std::string layer;
     const auto add = [&](std::string_view key, std::optional<std::string_view> row) {

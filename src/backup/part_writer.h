@@ -8,13 +8,13 @@
 
 namespace aerolith {
 
-/// Writes what a snapshot shows of spans of keys as parts of one backup. Thread-safe.
+/// Writes the rows of key ranges, as of one snapshot, as the parts of one backup. Thread-safe.
 class PartWriter {
   public:
-    /// A part is in memory as a whole, when it is written and when it is read.
+    /// The target size of a part. A part is held in memory in full while it is written or read.
     static constexpr std::size_t kPartBytes = 8 << 20;
 
-    /// `run`: tells its files from those that earlier writers of the backup have left.
+    /// `run` makes the file names differ from those that earlier attempts at the same backup left behind.
     PartWriter(const Repository& repository, std::string backup, std::uint32_t run,
                Transaction& transaction, Snapshot snapshot, CancelToken& cancel)
         : repository_(repository),
@@ -24,16 +24,17 @@ class PartWriter {
           cancel_(cancel),
           layers_(std::uint64_t{run} << 32) {}
 
-    /// Parts that cover the span, each with one layer, or none if it has no rows.
+    /// Writes all rows of `span` and returns parts that cover it. Each part has one layer, or none if it has no rows.
     Result<std::vector<BackupPart>> write_whole(const KeySpan& span);
-    /// The part with one more layer for what differs from its rows, if anything does. Nothing: so much
-    /// differs by now that it is better written whole.
+    /// Compares the snapshot with `rows`, the current contents of `part`, and returns the part with one more layer for
+    /// the differences, if any. Returns `nullopt` if so much has changed that the part should be rewritten in full.
     Result<std::optional<BackupPart>> write_changes(BackupPart part, const LayeredRows& rows);
-    /// The same without its rows, by what the store says has been written since (CommittedRows::scan_written).
-    /// The layer goes into the bundle. Nothing also when the store cannot tell.
+    /// Like write_changes(), but does not read the part: the changes are the keys written after `since`, according to
+    /// CommittedRows::scan_written(). Adds the new layer to `bundle`. Also returns `nullopt` if the store cannot list
+    /// the changes.
     Result<std::optional<BackupPart>> write_written(BackupPart part, CommittedRows& rows,
                                                     Timestamp since, LayerBundle& bundle);
-    /// Writes it, and leaves it empty.
+    /// Writes `bundle` to the repository and clears it.
     Status flush(LayerBundle& bundle);
 
   private:

@@ -8,19 +8,21 @@ namespace aerolith {
 /// The catalog rows and the sequences of a restore point.
 class PointCatalog {
   public:
-    /// Reads the catalog. 55000: a file has an unsupported format. `point` outlives the result.
+    /// Reads the catalog as of `point`, which must outlive the result. Fails with 55000 if a file has an unsupported
+    /// format.
     static Result<PointCatalog> read(BackupRun& run, const RestorePoint& point);
-    /// Where its rows are.
+    /// Returns the key range of the catalog rows.
     static KeySpan span();
 
     const std::map<std::string, std::string>& rows() const { return rows_; }
-    /// The newest that has written any of it.
+    /// Returns the highest cluster version among the backup and archive files that were read.
     std::uint32_t cluster_version() const { return cluster_version_; }
-    /// 3D000: there was none.
+    /// Returns the descriptor of a database. Fails with 3D000 if it did not exist at the restore point.
     Result<DatabaseDescriptor> find_database(std::string_view name) const;
-    /// See decode_apart().
+    /// Returns a catalog with the objects of `database` and the shared objects. See decode_apart().
     Result<CatalogPtr> of_database(Oid database) const;
-    /// Behind the backup it is as after a crash: some values are skipped. Nothing: it was never used.
+    /// Returns the state of a sequence, or `nullopt` if it was never used. For a point after the backup's snapshot,
+    /// some values are skipped, as after a crash.
     Result<std::optional<BackupSequence>> sequence(SequenceId id) const;
 
   private:
@@ -35,11 +37,12 @@ class PointCatalog {
 /// Returns whether the cluster has ever allocated an OID. If so, restore_backup() fails.
 Result<bool> has_created_objects(NodeStorage& storage);
 
-/// Fails with 55000 if the point has a newer version than the cluster, or is ahead of its clock.
+/// Fails with 55000 if the restore point has a newer version than the cluster, or is ahead of this node's clock.
 Status check_restorable(const RestorePoint& point, const PointCatalog& catalog,
                         NodeStorage& storage);
 
-/// Fails with 3D000 if there was no such database, and with 55000 if the backup lacks its rows.
+/// Returns the descriptor of a database that the backup contains in full. Fails with 3D000 if the database did not
+/// exist, and with 55000 if it is outside the backup's scope.
 Result<DatabaseDescriptor> find_whole_database(const RestorePoint& point,
                                                const PointCatalog& catalog, std::string_view name);
 

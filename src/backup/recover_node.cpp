@@ -18,7 +18,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// The store's tables never change, so the two can share them.
+/// SST files are immutable, so they are hard-linked where possible.
 Status copy_node(const fs::path& from, const fs::path& to) {
     try {
         fs::create_directories(to);
@@ -76,7 +76,7 @@ Result<Recovery> recover_into(const RecoveryOptions& options, RaftNode node,
     TRY(copy_node(options.survivor, path));
     Recovery recovery{node, TRY(salvage_directory(node, path))};
     if (recovery.log.commit == Timestamp())
-        return Error(SqlState::kObjectNotInPrerequisiteState, "this node has never had any data");
+        return Error(SqlState::kObjectNotInPrerequisiteState, "cannot recover from this node: it has never had any data");
     const std::unique_ptr<NodeStorage> storage = TRY(NodeStorage::open(path));
     TRY(begin_timeline(*storage));
     const std::unique_ptr<SessionSlot> slot = storage->transactions().attach_session(0);
@@ -85,9 +85,9 @@ Result<Recovery> recover_into(const RecoveryOptions& options, RaftNode node,
         tables_in(recovery.log.missing, TRY(load_catalogs(*transaction, recovery.log.commit)));
     if (recovery.incomplete_tables.empty() || options.accepts_incomplete_tables) return recovery;
     return Error(SqlState::kObjectNotInPrerequisiteState,
-                 "some tables had rows at other nodes only")
+                 "cannot recover all data: some tables had rows stored only on other nodes")
         .detail(fmt::format("{}", fmt::join(recovery.incomplete_tables, ", ")))
-        .hint("Try another survivor, restore a backup, or say --accept-incomplete-tables.");
+        .hint("Recover from another surviving node, restore a backup, or pass --accept-incomplete-tables.");
 }
 
 }  // namespace
@@ -97,20 +97,19 @@ Result<Recovery> recover_node(const RecoveryOptions& options) {
     Disk& disk = system_disk();
     const NodeIdentity identity(options.survivor);
     if (!TRY(identity.exists(disk)))
-        return error(SqlState::kObjectNotInPrerequisiteState, "\"{}\" is no node of a cluster",
+        return error(SqlState::kObjectNotInPrerequisiteState, "\"{}\" is not the data directory of a cluster node",
                      options.survivor);
     if (const RemovalNote note(disk, options.survivor); note.exists())
         return Error(SqlState::kObjectNotInPrerequisiteState,
-                     "this node has been removed from its cluster, which has gone on without it")
-            .hint(fmt::format("If that is gone, with its backups, and rows of then are better than "
-                              "none, remove \"{}\".",
+                     "cannot recover from this node: it has been removed from its cluster, so its data is out of date")
+            .hint(fmt::format("If the cluster and its backups are lost and outdated data is acceptable, remove \"{}\" and try again.",
                               note.path()));
     const DataDirectory survivor = TRY(DataDirectory::claim(disk, options.survivor));
     const std::string unfinished = options.target + ".unfinished";
     for (const std::string& path : {options.target, unfinished})
         if (TRY(disk.exists(path)) || path.starts_with(options.survivor + "/"))
             return error(SqlState::kObjectNotInPrerequisiteState,
-                         "\"{}\" exists already, or lies within the survivor's directory", path);
+                         "cannot recover into \"{}\": it already exists or is inside the surviving node's data directory", path);
     Result<Recovery> recovery = recover_into(options, TRY(identity.read(disk)).node, unfinished);
     if (!recovery.ok()) {
         std::error_code ignored;

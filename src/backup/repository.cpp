@@ -19,7 +19,7 @@ constexpr char kHeadFile[] = "repository";
 constexpr std::string_view kHeadPrefix = "AerolithDB backups ";
 
 Error damaged_file(std::string_view file) {
-    return error(SqlState::kDataCorrupted, "file \"{}\" of the backup is damaged", file);
+    return error(SqlState::kDataCorrupted, "backup file \"{}\" is corrupt", file);
 }
 
 Status check_backup_format(std::uint32_t version, std::string_view subject) {
@@ -53,7 +53,7 @@ Result<std::optional<std::string>> read_passphrase(const std::string& file) {
     std::string passphrase = TRY(system_disk().read_file(file));
     passphrase.resize(std::min(passphrase.find_first_of("\r\n"), passphrase.size()));
     if (passphrase.empty())
-        return error(SqlState::kInvalidParameterValue, "the first line of \"{}\" is empty", file);
+        return error(SqlState::kInvalidParameterValue, "the first line of passphrase file \"{}\" is empty", file);
     return std::optional(std::move(passphrase));
 }
 
@@ -62,7 +62,7 @@ std::string window_name(const ArchiveWindow& window) {
                        window.to.value);
 }
 
-/// That the file is of.
+/// Parses the window from the name of an archive file or piece.
 std::optional<ArchiveWindow> window_of(const std::string& name) {
     ArchiveWindow window;
     std::uint64_t timeline = 0;
@@ -96,9 +96,9 @@ Result<Repository> Repository::open(std::string_view place, const RepositoryKeys
     } else if (writes && TRY(repository.backups()).empty()) {
         TRY(repository.create(passphrase));
     } else {
-        return Error(SqlState::kUndefinedFile, "there is no repository of backups")
+        return Error(SqlState::kUndefinedFile, "no backup repository exists at this location")
             .detail(head.error().message())
-            .hint("It is looked for by the node that this session is connected to.");
+            .hint("The location is resolved on the node that this session is connected to.");
     }
     return repository;
 }
@@ -110,7 +110,7 @@ Status Repository::take_key(const std::string& key_file, bool writes) {
     if (!writes) return {};
     Result<SigningKey> key = SigningKey::from_pem(pem);
     if (!key.ok())
-        return error(SqlState::kInvalidPassword, "\"{}\" has no private key to sign with",
+        return error(SqlState::kInvalidPassword, "cannot sign backups: key file \"{}\" contains no private key",
                      key_file);
     key_ = *key;
     return {};
@@ -122,11 +122,9 @@ Status Repository::check_signer(std::string_view signer, bool writes) {
     if (said == signer_) return {};
     if (signer_ != PublicKey{})
         return Error(SqlState::kInvalidPassword, said == PublicKey{}
-                                                     ? "these backups are not signed"
-                                                     : "these backups are signed with another key");
+                                                     ? "a key file was given, but the backups in this repository are not signed" : "the backups in this repository are signed with another key");
     if (writes)
-        return Error(SqlState::kInvalidPassword, "these backups are signed")
-            .hint("Add WITH (key_file = '/path/at/the/server').");
+        return Error(SqlState::kInvalidPassword, "a key file is required: the backups in this repository are signed").hint("Add WITH (key_file = '/path/on/the/server').");
     signer_ = said;
     return {};
 }
@@ -145,15 +143,13 @@ Status Repository::create(const std::optional<std::string>& passphrase) {
 Status Repository::unlock(std::string_view head, const std::optional<std::string>& passphrase) {
     if (head.empty() && !passphrase) return {};
     if (head.empty())
-        return Error(SqlState::kInvalidPassword, "these backups are not encrypted")
-            .hint("Leave out the passphrase, or begin at another place with it.");
+        return Error(SqlState::kInvalidPassword, "a passphrase was given, but the backups in this repository are not encrypted").hint("Omit the passphrase, or write encrypted backups to a new location.");
     if (!passphrase)
-        return Error(SqlState::kInvalidPassword, "these backups are encrypted")
-            .hint("Add WITH (passphrase_file = '/path/at/the/server').");
+        return Error(SqlState::kInvalidPassword, "a passphrase is required: the backups in this repository are encrypted").hint("Add WITH (passphrase_file = '/path/on/the/server').");
     if (head.size() < SecretBox::kSaltBytes) return damaged_file(kHeadFile);
     box_ = TRY(SecretBox::derive(*passphrase, head.substr(0, SecretBox::kSaltBytes)));
     if (box_->open(head.substr(SecretBox::kSaltBytes), kHeadFile)) return {};
-    return Error(SqlState::kInvalidPassword, "the passphrase is not that of these backups");
+    return Error(SqlState::kInvalidPassword, "wrong passphrase for this backup repository");
 }
 
 Result<std::string> Repository::pack(std::string_view plain, const std::string& file) const {
@@ -162,7 +158,7 @@ Result<std::string> Repository::pack(std::string_view plain, const std::string& 
     const std::size_t size =
         ZSTD_compress(packed.data(), packed.size(), plain.data(), plain.size(), kLevel);
     if (ZSTD_isError(size))
-        return error(SqlState::kSystemError, "could not compress: {}", ZSTD_getErrorName(size));
+        return error(SqlState::kSystemError, "could not compress backup data: {}", ZSTD_getErrorName(size));
     packed.resize(size);
     if (box_) return box_->seal(packed, file);
     return packed;
@@ -203,7 +199,7 @@ Status Repository::read_record(const std::string& file, auto& record) const {
     if (is_signed) {
         std::copy(bytes.end() - signature.size(), bytes.end(), signature.begin());
         if (!is_signed_by(signer_, file + checksum, signature))
-            return damaged_file(file).detail("Its signature is not that of these backups.");
+            return damaged_file(file).detail("The file's signature does not match the repository's signing key.");
     }
     const std::string plain = TRY(unpack(packed, file));
     const Result<std::uint32_t> version = ByteReader(plain).get<std::uint32_t>();
@@ -243,11 +239,11 @@ Result<std::vector<std::string>> Repository::backups() const {
 Result<Manifest> Repository::read_manifest(std::string name) const {
     const std::vector<std::string> names = TRY(backups());
     if (names.empty())
-        return Error(SqlState::kUndefinedObject, "no backup has been completed there");
+        return Error(SqlState::kUndefinedObject, "the repository contains no completed backup");
     if (name.empty()) name = names.back();
     if (!std::ranges::binary_search(names, name))
         return error(SqlState::kUndefinedObject, "backup \"{}\" does not exist", name)
-            .hint("SHOW BACKUPS IN lists those that do.");
+            .hint("Use SHOW BACKUPS IN to list the available backups.");
     Manifest manifest;
     TRY(read_record("backups/" + name, manifest));
     if (manifest.name != name) return damaged_file("backups/" + name);
@@ -308,7 +304,7 @@ Status Repository::write_archive(const ArchiveFile& file) const {
     return write_record("archive/" + window_name(file.window), file);
 }
 
-/// Under a name that is new, since two nodes may write the same window.
+/// The name has a random suffix, because two nodes may write the same window.
 Result<LayerFile> Repository::write_piece(const ArchiveWindow& window,
                                           std::string_view versions) const {
     return write_listed("archive/", window_name(window) + "." + to_hex(secure_random_bytes(8)),

@@ -8,7 +8,7 @@
 #include "security/ed25519.h"
 #include "security/secret_box.h"
 
-// Layout. N is the oldest cluster version that the binary which created the repository supported.
+// Repository layout. N is the oldest cluster version supported by the binary that created the repository.
 //   repository        "AerolithDB backups N\n" signer [salt, nothing sealed]  the latter if it is encrypted
 //   backups/NAME      record(Manifest)                                    written last: it is the backup
 //   layers/NAME-n     packed(layer)+                                      NAME: of the backup that wrote it
@@ -19,54 +19,60 @@
 //   signer            an Ed25519 public key; zeros: records are not signed
 namespace aerolith {
 
-/// Paths at this node; empty: none. What the first backup to a place is given holds for all.
+/// Paths of key files on this node, or empty if unused. The first backup in a repository fixes the keys for all later
+/// ones.
 struct RepositoryKeys {
-    std::string passphrase_file;  ///< its first line encrypts
-    std::string key_file;         ///< PEM: a private key signs; to read, the public one will do
+    std::string passphrase_file;  ///< its first line is the encryption passphrase
+    /// Ed25519 key in PEM format. Writing needs the private key; the public key suffices for reading.
+    std::string key_file;
 
     bool operator==(const RepositoryKeys&) const = default;
     void fields(auto& archive) { archive(passphrase_file, key_file); }
 };
 
-/// Small layers that are to be one file.
+/// Collects small layers to be written as a single file.
 struct LayerBundle {
     std::string name, bytes;
 };
 
-/// A place with backups. What is damaged in it is XX001, with the name of the file. Calls block their
-/// thread. Thread-safe.
+/// A location that holds backups and the commit archive. Reading a corrupt file fails with XX001 and names the file.
+/// All calls block the calling thread. Thread-safe.
 class Repository {
   public:
-    /// At file:///path or s3://bucket/prefix. 58P01: there is none, and it is not made unless the
-    /// caller `writes`. 28P01: a key is wrong, missing or not wanted. 55000: the format is not
-    /// supported; nothing is written. `cancel` outlives it.
+    /// Opens the repository at file:///path or s3://bucket/prefix, creating it if `writes` is set. `cancel` must
+    /// outlive the repository. Fails with 58P01 if there is no repository, with 28P01 if a key is wrong, missing or
+    /// unexpected, and with 55000, before writing anything, if the format is not supported.
     static Result<Repository> open(std::string_view place, const RepositoryKeys& keys, bool writes,
                                    CancelToken& cancel);
 
-    /// The oldest first.
+    /// Returns the names of the completed backups, oldest first.
     Result<std::vector<std::string>> backups() const;
-    /// `name`: empty for the newest. 42704: there is none.
+    /// Returns the manifest of a backup, or of the newest one if `name` is empty. Fails with 42704 if there is no such
+    /// backup.
     Result<Manifest> read_manifest(std::string name) const;
     Status write_manifest(const Manifest& manifest) const;
     Status remove_manifest(const std::string& name) const;
 
     Result<std::vector<std::string>> layers() const { return store_->list("layers"); }
     Result<LayerFile> write_layer(std::string name, std::string_view layer) const;
+    /// Appends a layer to `bundle` in memory. The returned reference is valid once write_bundle() has stored the
+    /// bundle.
     Result<LayerFile> add_layer(LayerBundle& bundle, std::string_view layer) const;
     Status write_bundle(const LayerBundle& bundle) const {
         return store_->put("layers/" + bundle.name, bundle.bytes);
     }
     Status remove_layer(const std::string& name) const { return store_->remove("layers/" + name); }
-    /// Checks all that the manifest says of it.
+    /// Reads and merges the layers of `part`, and verifies their checksums, row count and key range.
     Result<LayeredRows> read_part(const BackupPart& part) const;
 
-    /// Sorted.
+    /// Returns the archived windows in sorted order.
     Result<std::vector<ArchiveWindow>> windows() const;
     Result<ArchiveFile> read_archive(const ArchiveWindow& window) const;
     Status write_archive(const ArchiveFile& file) const;
+    /// Writes row versions of `window` to a separate file, to be listed in ArchiveFile::pieces.
     Result<LayerFile> write_piece(const ArchiveWindow& window, std::string_view versions) const;
     Result<std::string> read_piece(const LayerFile& piece) const;
-    /// The files of all windows that end at or before it.
+    /// Deletes the files of all windows that end at or before `last`.
     Status remove_archive(Timestamp last, CancelToken& cancel) const;
 
   private:
@@ -76,10 +82,10 @@ class Repository {
     Status take_key(const std::string& key_file, bool writes);
     Status check_signer(std::string_view signer, bool writes);
     Status unlock(std::string_view head, const std::optional<std::string>& passphrase);
-    /// With a checksum of its own.
+    /// Writes a file that contains its own checksum.
     Status write_record(const std::string& file, const auto& record) const;
     Status read_record(const std::string& file, auto& record) const;
-    /// With a checksum that a record keeps.
+    /// Writes a file whose checksum is returned, to be stored in a record.
     Result<LayerFile> write_listed(std::string_view folder, std::string name,
                                    std::string_view plain) const;
     Result<std::string> read_listed(std::string_view folder, const LayerFile& listed) const;
@@ -88,11 +94,11 @@ class Repository {
 
     std::unique_ptr<ObjectStore> store_;
     std::optional<SecretBox> box_;
-    PublicKey signer_{};  // zeros: none
+    PublicKey signer_{};  // all zeros if unsigned
     std::optional<SigningKey> key_;
 };
 
-/// Of a backup that was taken then, in microseconds of Unix.
+/// Returns the name of a backup taken at `taken_at` (Unix time in microseconds).
 std::string backup_name(std::int64_t taken_at);
 
 }  // namespace aerolith

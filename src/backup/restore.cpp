@@ -19,14 +19,13 @@ namespace {
 
 Error not_pristine() {
     return Error(SqlState::kObjectNotInPrerequisiteState,
-                 "a backup can be restored only where nothing was ever created")
+                 "cannot restore the backup: objects have already been created in this cluster")
         .hint(
-            "Start a node, or a cluster, on new data directories, and restore there. RESTORE "
-            "DATABASE and RESTORE TABLE work anywhere.");
+            "Start a node or cluster with new data directories and restore there. RESTORE DATABASE and RESTORE TABLE also work in a cluster that is in use.");
 }
 
 Error out_of_scope(const Manifest& backup) {
-    return error(SqlState::kObjectNotInPrerequisiteState, "this backup is only of {}",
+    return error(SqlState::kObjectNotInPrerequisiteState, "this backup contains only {}",
                  backup.scope);
 }
 
@@ -45,15 +44,16 @@ class PartRows final : public SortedRun {
 };
 
 struct RestoreProgress {
-    std::string backup;  // these two name the point, whatever comes later
+    std::string backup;  // with `until`, pins the restore point even if newer backups appear
     std::optional<Timestamp> until;
-    std::set<std::string> first_catalog;  // its keys; empty: the cluster has not been claimed yet
-    std::uint64_t batches = 0;            // that are written
+    // Catalog keys before the restore; empty until the cluster is claimed
+    std::set<std::string> first_catalog;
+    std::uint64_t batches = 0;  // number of batches written
 
     void fields(auto& archive) { archive(backup, until, first_catalog, batches); }
 };
 
-/// Objects keep their OIDs and rows their keys: that is why nothing else may have had them.
+/// Objects keep their OIDs and rows keep their keys, which is why the cluster must never have allocated any.
 class Restorer {
   public:
     Restorer(BackupRun& run, const RestorePoint& point, const PointCatalog& catalog,
@@ -78,13 +78,13 @@ class Restorer {
         Status done = fill();
         if (done.ok()) return {};
         return done.take_error().hint(
-            "Nothing of the backup is to be seen here. Restore it again on new data directories.");
+            "No restored data is visible in this cluster. Restore the backup again using new data directories.");
     }
 
   private:
     using Work = std::function<Status(Transaction&, const Snapshot&)>;
 
-    /// What `work` does not commit is rolled back. It runs again when the lead has changed under it.
+    /// Runs `work` in a transaction, which is rolled back unless `work` commits it. Retries after a leader change.
     Status in_transaction(const Work& work) const {
         constexpr int kAttempts = 10;
         TransactionManager& transactions = run_.storage.transactions();
@@ -105,19 +105,19 @@ class Restorer {
         return {};
     }
 
-    /// Those that are there stay beside the chosen ones, or are the same.
+    /// Checks that each existing database either matches a chosen one in both OID and name, or in neither.
     Status check_databases(const Catalog& shared) const {
         for (const auto& [oid, name] : databases_)
             for (const auto& [known, database] : shared.databases())
                 if ((known == oid) != (database->name == name))
                     return error(SqlState::kDuplicateDatabase,
-                                 "database \"{}\" of the backup cannot be beside \"{}\"", name,
+                                 "cannot restore database \"{}\": it conflicts with existing database \"{}\"", name,
                                  database->name)
-                        .hint("RESTORE CLUSTER can bring it back.");
+                        .hint("Use RESTORE CLUSTER to restore it.");
         return {};
     }
 
-    /// Of a row in a storage of the system.
+    /// Returns false if `key` is a system row of a database that is not being restored.
     bool is_chosen(std::string_view key) const {
         const std::optional<Oid> database = database_of_key(key);
         if (databases_.empty() || !database) return true;
@@ -143,7 +143,7 @@ class Restorer {
     Status check_pristine() {
         return in_transaction([&](Transaction& transaction, const Snapshot& snapshot) -> Status {
             if (TRY(has_created_objects(run_.storage))) return not_pristine();
-            // Large objects may be given their OIDs.
+            // A large object can be created with an explicit OID, without using the OID sequence.
             const KeySpan large_objects = KeySpan::of_prefix(index_prefix(kLargeObjectIndex));
             if (!TRY(keys_in(large_objects, transaction, snapshot)).empty()) return not_pristine();
             progress_.first_catalog = TRY(keys_in(catalog_span_, transaction, snapshot));
@@ -168,7 +168,7 @@ class Restorer {
         return {};
     }
 
-    /// As a transaction sees it that has written it, and is then rolled back.
+    /// Decodes the restored catalog by writing it in a transaction, loading it and rolling back.
     Status read_catalog() {
         return in_transaction([&](Transaction& transaction, const Snapshot& snapshot) -> Status {
             TRY(write_catalog(transaction, snapshot));
@@ -180,12 +180,12 @@ class Restorer {
         });
     }
 
-    /// Whether it is of something that the catalog has in the end.
+    /// Returns whether `key` belongs to a non-catalog storage that exists at the restore point.
     bool is_wanted_storage(std::string_view key) const {
         return !catalog_span_.contains(key) && storages_.contains(load_big<IndexId>(key.data()));
     }
 
-    /// All values up to the backup's in one step, so that no session can have got one in between.
+    /// Allocates all values up to `last_value` in one step, so that no session can take one in between.
     Status claim(SequenceId id, SequenceOptions options, std::int64_t last_value) const {
         SequenceCache cache;
         options.cache = (last_value - options.start) / options.increment + 1;
@@ -193,7 +193,7 @@ class Restorer {
         return first == options.start ? Status() : not_pristine();
     }
 
-    /// Those of the system are the first.
+    /// The system sequences come first.
     Status restore_sequences() const {
         for (const auto& [id, start] : sequences_of(catalogs_)) {
             const std::optional<BackupSequence> state = TRY(catalog_.sequence(id));
@@ -210,7 +210,7 @@ class Restorer {
         return {};
     }
 
-    /// What is written at a time.
+    /// Groups the parts into batches, each of which is written at once.
     std::vector<std::vector<const BackupPart*>> batches_of_parts() const {
         std::vector<std::vector<const BackupPart*>> batches;
         std::uint64_t bytes = 0;
@@ -226,7 +226,7 @@ class Restorer {
         return batches;
     }
 
-    /// The backup is their log.
+    /// Bypasses the log: the rows can be loaded from the backup again.
     Status load_parts(const std::vector<const BackupPart*>& parts) const {
         UnloggedLoad load(run_.storage.store(), run_.storage.transactions().visible());
         for (const BackupPart* part : parts) {
@@ -239,7 +239,8 @@ class Restorer {
         });
     }
 
-    /// Nobody knows of these keys yet: they need no locks. Those of the system come first, and can be read.
+    /// The keys are not visible to other transactions yet, so they need no locks. System storages sort first, and are
+    /// readable.
     Status write_parts(const std::vector<const BackupPart*>& parts) const {
         if (!run_.storage.cluster() &&
             load_big<IndexId>(parts.front()->span.start.data()) >= kFirstUserIndex)
@@ -261,7 +262,7 @@ class Restorer {
         });
     }
 
-    /// Of a key that changes often only some versions are written.
+    /// Replays the archive. Changes are buffered, so only some versions of a frequently updated key are written.
     Status replay_rows() const {
         constexpr std::size_t kGatheredBytes = 32 << 20, kBytesOfEntry = 128;
         std::map<std::string, std::optional<std::string>> gathered;
@@ -292,7 +293,8 @@ class Restorer {
         return in_transaction(write);
     }
 
-    /// What is written again has the same rows; so has the archive in the end, from its beginning on.
+    /// Safe to repeat after a restart: a rewritten batch has the same rows, and replaying the archive from its
+    /// beginning gives the same result.
     Status fill() {
         if (progress_.batches == 0)
             for (const auto& [table, catalog] : tables_) TRY(host_.place_table(*table, *catalog));
@@ -308,7 +310,8 @@ class Restorer {
         progress_.batches = batches.size();
         TRY(job_.save(progress_));
         TRY(replay_rows());
-        // A backup of before the commit lacks the unseen rows: no archive may lead on from it.
+        // A backup taken before this commit lacks the still invisible rows, so it must not be rolled forward with the
+        // archive.
         TRY(begin_timeline(run_.storage));
         TRY(in_transaction([&](Transaction& transaction, const Snapshot& snapshot) -> Status {
             TRY(write_catalog(transaction, snapshot));
@@ -327,7 +330,7 @@ class Restorer {
     LastingJob& job_;
     RestoreProgress progress_;
     const KeySpan catalog_span_ = PointCatalog::span();
-    std::map<Oid, std::string> databases_;  // empty: all
+    std::map<Oid, std::string> databases_;  // empty for all
     std::vector<CatalogPtr> catalogs_;
     std::set<IndexId> storages_;
     std::vector<std::pair<RelationPtr, CatalogPtr>> tables_;
@@ -350,7 +353,7 @@ Status check_restorable(const RestorePoint& point, const PointCatalog& catalog,
     // Inverted indexes store commit timestamps, and the commits of the restore have to be later.
     if (system_clock().wall_micros() <= point.until.wall_micros())
         return Error(SqlState::kObjectNotInPrerequisiteState,
-                     "by the clock of this node the backup is of the future");
+                     "cannot restore the backup: its timestamp is ahead of this node's clock");
     return {};
 }
 

@@ -45,14 +45,14 @@ Result<RestorePoint> find_restore_point(const Repository& repository, const std:
                                                     : repository.read_manifest(backup));
     if (!until && !backup.empty()) return RestorePoint{std::move(manifest)};
     const auto missing = [&] {
-        return error(SqlState::kInvalidParameterValue, "the backups do not have the moment {}",
+        return error(SqlState::kInvalidParameterValue, "cannot restore to {}: the backups and the archive do not cover that time",
                      moment_text(until->wall_micros()));
     };
     if (until && *until < manifest.snapshot)
-        return missing().detail(fmt::format("Backup \"{}\" is later.", manifest.name));
+        return missing().detail(fmt::format("Backup \"{}\" was taken after that time.", manifest.name));
     RestorePoint point{std::move(manifest)};
     std::optional<Timestamp> gap_end;
-    // A listing can miss a file that is written meanwhile, so a gap has to show twice.
+    // A listing can miss a file that is being written, so a gap counts only if two listings show it.
     for (int listing = 0; listing < 2; ++listing) {
         const std::vector<ArchiveWindow> windows = TRY(repository.windows());
         point =
@@ -74,10 +74,9 @@ Result<RestorePoint> find_restore_point(const Repository& repository, const std:
     }
     if (!until) return point;
     return missing()
-        .detail(fmt::format("The last before it is {}.", moment_text(point.time())))
+        .detail(fmt::format("The latest earlier restore point is {}.", moment_text(point.time())))
         .hint(
-            "Ask for that. Nothing was committed between the two, or it was not archived, or not "
-            "yet.");
+            "Restore to that point instead. Either nothing was committed between the two times, or the commits have not been archived.");
 }
 
 Status replay_archive(const Repository& repository, const RestorePoint& point,
@@ -93,7 +92,7 @@ Status replay_archive(const Repository& repository, const RestorePoint& point,
             TRY(cancel.check());
             return read_versions(file.versions, window, each);
         };
-        // Versions are in no order: first all go that have ended, then those come that last.
+        // Versions are unordered, so first delete all that have ended, then write those that are still live.
         const Timestamp last = std::min(point.until, window.to);
         TRY(for_each_version([&](const VersionLife& version) {
             return version.end <= last ? reader.change(version.key, std::nullopt) : Status();

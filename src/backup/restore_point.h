@@ -5,38 +5,42 @@
 
 namespace aerolith {
 
-/// A moment that can be restored: a backup, and the archive from there on.
+/// A target for point-in-time recovery: a backup and the archive windows to replay on top of it.
 struct RestorePoint {
     Manifest backup;
     std::vector<ArchiveWindow> windows = {};
-    Timestamp until = backup.snapshot;  ///< the commits at or below it
+    Timestamp until = backup.snapshot;  ///< commits up to this timestamp are restored
 
-    /// Microseconds of Unix.
+    /// Returns the time of the restore point as Unix time in microseconds.
     std::int64_t time() const { return std::max(backup.taken_at, until.wall_micros()); }
 };
 
-/// As far as the archive leads on from the backup, but not beyond `until`.
+/// Returns the latest point, not after `until`, that `windows` can reach from `backup` without a gap.
 RestorePoint roll_forward(Manifest backup, const std::vector<ArchiveWindow>& windows,
                           Timestamp until = VersionLife::kOpenEnd);
 
-/// `backup`: from that one; empty: from the newest that is not later. Without `until`: of a backup that is
-/// named, its own moment; else the last there is. 22023: the repository does not have the moment.
-/// XX001: the last moment is wanted, but the archive after the backup has a gap.
+/// Returns the restore point for the time `until`, based on the named `backup` or, if that is empty, on the newest
+/// backup not after `until`. Without `until`, returns the snapshot of the named backup, or the latest possible point if
+/// `backup` is empty.
+/// Fails with 22023 if the repository does not cover `until`. Fails with XX001 if the latest point is requested and the
+/// archive has a gap after the backup.
 Result<RestorePoint> find_restore_point(const Repository& repository, const std::string& backup,
                                         std::optional<Timestamp> until);
 
-/// Who applies it in order to the rows of the backup has those of the point.
+/// Callbacks for replay_archive(). Applying the changes in order to the backup's rows yields the rows at the restore
+/// point.
 struct ArchiveReader {
     std::function<Status(const ArchiveFile& file)> begin_file = [](const ArchiveFile&) {
         return Status();
     };
-    /// No row: the key has none, if it had one.
+    /// Receives the new row of a key, or `nullopt` if the key is deleted. A deleted key need not exist.
     std::function<Status(std::string_view key, std::optional<std::string_view> row)> change;
 };
+/// Reads the archive windows of `point` in order and passes the changes up to `point.until` to `reader`.
 Status replay_archive(const Repository& repository, const RestorePoint& point,
                       const ArchiveReader& reader, CancelToken& cancel);
 
-/// "2026-12-27 03:15:00.123+00", of microseconds of Unix.
+/// Formats Unix time in microseconds like "2026-12-27 03:15:00.123+00".
 std::string moment_text(std::int64_t time);
 
 }  // namespace aerolith

@@ -14,7 +14,7 @@ std::string environment(const char* name, std::string_view otherwise = {}) {
     return std::string(value && *value ? value : otherwise);
 }
 
-/// As the signature has it; libcurl signs a URL as it is.
+/// Percent-encodes as Signature Version 4 requires, because libcurl signs the URL as given.
 std::string uri_encoded(std::string_view text, bool keeps_slashes) {
     std::string encoded;
     for (const unsigned char c : text) {
@@ -25,7 +25,7 @@ std::string uri_encoded(std::string_view text, bool keeps_slashes) {
     return encoded;
 }
 
-/// The texts of all elements of that name; those that are asked for have no attributes.
+/// Returns the text of every XML element with the given name. The elements used here have no attributes.
 std::vector<std::string_view> xml_texts(std::string_view xml, std::string_view element) {
     const std::string tag = fmt::format("<{}>", element);
     std::vector<std::string_view> texts;
@@ -74,7 +74,7 @@ class S3Store final : public ObjectStore {
             const std::vector<std::string_view> is_truncated = xml_texts(page, "IsTruncated");
             if (!is_truncated.empty() && is_truncated.front() == "false") break;
             if (names.size() == before || (before > 0 && names.back() <= names[before - 1]))
-                return error(SqlState::kIoError, "{} does not list its files as S3 does",
+                return error(SqlState::kIoError, "could not list files in {}: the response is not a valid S3 listing",
                              bucket_url_);
         }
         std::ranges::sort(names);
@@ -88,11 +88,11 @@ class S3Store final : public ObjectStore {
 
   private:
     struct Answer {
-        long status = 0;  // 0: there was none, and `body` says why
+        long status = 0;  // 0 if there was no response; `body` then holds the error
         std::string body;
     };
 
-    /// Again, for about half a minute, while the fault is the server's or the network's.
+    /// Sends a request. Retries server and network errors for about half a minute.
     Result<std::string> ask(std::string_view method, const std::string& target,
                             std::string_view body = {}) const {
         constexpr int kAttempts = 7;
@@ -161,7 +161,7 @@ class S3Store final : public ObjectStore {
         return answer;
     }
 
-    /// Nothing may be thrown through libcurl.
+    /// Exceptions must not propagate through libcurl.
     static std::size_t receive(char* bytes, std::size_t, std::size_t size, void* body) noexcept {
         try {
             static_cast<std::string*>(body)->append(bytes, size);
@@ -195,7 +195,7 @@ Result<std::unique_ptr<ObjectStore>> open_s3_store(std::string_view place, Cance
     if (!store->has_credentials())
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "the server has no credentials for S3")
-            .hint("Start it with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in its environment.");
+            .hint("Start the server with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in its environment.");
     return std::unique_ptr<ObjectStore>(std::move(store));
 }
 

@@ -21,9 +21,9 @@ Status stage_rows(BackupRun& run, const RestorePoint& point,
         parts.push_back(&part);
         found.insert(storage_of(part.span.start));
     }
-    // One of the whole cluster lacks only what was made later, which is all in the archive.
+    // A cluster backup lacks only storages that were created later, and the archive has all their rows.
     if (!point.backup.scope.empty() && found.size() < storages.size())
-        return error(SqlState::kUndefinedTable, "this backup is only of {}", point.backup.scope);
+        return error(SqlState::kUndefinedTable, "this backup contains only {}", point.backup.scope);
     run.job.progress(0, parts.size() + point.windows.size());
     for (const BackupPart* part : parts) {
         TRY(run.cancel.check());

@@ -13,7 +13,7 @@
 namespace aerolith {
 namespace {
 
-/// What one thread does at a time: keys that no backup has yet, or parts of the previous one.
+/// A unit of work for one thread: either keys that no backup covers yet, or parts of the previous backup.
 struct Span {
     KeySpan keys;
     std::uint64_t first_part = 0, parts = 0;
@@ -28,8 +28,8 @@ std::uint64_t source_of(const MvccStore& store) {
 }
 
 struct BackupProgress {
-    std::string newest;  // backup at the place when this one began
-    Manifest manifest;   // with the parts of the spans that are done
+    std::string newest;  // the newest backup in the repository when this one began
+    Manifest manifest;  // holds the parts of the finished spans
     std::vector<Span> spans;
     std::uint64_t done = 0;
 
@@ -55,7 +55,7 @@ class BackupTaker {
         TRY(failpoint("backup.snapshot_taken", run_.cancel));
         TRY(write_parts());
         TRY(failpoint("backup.data_written", run_.cancel));
-        // A node that takes over another's state ends its sessions: rows may have been missed.
+        // Installing a snapshot from another node cancels all sessions. In that case the scan may have missed rows.
         TRY(run_.cancel.check());
         TRY(run_.repository.write_manifest(manifest_));
         return std::move(manifest_);
@@ -71,14 +71,14 @@ class BackupTaker {
         TRY(choose_moment());
         if (manifest_.name <= newest)
             return error(SqlState::kObjectNotInPrerequisiteState,
-                         "backup \"{}\" is not older than this one would be", newest)
-                .hint("Look at the clock of this node, and of the one that took it.");
+                         "cannot take a backup: existing backup \"{}\" is not older than the current time", newest).hint("Check the clocks of this node and of the node that took that backup.");
         manifest_.compared_at = since_ ? compared_at_ : manifest_.taken_at;
         progress_.spans = TRY(plan_spans());
         return job_.save(progress_);
     }
 
-    /// A path may be of another machine now, and a later backup may have removed what this one had.
+    /// Returns whether the checkpoint is usable. A file:// path may now refer to another machine, and a later backup
+    /// may have deleted this one's files.
     Result<bool> can_go_on(const std::string& newest) {
         if (progress_.spans.empty() || progress_.newest != newest) return false;
         for (const Span& span : progress_.spans)
@@ -113,7 +113,7 @@ class BackupTaker {
             return read.take_error();  // unsupported format
         if (is_full) return {};
         if (!read.ok()) {
-            run_.warnings.push_back("this backup is a full one: " + read.error().message());
+            run_.warnings.push_back("taking a full backup because the previous backup is unreadable: " + read.error().message());
             return {};
         }
         constexpr std::chrono::microseconds kTrusted = std::chrono::days(7);
@@ -139,15 +139,15 @@ class BackupTaker {
             if (!TRY(read_sequences())) continue;
             if (!TRY(read_prepared_transactions(run_.storage.store())).empty())
                 run_.warnings.emplace_back(
-                    "transactions that are only prepared are not in the backup");
+                    "the backup does not include prepared transactions that have not been committed");
             return {};
         }
         return Error(SqlState::kSerializationFailure,
-                     "sequences are dropped or restarted faster than they can be read");
+                     "could not take a backup: sequences were repeatedly dropped or restarted while being read");
     }
 
-    /// They know no snapshots; read later, they are at least as far as the rows need. False: one has
-    /// gone meanwhile, and what it was is lost.
+    /// Sequences are not versioned. They are read after the snapshot, so they are at least as far advanced as the rows
+    /// require. Returns false if one was dropped in the meantime, which loses its state.
     Result<bool> read_sequences() {
         const std::map<SequenceId, std::int64_t> starts = sequences_of(catalogs_);
         manifest_.sequences.clear();
@@ -167,7 +167,7 @@ class BackupTaker {
     }
 
     static Error dropped_meanwhile() {
-        return Error(SqlState::kUndefinedObject, "what was to be backed up has been dropped");
+        return Error(SqlState::kUndefinedObject, "could not take a backup: a database or table to be backed up has been dropped");
     }
 
     Result<std::set<IndexId>> storages_in_scope() const {
@@ -177,7 +177,7 @@ class BackupTaker {
         for (const Oid oid : scope_.tables) {
             std::vector<RelationPtr> family = descendants_of(oid, catalog);
             if (!family.emplace_back(catalog.relation(oid))) return dropped_meanwhile();
-            // They come back row by row, which makes their indexes anew.
+            // Indexes are left out: tables are restored row by row, which rebuilds them.
             for (const RelationPtr& table : family)
                 if (!table->temporary) storages.insert({table->storage, table->overflow});
         }
@@ -185,7 +185,7 @@ class BackupTaker {
         return storages;
     }
 
-    /// Ascending.
+    /// Returns the key ranges to back up, in ascending order.
     Result<std::vector<KeySpan>> keys_in_scope() const {
         std::vector<KeySpan> keys;
         for (const IndexId storage : TRY(storages_in_scope())) {
@@ -200,7 +200,7 @@ class BackupTaker {
         return keys;
     }
 
-    /// Few changes of each make one file together.
+    /// If only written keys are scanned, groups consecutive parts so that their small layers share one file.
     void add_previous(std::uint64_t part, std::vector<Span>& spans) const {
         constexpr std::uint64_t kTogether = 16;
         if (!since_ || spans.empty() || spans.back().parts % kTogether == 0 ||
@@ -267,14 +267,14 @@ class BackupTaker {
         return parts;
     }
 
-    /// What cannot be read of the previous backup is written anew.
+    /// A part of the previous backup that cannot be read is rewritten in full.
     Result<std::vector<BackupPart>> compare(const BackupPart& previous, PartWriter& writer) {
         if (const Result<LayeredRows> rows = run_.repository.read_part(previous); rows.ok()) {
             if (std::optional<BackupPart> part = TRY(writer.write_changes(previous, *rows)))
                 return std::vector{std::move(*part)};
         } else {
             const std::lock_guard lock(warnings_mutex_);
-            run_.warnings.push_back("of the previous backup: " + rows.error().message());
+            run_.warnings.push_back("could not reuse a part of the previous backup: " + rows.error().message());
         }
         return writer.write_whole(previous.span);
     }
@@ -289,9 +289,10 @@ class BackupTaker {
     std::unique_ptr<Transaction> transaction_;
     Snapshot snapshot_;
     std::vector<CatalogPtr> catalogs_;
-    std::set<std::string> files_;  // of layers
+    std::set<std::string> files_;  // existing layer files
     std::vector<BackupPart> previous_;
-    std::optional<Timestamp> since_;  // its snapshot, if it need not be read
+    // Snapshot of the previous backup, if it need not be read and compared
+    std::optional<Timestamp> since_;
     std::int64_t compared_at_ = 0;
     BackupProgress progress_;
     Manifest& manifest_ = progress_.manifest;
@@ -302,9 +303,7 @@ class BackupTaker {
 
 Status check_same_scope(const Manifest& there, const BackupScope& scope) {
     if (there.scope == scope.text) return {};
-    return error(SqlState::kObjectNotInPrerequisiteState, "the backups there are of {}",
-                 there.scope.empty() ? "a whole cluster" : there.scope)
-        .hint("Give these another place.");
+    return error(SqlState::kObjectNotInPrerequisiteState, "cannot write a backup with a different scope to this location: it holds backups of {}", there.scope.empty() ? "a whole cluster" : there.scope).hint("Use a separate location for each scope.");
 }
 
 Result<Manifest> take_backup(BackupRun& run, const BackupTask& task, LastingJob& job) {

@@ -15,8 +15,8 @@ Status BackupRun::for_each_part(std::size_t parts,
     job.progress(first, parts);
     Pace pace(std::max(1u, std::thread::hardware_concurrency()), busy_share);
     std::atomic<std::size_t> next{first};
-    // In rounds, so that no thread of the pool is kept while the work rests. When it is about to, a
-    // round is one part, and the first is one for each thread.
+    // Work in rounds, so that no pool thread is held while the work is throttled. A throttled round handles one part,
+    // and the first round handles one part per thread.
     for (bool is_slow = busy_share < 1; next < parts;) {
         const Deadline end =
             Deadline::after(std::chrono::seconds(is_slow || next == first ? 0 : 1));
@@ -40,7 +40,7 @@ Status BackupRun::for_each_part(std::size_t parts,
 }
 
 Status lock_repository(Transaction& transaction, std::string_view place, bool writes) {
-    constexpr std::uint32_t kRepositoryLocks = 15100;  // the class of these objects
+    constexpr std::uint32_t kRepositoryLocks = 15100;  // lock class ID of repositories
     place = place.substr(0, place.find_last_not_of('/') + 1);
     TRY(transaction.lock_object(LockClass::kObject, kRepositoryLocks,
                                 load_little<std::uint32_t>(sha256(place).data()),
@@ -57,7 +57,7 @@ Status verify_backup(BackupRun& run, const RestorePoint& point) {
                           run.cancel);
 }
 
-/// Manifests go first: whenever it ends, each that is left is whole.
+/// Deletes the manifests first, so that every remaining backup is complete even if this is interrupted.
 static Status remove_expired(BackupRun& run, std::size_t kept) {
     const Repository& repository = run.repository;
     const std::vector<std::string> names = TRY(repository.backups());
@@ -74,7 +74,7 @@ static Status remove_expired(BackupRun& run, std::size_t kept) {
         TRY(repository.remove_manifest(*name));
     for (const std::string& layer : TRY(repository.layers())) {
         TRY(run.cancel.check());
-        // Later ones may be of a backup that is under way.
+        // Layers with later names may belong to a backup in progress.
         if (!needed.contains(layer) && !names.empty() && layer < names.back())
             TRY(repository.remove_layer(layer));
     }
@@ -83,7 +83,7 @@ static Status remove_expired(BackupRun& run, std::size_t kept) {
 
 void expire_backups(BackupRun& run, std::size_t kept) {
     if (const Status removed = remove_expired(run, kept); !removed.ok())
-        run.warnings.push_back("older backups were not removed: " + removed.error().message());
+        run.warnings.push_back("could not remove old backups: " + removed.error().message());
 }
 
 }  // namespace aerolith

@@ -10,7 +10,7 @@
 
 namespace aerolith {
 
-/// Privileges by the bits PostgreSQL gives them; `kAclLetters` names them in this order.
+/// A bit mask of privileges, using PostgreSQL's bit positions. `kAclLetters` lists their letters in bit order.
 using Privileges = std::uint16_t;
 namespace privilege {
 inline constexpr Privileges kInsert = 1 << 0, kSelect = 1 << 1, kUpdate = 1 << 2, kDelete = 1 << 3,
@@ -20,7 +20,7 @@ inline constexpr Privileges kInsert = 1 << 0, kSelect = 1 << 1, kUpdate = 1 << 2
 }
 inline constexpr std::string_view kAclLetters = "arwdDxtXUCTc";
 
-/// What one role granted another.
+/// The privileges that one role granted to another (PostgreSQL's aclitem).
 struct AclItem {
     Oid grantee = kInvalidOid;  // 0: PUBLIC
     Oid grantor = kInvalidOid;
@@ -31,7 +31,7 @@ struct AclItem {
 };
 using Acl = std::vector<AclItem>;
 
-/// Stored by value in BuiltInAcl: add new kinds at the end.
+/// The kinds of objects that have an ACL. BuiltInAcl stores the numeric value, so add new kinds at the end.
 enum class AclKind : std::uint8_t {
     kTable,
     kSequence,
@@ -47,12 +47,15 @@ enum class AclKind : std::uint8_t {
     kForeignServer,
 };
 
-/// What the objects of a kind that a role makes begin with: a row of pg_default_acl.
+/// The initial privileges of the objects of one kind that a role creates (ALTER DEFAULT PRIVILEGES): a row of
+/// pg_default_acl.
 struct DefaultAcl {
     Oid oid = kInvalidOid;
     Oid role = kInvalidOid;
-    Oid schema = kInvalidOid;  // invalid: anywhere, in place of default_acl(); else added to that
-    char object_type = 'r';    // r S f T n
+    // If invalid, `acl` applies in all schemas and replaces default_acl(). Otherwise it applies in this schema and is
+    // added to the database-wide default.
+    Oid schema = kInvalidOid;
+    char object_type = 'r';  // pg_default_acl.defaclobjtype: r, S, f, T or n
     Acl acl;
 
     bool operator==(const DefaultAcl&) const = default;
@@ -68,15 +71,16 @@ struct BuiltInAcl {
     bool operator==(const BuiltInAcl&) const = default;
 };
 
-/// Every privilege there is for the kind.
+/// Returns all privileges that apply to objects of `kind`.
 Privileges all_privileges(AclKind kind);
-/// What holds while nothing was granted or revoked.
+/// Returns the ACL of an object on which no GRANT or REVOKE has been run.
 Acl default_acl(AclKind kind, Oid owner);
 inline Acl effective_acl(const std::optional<Acl>& acl, AclKind kind, Oid owner) {
     return acl ? *acl : default_acl(kind, owner);
 }
-/// "SELECT"; 0: no such privilege. Takes any case.
+/// Returns the privilege with a name such as "SELECT" (case-insensitive), or 0 if there is none.
 Privileges privilege_named(std::string_view name);
+/// Returns the SQL name of a single privilege, or an empty string if `one` is not exactly one privilege.
 std::string_view privilege_name(Privileges one);
 
 }  // namespace aerolith

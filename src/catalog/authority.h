@@ -7,7 +7,8 @@
 
 namespace aerolith {
 
-/// Who may do what in a database, as its catalog says. Superusers may do everything.
+/// Checks privileges and role membership against the catalog of one database. Superusers pass every check. The catalog
+/// must outlive this object.
 class Authority {
   public:
     Authority(const Catalog& catalog, Oid database) : catalog_(catalog), database_(database) {}
@@ -19,29 +20,36 @@ class Authority {
     /// Checks EXECUTE on a function, or USAGE on a schema, type or language, built-in or not. An
     /// invalid `role` has the privileges of PUBLIC. Fails with 42501.
     Status require(Oid role, AclKind kind, Oid object) const;
-    /// Whether `role` may act as `group` without SET ROLE: it is it, or inherits it.
+    /// Returns whether `role` has the privileges of `group` without SET ROLE: it is `group`, inherits from it, or is a
+    /// superuser.
     bool acts_as(Oid role, Oid group) const;
-    /// Whether `role` belongs to `group`, inheriting or not.
+    /// Returns whether `role` is a direct or indirect member of `group`, with or without INHERIT. True for superusers.
     bool is_member(Oid role, Oid group) const;
-    /// The same, but a superuser belongs only to the roles that were granted to it.
+    /// Like is_member(), but a superuser is a member only of the roles that were granted to it.
     bool belongs_to(Oid role, Oid group) const { return reaches(role, group, false, 0); }
+    /// Returns whether `role` holds ADMIN OPTION on `group`, directly or through another role.
     bool is_admin_of(Oid role, Oid group) const;
-    /// Owns the object, or acts as its owner.
+    /// Returns whether `role` has the privileges of the role `owner`.
     bool owns(Oid role, Oid owner) const { return is_superuser(role) || acts_as(role, owner); }
 
+    /// Returns the privileges that `role` has through `acl`, including those of PUBLIC, of inherited roles, and of
+    /// pg_read_all_data and pg_write_all_data.
     Privileges granted(Oid role, const Acl& acl, AclKind kind) const;
-    /// Those it may grant on: all to owners and superusers.
+    /// Returns the privileges that `role` may grant to others. Owners and superusers may grant all.
     Privileges grantable(Oid role, const Acl& acl, Oid owner, AclKind kind) const;
+    /// Returns the privileges that `role` has on the object.
     Privileges on(Oid role, const RelationDescriptor& relation) const;
+    /// Returns the privileges granted on the column itself, excluding those on the whole table.
     Privileges on_column(Oid role, const RelationDescriptor& relation, std::int16_t column) const;
     Privileges on(Oid role, const SchemaDescriptor& schema) const;
-    /// The same in a session. Its temporary schema is open to whichever role the session takes on.
+    /// Returns the privileges on `schema` in a session whose temporary schema is named `temporary`. Every role has
+    /// USAGE on that schema, and CREATE if it has TEMPORARY on the database.
     Privileges on(Oid role, const SchemaDescriptor& schema, std::string_view temporary) const;
     Privileges on(Oid role, const DatabaseDescriptor& database) const;
     /// Returns whether the role may select every column of every row of the table.
     bool reads_all_of(Oid role, const RelationDescriptor& table) const;
 
-    /// "=r/postgres" and its kin, for relacl.
+    /// Formats an ACL item as PostgreSQL does in relacl, for example "=r/postgres".
     std::string item_text(const AclItem& item) const;
 
   private:
@@ -54,7 +62,7 @@ class Authority {
     Oid database_;
 };
 
-/// Owner, access list and comment of the schemas that every database begins with.
+/// Sets the owner, ACL and comment of a schema that exists in every new database.
 void give_initial_rights(SchemaDescriptor& schema);
 
 inline AclKind acl_kind(const RelationDescriptor& relation) {

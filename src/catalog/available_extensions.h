@@ -6,6 +6,7 @@
 
 namespace aerolith {
 
+/// Returns the extensions that CREATE EXTENSION can install, other than plpgsql.
 inline std::vector<AvailableExtension> available_extensions() {
     return {bloom_extension(),    btree_gin_extension(), btree_gist_extension(),
             citext_extension(),   hstore_extension(),    pg_stat_statements_extension(),
@@ -13,7 +14,7 @@ inline std::vector<AvailableExtension> available_extensions() {
             uuid_ossp_extension()};
 }
 
-/// Listed with them, but part of the server.
+/// Returns the entry for plpgsql, which is listed as an extension but is built into the server.
 inline AvailableExtension plpgsql_extension() {
     return {"plpgsql", "1.0", "PL/pgSQL procedural language", {}};
 }

@@ -24,11 +24,11 @@ struct ObjectUse {
     auto operator<=>(const ObjectUse&) const = default;
 };
 
-/// Stands for the table that an expression belongs to. Children and partitions share such
-/// expressions, so the tree does not contain the table's OID.
+/// Placeholder OID for the table that an expression belongs to (its "own table"). Child tables and partitions share
+/// such expressions, so the tree does not contain the table's OID.
 inline constexpr Oid kOwnRow = kInvalidOid;
 
-/// A column as a tree knows it: its number, and its name when the tree was bound.
+/// A column referenced by a BoundTree: its number, and its name when the tree was bound.
 struct BoundColumn {
     std::int16_t number = 0;
     std::string name;
@@ -57,7 +57,7 @@ struct BoundTree {
         kIdentity,  ///< the default of an identity column
         kGenerated,
         kCheck,
-        kKey,  ///< of an index or a partitioned table
+        kKey,  ///< a key expression of an index or a partitioned table
         kIndexPredicate,
         kPolicy,
         kTriggerCondition,
@@ -104,8 +104,8 @@ bool depends_on(const StoredTree& tree, ObjectUse used, Oid own_table = kInvalid
 /// Returns the numbers of the own table's columns that `tree` (which may be null) names.
 std::vector<std::int16_t> own_columns(const StoredTree& tree);
 
-/// Returns an expression of table `from` as one of table `to`, whose columns have the same names
-/// and types but may have other numbers. Returns null for null.
+/// Converts an expression of table `from` into one of table `to`, whose columns have the same names and types but may
+/// have different numbers. Returns null if `tree` is null.
 StoredTree renumbered(const StoredTree& tree, const RelationDescriptor& from,
                       const RelationDescriptor& to);
 

@@ -6,10 +6,11 @@
 #include "catalog/catalog.h"
 #include "catalog/virtual_table.h"
 
-/// Privileges on the objects that are compiled into the server. Each has an initial rule
-/// (tables/access.def), and GRANT and REVOKE store a list per database that replaces it. Thread-safe.
+/// Privileges on the objects that are compiled into the server. Each object has an initial rule (tables/access.def).
+/// GRANT and REVOKE store an ACL per database that overrides the rule. Thread-safe.
 namespace aerolith {
 
+/// Specifies which roles may use a built-in function, system table or setting in a new database.
 enum class BuiltInRule : std::uint8_t {
     kUndeclared,  ///< a function counts as kInternal, a table as kSuperuser, a setting as kSettings
     kInternal,    ///< a function that SQL cannot name, not even as a superuser
@@ -21,6 +22,7 @@ enum class BuiltInRule : std::uint8_t {
     kPublic,
 };
 
+/// Each returns the rule declared in tables/access.def, or kUndeclared if there is none.
 BuiltInRule function_rule(Oid function);
 BuiltInRule relation_rule(const VirtualTable& table);
 BuiltInRule setting_rule(std::string_view name);
@@ -47,25 +49,25 @@ struct Language {
     std::string_view name;
     bool is_trusted;  ///< if false, only superusers may use it
 };
-/// Returns null if there is no such language.
+/// Returns the procedural language, or null if it does not exist.
 const Language* find_language(std::string_view name);
 const Language* find_language(Oid oid);
 
-/// Returns the list of a new database; nullopt stands for default_acl(). `kind` is kFunction,
-/// kTable, kLanguage or kType.
+/// Returns the ACL that the object has in a new database; nullopt means default_acl(). `kind` is kFunction, kTable,
+/// kLanguage or kType.
 std::optional<Acl> initial_built_in_acl(AclKind kind, Oid object);
-/// Returns the list that GRANT or REVOKE stored; null if the initial one applies.
+/// Returns the ACL that GRANT or REVOKE stored, or null if the initial ACL applies.
 const Acl* changed_built_in_acl(const Catalog& catalog, AclKind kind, Oid object,
                                 std::int16_t column = 0);
-/// Returns the list in force; nullopt stands for default_acl().
+/// Returns the object's current ACL; nullopt means default_acl().
 std::optional<Acl> built_in_acl(const Catalog& catalog, AclKind kind, Oid object);
-/// Stores a list in the descriptor of pg_catalog; nullopt restores the initial list.
+/// Stores the object's ACL in the descriptor of pg_catalog; nullopt restores the initial ACL.
 void set_built_in_acl(SchemaDescriptor& pg_catalog, AclKind kind, Oid object, std::int16_t column,
                       const std::optional<Acl>& acl);
-/// Returns "function pg_sleep(double precision)", "table pg_proc" and so on.
+/// Returns the object's description for messages, such as "function pg_sleep(double precision)" or "table pg_proc".
 std::string describe(const BuiltInAcl& entry);
 
-/// Describes a system table like a user's: its name, owner, columns and access lists.
+/// Builds a RelationDescriptor for a system table, with its name, owner, columns and ACLs.
 RelationDescriptor system_relation(const VirtualTable& table, const Catalog& catalog);
 
 }  // namespace aerolith

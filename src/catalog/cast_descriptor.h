@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Has no schema and no owner; its name is cast_name().
+/// A user-defined cast. It has no schema and no owner; its name is cast_name().
 struct CastDescriptor : ObjectHead {
     static constexpr char kClass = 'c';    // on disk: never change
     static constexpr Oid kCatalog = 2605;  // pg_cast

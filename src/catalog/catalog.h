@@ -13,7 +13,7 @@
 
 namespace aerolith {
 
-/// OIDs every database has (PostgreSQL's).
+/// Fixed OIDs that exist in every database. Objects that PostgreSQL also has use its OIDs.
 inline constexpr Oid kBootstrapRole = 10;
 inline constexpr Oid kPgCatalogSchema = 11;
 inline constexpr Oid kPublicSchema = 2200;
@@ -23,7 +23,8 @@ inline constexpr Oid kTemplate1Database = 1;
 inline constexpr Oid kTemplate0Database = 4;
 inline constexpr Oid kPostgresDatabase = 5;
 
-/// Tells apart what two objects were at the same place in memory: a copy is another one.
+/// A process-wide unique ID. A copy gets a new ID, so it distinguishes objects that occupy the same address at
+/// different times.
 class ObjectNumber {
   public:
     ObjectNumber();
@@ -35,8 +36,8 @@ class ObjectNumber {
     std::uint64_t value_;
 };
 
-/// The catalog of one database, with the shared databases and roles, as of one moment. Immutable; a
-/// change makes a copy that shares the descriptors.
+/// A snapshot of the catalog of one database, including the cluster-wide databases and roles. Immutable once published:
+/// a change creates a copy that shares the unchanged descriptors. Lookups return null if the object does not exist.
 class Catalog {
   public:
     const DatabaseDescriptor* find_database(std::string_view name) const;
@@ -44,22 +45,24 @@ class Catalog {
     const SchemaDescriptor* schema(Oid oid) const;
     const RoleDescriptor* find_role(std::string_view name) const;
     const RoleDescriptor* role(Oid oid) const;
-    /// A table, view or sequence; null: none. Indexes have their own look-up.
+    /// Returns the table, view or sequence, or null if it does not exist. Use find_index() for indexes.
     RelationPtr find_relation(Oid schema, std::string_view name) const;
     RelationPtr relation(Oid oid) const;
+    /// An index and its table. Both are null if the index does not exist.
     struct IndexPlace {
         RelationPtr table;
         const IndexDescriptor* index = nullptr;
     };
     IndexPlace find_index(Oid schema, std::string_view name) const;
     IndexPlace index(Oid oid) const;
-    /// The same with the keys of system tables, which can only be looked at.
+    /// Like index(), but also finds the indexes of system tables, which exist only to be listed in the system catalogs.
     IndexPlace listed_index(Oid oid) const;
+    /// Returns the statistics collected by ANALYZE, or null if there are none.
     TableStatisticsPtr statistics(Oid table) const;
-    /// The tables that name it as a parent, the oldest first.
+    /// Returns the direct inheritance children or partitions of `table`, in OID order.
     std::span<const Oid> children(Oid table) const;
 
-    /// By OID, and by schema and name.
+    /// Returns all objects of one kind, indexed by OID and by schema and name.
     template <class Object>
     const ObjectTable<Object>& objects() const {
         return std::get<ObjectTable<Object>>(objects_);
@@ -68,24 +71,26 @@ class Catalog {
     const ObjectTable<TypeDescriptor>& types() const { return objects<TypeDescriptor>(); }
     const ObjectTable<OwnOperator>& operators() const { return objects<OwnOperator>(); }
     const ObjectTable<CastDescriptor>& casts() const { return objects<CastDescriptor>(); }
-    /// Calls `visit(descriptor)` for the objects of all kinds of ObjectTables.
+    /// Calls `visit(descriptor)` for every object of every kind in ObjectTables.
     void for_each_object(auto&& visit) const {
         for_each_table(objects_, [&](const auto& table) {
             for (const auto& [oid, object] : table) visit(descriptor_of(*object));
         });
     }
-    /// The same for one of them, if it is there.
+    /// Calls `visit(descriptor)` for the object in ObjectTables that has this OID, if there is one.
     void with_object(Oid oid, auto&& visit) const {
         for_each_table(objects_, [&](const auto& table) {
             if (const auto object = table.find(oid)) visit(descriptor_of(*object));
         });
     }
-    /// The system table that shows such an object; invalid: there is none with this OID.
+    /// Returns the OID of the system catalog (such as pg_proc) that lists the object, or kInvalidOid if ObjectTables
+    /// has no such object.
     Oid catalog_of(Oid object) const;
-    /// Built in, or made by somebody; null: none.
+    /// Returns the built-in or user-defined function, or null if it does not exist.
     const ScalarFunction* function(Oid oid) const;
+    /// Returns the built-in or user-defined cast, or null if there is none.
     const CastSpec* cast(Oid source, Oid target) const;
-    /// The relation whose rows have this type; null: none.
+    /// Returns the relation whose row type is `row_type`, or null if there is none.
     RelationPtr relation_of_type(Oid row_type) const;
 
     const std::map<Oid, DatabasePtr>& databases() const { return databases_; }
@@ -93,7 +98,7 @@ class Catalog {
     const std::map<Oid, RolePtr>& roles() const { return roles_; }
     const SharedMap<Oid, RelationPtr>& relations() const { return relations_; }
 
-    /// Building: only before the catalog is published.
+    /// Mutators. They may be called only before the catalog is published.
     void add(DatabasePtr database);
     void add(SchemaPtr schema);
     void add(RolePtr role);
@@ -116,12 +121,12 @@ class Catalog {
     }
     void remove_statistics(Oid table) { statistics_.erase(table); }
     void set_version(std::uint64_t version) { version_ = version; }
-    /// Plans name the version they were made for; 0: of one transaction only.
+    /// Returns the catalog version, which plans record. 0 means that the catalog is private to one transaction.
     std::uint64_t version() const { return version_; }
-    /// Of no other catalog in this process.
+    /// Returns an ID that no other Catalog object in this process has.
     std::uint64_t number() const { return number_.value(); }
     void set_read_at(std::uint64_t timestamp) { read_at_ = timestamp; }
-    /// What was committed up to this timestamp (storage/timestamp.h) is in it.
+    /// Returns the timestamp (storage/timestamp.h) up to which committed changes are included.
     std::uint64_t read_at() const { return read_at_; }
 
   private:

@@ -15,21 +15,20 @@
 
 namespace aerolith {
 
-/// Prefix of all keys of one index: its storage identity. TRUNCATE gives an index a new one.
+/// The storage ID of an index, which is the prefix of all its keys. TRUNCATE assigns a new one.
 using IndexId = std::uint32_t;
 
-/// What is known of a database, schema, relation or role. Immutable once published; shared by
-/// pointer.
-/// What CREATE EXTENSION has made of an AvailableExtension.
+/// An installed extension: the result of CREATE EXTENSION for an AvailableExtension.
 struct ExtensionDescriptor {
     Oid oid = kInvalidOid;
     std::string name;
     Oid schema = kInvalidOid;
     Oid owner = kInvalidOid;
     std::string comment;
-    std::vector<Oid> members;  // of catalog/object_kinds.h
+    std::vector<Oid> members;  // OIDs of its objects (catalog/object_kinds.h)
 };
 
+/// The definition of a database. Like all descriptors, it is immutable once published and is shared by pointer.
 struct DatabaseDescriptor {
     Oid oid = kInvalidOid;
     std::string name;
@@ -37,22 +36,22 @@ struct DatabaseDescriptor {
     bool allow_connections = true;
     bool is_template = false;
     std::int32_t connection_limit = -1;
-    std::optional<Acl> acl;  // nullopt: the default
+    std::optional<Acl> acl;  // nullopt: default_acl()
     std::string comment;
-    std::vector<std::string> settings;  // of sessions that begin, "name=value"
-    /// The comment on the extension plpgsql; nullopt: it was dropped.
+    std::vector<std::string> settings;  // defaults for new sessions, as "name=value"
+    /// The comment on the extension plpgsql, or nullopt if the extension was dropped.
     std::optional<std::string> plpgsql = "PL/pgSQL procedural language";
     std::vector<DefaultAcl> default_acls;
     std::vector<ExtensionDescriptor> extensions;
 };
 
-/// What every object of a schema has.
+/// The fields common to all objects in a schema.
 struct ObjectHead {
     Oid oid = kInvalidOid;
     Oid schema = kInvalidOid;
     std::string name;
     Oid owner = kInvalidOid;
-    std::optional<Acl> acl;  // nullopt: the default
+    std::optional<Acl> acl;  // nullopt: default_acl()
     std::string comment;
 };
 
@@ -62,19 +61,21 @@ struct SchemaDescriptor {
     Oid owner = kInvalidOid;
     std::optional<Acl> acl;
     std::string comment;
-    /// Only in pg_catalog, for all built-in objects of the database; sorted by kind, object, column.
+    /// The changed ACLs of all built-in objects of the database, sorted by kind, object and column. Only pg_catalog has
+    /// any.
     std::vector<BuiltInAcl> built_in_acls = {};
 };
 
+/// A role's membership in another role: a row of pg_auth_members.
 struct Membership {
     Oid role = kInvalidOid;  // the group
     Oid grantor = kInvalidOid;
     bool admin = false;
 };
 
-/// What sessions of a role begin with.
+/// Default settings for the sessions of a role (ALTER ROLE ... SET).
 struct RoleSettings {
-    Oid database = kInvalidOid;         // invalid: in any
+    Oid database = kInvalidOid;  // invalid: all databases
     std::vector<std::string> settings;  // "name=value"
 };
 
@@ -89,11 +90,11 @@ struct RoleDescriptor {
     bool replication = false;
     bool bypass_row_security = false;
     std::int32_t connection_limit = -1;
-    std::string password;                     // SCRAM-SHA-256 verifier or MD5 hash, empty: none
-    std::optional<std::int64_t> valid_until;  // a timestamptz; nullopt: for ever
+    std::string password;  // SCRAM-SHA-256 verifier or MD5 hash; empty if there is no password
+    std::optional<std::int64_t> valid_until;  // a timestamptz; nullopt: never expires
     std::vector<Membership> member_of;
     std::string comment;
-    std::vector<RoleSettings> settings;  // in the order of their databases
+    std::vector<RoleSettings> settings;  // sorted by database
 };
 
 struct ColumnDescriptor {
@@ -106,29 +107,30 @@ struct ColumnDescriptor {
     char generated = 0;  // 's' stored: default_value computes it
     Oid default_oid = kInvalidOid;
     StoredTree default_value;
-    /// The value (value_bytes.h) in rows that were written before the column was added; nullopt: NULL.
+    /// The column's value (value_bytes.h) in rows that were written before the column was added. nullopt means NULL.
     std::optional<std::string> missing_value;
-    std::optional<Acl> acl;  // beside the table's
+    std::optional<Acl> acl;  // in addition to the table's ACL
     std::string comment;
     std::int16_t statistics_target = -1;  // pg_attribute.attstattarget; -1: the default
-    char storage = 0;                     // pg_attribute.attstorage; 0: its type's
+    char storage = 0;  // pg_attribute.attstorage; 0: the type's default
     char compression = 0;                 // pg_attribute.attcompression
-    bool is_local = true;                 // false: the table has it only because a parent has
-    std::string collation = {};           // see types/text/collation.h; empty: its type's
+    bool is_local = true;  // false if the column is only inherited
+    std::string collation = {};  // see types/text/collation.h; empty: the type's default
 };
 
+/// A key column of an index or a partition key.
 struct IndexColumn {
-    std::int16_t number = 0;  // 0: an expression
+    std::int16_t number = 0;  // attnum; 0 for an expression
     StoredTree expression;
     Type type;
     bool descending = false;
     bool nulls_first = false;
     std::string operator_class;  // of an inverted index; empty: the type's default
-    std::string collation = {};  // as written
+    std::string collation = {};  // as written in the definition
 
-    /// What the entries have for a value; see key_forms.h.
+    /// How a value is represented in index entries; see key_forms.h.
     enum class Form : std::uint8_t {
-        kPlain,     ///< the value, in the order of its type; texts are in the order of their bytes
+        kPlain,  ///< the value, in its type's order; strings are ordered bytewise
         kCollated,  ///< the ICU sort key of `sort_collation`, and then the value
         kSpatial,   ///< a SpatialKey
         kTerms,     ///< a GiST index that is stored as an inverted one
@@ -141,14 +143,14 @@ struct IndexDescriptor {
     Oid oid = kInvalidOid;
     IndexId storage = 0;
     std::string name;
-    bool unique = false;  // at any time: not of a deferrable constraint
+    bool unique = false;  // enforced immediately; false for a deferrable constraint
     bool primary = false;
     bool nulls_not_distinct = false;
-    Oid constraint = kInvalidOid;  // of the constraint it enforces
+    Oid constraint = kInvalidOid;  // the constraint that the index enforces, if any
     std::vector<IndexColumn> columns;
     std::vector<std::int16_t> included;
-    /// The names in pg_attribute of `columns` and `included`, which renaming a table's column does
-    /// not change. If empty, they are the present names; see index_attribute_names().
+    /// The pg_attribute names of `columns` and `included`, which do not change when a table column is renamed. If
+    /// empty, the current column names apply; see index_attribute_names().
     std::vector<std::string> attribute_names;
     /// Whether entries hold the values of `included`. False for a primary key, also during REINDEX.
     bool stores_included = false;
@@ -156,12 +158,12 @@ struct IndexDescriptor {
     std::vector<std::string> options;  // WITH (...), "name=value"
     std::string comment;
     std::string method = "btree";  // see index_methods.h
-    /// pg_index.indisvalid: false while CREATE INDEX CONCURRENTLY fills it and after it has failed.
-    /// Whoever writes rows keeps their entries, and nobody reads them.
+    /// pg_index.indisvalid. False while CREATE INDEX CONCURRENTLY builds the index, and after that has failed. Writers
+    /// maintain an invalid index, but queries do not read it.
     bool valid = true;
-    Oid parent = kInvalidOid;  // the index of a partitioned table that it is a partition of
-    bool clustered = false;    // the one that CLUSTER takes when it is told none
-    /// Not stored: an old snapshot is in use that does not show its entries.
+    Oid parent = kInvalidOid;  // the partitioned index that this index is a partition of
+    bool clustered = false;  // CLUSTER uses this index when none is specified
+    /// True if the snapshot in use predates the index entries and cannot see them. Not persisted.
     bool too_new = false;
 };
 
@@ -175,26 +177,29 @@ struct ConstraintDescriptor {
     Oid index = kInvalidOid;
     bool no_inherit = false;
     bool validated = true;
-    // Of a foreign key:
+    // Foreign keys only:
     Oid referenced_table = kInvalidOid;
     std::vector<std::int16_t> referenced_columns;
     char match_type = 's';  // pg_constraint.confmatchtype: s simple, f full
     char on_update = 'a';   // a no action, r restrict, c cascade, n set null, d set default
     char on_delete = 'a';
-    std::vector<std::int16_t> set_columns;  // those that ON DELETE SET ... changes; empty: all
+    // The columns that ON DELETE SET ... changes; empty: all
+    std::vector<std::int16_t> set_columns;
     bool deferrable = false;
     bool deferred = false;
     std::string comment;
-    bool is_local = true;      // as a column's
-    Oid parent = kInvalidOid;  // of a partition's key or foreign key: the partitioned table's
-    /// Of an exclusion constraint that is not a unique key: one for each column of its index.
+    bool is_local = true;  // false if the constraint is only inherited
+    // For a partition's key or foreign key: the partitioned table's constraint
+    Oid parent = kInvalidOid;
+    /// One operator per index column, for an exclusion constraint that is not equivalent to a unique key.
     std::vector<std::string> operators = {};
 
-    /// Whether it is a key that no unique index keeps: rows are looked at when a statement has ended.
+    /// Returns whether the constraint is checked after the statement instead of by a unique index. True for deferrable
+    /// keys and for exclusion constraints with `operators`.
     bool is_checked_late() const {
         return ((kind == 'p' || kind == 'u') && deferrable) || !operators.empty();
     }
-    /// Whether the children of its table have it, too.
+    /// Returns whether child tables inherit the constraint.
     bool is_inheritable() const { return kind == 'c' && !no_inherit; }
 };
 
@@ -212,40 +217,40 @@ struct TriggerDescriptor {
     std::vector<std::string> arguments;
     std::string old_table, new_table;  // REFERENCING
     char enabled = 'O';  // pg_trigger.tgenabled: O origin, D disabled, R replica, A always
-    Oid constraint = kInvalidOid;  // of CREATE CONSTRAINT TRIGGER
+    Oid constraint = kInvalidOid;  // set by CREATE CONSTRAINT TRIGGER
     Oid referenced_table = kInvalidOid;
     bool deferrable = false;
     bool deferred = false;
     std::string comment;
-    Oid parent = kInvalidOid;  // the trigger of a partitioned table that it is a copy of
+    Oid parent = kInvalidOid;  // the partitioned table's trigger that this one was cloned from
 
     bool has_transition_table() const { return !old_table.empty() || !new_table.empty(); }
 };
 
-/// Of row-level security: which rows some roles see, and which they may write.
+/// A row-level security policy: which rows the given roles may read and write.
 struct PolicyDescriptor {
     Oid oid = kInvalidOid;
     std::string name;
     char command = '*';  // pg_policy.polcmd: r select, a insert, w update, d delete, * all
     bool permissive = true;
-    std::vector<Oid> roles;  // empty: everybody
+    std::vector<Oid> roles;  // empty: PUBLIC
     StoredTree visible;      // USING
     StoredTree writable;     // WITH CHECK
     std::string comment;
 };
 
-/// CREATE RULE
+/// A rewrite rule, defined by CREATE RULE.
 struct RuleDescriptor {
     Oid oid = kInvalidOid;
     std::string name;
-    std::uint8_t event = 0;  // one of TriggerDescriptor's
+    std::uint8_t event = 0;  // one of the event bits of TriggerDescriptor
     bool instead = false;
-    char enabled = 'O';  // as a trigger's
+    char enabled = 'O';  // same values as TriggerDescriptor::enabled
     StoredTree condition;
     std::vector<StoredTree> actions;
     std::string comment;
 
-    /// Whether it takes the place of all that the statement would do.
+    /// Returns whether this is an unconditional INSTEAD rule, which replaces the statement entirely.
     bool replaces() const { return instead && !condition; }
 };
 
@@ -257,11 +262,12 @@ struct SequenceDescriptor {
     std::int64_t maximum = 0;
     std::int64_t cache = 1;
     bool cycle = false;
-    /// Names the stored state; a restart that must roll back with its transaction gets a new one.
+    /// Identifies the sequence's stored state. A restart that must roll back with its transaction starts a new
+    /// generation.
     std::uint32_t generation = 0;
-    /// First value of this generation after ALTER SEQUENCE ... RESTART; nullopt: `start`.
+    /// The first value of this generation after ALTER SEQUENCE ... RESTART. nullopt means `start`.
     std::optional<std::int64_t> restart;
-    /// Column that owns it (serial, identity).
+    /// The column that owns the sequence (serial or identity), if any.
     Oid owner_table = kInvalidOid;
     std::int16_t owner_column = 0;
     bool is_identity = false;
@@ -269,27 +275,28 @@ struct SequenceDescriptor {
 
 /// How a table's rows are spread over shards.
 struct Sharding {
-    /// 0: rows lie in the order of their keys; else the hash that places them, see
-    /// storage/key_slot.h.
+    /// The hash function that assigns rows to slots (storage/key_slot.h). 0 means no hashing: rows are stored in key
+    /// order.
     std::uint8_t slot_hash = 0;
-    /// How many shards the slots are cut into; 0: nobody said.
+    /// The number of shards that the slots are divided into. 0 if unspecified.
     std::uint16_t shards = 0;
-    /// Table whose consensus groups it shares.
+    /// The table whose consensus groups this table shares, if any.
     Oid colocated_with = kInvalidOid;
 
     bool is_hashed() const { return slot_hash != 0; }
     bool operator==(const Sharding&) const = default;
 };
 
-/// What stands for a copy of a table's rows that ALTER TABLE makes while others write to the table.
+/// The state of an online table rewrite, in which ALTER TABLE copies the rows while other transactions write to the
+/// table.
 struct RowCopy {
-    /// Whoever changes a row notes its key here, behind the prefix.
+    /// The key prefix of the journal, in which writers record the key of every row they change.
     IndexId journal = 0;
-    /// The new rows', and what else it takes; all go when the copy is given up.
+    /// The key prefixes of the new rows and of the rewrite's other data. All are dropped if the rewrite is abandoned.
     std::vector<IndexId> storages;
 };
 
-/// PARTITION BY
+/// The PARTITION BY clause of a partitioned table.
 struct PartitionKey {
     char strategy = 'r';  // pg_partitioned_table.partstrat: l list, r range, h hash
     std::vector<IndexColumn> columns;
@@ -297,13 +304,13 @@ struct PartitionKey {
 
 /// One value of FOR VALUES.
 struct BoundValue {
-    /// In their order; NULL is only in lists.
+    /// Declared in sort order. kNull occurs only in list partitions.
     enum class Kind : std::uint8_t { kMinimum, kValue, kMaximum, kNull };
     Kind kind = Kind::kValue;
     std::string bytes;  // see value_bytes.h
 };
 
-/// Which rows of its parent a partition has.
+/// The FOR VALUES clause of a partition: which rows of the parent it holds.
 struct PartitionBound {
     bool is_default = false;
     std::vector<BoundValue> values;  // IN, FROM
@@ -320,6 +327,7 @@ enum class RelationKind : char {
     kIndex = 'i'
 };
 
+/// The definition of a table, view, materialized view, sequence or foreign table.
 struct RelationDescriptor : ObjectHead {
     RelationKind kind = RelationKind::kTable;
     Oid row_type = kInvalidOid;
@@ -327,49 +335,52 @@ struct RelationDescriptor : ObjectHead {
     std::vector<ColumnDescriptor> columns;  // in attnum order, dropped ones included
     std::vector<IndexDescriptor> indexes;   // the primary key's index first
     std::vector<ConstraintDescriptor> constraints;
-    std::vector<TriggerDescriptor> triggers;  // by name: the order in which they fire
-    std::vector<PolicyDescriptor> policies;   // by name
-    std::vector<RuleDescriptor> rules;        // by name: the order in which they fire
-    bool row_security = false;                // they count
-    bool forces_row_security = false;         // for the owner, too
+    std::vector<TriggerDescriptor> triggers;  // sorted by name, which is the firing order
+    std::vector<PolicyDescriptor> policies;  // sorted by name
+    std::vector<RuleDescriptor> rules;  // sorted by name, which is the firing order
+    bool row_security = false;  // the policies are enforced
+    bool forces_row_security = false;  // they also apply to the owner
     std::vector<std::string> options;         // WITH (...), "name=value"
     /// ttl_expiration_expression: the time at which a row expires. Null if rows never expire.
     StoredTree expiry;
-    /// Key prefix of the rows. Rows lie under the primary key's columns at the time the table was
-    /// made, else under a hidden ascending row id.
+    /// The key prefix of the rows. Rows are keyed by the primary key that the table had when it was created, or
+    /// otherwise by a hidden ascending row ID.
     IndexId storage = 0;
-    std::vector<std::int16_t> key_columns;  // empty: hidden row id
-    /// Key prefix of the pieces of large documents (executor/overflow); 0: all lie in their rows.
+    std::vector<std::int16_t> key_columns;  // empty: keyed by the hidden row ID
+    /// The key prefix of the chunks of large documents (executor/overflow). 0 means that all documents are stored
+    /// inline.
     IndexId overflow = 0;
     Sharding sharding;
-    std::optional<RowCopy> copy;
-    /// Its rows were committed before they were the table's: a snapshot from before that shows
-    /// some.
+    std::optional<RowCopy> copy;  ///< set during an online rewrite
+    /// True if the rows were committed by an online rewrite before the table switched to them. A snapshot from before
+    /// the switch sees only some of them.
     bool was_copied = false;
-    /// Not stored: such a snapshot is in use.
+    /// True if the snapshot in use predates that switch (see `was_copied`). Not persisted.
     bool too_new = false;
-    std::uint16_t replicas = 0;  ///< how many nodes of a cluster are to have its rows; 0: all
-    std::string placement;       ///< labels that these nodes have: "region=eu"; empty: any
-    StoredTree query;            ///< of a view or materialized view
-    /// Of a materialized view: its query has been run.
+    std::uint16_t replicas = 0;  ///< replication factor; 0: every node
+    /// Labels that the nodes holding the rows must have, such as "region=eu". Empty allows any node.
+    std::string placement;
+    StoredTree query;  ///< for a view or materialized view
+    /// False for a materialized view whose query has not been run (WITH NO DATA).
     bool populated = true;
     std::optional<SequenceDescriptor> sequence;
     bool temporary = false;
-    char on_commit = 'p';  // of a temporary table: p keep its rows, d delete them, c drop it
-    /// DISABLE TRIGGER ALL: changes of its rows are no business of foreign keys.
+    char on_commit = 'p';  // for a temporary table: p preserve rows, d delete rows, c drop
+    /// Set by DISABLE TRIGGER ALL. Changes to the table's rows then skip foreign key checks and actions.
     bool triggers_disabled = false;
-    /// Number of the next column; columns at or above the count when a row was written are
-    /// "missing" in it.
+    /// The attnum for the next added column. A column added after a row was written is "missing" in that row; see
+    /// ColumnDescriptor::missing_value.
     std::int16_t next_column = 1;
-    /// INHERITS: it has their columns and checks by name, and its rows are theirs, too.
+    /// The inheritance parents. The table has their columns and CHECK constraints, matched by name, and scans of a
+    /// parent include its rows.
     std::vector<Oid> parents;
-    Oid server = kInvalidOid;  // of a foreign table, whose `options` are for the server
-    /// Of a partitioned table, whose own storage stays empty: its children are its partitions.
+    Oid server = kInvalidOid;  // For a foreign table: its server, to which `options` then apply.
+    /// Set for a partitioned table. Its own storage stays empty, and its children are its partitions.
     std::optional<PartitionKey> partition_key;
-    std::optional<PartitionBound> partition_bound;  // of a partition, which has one parent
-    /// DETACH PARTITION ... CONCURRENTLY has begun: statements on the parent do without it.
+    std::optional<PartitionBound> partition_bound;  // set for a partition, which has one parent
+    /// True once DETACH PARTITION ... CONCURRENTLY has begun. Statements on the parent then skip this partition.
     bool detach_pending = false;
-    /// Not stored: a snapshot from before that is in use, for which it is a partition still.
+    /// True if the snapshot in use predates the detach, so that the table still counts as a partition. Not persisted.
     bool attached_for_snapshot = false;
 
     bool has_rows() const {
@@ -378,27 +389,28 @@ struct RelationDescriptor : ObjectHead {
     bool has_query() const {
         return kind == RelationKind::kView || kind == RelationKind::kMaterializedView;
     }
-    /// The key prefixes of its rows, of their pieces and of its indexes, each once; that of the rows
-    /// first.
+    /// Returns the distinct key prefixes of the table's rows (first), document chunks and indexes.
     std::vector<IndexId> storages() const;
-    /// The value of one of `options`; empty: it is not set.
+    /// Returns the value of an entry of `options`, or an empty string if it is not set.
     std::string_view option(std::string_view option_name) const;
-    /// Of TriggerDescriptor's events, those that a view has INSTEAD OF triggers for.
+    /// Returns the mask of TriggerDescriptor events for which the view has INSTEAD OF triggers.
     std::uint8_t instead_of() const;
-    /// The same for rules that replace a change.
+    /// Returns the mask of TriggerDescriptor events for which there is an unconditional INSTEAD rule.
     std::uint8_t replaced_by_rules() const;
+    /// Returns null if the column does not exist or was dropped.
     const ColumnDescriptor* find_column(std::string_view name) const;
+    /// Returns the column with this attnum, even if it was dropped. REQUIRES: `number` is in range.
     const ColumnDescriptor& column(std::int16_t number) const;
     const IndexDescriptor* find_index(Oid oid) const;
     const IndexDescriptor* primary_key() const;
     const ConstraintDescriptor* find_constraint(std::string_view name) const;
-    /// The one that the index stands for; null: none.
+    /// Returns the constraint that `index` enforces, or null if there is none.
     const ConstraintDescriptor* constraint_of(const IndexDescriptor& index) const;
-    /// Whether the index is an exclusion constraint's.
+    /// Returns whether `index` enforces an exclusion constraint.
     bool excludes(const IndexDescriptor& index) const;
 };
 
-/// Schemas of sessions' temporary relations are named so, with a number behind.
+/// The name prefix of the sessions' temporary schemas. A number follows it.
 inline constexpr std::string_view kTemporarySchema = "pg_temp_";
 
 using DatabasePtr = std::shared_ptr<const DatabaseDescriptor>;
@@ -406,17 +418,16 @@ using SchemaPtr = std::shared_ptr<const SchemaDescriptor>;
 using RolePtr = std::shared_ptr<const RoleDescriptor>;
 using RelationPtr = std::shared_ptr<const RelationDescriptor>;
 
-/// Whether some nodes may lack rows of the table.
+/// Returns whether the table may be stored on only some of the nodes, so that its rows can be remote.
 inline bool may_be_away(const RelationDescriptor& table) {
     return table.replicas != 0 || !table.placement.empty();
 }
 
-/// What PostgreSQL calls the number of a relation's file: another one once its rows are written
-/// anew.
+/// Returns the equivalent of PostgreSQL's relfilenode, which changes when the rows are rewritten.
 inline Oid file_node(const RelationDescriptor& relation) {
     return relation.storage != 0 ? relation.storage : relation.oid;
 }
-/// The key under which the rows lie has no storage of its own.
+/// Returns the relfilenode of an index. The index that keys the rows has no separate storage and uses its OID.
 inline Oid file_node(const IndexDescriptor& index, const RelationDescriptor& table) {
     return index.storage != table.storage ? index.storage : index.oid;
 }

@@ -4,15 +4,15 @@
 
 namespace aerolith {
 
-/// Has no schema.
+/// An event trigger. It does not belong to a schema.
 struct EventTriggerDescriptor : ObjectHead {
     static constexpr char kClass = 'e';    // on disk: never change
     static constexpr Oid kCatalog = 3466;  // pg_event_trigger
 
     std::string event;  // ddl_command_start, ddl_command_end, sql_drop
     Oid function = kInvalidOid;
-    char enabled = 'O';             // as TriggerDescriptor's
-    std::vector<std::string> tags;  // of the commands that it fires for; empty: all
+    char enabled = 'O';  // same values as TriggerDescriptor::enabled
+    std::vector<std::string> tags;  // the command tags that it fires for; empty: all
 
     std::vector<Oid> needs() const { return {function}; }
 };

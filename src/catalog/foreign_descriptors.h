@@ -2,8 +2,8 @@
 
 #include "catalog/descriptors.h"
 
-/// SQL/MED's objects. They have no schema; options are "name=value". No wrapper has a handler, so
-/// that, as in PostgreSQL, the tables of its servers can be defined and not read.
+/// SQL/MED objects. They do not belong to a schema, and their options have the form "name=value". No wrapper has a
+/// handler, so foreign tables can be defined but not read, as in PostgreSQL for such wrappers.
 namespace aerolith {
 
 struct ForeignWrapperDescriptor : ObjectHead {

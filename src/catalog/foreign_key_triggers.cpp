@@ -3,13 +3,13 @@
 namespace aerolith {
 namespace {
 
-/// Above the OIDs that objects get.
+/// Higher than any OID assigned to an object.
 constexpr Oid kFirstOid = 0x80000000;
 constexpr Oid kTriggersOfKey = 4;
-/// Each is followed by that for UPDATE.
+/// OIDs of PostgreSQL's trigger functions. The corresponding UPDATE function has the next OID.
 constexpr Oid kCheckInsert = 1644, kCascadeDelete = 1646;
 
-/// RI_FKey_cascade_del and its kin.
+/// Returns the OID of the ON DELETE function for `action`, such as RI_FKey_cascade_del.
 Oid function_of(char action) {
     return kCascadeDelete + 2 * static_cast<Oid>(std::string_view("crnda").find(action));
 }
@@ -43,7 +43,7 @@ std::vector<ForeignKeyTrigger> foreign_key_triggers(const RelationPtr& table,
     add(true, TriggerDescriptor::kUpdate, function_of(key.on_update) + 1, key.on_update == 'a');
     add(false, TriggerDescriptor::kInsert, kCheckInsert, true);
     add(false, TriggerDescriptor::kUpdate, kCheckInsert + 1, true);
-    // The referenced table has its two once, for the key of the partitioned table.
+    // The two action triggers on the referenced table exist only for the partitioned table's key.
     if (key.parent != kInvalidOid) triggers.erase(triggers.begin(), triggers.begin() + 2);
     return triggers;
 }

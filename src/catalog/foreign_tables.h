@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// What reading or writing a foreign table ends with.
+/// Returns the error (55000) with which every read or write of a foreign table fails.
 inline Error no_handler(const RelationDescriptor& table, const Catalog& catalog) {
     const Oid wrapper = catalog.objects<ForeignServerDescriptor>().find(table.server)->wrapper;
     return error(SqlState::kObjectNotInPrerequisiteState,

@@ -15,27 +15,27 @@ struct FunctionParameter {
     bool is_output() const { return mode == 'o' || mode == 'b' || mode == 't'; }
 };
 
-/// How an aggregate comes from its rows to its value.
+/// The state type and support functions that compute an aggregate.
 struct AggregateMethod {
-    Oid state = kInvalidOid;             // its type
+    Oid state = kInvalidOid;  // the type of the state
     std::optional<std::string> initial;  // as text; nullopt: NULL
-    Oid transition = kInvalidOid;        // gives the next state, of a state and a row
-    Oid inverse = kInvalidOid;           // takes a row out again
-    Oid final = kInvalidOid;             // gives the value; invalid: that is the state
-    bool final_extra = false;            // it also takes a NULL for each argument
+    Oid transition = kInvalidOid;  // computes the next state from a state and a row
+    Oid inverse = kInvalidOid;  // removes a row from the state
+    Oid final = kInvalidOid;  // computes the result; invalid: the state is the result
+    bool final_extra = false;  // `final` also takes a NULL for each argument
     char final_modify = 'r';             // pg_aggregate.aggfinalmodify
     std::int32_t space = 0;              // pg_aggregate.aggtransspace
 };
 
-/// What CREATE AGGREGATE was given. All but `plain` are other ways to the same value, which are kept
-/// for dumps.
+/// The options of CREATE AGGREGATE. Execution needs only `plain`; the others are alternative ways to compute the same
+/// value and are kept for dumps.
 struct AggregateDefinition {
     AggregateMethod plain, moving;
     Oid combine = kInvalidOid;
     Oid sort_operator = kInvalidOid;
 };
 
-/// A function, procedure or aggregate that somebody has made.
+/// A user-defined function, procedure or aggregate.
 struct FunctionDescriptor : ObjectHead {
     static constexpr char kClass = 'f';    // on disk: never change
     static constexpr Oid kCatalog = 1255;  // pg_proc
@@ -59,12 +59,13 @@ struct FunctionDescriptor : ObjectHead {
     std::vector<StoredTree> statements;  // of a SQL-standard body; RETURN x is SELECT x
     std::optional<AggregateDefinition> aggregate;
 
-    /// Sets what all aggregates have alike.
+    /// Turns this descriptor into an aggregate, setting the fields common to all aggregates, and returns its empty
+    /// definition.
     AggregateDefinition& make_aggregate();
     std::vector<Oid> input_types() const;
-    /// OUT, INOUT and TABLE parameters, whose values make the result.
+    /// Returns the OUT, INOUT and TABLE parameters, which form the result.
     std::vector<FunctionParameter> outputs() const;
-    /// Beside the types of its parameters and result.
+    /// Returns the objects that the function depends on, other than its parameter and result types.
     std::vector<Oid> needs() const;
     /// Returns the parameter defaults and the statements of a SQL-standard body.
     std::vector<StoredTree> trees() const;

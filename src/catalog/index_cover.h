@@ -6,17 +6,18 @@
 
 namespace aerolith {
 
-/// Whether the key of a value of the type gives the value back as it was. 1.0 and 1.00 have one key.
+/// Returns whether values of `type` can be decoded exactly from their key encoding. False for numeric, for example,
+/// where 1.0 and 1.00 have the same key.
 bool is_readable_key(Oid type);
-/// Whether that holds for all columns of the index.
+/// Returns whether all key columns of the index can be decoded from its keys.
 bool has_readable_keys(const IndexDescriptor& index);
-/// The same of the key of the table's rows, which each entry has. False if that is hidden.
+/// Returns whether the table's row key, which every index entry contains, can be decoded. False for a hidden row ID.
 bool has_readable_keys(const RelationDescriptor& table);
 
-/// The columns whose values an entry has beside its key, by attnum.
+/// Returns the sorted attnums of the columns whose values an index entry stores in addition to its key.
 std::vector<std::int16_t> stored_columns(const IndexDescriptor& index);
 
-/// Whether the entries of an ordered index have all of these columns.
+/// Returns whether the entries of an ordered index contain all of `columns`, which allows an index-only scan.
 bool covers(const RelationDescriptor& table, const IndexDescriptor& index,
             std::span<const std::int16_t> columns);
 

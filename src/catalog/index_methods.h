@@ -8,11 +8,11 @@ namespace aerolith {
 
 /// How an index is stored, written and searched; see docs/internals/adding-an-index-kind.md.
 enum class IndexKind : std::uint8_t {
-    kOrdered,   ///< an entry for each row, in the order of its columns
-    kInverted,  ///< for each term that rows have, these rows
+    kOrdered,  ///< one entry per row, sorted by the index columns
+    kInverted,  ///< maps each term to the rows that contain it
 };
 
-/// What CREATE INDEX ... USING names, and what PostgreSQL lets an index of that name be.
+/// An index access method as named in CREATE INDEX ... USING, with the capabilities that it has in PostgreSQL.
 struct IndexMethod {
     std::string_view name;
     IndexKind kind = IndexKind::kOrdered;
@@ -22,7 +22,7 @@ struct IndexMethod {
     bool can_multi_column = false;
 };
 
-/// Null: there is none.
+/// Returns the access method, or null if it does not exist.
 const IndexMethod* find_index_method(std::string_view name);
 const IndexMethod& method_of(const IndexDescriptor& index);
 inline IndexKind kind_of(const IndexDescriptor& index) {

@@ -16,8 +16,8 @@ bool is_collatable_text(Type type) {
     return oid == type_oid::kText || oid == type_oid::kVarchar || oid == type_oid::kBpchar;
 }
 
-/// Returns the collation in which queries most likely sort the column. For an expression that is a
-/// guess; a query in another collation only finds no order in the index.
+/// Returns the collation in which queries most likely sort the column. For an expression this is a guess. A wrong guess
+/// is harmless: a query in another collation cannot use the index for ordering.
 const Collation* likely_collation(const IndexColumn& column, const RelationDescriptor& table) {
     if (!column.collation.empty()) return find_collation(column.collation);
     if (column.number > 0) return find_collation(table.column(column.number).collation);
@@ -51,7 +51,7 @@ void choose_key_forms(IndexDescriptor& index, const RelationDescriptor& table,
             spatial_family(column.type.oid) &&
             (excluding.empty() || excluding[i] != "=" || !type_info(column.type.oid).encode_key))
             column.form = KeyForm::kSpatial;
-        // A primary key is the key of the rows, which must not depend on a library's version.
+        // The primary key is also the row key, whose encoding must not depend on the ICU version.
         if (index.method != "btree" || index.primary || !column.operator_class.empty() ||
             !is_collatable_text(column.type))
             continue;
@@ -91,7 +91,7 @@ void append_formed_key(const IndexColumn& column, Datum value, std::string& out)
     auto text = value.as<std::string_view>();
     if (base_type(column.type).oid == type_oid::kBpchar)
         text = text.substr(0, text.find_last_not_of(' ') + 1);
-    // A sort key ends with its only zero byte. The text then decides between equal sort keys.
+    // A sort key ends with its only zero byte. The string that follows breaks ties between equal sort keys.
     append_binary_sort_key(*find_collation(column.sort_collation), text, out).value();
     type_info(type_oid::kText).encode_key(Datum::of<std::string_view>(text), out);
 }

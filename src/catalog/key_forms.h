@@ -5,21 +5,21 @@
 #include "catalog/descriptors.h"
 #include "types/datum.h"
 
-/// How the values of an index column become keys; see IndexColumn::form.
+/// How the values of an index column are encoded as keys; see IndexColumn::form.
 namespace aerolith {
 
-/// Sets the forms of the columns of an index that is about to be built. `excluding` has the operator
-/// of each column for an exclusion constraint, and is empty otherwise.
+/// Sets IndexColumn::form for each column of an index that is about to be built. `excluding` holds the operator of each
+/// column for an exclusion constraint, and is empty otherwise.
 void choose_key_forms(IndexDescriptor& index, const RelationDescriptor& table,
                       std::span<const std::string> excluding = {});
 
-/// Notes that the index is about to be built again, with the collations of this server.
+/// Records this server's collation versions in an index that is about to be rebuilt.
 void renew_collation_versions(IndexDescriptor& index);
 
-/// Fails with 55000 if this server's ICU would compute other sort keys than the index has.
+/// Fails with 55000 if the index was built with a different collation version than this server's ICU provides.
 Status check_collation_versions(const IndexDescriptor& index);
 
-/// Appends the key of a value that is not NULL, without its marker.
+/// Appends the key encoding of a non-NULL value to `out`, without the NULL marker.
 /// REQUIRES: the form is kCollated or kSpatial, and check_collation_versions() succeeds.
 void append_formed_key(const IndexColumn& column, Datum value, std::string& out);
 

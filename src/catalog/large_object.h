@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// What there is to say of a large object besides its bytes. There may be millions: they are read
-/// one by one, and are no part of the Catalog.
+/// The metadata of a large object. There can be millions, so they are read individually and are not part of the
+/// Catalog.
 struct LargeObjectDescriptor {
     Oid oid = kInvalidOid;
     Oid owner = kInvalidOid;
@@ -16,7 +16,8 @@ struct LargeObjectDescriptor {
     std::string comment;
 };
 
-/// The catalog pg_largeobject as others name it, also for what pg_largeobject_metadata has.
+/// The OID of pg_largeobject. Other catalogs use it as the class of a large object, even for data in
+/// pg_largeobject_metadata.
 inline constexpr Oid kLargeObjectClass = 2613;
 
 }  // namespace aerolith

@@ -13,11 +13,11 @@
 
 namespace aerolith {
 
-/// The kinds of objects that are stored, dropped, renamed, owned and commented on by the same code
-/// (docs/internals/adding-a-catalogue-object.md). Each descriptor is an ObjectHead, and has
-///   kClass    its letter in keys
-///   kCatalog  the OID of the system table that shows it
-///   needs()   the functions, types and operators that it goes with; may hold built-in and invalid OIDs
+/// The kinds of catalog objects that share the code for storage, DROP, RENAME, OWNER TO and COMMENT
+/// (docs/internals/adding-a-catalogue-object.md). Each descriptor derives from ObjectHead and defines:
+/// - kClass: the letter that identifies the kind in storage keys.
+/// - kCatalog: the OID of the system catalog that lists it.
+/// - needs(): the functions, types and operators that it depends on. May include built-in and invalid OIDs.
 using ObjectTables =
     std::tuple<ObjectTable<Routine>, ObjectTable<TypeDescriptor>, ObjectTable<OwnOperator>,
                ObjectTable<CastDescriptor>, ObjectTable<EventTriggerDescriptor>,

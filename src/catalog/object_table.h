@@ -12,7 +12,7 @@
 
 namespace aerolith {
 
-/// Of a descriptor, or of what holds one.
+/// Returns `object` if it is a descriptor, and otherwise its member `descriptor`.
 template <class Object>
 const auto& descriptor_of(const Object& object) {
     if constexpr (std::is_base_of_v<ObjectHead, Object>)
@@ -21,18 +21,19 @@ const auto& descriptor_of(const Object& object) {
         return object.descriptor;
 }
 
-/// All objects of one kind. Several may have one name, as functions do.
+/// All catalog objects of one kind, indexed by OID and by name. Names need not be unique: functions can be overloaded.
 template <class Object>
 class ObjectTable {
   public:
     using Ptr = std::shared_ptr<const Object>;
     using Descriptor = std::decay_t<decltype(descriptor_of(std::declval<Object>()))>;
 
-    /// Null: none.
+    /// Returns the object, or null if it does not exist.
     Ptr find(Oid oid) const {
         auto found = by_oid_.find(oid);
         return found == by_oid_.end() ? nullptr : found->second;
     }
+    /// Returns all objects with this name in `schema`, in OID order.
     std::vector<Ptr> named(Oid schema, std::string_view name) const {
         std::vector<Ptr> found;
         if (empty()) return found;
@@ -43,10 +44,12 @@ class ObjectTable {
             found.push_back(at->second);
         return found;
     }
+    /// Returns the first object with this name in `schema`, or null if there is none.
     Ptr find(Oid schema, std::string_view name) const {
         std::vector<Ptr> found = named(schema, name);
         return found.empty() ? nullptr : found.front();
     }
+    /// Adds an object, replacing any object with the same OID.
     void add(Descriptor descriptor) {
         Ptr object = std::make_shared<const Object>(std::move(descriptor));
         const ObjectHead& head = descriptor_of(*object);

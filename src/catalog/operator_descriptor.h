@@ -5,13 +5,14 @@
 
 namespace aerolith {
 
-/// Of an operator that may not have been made yet.
+/// A reference by name to an operator that may not exist yet.
 struct OperatorName {
     Oid schema = kInvalidOid;
     std::string name;  // empty: none
     bool operator==(const OperatorName&) const = default;
 };
 
+/// A user-defined operator.
 struct OperatorDescriptor : ObjectHead {
     static constexpr char kClass = 'o';    // on disk: never change
     static constexpr Oid kCatalog = 2617;  // pg_operator
@@ -20,15 +21,16 @@ struct OperatorDescriptor : ObjectHead {
     Oid right = kInvalidOid;
     Oid result = kInvalidOid;
     Oid function = kInvalidOid;
-    // What PostgreSQL's planner may make use of. Ours does not; they are kept for dumps.
+    // Optimization hints for PostgreSQL's planner. Our planner ignores them; they are kept for dumps.
     OperatorName commutator, negator;
-    Oid restriction = kInvalidOid, join = kInvalidOid;  // estimators
+    Oid restriction = kInvalidOid, join = kInvalidOid;  // selectivity estimators
     bool hashes = false, merges = false;
 
     std::vector<Oid> needs() const { return {left, right, result, function}; }
 };
 
-/// An operator of the catalog in the form that the built-in ones have. Stays where it is.
+/// A user-defined operator with the OperatorSpec that built-in operators have. Not copyable or movable, because `spec`
+/// points into `descriptor`.
 struct OwnOperator {
     explicit OwnOperator(OperatorDescriptor made)
         : descriptor(std::move(made)), spec{descriptor.oid,    descriptor.name,

@@ -4,11 +4,11 @@
 
 namespace aerolith {
 
-/// The schema `aerolith` as pg_namespace lists it. Tools take what begins with pg_ for the system's
-/// own: Rails would write any other into its schema.rb, and fail to make it anew.
+/// The name under which pg_namespace lists the schema `aerolith`. Tools treat names that start with pg_ as system
+/// schemas. Rails would dump any other schema into schema.rb and then fail to recreate it.
 inline constexpr std::string_view kListedOwnSchema = "pg_aerolith";
 
-/// Both names are understood.
+/// Maps "pg_aerolith" to "aerolith", so that both names work. Returns other names unchanged.
 constexpr std::string_view stored_schema_name(std::string_view name) {
     return name == kListedOwnSchema ? "aerolith" : name;
 }

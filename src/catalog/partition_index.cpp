@@ -14,7 +14,7 @@ std::optional<std::int64_t> integer_of(const Value& value, Oid type) {
     return type == type_oid::kInt8 ? std::optional(value.as<std::int64_t>()) : std::nullopt;
 }
 
-/// Returns one type for all those whose values compare and hash alike.
+/// Maps all types whose values compare and hash identically to one representative type.
 Oid comparison_family(Oid type) {
     const Oid base = base_type({type}).oid;
     if (base == type_oid::kInt2 || base == type_oid::kInt4) return type_oid::kInt8;

@@ -8,11 +8,11 @@
 
 namespace aerolith {
 
-/// Finds the partitions of one table by the first column of its partition key, in logarithmic time.
-/// Every result is a superset: it lacks no partition that can have such a row. Immutable.
+/// Finds the partitions of one table by the first column of its partition key, in logarithmic time. A result includes
+/// every partition that can hold a matching row, and may include others. Immutable.
 class PartitionIndex {
   public:
-    /// Returns the index of a partitioned table; each thread caches it for the catalog.
+    /// Returns the PartitionIndex of a partitioned table. Each thread caches the result per catalog.
     static std::shared_ptr<const PartitionIndex> of(const RelationDescriptor& table,
                                                     const Catalog& catalog);
     PartitionIndex(const RelationDescriptor& table, const Catalog& catalog);
@@ -21,8 +21,8 @@ class PartitionIndex {
     bool takes(Oid type) const;
     /// Appends the partitions for keys equal to `value`, which may be NULL. REQUIRES: takes().
     void find_equal(const Value& value, std::vector<Oid>& out) const;
-    /// Appends the partitions for keys from `low` to `high`, both included; null is unbounded.
-    /// REQUIRES: takes(), and neither is NULL.
+    /// Appends the partitions for keys from `low` to `high` inclusive. A null pointer means unbounded.
+    /// REQUIRES: takes() for both types, and neither value is SQL NULL.
     void find_between(const Value* low, const Value* high, std::vector<Oid>& out) const;
 
   private:

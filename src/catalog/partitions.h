@@ -5,22 +5,22 @@
 /// Partitioned tables (PostgreSQL manual, 5.11; docs/guides/partitions.md).
 namespace aerolith {
 
-/// The table, the one that it is a partition of, and so on.
+/// Returns `table` followed by its parent, its grandparent and so on up to the root partitioned table.
 std::vector<RelationPtr> partition_ancestors(RelationPtr table, const Catalog& catalog);
-/// Whether it is the table or a partition of it, at whatever level.
+/// Returns whether `part` is `table` or a direct or indirect partition of it.
 bool is_part_of(const RelationDescriptor& part, Oid table, const Catalog& catalog);
-/// Null: the table has none.
+/// Returns the default partition of `table`, or null if it has none.
 RelationPtr default_partition(const RelationDescriptor& table, const Catalog& catalog);
-/// The index of a partition that stands for one of its parent; null: none.
+/// Returns the index of `partition` that is attached to the parent's index `index`, or null if there is none.
 const IndexDescriptor* partition_of_index(const RelationDescriptor& partition, Oid index);
-/// What errors call a foreign key of `table` to a partitioned table, for one of the partitions there.
-/// PostgreSQL has a constraint for each, and numbers them: t_a_fkey1, t_a_fkey2 ...
+/// Returns the name that error messages use for the foreign key `key` of `table` at one partition of the referenced
+/// table. PostgreSQL creates a constraint per referenced partition and numbers them: t_a_fkey1, t_a_fkey2, ...
 std::string name_at_partition(const ConstraintDescriptor& key, const RelationDescriptor& table,
                               Oid partition, const Catalog& catalog);
 
-/// "(1, MAXVALUE)"
+/// Formats partition bound values as SQL, for example "(1, MAXVALUE)".
 std::string values_text(const std::vector<BoundValue>& values, const PartitionKey& key);
-/// FOR VALUES ... or DEFAULT, as it would make the partition again.
+/// Returns the partition's bound as SQL: "FOR VALUES ..." or "DEFAULT".
 std::string bound_text(const RelationDescriptor& partition, const Catalog& catalog);
 
 }  // namespace aerolith

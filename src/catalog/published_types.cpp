@@ -12,14 +12,14 @@
 namespace aerolith {
 namespace {
 
-/// What was published last under an OID, to tell whether it has changed.
+/// The definition last published under an OID, used to detect changes.
 struct Known {
     std::string name;
     std::vector<EnumLabelPlace> labels;
     std::vector<RowTypeField> fields;
     Type base;
     bool is_settled = false;
-    std::uint64_t read_at = 0;  // of the newest committed catalog that had it
+    std::uint64_t read_at = 0;  // of the newest committed catalog with the type
 };
 
 bool same(const Known& left, const Known& right) {
@@ -52,7 +52,7 @@ class Publisher {
         for (Oid oid : changed)
             if (const RelationPtr relation = catalog.relation(oid))
                 one(*relation, is_committed, drafts);
-        // In the order of their making: a domain comes behind what it is made of.
+        // In creation order, so that a domain is published after its base type.
         for (Oid oid : changed)
             if (const TypePtr type = catalog.types().find(oid)) one(*type, is_committed, drafts);
         return drafts.by_oid.empty() ? nullptr : &*draft_sets_.insert(std::move(drafts)).first;
@@ -99,7 +99,7 @@ class Publisher {
 
     bool is_news(Oid oid, const Known& now, bool is_committed) {
         const auto [known, is_new] = known_.try_emplace(oid, now);
-        // Who has read an older catalog may come later.
+        // A session with an older catalog may publish after one with a newer catalog.
         if (is_committed && read_at_ < known->second.read_at) return false;
         const bool differs =
             !same(known->second, now) && (is_committed || !known->second.is_settled);

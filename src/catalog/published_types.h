@@ -5,12 +5,13 @@
 
 namespace aerolith {
 
-/// Makes the catalog's types known to the process (types/type_info.h). Of a catalog with changes that
-/// may still be undone only what nobody else can have: types that were not known before.
-/// The row types that it has changed are returned (null: none), and stay as published ones do.
+/// Registers the catalog's types in the process-wide type registry (types/type_info.h). If `is_committed` is false, the
+/// changes may still be rolled back, so only types that no committed catalog has are registered.
+/// Returns the uncommitted versions of changed row types, or null if there are none. Like registered types, they are
+/// never freed. Thread-safe.
 const DraftTypes* publish_types(const Catalog& catalog, bool is_committed);
-/// The same for a catalog that differs by these relations and types, in ascending order, from one
-/// that was published with `drafts`.
+/// Incremental version, for a catalog that differs from an already published one only in the relations and types in
+/// `changed` (in ascending OID order). `drafts` is the result of that earlier call.
 const DraftTypes* publish_types(const Catalog& catalog, bool is_committed,
                                 std::span<const Oid> changed, const DraftTypes* drafts);
 

@@ -10,16 +10,17 @@
 
 namespace aerolith {
 
-/// A function of the catalog in the forms that the built-in ones have, so that resolving, planning
-/// and evaluating a call make no difference between them. Stays where it is: the forms point to it
-/// and into its descriptor.
+/// A user-defined function, procedure or aggregate, with the same spec structs as a built-in one, so that resolving,
+/// planning and evaluating a call treat both alike. Not copyable or movable, because the specs point to this object and
+/// into its descriptor.
 struct Routine : std::enable_shared_from_this<Routine> {
     explicit Routine(FunctionDescriptor made);
     Routine(const Routine&) = delete;
     Routine& operator=(const Routine&) = delete;
 
     bool is_procedure() const { return descriptor.kind == 'p'; }
-    /// Whether calls have the columns of its rows: it has several outputs, or one that is a row.
+    /// Returns whether the result has named columns: there are several output parameters, or one with a result of type
+    /// record.
     bool returns_columns() const { return !columns.empty(); }
 
     const FunctionDescriptor descriptor;
@@ -27,13 +28,13 @@ struct Routine : std::enable_shared_from_this<Routine> {
     ScalarFunction scalar;
     std::vector<std::pair<std::string_view, Oid>> columns;
     SetFunctionSpec set_spec;
-    SetFunction set;  // for calls in FROM, and wherever it returns a set
-    /// Of an aggregate. The spec has no kernels: see executor/aggregate/own_aggregate.h.
+    SetFunction set;  // for calls in FROM and set-returning calls
+    /// For an aggregate. The spec has no kernels; see executor/aggregate/own_aggregate.h.
     AggregateSpec aggregate_spec;
     AggregateFunction aggregate;
 
   private:
-    std::vector<FunctionParameter> outputs_;  // all with names
+    std::vector<FunctionParameter> outputs_;  // unnamed ones are named "columnN"
 };
 
 using RoutinePtr = std::shared_ptr<const Routine>;

@@ -21,7 +21,7 @@ Policies policies_for(const RelationDescriptor& table, char command, Oid role,
         if (is_for_role)
             (policy.permissive ? found.permissive : found.restrictive).push_back(&policy);
     }
-    // PostgreSQL's order decides which of several policies raises its error.
+    // Use PostgreSQL's order, which determines the error raised when several policies would fail.
     std::ranges::sort(found.permissive, std::greater(), &PolicyDescriptor::name);
     return found;
 }

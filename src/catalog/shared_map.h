@@ -9,8 +9,8 @@
 
 namespace aerolith {
 
-/// An ordered map that is cheap to copy: copies share its pages until one of them changes a page.
-/// As thread-safe as std::map. Any change ends all iterators.
+/// A copy-on-write ordered map that is cheap to copy: copies share pages until one of them modifies a page. Has the
+/// same thread safety as std::map. Any modification invalidates all iterators.
 template <class Key, class Mapped>
 class SharedMap {
   public:
@@ -55,7 +55,7 @@ class SharedMap {
         const Iterator found = lower_bound(key);
         return found != end() && found->first == key ? found : end();
     }
-    /// REQUIRES: it is there.
+    /// Returns the value for `key`. REQUIRES: the key exists.
     const Mapped& at(const Key& key) const {
         const Iterator found = find(key);
         ASSERT(found != end());
@@ -97,7 +97,7 @@ class SharedMap {
         made.at_ = at;
         return made;
     }
-    /// Page and position of the first entry that is not less.
+    /// Returns the page and position of the first entry whose key is not less than `key`.
     std::pair<std::size_t, std::size_t> place_of(const Key& key) const {
         const auto page = std::ranges::partition_point(
             pages_, [&](const auto& each) { return each->back().first < key; });
@@ -106,7 +106,7 @@ class SharedMap {
         return {page - pages_.begin(), at - (*page)->begin()};
     }
     Page& own_page(std::size_t number) {
-        // Taking a reference synchronises with whoever has given up the last other one.
+        // Copying the shared_ptr synchronizes with the thread that released the last other reference.
         const std::shared_ptr<Page> page = pages_[number];
         if (page.use_count() > 2) pages_[number] = std::make_shared<Page>(*page);
         return *pages_[number];

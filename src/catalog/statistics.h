@@ -11,27 +11,30 @@
 
 namespace aerolith {
 
-/// Of the terms that an inverted index has, or would have, of a column: keys, values at their paths,
-/// elements, words.
+/// The most common inverted-index terms of a column (JSON keys, values at paths, array elements or words). Collected
+/// whether or not such an index exists.
 struct CommonTerms {
-    std::vector<std::pair<std::string, float>> shares;  ///< of the rows, by term
-    float of_others = 0;                                ///< 0: nothing is known
+    /// Pairs of a term and the fraction of rows that contain it, sorted by term.
+    std::vector<std::pair<std::string, float>> shares;
+    /// The estimated fraction for any other term. 0 if there are no statistics.
+    float of_others = 0;
 };
 
-/// What ANALYZE learns of a column (PostgreSQL's pg_stats).
+/// The statistics that ANALYZE collects for a column (PostgreSQL's pg_stats).
 struct ColumnStatistics {
     double null_fraction = 0;
     double average_width = 8;
-    /// Distinct non-null values: an absolute count.
+    /// The number of distinct non-null values. Always an absolute count, never a fraction.
     double distinct = 0;
     std::vector<Value> common_values;
     std::vector<double> common_frequencies;
-    /// Bounds of equally filled buckets over the values that are not common; needs an order.
+    /// The bounds of an equi-depth histogram over the values not in `common_values`. Empty if the type has no ordering.
     std::vector<Value> histogram;
     double correlation = 0;
-    CommonTerms terms;  // by its type's default operator class
-    /// What some rows have, the same ones for all columns of a table: it tells how they depend on each
-    /// other. 0 is NULL, then come the common values, then the buckets, of which there is at least one.
+    CommonTerms terms;  // for the type's default operator class
+    /// This column's values in a sample of rows. All columns of a table use the same rows, which reveals correlations
+    /// between columns. Each entry is a code: 0 is NULL, followed by the common values and then the histogram buckets
+    /// (at least one).
     std::vector<std::uint16_t> sample;
 };
 

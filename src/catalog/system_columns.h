@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// What every table has beside its columns. Numbers are pg_attribute's.
+/// A system column, such as ctid or xmin, which every table has. `number` is its pg_attribute.attnum.
 struct SystemColumn {
     std::int16_t number;
     std::string_view name;
@@ -21,14 +21,14 @@ inline constexpr SystemColumn kSystemColumns[] = {
     {-5, "cmax", type_oid::kCid},           {kTableOidColumn, "tableoid", type_oid::kOid},
 };
 
-/// Null: no such system column.
+/// Returns the system column with this name, or null if there is none.
 constexpr const SystemColumn* find_system_column(std::string_view name) {
     for (const SystemColumn& column : kSystemColumns) {
         if (column.name == name) return &column;
     }
     return nullptr;
 }
-/// REQUIRES: there is one.
+/// Returns the system column with this attnum. REQUIRES: `number` is between -6 and -1.
 constexpr const SystemColumn& system_column(std::int16_t number) {
     return kSystemColumns[-number - 1];
 }

@@ -6,12 +6,12 @@
 
 namespace aerolith {
 
-/// The domains of information_schema. Every catalog has them; they are not stored, and never change.
+/// Returns the domains of information_schema. Every catalog has them; they are not stored and never change.
 std::span<const TypeDescriptor> system_domains();
 inline bool is_system_domain(Oid type) {
     return type >= kFirstCatalogType && type < kFirstUserOid;
 }
-/// The one that a column of information_schema with such values is declared of; else the type itself.
+/// Returns the information_schema domain whose base type is `type`, or `type` itself if there is none.
 Type system_domain_over(Type type);
 
 }  // namespace aerolith

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// WITH (...) as it would make the table again: "name=value". Lacks the expiration expression, which
-/// print_table_options() adds.
+/// Returns the WITH (...) options, as "name=value", that would recreate the table. Omits the expiration expression,
+/// which print_table_options() adds.
 std::vector<std::string> table_options(const RelationDescriptor& table, const Catalog& catalog);
 
 }  // namespace aerolith

@@ -25,10 +25,10 @@ Result<fts::DictionaryPtr> OwnDictionary::load(const fts::DictionaryPtr& inner,
                                                EvalContext& context) const {
     {
         std::lock_guard lock(mutex_);
-        // Threads have their own copies of what is built in.
+        // Each thread has its own copy of a built-in dictionary, so those pointers cannot be compared.
         if (loaded_ && (inner_ == inner || descriptor.source.inner < kFirstUserOid)) return loaded_;
     }
-    // Not under the lock: it may take long, and be cancelled.
+    // Build outside the lock: this can take long and can be canceled.
     fts::DictionaryPtr made = TRY(fts::make_dictionary({descriptor.source, inner, context}));
     std::lock_guard lock(mutex_);
     inner_ = inner;
@@ -70,13 +70,13 @@ std::optional<ObjectHead> text_search_head(Oid type, Oid oid, const Catalog& cat
 }
 
 Result<fts::DictionaryPtr> load_dictionary(Oid oid, const Catalog& catalog, EvalContext& context) {
-    // Two that ask each other may have been committed at the same time.
+    // Concurrent transactions may have committed two dictionaries that refer to each other.
     constexpr std::size_t kMostLevels = 16;
     std::vector<std::shared_ptr<const OwnDictionary>> asking;
     while (auto own = catalog.objects<OwnDictionary>().find(oid)) {
         if (asking.size() == kMostLevels)
             return error(SqlState::kInvalidObjectDefinition,
-                         "text search dictionary \"{}\" asks itself, or too many others",
+                         "text search dictionary \"{}\" refers to itself or is nested too deeply",
                          asking[0]->descriptor.name);
         oid = own->descriptor.source.inner;
         asking.push_back(std::move(own));

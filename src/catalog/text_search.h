@@ -2,19 +2,22 @@
 
 #include "catalog/catalog.h"
 
-/// Text search configurations and dictionaries, built in or of one's own. `type` says which of the
-/// two is meant: fts::kRegconfig or fts::kRegdictionary.
+/// Lookup of built-in and user-defined text search configurations and dictionaries. The parameter `type` selects the
+/// kind: fts::kRegconfig or fts::kRegdictionary.
 namespace aerolith {
 
-/// `schema` empty: by the search path. Invalid: there is none.
+/// Returns the OID of the named object, or kInvalidOid if it does not exist. Uses `search_path` if `schema` is empty.
 Oid find_text_search_object(Oid type, std::string_view schema, std::string_view name,
                             const Catalog& catalog, std::span<const Oid> search_path);
-/// The same by the parts of a name: 42704, 3F000.
+/// Like find_text_search_object(), for a possibly qualified name. Fails with 42704 if the object does not exist, or
+/// with 3F000 if the schema does not.
 Result<Oid> get_text_search_object(Oid type, std::span<const std::string> name,
                                    const Catalog& catalog, std::span<const Oid> search_path);
-/// OID, schema and name; nothing: there is none.
+/// Returns the object's OID, schema and name, or nullopt if it does not exist.
 std::optional<ObjectHead> text_search_head(Oid type, Oid oid, const Catalog& catalog);
 
+/// Returns the dictionary, ready for use. Fails with 42P17 if dictionaries refer to each other in a cycle or are nested
+/// more than 16 deep.
 Result<fts::DictionaryPtr> load_dictionary(Oid oid, const Catalog& catalog, EvalContext& context);
 Result<fts::ConfigurationPtr> load_configuration(Oid oid, const Catalog& catalog,
                                                  EvalContext& context);

@@ -18,12 +18,13 @@ struct DictionaryDescriptor : ObjectHead {
     std::vector<Oid> needs() const { return {source.inner}; }
 };
 
-/// A dictionary of the catalog, which is made when it is first used. Thread-safe.
+/// A user-defined text search dictionary, which is built on first use. Thread-safe.
 class OwnDictionary {
   public:
     explicit OwnDictionary(DictionaryDescriptor made) : descriptor(std::move(made)) {}
 
-    /// `inner`: what `source.inner` is now.
+    /// Returns the dictionary, building it on first use or when `inner` has changed. `inner` is the current version of
+    /// the dictionary that `source.inner` names.
     Result<fts::DictionaryPtr> load(const fts::DictionaryPtr& inner, EvalContext& context) const;
 
     const DictionaryDescriptor descriptor;

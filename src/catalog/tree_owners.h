@@ -7,7 +7,7 @@
 
 #include "catalog/descriptors.h"
 
-/// Enumerates the stored trees of a relation, and names them in the system catalogs.
+/// Enumerates the stored trees of a relation, and defines how the system catalogs refer to them.
 namespace aerolith {
 
 /// Identifies a stored tree, or the list of an index's expressions or a routine's defaults.
@@ -15,7 +15,8 @@ struct TreeAddress {
     Oid object = kInvalidOid;  ///< the relation, routine or domain
     /// The default, constraint, index, trigger, policy or rule; invalid for the object's own trees.
     Oid part = kInvalidOid;
-    /// True for an index predicate, a policy's WITH CHECK, a rule's actions and a routine's body.
+    /// Selects the second of two slots. True for an index predicate, a policy's WITH CHECK, a rule's actions, a
+    /// routine's body and a table's expiration expression.
     bool is_second = false;
 
     bool operator==(const TreeAddress&) const = default;
@@ -32,6 +33,8 @@ struct OwnedTree {
     StoredTree tree;  ///< never null
 };
 
+/// Returns all stored trees of the relation, including those of its columns, constraints, indexes, triggers, policies
+/// and rules.
 std::vector<OwnedTree> trees_of(const RelationDescriptor& relation);
 
 }  // namespace aerolith

@@ -7,7 +7,7 @@ namespace aerolith {
 struct EnumLabel {
     Oid oid = kInvalidOid;  // pg_enum.oid
     std::string name;
-    /// Its place among the others, which is also how a value is stored: it never changes.
+    /// The label's sort position, which is also the stored form of the value. It never changes.
     std::int64_t place = 0;
 };
 
@@ -19,24 +19,24 @@ struct DomainCheck {
     std::string comment;
 };
 
-/// An enum, composite type, domain, or the type of an extension.
+/// A user-defined type: an enum, a composite type, a domain or an extension's base type.
 struct TypeDescriptor : ObjectHead {
     static constexpr char kClass = 'y';    // on disk: never change
     static constexpr Oid kCatalog = 1247;  // pg_type
 
     char kind = 'e';          // pg_type.typtype: e, c, d, b
-    Oid array = kInvalidOid;  // the type of arrays of it
-    // Of an enum:
-    std::vector<EnumLabel> labels;  // in their order
-    // Of a composite type:
+    Oid array = kInvalidOid;  // its array type
+    // Enums only:
+    std::vector<EnumLabel> labels;  // in sort order
+    // Composite types only:
     Oid relation = kInvalidOid;  // pg_type.typrelid, for pg_class and pg_attribute
     std::vector<ColumnDescriptor> attributes;
-    // Of a domain:
+    // Domains only:
     Type base;
     bool not_null = false;
     StoredTree default_value;
     std::vector<DomainCheck> checks;
-    /// Of a base type: which code it has, whatever it is called. "citext" or "hstore".
+    /// For a base type, the code that implements it regardless of the type's name: "citext" or "hstore".
     std::string implementation;
 
     std::vector<Oid> needs() const { return {}; }

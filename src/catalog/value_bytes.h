@@ -5,11 +5,11 @@
 
 #include "types/value.h"
 
-/// Values in descriptors. Unlike a value's text, these bytes do not depend on settings or on the
-/// labels of an enum. They are the bytes that a row stores for the value.
+/// The encoding of values inside descriptors, which is the same as in a stored row. Unlike a value's text form, it does
+/// not depend on settings or on the labels of an enum.
 namespace aerolith {
 
-/// REQUIRES: `value` is not NULL.
+/// Returns the encoding of `value`. REQUIRES: `value` is not NULL.
 std::string value_bytes(const Value& value);
 
 /// The inverse of value_bytes(). Asserts that the length fits the type.

@@ -13,7 +13,7 @@
 namespace aerolith {
 
 class Catalog;
-struct SystemViewContext;  // what a row source may read; defined where it is implemented
+struct SystemViewContext;  // the state that a row source may read
 
 /// A table of pg_catalog, information_schema or aerolith whose rows are computed. Declared here so
 /// that the planner can name it; implemented in `sysviews`.
@@ -30,24 +30,24 @@ struct VirtualTable {
     /// Calls `emit` with one value per column for each row; stops at the first failure.
     using Emit = std::function<Status(std::vector<Value>)>;
     Status (*produce)(SystemViewContext& context, const Emit& emit) = nullptr;
-    /// Returns a string that is the same only if `produce` would return the same rows, also in another
-    /// session. Null if the rows can change at any time.
+    /// Returns a cache key: equal strings guarantee that `produce` returns the same rows, even in another session. Null
+    /// if the rows can change at any time.
     std::string (*version)(SystemViewContext& context) = nullptr;
-    /// A view over other system tables instead of a row source; empty: none.
+    /// If not empty, the table is a view defined by this query over other system tables, and has no row source.
     std::string view_sql;
     /// Whether pg_class lists it as a view, however its rows are computed.
     bool is_view = false;
 };
 
-/// All virtual tables, set once at start before the first session (an inversion: sysviews lies
-/// above).
+/// The registry of all virtual tables. sysviews, a higher layer, installs them once at startup, before the first
+/// session. find() returns null if the table does not exist.
 class VirtualTables {
   public:
     static void install(std::vector<VirtualTable> tables, Catalog keys);
     static const VirtualTable* find(std::string_view schema, std::string_view name);
     static const VirtualTable* find(Oid oid);
     static const std::vector<VirtualTable>& all();
-    /// Those that have keys, described as tables with an index for each.
+    /// Returns a catalog that describes the virtual tables that have keys as ordinary tables, with one index per key.
     static const Catalog& keys();
 };
 

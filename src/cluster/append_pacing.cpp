@@ -6,10 +6,10 @@ namespace aerolith {
 
 namespace {
 
-/// To send less than this again costs nothing.
+/// Smaller messages are cheap enough to resend.
 constexpr std::size_t kLargeBytes = 64u << 10;
 constexpr std::int64_t kPatienceNanos = 1'000'000'000;
-/// What the slowest member that is waited for takes for a byte: 10 MB a second.
+/// Extends the timeout by message size, assuming that a follower writes at least 10 MB/s.
 constexpr std::int64_t kNanosPerByte = 100;
 
 std::size_t bytes_of_entries(const AppendEntries& append) {

@@ -7,14 +7,15 @@
 
 namespace aerolith {
 
-/// The core sends entries again when a member has not answered for some heartbeats; a member that
-/// still writes large ones would get them again and again, and never be done. Not thread-safe.
+/// Suppresses retransmission of large log entries that are still in flight. The Raft core resends entries to a follower
+/// that has not responded for a few heartbeats, so a follower that is slow to write large entries would receive them
+/// repeatedly and never catch up. Not thread-safe.
 class AppendPacing {
   public:
-    /// Whether the message is to be sent; entries that are on their way already are taken out of
-    /// it.
+    /// Returns whether `message` should be sent. If it is a large retransmission of entries still in flight, removes
+    /// the entries from it. `now` is in monotonic nanoseconds.
     bool pace(RaftMessage& message, std::int64_t now);
-    /// What a member says of the entries it has.
+    /// Updates the in-flight range from a follower's AppendEntriesResult. Ignores other messages.
     void answered(const RaftMessage& message);
 
   private:
@@ -22,7 +23,7 @@ class AppendPacing {
         RaftTerm term = 0;
         RaftIndex first = 0;
         RaftIndex last = 0;
-        std::int64_t until = 0;  ///< taken for lost from then on
+        std::int64_t until = 0;  ///< the entries count as lost after this time
     };
 
     std::map<RaftNode, UnderWay> under_way_;

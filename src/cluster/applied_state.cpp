@@ -27,7 +27,7 @@ Result<AppliedState> decode_applied(std::string_view bytes) {
     applied.configuration = TRY(decode_configuration(TRY(reader.get_string())));
     const std::string_view head = TRY(reader.get_string());
     if (head.size() != applied.head.size())
-        return Error(SqlState::kDataCorrupted, "malformed state of a consensus group");
+        return Error(SqlState::kDataCorrupted, "stored applied state of a Raft group is corrupt");
     std::ranges::copy(head, applied.head.begin());
     return applied;
 }

@@ -10,15 +10,15 @@
 
 namespace aerolith {
 
-/// How far a group's log has been applied. Stored with every batch of effects, under
-/// state_names::applied(group).
+/// The position up to which a Raft group's log has been applied. Written atomically with each applied batch, under the
+/// key state_names::applied(group).
 struct AppliedState {
-    RaftIndex index = 0;
-    Timestamp commit;   ///< the newest there is
-    RaftTerm term = 1;  ///< of the entry at the index
+    RaftIndex index = 0;  ///< of the last applied entry
+    Timestamp commit;  ///< the newest applied commit timestamp
+    RaftTerm term = 1;  ///< of the entry at `index`
     RaftIndex configuration_index = 0;
-    RaftConfiguration configuration;  ///< empty: the group is not replicated
-    Digest head{};                    ///< of the chain of a signed group at the index
+    RaftConfiguration configuration;  ///< empty if the group is not replicated
+    Digest head{};  ///< hash chain head at `index`, if the group is signed
 };
 
 /// index(u64) commit(u64) [ term(u64) configuration index(u64) configuration(u32 size, bytes)
@@ -26,8 +26,8 @@ struct AppliedState {
 std::string encode_applied(const AppliedState& applied);
 Result<AppliedState> decode_applied(std::string_view bytes);
 
-/// What a group g > 1 begins with at each of its members: an entry that nobody has, of term 1.
-/// `made_at`: the index of the first group's entry that made it.
+/// Returns the initial state of every replica of a group other than the system group: a virtual entry at index 1, term
+/// 1. `made_at` is the index of the system group's entry that created the group.
 AppliedState first_state(std::uint64_t group, const RaftConfiguration& configuration,
                          RaftIndex made_at);
 

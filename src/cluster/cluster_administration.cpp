@@ -11,13 +11,13 @@ namespace {
 constexpr std::chrono::seconds kTransferLimit{5};
 constexpr std::chrono::seconds kRemovalLimit{10};
 constexpr std::chrono::seconds kStepDownLimit{2};
-/// A hand-over whose node is slow runs out after an election's time, without a word.
+/// Retry interval. A leadership transfer to a slow node expires silently after an election timeout.
 constexpr std::chrono::milliseconds kStepDownAgain{500};
 constexpr std::chrono::seconds kHearOfIt{1};
 constexpr std::chrono::milliseconds kLook{20};
 constexpr std::chrono::milliseconds kAskAgain{1500};
 
-/// Of somebody who leads no longer, or not yet: another answer may come.
+/// Returns whether the error is transient, as when the node is no longer or not yet the leader.
 bool may_pass(const Status& answer) {
     return !answer.ok() && (answer.error().state() == SqlState::kCannotConnectNow ||
                             answer.error().state() == SqlState::kConnectionFailure);
@@ -37,16 +37,15 @@ Result<bool> ClusterAdministration::transfer_leadership(std::uint64_t group, Raf
     TRY(membership_.check_known(node));
     const auto replica = groups_.find(group);
     if (!replica)
-        return error(SqlState::kInvalidParameterValue, "there is no consensus group {}", group);
+        return error(SqlState::kInvalidParameterValue, "consensus group {} does not exist", group);
     if (!membership_.may_lead(node))
-        return error(SqlState::kObjectNotInPrerequisiteState, "node {} is not to lead", node)
-            .hint("aerolith.nodes says in which state it is.");
+        return error(SqlState::kObjectNotInPrerequisiteState, "cannot transfer leadership to node {}: it is draining, quarantined or faulty", node).hint("Check the state of the node in aerolith.nodes.");
     Job job = jobs().begin("leader hand-over", fmt::format("group {} to node {}", group, node));
     Result<bool> done = await_leader(group, node, cancel);
     if (!done.ok())
         job.finish(done.error().clone());
     else
-        job.finish(*done ? Status() : Error(SqlState::kCannotConnectNow, "not in time"));
+        job.finish(*done ? Status() : Error(SqlState::kCannotConnectNow, "leadership transfer timed out"));
     return done;
 }
 
@@ -78,15 +77,14 @@ Status ClusterAdministration::ask_leader(const Ask& ask, Deadline deadline, Canc
         }
         TRY(pause(cancel));
     }
-    return Error(SqlState::kCannotConnectNow, "no leader took the change of the cluster")
-        .hint("Look at aerolith.nodes, and try again.");
+    return Error(SqlState::kCannotConnectNow, "timed out waiting for a leader to accept the cluster change").hint("Check in aerolith.nodes that a quorum of nodes is up, then retry.");
 }
 
 bool ClusterAdministration::is_gone(RaftNode node) const {
     return !membership_.in_any_group(node) && !membership_.check_known(node).ok();
 }
 
-/// A node that does not lead may be about to hear of who takes the other's place.
+/// Retries briefly on a follower, which may not have applied the addition of the replacement node yet.
 Status ClusterAdministration::check_removal(RaftNode node, CancelToken* cancel) {
     const Deadline deadline = Deadline::after(kHearOfIt);
     for (;;) {
@@ -97,7 +95,7 @@ Status ClusterAdministration::check_removal(RaftNode node, CancelToken* cancel) 
     }
 }
 
-/// A leader first hands over: the group lets go of others only.
+/// A leader cannot remove itself, so it first transfers leadership.
 Status ClusterAdministration::remove_node(RaftNode node, CancelToken* cancel) {
     TRY(check_removal(node, cancel));
     return run_as_job("node removal", fmt::format("node {}", node),
@@ -125,9 +123,8 @@ Status ClusterAdministration::take_out(RaftNode node, CancelToken* cancel) {
         }
         TRY(pause(cancel));
     }
-    if (removed) return {};  // written down; the group follows when it can
-    return error(SqlState::kCannotConnectNow, "no leader took node {} out of the cluster", node)
-        .hint("Look at aerolith.nodes, and try again.");
+    if (removed) return {};  // the removal is committed; the groups follow later
+    return error(SqlState::kCannotConnectNow, "timed out waiting for a leader to remove node {} from the cluster", node).hint("Check in aerolith.nodes that a quorum of nodes is up, then retry.");
 }
 
 RaftNode ClusterAdministration::step_down() {

@@ -5,45 +5,48 @@
 
 namespace aerolith {
 
-/// What an operator does to the cluster, from any of its nodes: asked of whoever leads, also when
-/// that changes meanwhile. May wait.
+/// Implements operator commands on the cluster. Works on any node: requests are forwarded to the current leader and
+/// retried if leadership changes. All methods may block.
 class ClusterAdministration {
   public:
     ClusterAdministration(ReplicaGroups& groups, ClusterMembership& membership)
         : groups_(groups), replica_(groups.system()), membership_(membership) {}
 
-    /// Whether the node leads afterwards; waits at most 5 s for it. 22023: there is no such node.
+    /// Transfers leadership of the system group to `node`. Returns whether the node became the leader within 5 s. Fails
+    /// with 22023 if the node does not exist.
     Result<bool> transfer_leadership(RaftNode node, CancelToken* cancel) {
         return transfer_leadership(kLocalGroup, node, cancel);
     }
-    /// The same of another group. 22023: there is no such group; 55000: the node is not to lead.
+    /// Like the overload above, for any Raft group. Fails with 22023 if the group does not exist, and with 55000 if the
+    /// node is draining, quarantined or proven faulty.
     Result<bool> transfer_leadership(std::uint64_t group, RaftNode node, CancelToken* cancel);
-    /// The node leads nothing from here on and takes no new clients; kept until resume_node().
-    /// Whether it leads nothing already; waits at most 10 s for it. 55000: nobody else could lead.
+    /// Marks the node as draining until resume_node(): it gives up all leaderships and rejects new clients. Returns
+    /// whether it gave them up within 10 s. Fails with 55000 if no other node could lead.
     Result<bool> drain_node(RaftNode node, CancelToken* cancel);
     Status resume_node(RaftNode node, CancelToken* cancel);
-    /// The others listen to the node no more; kept until end_quarantine(). 55000: too few would be
-    /// left to agree on anything.
+    /// Makes the other nodes reject the node's messages until end_quarantine(). Fails with 55000 if the remaining
+    /// voters would not form a quorum.
     Status quarantine_node(RaftNode node, CancelToken* cancel);
     Status end_quarantine(RaftNode node, CancelToken* cancel);
-    /// Changes these labels of the node and leaves the others; see node_labels.h.
+    /// Applies `changes` to the node's labels and keeps its other labels; see node_labels.h.
     Status label_node(RaftNode node, const NodeLabels& changes, CancelToken* cancel);
-    /// All nodes begin anew in the mode, this one within a second from when it returns. Whether
-    /// they do: it may be the mode already. 22023: there is no such mode; 55000: some node is not
-    /// connected; 0A000: what there is was never signed.
+    /// Switches the cluster to another replication mode. All nodes restart, this one within a second of the return.
+    /// Returns false if `mode` is already in use. Fails with 22023 for an unknown mode, 55000 if a node is not
+    /// connected, and 0A000 if the current mode is "unsigned".
     Result<bool> set_replication(std::string_view mode, CancelToken* cancel);
-    /// Has the cluster speak the newest version, see cluster_version.h. 55000: not all nodes do.
+    /// Raises the cluster version to the newest that this binary supports; see cluster_version.h. Fails with 55000
+    /// unless all nodes support that version.
     Status upgrade(CancelToken* cancel);
-    /// Takes the node out for good, and waits until every group has let go of it. 22023: there is
-    /// no such node; 55000: too few voters would be left.
+    /// Removes the node permanently and waits up to 10 s until it has left every Raft group. Fails with 22023 if the
+    /// node does not exist, and with 55000 if too few voters would remain or the node has the only copy of some rows.
     Status remove_node(RaftNode node, CancelToken* cancel);
-    /// Before this node stops: what it leads, others shall, so that nobody has to wait for an
-    /// election. Waits for that at most 2 s. Who leads the first group then; 0: this node did not,
-    /// or nobody else could.
+    /// Transfers all of this node's leaderships before a shutdown, so that clients need not wait for an election. Waits
+    /// at most 2 s. Returns the new leader of the system group, or 0 if this node was not its leader or no other node
+    /// took over.
     RaftNode step_down();
 
   private:
-    /// Asks whoever leads the first group until there is an answer that counts.
+    /// Sends a request to the given leader of the system group. ask_leader() retries it after transient errors.
     using Ask = std::function<Status(RaftNode leader)>;
 
     bool is_gone(RaftNode node) const;
@@ -55,7 +58,7 @@ class ClusterAdministration {
     Status stand(RaftNode node, StandingChange change, CancelToken* cancel);
 
     ReplicaGroups& groups_;
-    RaftReplica& replica_;  // of the first group
+    RaftReplica& replica_;  // of the system group
     ClusterMembership& membership_;
 };
 

@@ -1,4 +1,4 @@
-// What an operator says of a node, and it stays so.
+// Operator commands that change persistent state: drain, quarantine, labels, version and replication mode.
 #include "cluster/cluster_administration.h"
 
 #include "cluster/cluster_version.h"
@@ -14,7 +14,7 @@ constexpr std::chrono::seconds kSeenLimit{2};
 constexpr std::chrono::seconds kReplicationLimit{30};
 constexpr std::chrono::milliseconds kLookAgain{20};
 
-/// Until it comes true, or the deadline: whether it did.
+/// Polls until `condition` holds or the deadline passes. Returns whether it holds.
 Result<bool> await(const std::function<bool()>& condition, Deadline deadline, CancelToken* cancel) {
     Event never;
     while (!condition()) {
@@ -27,16 +27,16 @@ Result<bool> await(const std::function<bool()>& condition, Deadline deadline, Ca
 
 }  // namespace
 
-/// A leader is not asked to shut itself out: it first hands over. What this node shows follows when
-/// it has applied it.
+/// A leader transfers leadership before it is quarantined. Waits briefly for this node to apply the change, so that its
+/// views show it.
 Status ClusterAdministration::stand(RaftNode node, StandingChange change, CancelToken* cancel) {
     TRY(membership_.check_known(node));
     const Deadline deadline = Deadline::after(kStandingLimit * failure_timeout_scale);
     auto ask = [&](RaftNode leader) -> Status {
         if (leader == node && change == StandingChange::kQuarantine) {
-            TRY(membership_.check_quarantine(node));  // else it hands over for nothing
+            TRY(membership_.check_quarantine(node));  // avoids a pointless transfer
             TRY(membership_.ask_to_hand_over(leader, 0, deadline, cancel));
-            return Error(SqlState::kCannotConnectNow, "the next leader is to be asked");
+            return Error(SqlState::kCannotConnectNow, "leadership is being transferred; retry at the new leader");
         }
         return membership_.ask_to_stand(leader, node, change, deadline, cancel);
     };
@@ -117,16 +117,11 @@ Status ClusterAdministration::upgrade(CancelToken* cancel) {
 Result<bool> ClusterAdministration::set_replication(std::string_view mode, CancelToken* cancel) {
     const std::optional<ReplicationMode> wanted = replication_mode_of(mode);
     if (!wanted)
-        return error(SqlState::kInvalidParameterValue, "there is no mode of replication \"{}\"",
-                     mode)
-            .hint("It is \"unsigned\", \"crash\" or \"byzantine\".");
+        return error(SqlState::kInvalidParameterValue, "unrecognized replication mode \"{}\"", mode).hint("Valid modes are \"unsigned\", \"crash\" and \"byzantine\".");
     const ReplicationMode now = replica_.replication();
     if (*wanted == now) return false;
     if (now == ReplicationMode::kUnsigned)
-        return Error(SqlState::kFeatureNotSupported,
-                     "the mode of replication cannot be changed from \"unsigned\"")
-            .detail("What was replicated without signatures cannot be signed afterwards.")
-            .hint("Make a new cluster, and load the data into it.");
+        return Error(SqlState::kFeatureNotSupported, "cannot change the replication mode from \"unsigned\"").detail("Log entries that were replicated without signatures cannot be signed afterwards.").hint("Create a new cluster and load the data into it.");
     const Deadline deadline = Deadline::after(kReplicationLimit);
     auto ask = [&](RaftNode leader) {
         return membership_.ask_to_replicate(leader, *wanted, deadline, cancel);

@@ -10,8 +10,8 @@ namespace aerolith {
 namespace {
 constexpr std::chrono::seconds kAnswer{10};
 
-/// Of a leader that has yet to apply what was committed before: that may need parts of a group in
-/// which the node votes already, and for which it has to learn from this leader.
+/// Used by a leader that has not yet applied the entries of earlier terms. Those may need transaction parts from a
+/// group in which the new node already votes, and the new node depends on this leader to learn of that.
 void promote_one(RaftReplica& replica, const AddressBook& members) {
     for (const RaftMember& member : replica.status().configuration) {
         if (member.role == RaftRole::kVoter || !members.contains(member.id)) continue;
@@ -62,7 +62,7 @@ Result<AddressBook> ClusterMembership::members() const {
     for (states->seek(state_names::kMemberPrefix); states->valid(); states->next()) {
         const std::string_view name = states->key().substr(state_names::kMemberPrefix.size());
         if (name.size() != 8)
-            return Error(SqlState::kDataCorrupted, "stored list of the cluster's nodes is damaged");
+            return Error(SqlState::kDataCorrupted, "stored list of cluster members is corrupt");
         if (states->value().empty()) continue;  // was removed
         book[load_big<RaftNode>(name.data())] = TRY(parse_node_address(states->value()));
     }
@@ -108,12 +108,12 @@ void ClusterMembership::report_entering(const Status& entered) {
     if (is_transient && !joining_is_late_.passed()) return;
     const std::string problem = entered.ok() ? "" : entered.error().message();
     if (problem != reported_ && !problem.empty() && host_.report)
-        host_.report(Severity::kWarning, "not in the cluster: " + problem);
+        host_.report(Severity::kWarning, "could not join the cluster: " + problem);
     reported_ = problem;
 }
 
-/// Those of the configuration count as long as this node does not know better. A node that it has
-/// not heard of dials it all the same, and may lead it.
+/// Uses the peers from node.conf until this node is a recorded member. Also dials unknown nodes that have connected to
+/// this one, because one of them may be the leader.
 void ClusterMembership::dial(const AddressBook& members) {
     AddressBook book = members;
     if (!members.contains(configuration_.node))
@@ -163,7 +163,7 @@ Status ClusterMembership::join(const AddressBook& members) {
             admitted_.store(true);
             return {};
         }
-        // Only the leader knows more than that it does not lead.
+        // Prefer the leader's error: the other nodes only report that they are not the leader.
         if (answer.error().state() != SqlState::kCannotConnectNow ||
             refused.error().state() == SqlState::kCannotConnectNow)
             refused = answer.take_error();
@@ -199,12 +199,11 @@ Status ClusterMembership::write_down(RaftNode node, const std::string& address) 
 void ClusterMembership::reconcile(RaftReplica& replica, const LogNeeds& needs) {
     if (needs.nodes.contains(configuration_.node))
         return changes_.advance(replica, needs, replica_.applied_index());
-    // It was removed, or is about to write itself down.
+    // This node was removed, or has not recorded itself as a member yet.
     if (replica.group() != kLocalGroup) replica.transfer_leadership(0, [](RaftOutcome) {});
 }
 
-/// The first group is the last to let go of a node: from it the node learns that it has to hand
-/// over the others that it leads.
+/// A removed node leaves the system group last, because that group tells it to transfer its other leaderships.
 bool ClusterMembership::may_let_go(const RaftReplica& replica, RaftNode node) const {
     return replica.group() != kLocalGroup || !in_any_group(node, true);
 }
@@ -235,7 +234,7 @@ Result<std::string> ClusterMembership::state_part(RaftNode to, std::string_view 
         answer->given.set();
     });
     if (wait(answer->given, Deadline::after(kAnswer), &cancel) != WaitResult::kReady)
-        return Error(SqlState::kCannotConnectNow, "the state cannot be had now");
+        return Error(SqlState::kCannotConnectNow, "timed out preparing snapshot data for another node");
     return std::move(answer->content);
 }
 
@@ -292,7 +291,7 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
             TRY(write_down_order(TRY(decode_order(reader))));
             return std::string();
     }
-    return Error(SqlState::kProtocolViolation, "unknown request between nodes");
+    return Error(SqlState::kProtocolViolation, "unknown membership request from another node");
 }
 
 }  // namespace aerolith

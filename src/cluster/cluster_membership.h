@@ -32,87 +32,91 @@ enum class MemberRequest : std::uint8_t {
     kUpgrade = 9,
     kReplicate = 10,
     kWriteDownOrder = 11,
-    kMembers = 12  ///< number and address of each, as the node has applied it
+    kMembers = 12  ///< returns the id and address of each member, as applied on the node
 };
 
+/// Callbacks through which ClusterMembership uses the rest of the server.
 struct MembershipHost {
     using Dial = std::function<void(const AddressBook&)>;
     using Report = std::function<void(Severity, const std::string&)>;
 
     Dial dial;
     Report report;
-    /// Who is to get which log; `nodes` is the membership's to say.
+    /// Returns which nodes need which group's log. ClusterMembership fills in `nodes`.
     std::function<LogNeeds()> log_needs;
     MemberChanges::HasWritten has_written;
-    /// Has the node begin anew in another mode. Called again and again until it does.
+    /// Restarts the node in another replication mode. Called repeatedly until the restart happens.
     std::function<void(const Replication&)> change_replication = [](const Replication&) {};
     /// Records the applied cluster version in the data directory. Called again if it fails.
     std::function<Status(std::uint32_t)> record_version;
 };
 
-/// Who belongs to the cluster and where: nodes ask to join, the leader writes them down and makes
-/// them voters, everybody dials who is written down. Also answers those that need this node's
-/// state. Thread-safe.
+/// Maintains the list of cluster members and their addresses. A new node sends a join request; the leader records it in
+/// the log and later promotes it to voter; every node connects to all recorded members. Also serves snapshot requests
+/// from other nodes. Thread-safe.
 class ClusterMembership final : public PeerHandler {
   public:
     ClusterMembership(NodeConfiguration configuration, ReplicaGroups& groups, MvccStore& store,
                       PeerNetwork& network, MembershipHost host);
 
-    /// Whether this node may take part in consensus: one that begins with nothing may only once it
-    /// has been taken into the cluster, for it may have lost what it has promised under its number.
+    /// Returns whether this node may take part in consensus. A node that starts empty may do so only after the leader
+    /// has admitted it, because it may have lost votes and entries that it acknowledged under the same id.
     bool admitted() const { return admitted_.load(); }
 
-    /// A round of what is due; waits for other nodes.
+    /// Runs one round of periodic membership work. May block on calls to other nodes.
     void run();
-    /// As this node has applied it.
+    /// Returns the members and their addresses, as applied on this node.
     Result<AddressBook> members() const;
-    /// Whether the number was that of a node which has been removed.
+    /// Returns whether `node` is the id of a removed node.
     Result<bool> was_removed(RaftNode node) const;
-    /// As this node has applied it. 22023: no such node.
+    /// Fails with 22023 unless the node is a member according to this node's applied state.
     Status check_known(RaftNode node) const;
-    /// Whether a group has it as a member, as this node knows.
+    /// Returns whether the node is in the local Raft configuration of any group. If `but_the_first` is set, ignores the
+    /// system group.
     bool in_any_group(RaftNode node, bool but_the_first = false) const;
-    /// 22023: no such node; 55000: too few voters would be left.
+    /// Checks that the node can be removed. Fails with 22023 if it does not exist, and with 55000 if too few voters
+    /// would remain or it has the only copy of some rows.
     Status check_removal(RaftNode node) const;
-    /// Asks the leader to take a node out of the cluster for good. 57P03: it does not lead.
+    /// Asks `leader` to remove a node permanently. Fails with 57P03 if it is not the leader.
     Status ask_to_remove(RaftNode leader, RaftNode node, Deadline deadline, CancelToken* cancel);
-    /// Asks the leader to begin to hand over; to whoever is most up to date when `to` is 0.
+    /// Asks `leader` to start transferring leadership of the system group to `to`, or to the most up-to-date voter if
+    /// `to` is 0.
     Status ask_to_hand_over(RaftNode leader, RaftNode to, Deadline deadline, CancelToken* cancel);
-    /// The same of another group. 57P03: it does not lead it.
+    /// Like the overload above, for any Raft group. Fails with 57P03 if `leader` does not lead the group.
     Status ask_to_hand_over(std::uint64_t group, RaftNode leader, RaftNode to, Deadline deadline,
                             CancelToken* cancel);
-    /// Asks the leader to write down what holds of a node. 57P03: it does not lead; 55000: too few
-    /// would be left to lead or to agree.
+    /// Asks `leader` to change a node's administrative state. Fails with 57P03 if it is not the leader, and with 55000
+    /// if no eligible leader or no quorum would remain.
     Status ask_to_stand(RaftNode leader, RaftNode node, StandingChange change, Deadline deadline,
                         CancelToken* cancel);
-    /// 55000: too few of the voters that this node reaches would be left to agree.
+    /// Fails with 55000 if the voters reachable from this node would not form a quorum without `node`.
     Status check_quarantine(RaftNode node) const;
-    /// As this node has applied it.
+    /// Returns the node's administrative state, as applied on this node.
     NodeStanding standing(RaftNode node) const;
-    /// Asks the leader to change a node's labels. 57P03: it does not lead.
+    /// Asks `leader` to change a node's labels. Fails with 57P03 if it is not the leader.
     Status ask_to_label(RaftNode leader, RaftNode node, const NodeLabels& changes,
                         Deadline deadline, CancelToken* cancel);
-    /// As this node has applied them, of members.
+    /// Returns the labels of every member, as applied on this node.
     Result<LabelsOfNodes> labels() const;
-    /// The cluster's version as this node has applied it, see cluster_version.h.
+    /// Returns the cluster version, as applied on this node; see cluster_version.h.
     Result<std::uint32_t> version() const;
     /// Returns the cluster version that the data directory records; it follows version() shortly.
     std::uint32_t recorded_version() const { return recorded_version_; }
-    /// 55000: some node does not speak the newest version, or cannot be asked.
+    /// Fails with 55000 if a node is not connected or does not support the newest cluster version.
     Status check_upgrade() const;
-    /// Asks the leader to have the cluster speak the newest version. 57P03: it does not lead.
+    /// Asks `leader` to raise the cluster version to the newest. Fails with 57P03 if it is not the leader.
     Status ask_to_upgrade(RaftNode leader, Deadline deadline, CancelToken* cancel);
-    /// Asks the leader to change the mode of replication. 57P03: it does not lead; 55000: some node
-    /// is not there.
+    /// Asks `leader` to change the replication mode. Fails with 57P03 if it is not the leader, and with 55000 if a node
+    /// is not connected.
     Status ask_to_replicate(RaftNode leader, ReplicationMode mode, Deadline deadline,
                             CancelToken* cancel);
-    /// How a node says to replicate that does so otherwise than this one. From any thread.
+    /// Records that a peer announced a replication mode different from this node's. Callable from any thread.
     void heard_of(const Replication& others);
-    /// Whom nobody should have lead: it drains, or the others do not listen to it.
+    /// Returns false if the node is draining, quarantined or proven faulty, and so should not be a leader.
     bool may_lead(RaftNode node) const;
-    /// Whom this node does not listen to, and why.
+    /// Returns the peers whose connections this node rejects, with the reason for each.
     PeerRefusals refusals() const;
-    /// Asks another node for a part of its state.
+    /// Sends one snapshot transfer request to a node and returns the response; see state_transfer.h.
     Result<std::string> fetch_state(RaftNode from, std::string_view request);
 
     void received(RaftNode, std::string_view) override {}
@@ -123,11 +127,11 @@ class ClusterMembership final : public PeerHandler {
   private:
     bool leads() const;
     void dial(const AddressBook& members);
-    /// Whoever starts again must know whom to ask, though the log may not tell before others have
-    /// answered.
+    /// Flushes the store when the member list changes. A restarted node must know its peers, and cannot learn them from
+    /// the log until a quorum has responded.
     void keep(const AddressBook& members);
     Status join(const AddressBook& members);
-    /// Whoever is told of one member only, which does not lead, asks it for the others.
+    /// Fetches the member list from `peer`. A joining node needs it if it only knows one follower.
     void learn_members(RaftNode peer);
     Status write_down(RaftNode node, const std::string& address);
     static Error removed_before(RaftNode node);
@@ -138,7 +142,7 @@ class ClusterMembership final : public PeerHandler {
     Status ask(RaftNode leader, MemberRequest what, RaftNode node, Deadline deadline,
                CancelToken* cancel);
     Result<std::string> state_part(RaftNode to, std::string_view request, CancelToken& cancel);
-    // At the leader.
+    // Request handlers that run on the leader.
     Status take_in(RaftNode node, const std::string& address, bool begins_empty,
                    const NodeLabels& labels);
     Status remove(RaftNode node);
@@ -149,16 +153,16 @@ class ClusterMembership final : public PeerHandler {
     Status replicate(ReplicationMode mode);
     Status change_replication(ReplicationMode mode);
     Status check_all_connected() const;
-    /// At each node: it has the order, also after a crash.
+    /// Runs on every node: waits until the mode change is applied, then makes it durable.
     Status write_down_order(const ReplicationOrder& order);
     std::optional<Replication> next_replication() const;
     void follow_replication();
     Status write_labels(RaftNode node, const NodeLabels& changes);
     Status check_drain(RaftNode node) const;
     std::vector<RaftNode> voters_that_count() const;
-    /// A node that began with nothing joins until it votes in every group.
+    /// Updates the "joining" job, which lasts until a new node is a voter in all of its groups.
     void follow_joining(const AddressBook& members);
-    // Of a node that was away.
+    // Used by a node that was offline while a quarantine ended.
     struct ToldStandings {
         RaftIndex index = 0;
         NodeStandings standings;
@@ -167,13 +171,13 @@ class ClusterMembership final : public PeerHandler {
     bool has_ended(RaftNode node) const;
     Result<std::string> told_standings() const;
     Result<ToldStandings> ask_for_standings(RaftNode other) const;
-    /// One step nearer to a group that this node leads being those that are written down.
+    /// Makes one step to bring the configuration of a group that this node leads in line with the member list.
     void reconcile(RaftReplica& replica, const LogNeeds& needs);
     bool may_let_go(const RaftReplica& replica, RaftNode node) const;
 
     const NodeConfiguration configuration_;
     ReplicaGroups& groups_;
-    RaftReplica& replica_;  // of the first group
+    RaftReplica& replica_;  // of the system group
     MvccStore& store_;
     PeerNetwork& network_;
     const MembershipHost host_;
@@ -183,11 +187,12 @@ class ClusterMembership final : public PeerHandler {
     std::atomic<bool> admitted_;
     std::optional<Job> joining_;
     AddressBook dialled_;
-    AddressBook told_;  // by those whom it was told of
+    AddressBook told_;  // members reported by the configured peers
     AddressBook kept_;
-    std::atomic<bool> deciding_ = false;  // one at a time: each counts who is left
-    std::int64_t led_at_ = 0;             // a leader was known last
-    /// Quarantines that have ended since what this node has applied.
+    // Serializes changes, since each counts the remaining voters
+    std::atomic<bool> deciding_ = false;
+    std::int64_t led_at_ = 0;  // when a leader was last known
+    /// Nodes whose quarantine has ended according to peers, in entries that this node has not applied yet.
     mutable std::mutex ended_mutex_;
     std::set<RaftNode> ended_;  // under ended_mutex_
     RaftIndex ended_at_ = 0;    // under ended_mutex_

@@ -12,11 +12,11 @@ constexpr std::chrono::seconds kHandOver{5};
 }  // namespace
 
 Error ClusterMembership::another_change() {
-    return Error(SqlState::kCannotConnectNow, "another change of the cluster is under way");
+    return Error(SqlState::kCannotConnectNow, "another cluster change is in progress");
 }
 
 Error ClusterMembership::does_not_lead() {
-    return Error(SqlState::kCannotConnectNow, "the node asked does not lead");
+    return Error(SqlState::kCannotConnectNow, "the contacted node is not the leader");
 }
 
 Result<bool> ClusterMembership::was_removed(RaftNode node) const {
@@ -28,7 +28,7 @@ Result<bool> ClusterMembership::was_removed(RaftNode node) const {
 Error ClusterMembership::removed_before(RaftNode node) {
     return error(SqlState::kObjectNotInPrerequisiteState,
                  "node {} has been removed from the cluster", node)
-        .hint("A number is given once: choose another.");
+        .hint("Node numbers cannot be reused. Choose another number.");
 }
 
 Status ClusterMembership::check_known(RaftNode node) const {
@@ -40,12 +40,7 @@ Status ClusterMembership::check_removal(RaftNode node) const {
     TRY(check_known(node));
     if (groups_.has_only_copy(node))
         return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be removed", node)
-            .detail(
-                "It has rows, or versions of them that are still needed, that no other node has.")
-            .hint(fmt::format("ALTER NODE {} DRAIN has them moved; aerolith.row_places shows when "
-                              "that is done. If it is lost, drop or truncate these tables, and "
-                              "wait for ten minutes.",
-                              node));
+            .detail("It has the only copy of some rows, or of row versions that are still needed.").hint(fmt::format("Run ALTER NODE {} DRAIN to move the rows, and follow the progress in aerolith.row_places. If the node is lost, drop or truncate the affected tables and wait for ten minutes.", node));
     const AddressBook members = TRY(this->members());
     std::size_t before = 0, after = 0;
     for (const RaftMember& member : replica_.status().configuration) {
@@ -55,11 +50,7 @@ Status ClusterMembership::check_removal(RaftNode node) const {
     }
     if (RaftGuards().may_reduce_voters(before, after)) return {};
     return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be removed", node)
-        .detail(fmt::format("The cluster would be left with {} voting node{}; it keeps three.",
-                            after, after == 1 ? "" : "s"))
-        .hint(
-            "Add the node that takes its place first, and wait until aerolith.nodes shows it as "
-            "a voter.");
+        .detail(fmt::format("The cluster would be left with {} voting node{}; the minimum is three.", after, after == 1 ? "" : "s")).hint("Add a replacement node first, and wait until aerolith.nodes shows it as a voter.");
 }
 
 Status ClusterMembership::ask(RaftNode leader, MemberRequest what, RaftNode node, Deadline deadline,
@@ -93,18 +84,16 @@ Status ClusterMembership::ask_to_hand_over(std::uint64_t group, RaftNode leader,
 
 Status ClusterMembership::take_in(RaftNode node, const std::string& address, bool begins_empty,
                                   const NodeLabels& labels) {
-    // A founder first writes down the cluster's version, and itself.
+    // A founder must first record the cluster version and its own membership.
     if (!leads() || !TRY(members()).contains(configuration_.node)) return does_not_lead();
     if (TRY(was_removed(node))) return removed_before(node);
     if (begins_empty && is_voter(replica_.status().configuration, node))
-        return error(SqlState::kObjectInUse, "node {} is a voter already and has lost what it had",
-                     node)
-            .hint("Give it a new number, and remove the old one from the cluster.");
+        return error(SqlState::kObjectInUse, "node {} cannot join: it is already a voter but has lost its data", node).hint("Join with a new node number, and remove the old number from the cluster.");
     if (begins_empty) TRY(write_labels(node, labels));
     return write_down(node, address);
 }
 
-/// Who is written down as removed counts no longer, though the group may still have it.
+/// A node recorded as removed no longer counts as a voter, even while the Raft configuration still has it.
 Status ClusterMembership::remove(RaftNode node) {
     if (!leads()) return does_not_lead();
     if (deciding_.exchange(true)) return another_change();
@@ -163,8 +152,7 @@ Status ClusterMembership::hand_over(std::uint64_t group, RaftNode to, CancelToke
     if (!answer->given.is_set()) return does_not_lead();
     if (answer->outcome == RaftOutcome::kOk) return {};
     if (answer->outcome != RaftOutcome::kRefused) return does_not_lead();
-    return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot lead yet", to)
-        .hint("It has no vote in the group: aerolith.replicas shows who has one.");
+    return error(SqlState::kObjectNotInPrerequisiteState, "cannot transfer leadership to node {}: it is not a voter in the group", to).hint("Choose a node that aerolith.replicas shows as a voter.");
 }
 
 }  // namespace aerolith

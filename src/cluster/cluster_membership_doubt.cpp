@@ -1,5 +1,5 @@
-// A node that was away while a quarantine ended does not listen to the node that was in it. That
-// one may lead now, and then nothing tells of the end but the others.
+// A node that was offline while a quarantine ended still rejects the formerly quarantined node. If that node is now the
+// leader, the log cannot deliver the change, so the other peers have to be asked.
 #include "cluster/cluster_membership.h"
 #include "cluster/raft/raft_configuration.h"
 
@@ -14,7 +14,8 @@ constexpr std::chrono::seconds kStandingsAnswer{1};
 
 Result<std::string> ClusterMembership::told_standings() const {
     ByteWriter answer;
-    answer.put(replica_.applied_index());  // first: what is read next is not older
+    // First, so that the states read next are at least this new
+    answer.put(replica_.applied_index());
     for (const auto& [node, standing] : TRY(read_standings(store_)))
         answer.put(node).put(encode_standing(standing));
     return answer.take();
@@ -41,7 +42,7 @@ bool ClusterMembership::has_ended(RaftNode node) const {
     return replica_.applied_index() < ended_at_ && ended_.contains(node);
 }
 
-/// More of the others have to say so than may lie.
+/// Believes that a quarantine has ended only if more peers report it than can be Byzantine.
 void ClusterMembership::doubt_quarantines() {
     const std::int64_t now = current_clock().monotonic_nanos();
     if (replica_.leadership().leader != 0 || led_at_ == 0) led_at_ = now;

@@ -1,4 +1,4 @@
-// Changing the mode of replication: see replication_order.h.
+// Changing the replication mode; see replication_order.h.
 #include "cluster/cluster_membership.h"
 #include "cluster/commands/list.h"
 
@@ -21,17 +21,18 @@ Status ClusterMembership::ask_to_replicate(RaftNode leader, ReplicationMode mode
 Status ClusterMembership::replicate(ReplicationMode mode) {
     if (!leads()) return does_not_lead();
     if (mode > ReplicationMode::kByzantine || replica_.replication() == ReplicationMode::kUnsigned)
-        return Error(SqlState::kProtocolViolation, "there is no way to this mode of replication");
+        return Error(SqlState::kProtocolViolation, "invalid request to change the replication mode");
     if (deciding_.exchange(true)) return another_change();
     Status changed = change_replication(mode);
     deciding_.store(false);
     return changed;
 }
 
-/// Who did not know of the order could not follow the others, and would not believe them.
+/// Every node must store the change durably before it takes effect: a node that missed it would reject the messages of
+/// the others.
 Status ClusterMembership::change_replication(ReplicationMode mode) {
     ReplicationOrder order{mode, configuration_.replication.changes + 1, true};
-    if (TRY(read_replication_order(store_)) == order) return {};  // asked twice
+    if (TRY(read_replication_order(store_)) == order) return {};  // a repeated request
     order.in_force = false;
     TRY(check_all_connected());
     TRY(replica_.propose_and_wait(encode_entry(SetReplication{order})));
@@ -52,10 +53,7 @@ Status ClusterMembership::change_replication(ReplicationMode mode) {
 Status ClusterMembership::check_all_connected() const {
     for (const auto& [node, address] : TRY(members())) {
         if (node == configuration_.node || network_.connected(node)) continue;
-        return error(SqlState::kObjectNotInPrerequisiteState,
-                     "the mode of replication cannot be changed without node {}", node)
-            .detail("It is not connected.")
-            .hint("Start it, or remove it.");
+        return error(SqlState::kObjectNotInPrerequisiteState, "cannot change the replication mode without node {}", node).detail("The node is not connected.").hint("Start the node, or remove it from the cluster.");
     }
     return {};
 }
@@ -65,7 +63,7 @@ Status ClusterMembership::write_down_order(const ReplicationOrder& order) {
     Event never;
     while (TRY(read_replication_order(store_)) != order) {
         if (deadline.passed())
-            return error(SqlState::kCannotConnectNow, "node {} is behind", configuration_.node);
+            return error(SqlState::kCannotConnectNow, "node {} has not applied the replication mode change yet", configuration_.node);
         (void)wait(never, Deadline::after(kLookForOrder), nullptr);
     }
     return store_.engine().flush();
@@ -76,8 +74,8 @@ void ClusterMembership::heard_of(const Replication& others) {
     others_ = others;
 }
 
-/// What an order says that is in force, or that others follow already. A node that has never been
-/// in the cluster takes its word for how often the mode was changed.
+/// Returns the mode to switch to: that of a stored change which is in force or which a peer already uses. A node that
+/// has not been admitted yet adopts the peers' count of mode changes.
 std::optional<Replication> ClusterMembership::next_replication() const {
     const Replication& now = configuration_.replication;
     std::optional<Replication> others;
@@ -94,7 +92,7 @@ std::optional<Replication> ClusterMembership::next_replication() const {
     return std::nullopt;
 }
 
-/// It waits a round, in which its clients get their answers and others hear of the order, too.
+/// Delays the restart by one round, so that clients get their responses and peers learn of the change.
 void ClusterMembership::follow_replication() {
     const std::optional<Replication> next = next_replication();
     if (next && std::exchange(is_to_change_, true)) host_.change_replication(*next);

@@ -1,4 +1,4 @@
-// What operators have said of nodes, and whom this node does not listen to.
+// Administrative states and labels of nodes, and the peers that this node rejects.
 #include "cluster/cluster_membership.h"
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/shard_map.h"
@@ -26,8 +26,7 @@ bool ClusterMembership::may_lead(RaftNode node) const {
     return standing(node) == NodeStanding() && !replica_.evidence().contains(node);
 }
 
-/// A node that was removed is listened to until every group has let go of it: it may have to hand
-/// over what it leads.
+/// A removed node is accepted until it has left every group, because it may still have to transfer leaderships.
 PeerRefusals ClusterMembership::refusals() const {
     PeerRefusals refusals;
     auto states = store_.iterate_state(state_names::kMemberPrefix);
@@ -53,7 +52,7 @@ PeerRefusals ClusterMembership::refusals() const {
     return refusals;
 }
 
-/// Voters of the first group that the others listen to and that this node reaches.
+/// Returns the voters of the system group that are reachable from this node and not rejected.
 std::vector<RaftNode> ClusterMembership::voters_that_count() const {
     const PeerRefusals refused = refusals();
     std::vector<RaftNode> nodes;
@@ -70,7 +69,7 @@ Status ClusterMembership::check_drain(RaftNode node) const {
         if (other != node && may_lead(other)) return {};
     }
     return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be drained", node)
-        .detail("No other voting node could lead: each is draining, in quarantine or not there.");
+        .detail("No other voting node could become leader: each is draining, quarantined or unreachable.");
 }
 
 Status ClusterMembership::check_quarantine(RaftNode node) const {
@@ -82,9 +81,9 @@ Status ClusterMembership::check_quarantine(RaftNode node) const {
     return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be put in quarantine",
                  node)
         .detail(
-            fmt::format("{} of the {} voting nodes have to agree, and only {} would be left: {}.",
+            fmt::format("A quorum needs {} of the {} voting nodes, and only {} would be left: {}.",
                         quorum, voters, left.size(), left.empty() ? "none" : joined(left)))
-        .hint("Bring the others back, or add a node, first.");
+        .hint("Restart the unavailable nodes or add a node first.");
 }
 
 Status ClusterMembership::ask_to_stand(RaftNode leader, RaftNode node, StandingChange change,

@@ -1,4 +1,4 @@
-// Which version of the cluster its nodes speak: see cluster_version.h.
+// Reading and raising the cluster version; see cluster_version.h.
 #include "cluster/cluster_membership.h"
 #include "cluster/cluster_version.h"
 #include "cluster/commands/list.h"
@@ -15,16 +15,13 @@ Status ClusterMembership::check_upgrade() const {
             node == configuration_.node ? newest_cluster_version() : network_.version_of(node);
         if (spoken >= newest_cluster_version()) continue;
         Error refused = error(SqlState::kObjectNotInPrerequisiteState,
-                              "the cluster cannot go on to version {}", newest_cluster_version());
+                              "cannot upgrade the cluster to version {}", newest_cluster_version());
         if (spoken == 0)
             return std::move(refused)
-                .detail(fmt::format("Node {} is not connected, so that its version is not known.",
-                                    node))
-                .hint("Start it, or remove it.");
+                .detail(fmt::format("Node {} is not connected, so its version is unknown.", node)).hint("Start the node, or remove it from the cluster.");
         return std::move(refused)
             .detail(
-                fmt::format("Node {} runs a program that speaks version {} at most.", node, spoken))
-            .hint("Upgrade it first.");
+                fmt::format("Node {} runs a binary that supports at most version {}.", node, spoken)).hint("Upgrade the binary on that node first.");
     }
     return {};
 }

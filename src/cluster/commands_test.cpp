@@ -153,9 +153,9 @@ TEST_CASE("damaged and unknown entries are refused") {
         CHECK_FALSE(apply_entry(std::string_view(entry).substr(0, size), context).ok());
     }
     CHECK(apply_entry(std::string("\xFF\x00", 2), context).error().message() ==
-          "log entry holds unknown command 255");
+          "log entry has unknown command id 255");
     entry[WriteTransactionBuilder::kEmptyBytes] = 5;
-    CHECK(apply_entry(entry, context).error().message() == "log entry has an unknown effect");
+    CHECK(apply_entry(entry, context).error().message() == "log entry has a write of an unknown type");
 }
 
 TEST_CASE("the shard map says which shards a span touches") {

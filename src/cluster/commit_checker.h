@@ -18,7 +18,7 @@ Result<CommitTicket> next_ticket(MvccStore& store, std::uint64_t node, std::uint
 /// Returns the highest timestamp that a TimestampAdvance has closed; 0 if there was none.
 Result<Timestamp> closed_timestamp(MvccStore& store);
 
-/// Returns whether the condition holds in the store now. One that does not never will again.
+/// Returns whether the lock condition holds in the store now. Once false, it stays false.
 Result<bool> still_holds(MvccStore& store, const TableLockCondition& lock);
 
 /// Applies the CheckedCommit entries of one batch: it checks the conditions of each, and writes the

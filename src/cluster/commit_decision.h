@@ -18,7 +18,7 @@ struct CommitTicket {
     void fields(auto& archive) { archive(slot, previous); }
 };
 
-/// What the replicas make of a CheckedCommit. Only kCommitted changes rows.
+/// The outcome of checking a CheckedCommit on the replicas. Only kCommitted changes rows.
 enum class CommitVerdict : std::uint8_t {
     kCommitted,
     kAbandoned,        ///< the entry has no transaction and only uses up the ticket

@@ -4,18 +4,19 @@
 
 #include "runtime/disk.h"
 
-// A node of a cluster whose store is damaged puts it aside at its next start, and goes on as one that
-// has crashed while it took over another's state (state_transfer.h). Its log, and so its votes and what
-// it has acknowledged, stay.
+// Recovery from a corrupt store. At its next start, a cluster node moves the store aside and continues as if it had
+// crashed while installing a snapshot (state_transfer.h). The Raft log is kept, and with it the node's votes and
+// acknowledged entries.
 //
-//   store.unsound  a file: the store is to be put aside. An operator may make it, too
-//   store.new      what is to take its place: its states, and no rows
-//   store.damaged  the last one that was put aside; nothing reads it
+//   store.unsound  marker file that requests this recovery; an operator may also create it
+//   store.new      the replacement store: the old state keys, but no rows
+//   store.damaged  the store that was last moved aside; never read again
 namespace aerolith {
 
-/// Durably. `store`: the path of its directory.
+/// Durably creates the marker file. `store` is the path of the store's directory.
 Status mark_store_unsound(Disk& disk, const std::string& store);
-/// Gives whether it was marked. It may be cut off anywhere, and is then done again.
+/// Replaces a marked store with one that has no rows, and returns whether it did. Safe to repeat after a crash at any
+/// point.
 /// REQUIRES: the store is not open.
 Result<bool> put_unsound_store_aside(Disk& disk, const std::string& store);
 

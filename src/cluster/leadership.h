@@ -6,27 +6,29 @@
 
 namespace aerolith {
 
-/// Who leads a group, as this node knows it.
+/// The leader of a Raft group, as known to this node.
 struct Leadership {
     RaftTerm term = 0;
-    RaftNode leader = 0;  ///< 0: unknown, an election is under way
+    RaftNode leader = 0;  ///< 0 if unknown, as during an election
     bool operator==(const Leadership&) const = default;
 };
 
-/// One group's leadership as its users see it. Thread-safe.
+/// Read-only view of the leadership of one Raft group. Thread-safe.
 class LeadershipSource {
   public:
     virtual ~LeadershipSource() = default;
     virtual RaftNode self() const = 0;
-    /// A leader is named only when everything committed before its term has been applied there.
+    /// Returns the current term and leader. A leader is reported only after it has applied all entries committed before
+    /// its term.
     virtual Leadership leadership() const = 0;
-    /// Whether this node leads in the term and no other can have been elected yet: what it has
-    /// applied is the latest there is.
+    /// Returns whether this node holds the leader lease in `term`. If so, no other leader can have been elected yet,
+    /// and this node's applied state is the latest.
     virtual bool holds_lease(RaftTerm term) const = 0;
-    /// Whether a quorum has followed this node in the term after the instant (monotonic
-    /// nanoseconds): no other had been elected by then, whatever the others' clocks do.
+    /// Returns whether a quorum has acknowledged this node as leader of `term` after `instant` (monotonic nanoseconds).
+    /// If so, no other leader existed at that instant, regardless of clock drift.
     virtual bool is_followed_since(RaftTerm term, std::int64_t instant) const = 0;
-    /// Called after each change, on a thread of the group; must be short. Once, before the start.
+    /// Registers a listener that runs on the group's thread after each leadership change and must return quickly. Call
+    /// once, before the group starts.
     virtual void on_change(std::function<void(Leadership)> listener) = 0;
 };
 

@@ -31,11 +31,11 @@ Status LocalReplica::recover() {
             return {};
         if (record.index != last_index_ + 1) {
             return error(SqlState::kDataCorrupted, "log entry {} is missing", last_index_ + 1)
-                .detail(fmt::format("The log goes on at entry {}.", record.index));
+                .detail(fmt::format("The next entry in the log is {}.", record.index));
         }
         last_index_ = record.index;
         if (bytes + record.data.size() > kReplayBytes) TRY(apply_gathered());
-        if (record.data.size() > kReplayBytes) {  // alone, it needs no copy and is in order
+        if (record.data.size() > kReplayBytes) {  // applied alone, without a copy
             ++replayed_;
             return machine_.apply({&record, 1});
         }

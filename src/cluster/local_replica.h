@@ -9,14 +9,14 @@
 
 namespace aerolith {
 
-/// The only replica of its group: what the node's log holds is committed. It applies entries while
-/// the disk takes them, so the store's `sync_log` has to sync this log.
+/// The replica of a standalone node: an entry is committed once it is in the local log. Entries are applied while the
+/// log is still being synced, so the store's `sync_log` callback must sync this log.
 class LocalReplica final : public StoredReplica, public LogGroup {
   public:
     LocalReplica(std::uint64_t group, MvccStore& store, LogStore& log, Runtime& runtime)
         : group_(group), machine_(group, store), store_(store), log_(log), runtime_(runtime) {}
 
-    /// Replays the log above what the store has applied. REQUIRES: before start().
+    /// Replays the log entries that the store has not applied. REQUIRES: start() has not been called.
     Status recover();
     void start(std::chrono::microseconds log_poll);
     void stop() override { writer_.reset(); }

@@ -14,13 +14,13 @@ Result<RaftNode> parse_node_number(std::string_view text) {
     RaftNode node = 0;
     auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), node);
     if (failure != std::errc() || end != text.data() + text.size() || node == 0)
-        return error(SqlState::kConfigFileError, "\"{}\" is not the number of a node", text);
+        return error(SqlState::kConfigFileError, "invalid node number \"{}\"", text);
     return node;
 }
 
 Result<ReplicationMode> parse_mode(std::string_view name) {
     if (const std::optional<ReplicationMode> mode = replication_mode_of(name)) return *mode;
-    return error(SqlState::kConfigFileError, "there is no mode of replication \"{}\"", name);
+    return error(SqlState::kConfigFileError, "unrecognized replication mode \"{}\"", name);
 }
 
 Status read_setting(std::istringstream& line, const std::string& name,
@@ -34,7 +34,7 @@ Status read_setting(std::istringstream& line, const std::string& name,
         configuration.node = TRY(parse_node_number(value));
     } else if (name == "founder") {
         if (value != "yes" && value != "no")
-            return error(SqlState::kConfigFileError, "\"{}\" is neither yes nor no", value);
+            return error(SqlState::kConfigFileError, "setting \"founder\" must be yes or no, not \"{}\"", value);
         configuration.founder = value == "yes";
     } else if (name == "replication") {
         configuration.replication = {TRY(parse_mode(value))};
@@ -49,7 +49,7 @@ Status read_setting(std::istringstream& line, const std::string& name,
         const char* end = value.data() + value.size();
         if (std::from_chars(value.data(), end, version).ptr != end ||
             version < kOldestClusterVersion || version > newest_cluster_version())
-            return error(SqlState::kConfigFileError, "a cluster cannot begin at version \"{}\"",
+            return error(SqlState::kConfigFileError, "unsupported initial cluster version \"{}\"",
                          value);
     } else if (name == "listen") {
         configuration.listen = TRY(parse_node_address(value));
@@ -57,11 +57,11 @@ Status read_setting(std::istringstream& line, const std::string& name,
         RaftNode node = TRY(parse_node_number(value));
         line >> value;
         if (!configuration.peers.emplace(node, TRY(parse_node_address(value))).second)
-            return error(SqlState::kConfigFileError, "node {} is named twice", node);
+            return error(SqlState::kConfigFileError, "peer {} is specified more than once", node);
     } else {
         return error(SqlState::kConfigFileError, "unknown setting \"{}\"", name);
     }
-    if (line >> value) return error(SqlState::kConfigFileError, "unexpected \"{}\"", value);
+    if (line >> value) return error(SqlState::kConfigFileError, "unexpected \"{}\" after the value", value);
     return {};
 }
 
@@ -72,7 +72,7 @@ Status check_complete(const NodeConfiguration& configuration) {
         if (missing)
             return error(SqlState::kConfigFileError, "the setting \"{}\" is missing", name);
     if (configuration.peers.contains(configuration.node))
-        return error(SqlState::kConfigFileError, "node {} is its own peer", configuration.node);
+        return error(SqlState::kConfigFileError, "node {} is listed as its own peer", configuration.node);
     return {};
 }
 

@@ -10,25 +10,25 @@
 
 namespace aerolith {
 
-/// What a node is to its cluster, and where the other nodes were when it last heard of them.
+/// A node's identity and settings in its cluster, and the last known addresses of its peers.
 struct NodeConfiguration {
     std::string cluster;
     RaftNode node = 0;
-    /// The first node: begins the cluster with what it has.
+    /// True for the first node, whose existing data becomes the initial state of the cluster.
     bool founder = false;
     NodeAddress listen;
-    /// Without this node.
+    /// The other nodes; excludes this one.
     AddressBook peers;
-    /// The same at all nodes.
+    /// The replication mode. Must be the same on all nodes.
     Replication replication;
-    /// With which it comes into the cluster.
+    /// The labels with which the node joins the cluster.
     NodeLabels labels;
     /// Cluster version at which the founder creates the cluster; `nullopt`: the newest it supports.
     std::optional<std::uint32_t> version;
     bool operator==(const NodeConfiguration&) const = default;
 };
 
-/// node.conf: one word and its value per line; '#' begins a comment.
+/// Returns the text of node.conf, which has one setting and its value per line. '#' starts a comment.
 ///     cluster demo
 ///     node 1
 ///     founder yes
@@ -39,10 +39,11 @@ struct NodeConfiguration {
 ///     peer 2 127.0.0.1:7434
 ///     peer 3 127.0.0.1:7435
 std::string encode_node_configuration(const NodeConfiguration& configuration);
+/// Parses the text of node.conf. Fails with F0000 for an invalid, unknown or missing setting.
 Result<NodeConfiguration> decode_node_configuration(std::string_view text);
 
-/// The folder `cluster` of a data directory, which makes its node a member of a cluster: ca.crt,
-/// node.crt, node.key (its owner's only), node.conf.
+/// The `cluster` subdirectory of a data directory, which makes the node a cluster member. It contains ca.crt, node.crt,
+/// node.key (readable only by its owner) and node.conf.
 class NodeIdentity {
   public:
     explicit NodeIdentity(std::string data_directory)
@@ -54,10 +55,10 @@ class NodeIdentity {
     std::string key_file() const { return directory_ + "/node.key"; }
     std::string configuration_file() const { return directory_ + "/node.conf"; }
 
-    /// Whether the node belongs to a cluster; without, it stands alone.
+    /// Returns true if the node belongs to a cluster, and false if it is standalone.
     Result<bool> exists(Disk& disk) const { return disk.exists(configuration_file()); }
     Result<NodeConfiguration> read(Disk& disk) const;
-    /// Makes the folder where it is missing.
+    /// Writes node.conf durably, creating the directory if necessary.
     Status write(Disk& disk, const NodeConfiguration& configuration) const;
 
   private:

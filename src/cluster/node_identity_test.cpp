@@ -45,18 +45,18 @@ TEST_SUITE("node identity") {
         const std::string good = "cluster c\nnode 1\nlisten a:1\n";
         CHECK(failure(good) == "");
         CHECK(failure("node 1\nlisten a:1\n") == "the setting \"cluster\" is missing");
-        CHECK(failure("node x\n") == "line 1: \"x\" is not the number of a node");
-        CHECK(failure("node 0\n") == "line 1: \"0\" is not the number of a node");
-        CHECK(failure("cluster a/b\n") == "line 1: \"a/b\" is not a name for a cluster");
-        CHECK(failure("\nlisten a\n") == "line 2: \"a\" is not an address of a node");
-        CHECK(failure("listen a:70000\n") == "line 1: \"a:70000\" is not an address of a node");
-        CHECK(failure("listen ::1:5\n") == "line 1: \"::1:5\" is not an address of a node");
-        CHECK(failure("replication kind\n") == "line 1: there is no mode of replication \"kind\"");
-        CHECK(failure("label eu\n") == "line 1: \"eu\" is not a label");
+        CHECK(failure("node x\n") == "line 1: invalid node number \"x\"");
+        CHECK(failure("node 0\n") == "line 1: invalid node number \"0\"");
+        CHECK(failure("cluster a/b\n") == "line 1: invalid cluster name \"a/b\"");
+        CHECK(failure("\nlisten a\n") == "line 2: invalid node address \"a\"");
+        CHECK(failure("listen a:70000\n") == "line 1: invalid node address \"a:70000\"");
+        CHECK(failure("listen ::1:5\n") == "line 1: invalid node address \"::1:5\"");
+        CHECK(failure("replication kind\n") == "line 1: unrecognized replication mode \"kind\"");
+        CHECK(failure("label eu\n") == "line 1: invalid label \"eu\": expected name=value");
         CHECK(failure("speed 3\n") == "line 1: unknown setting \"speed\"");
-        CHECK(failure("node 1 2\n") == "line 1: unexpected \"2\"");
-        CHECK(failure(good + "peer 1 a:1\n") == "node 1 is its own peer");
-        CHECK(failure(good + "peer 2 a:1\npeer 2 b:1\n") == "line 5: node 2 is named twice");
+        CHECK(failure("node 1 2\n") == "line 1: unexpected \"2\" after the value");
+        CHECK(failure(good + "peer 1 a:1\n") == "node 1 is listed as its own peer");
+        CHECK(failure(good + "peer 2 a:1\npeer 2 b:1\n") == "line 5: peer 2 is specified more than once");
     }
 }
 

@@ -33,11 +33,10 @@ Status add_label(NodeLabels& labels, std::string_view name, std::string_view val
                           std::ranges::all_of(value, is_in_values);
     if (!is_sound)
         return error(SqlState::kInvalidParameterValue, "invalid label \"{}={}\"", name, value)
-            .detail(fmt::format("Names have small letters, digits, \"_\", \"-\" and \".\", values "
-                                "also capitals, \":\" and \"/\"; both at most {} of them.",
+            .detail(fmt::format("A name may contain lowercase letters, digits, \"_\", \"-\" and \".\". A value may also contain uppercase letters, \":\" and \"/\". Each is limited to {} characters.",
                                 kMostBytes));
     if (labels.emplace(name, value).second) return {};
-    return error(SqlState::kInvalidParameterValue, "label \"{}\" is given twice", name);
+    return error(SqlState::kInvalidParameterValue, "label \"{}\" is specified more than once", name);
 }
 
 Result<NodeLabels> parse_labels(std::string_view text) {
@@ -48,7 +47,7 @@ Result<NodeLabels> parse_labels(std::string_view text) {
         const std::string_view label = trimmed(text.substr(at, comma - at));
         const std::size_t equals = label.find('=');
         if (equals == label.npos)
-            return error(SqlState::kInvalidParameterValue, "\"{}\" is not a label", label)
+            return error(SqlState::kInvalidParameterValue, "invalid label \"{}\": expected name=value", label)
                 .hint("Write labels as in \"region=eu,zone=a\".");
         TRY(add_label(labels, label.substr(0, equals), label.substr(equals + 1)));
     }
@@ -84,7 +83,7 @@ Result<LabelsOfNodes> read_labels(MvccStore& store) {
     for (states->seek(state_names::kLabelsPrefix); states->valid(); states->next()) {
         const std::string_view name = states->key().substr(state_names::kLabelsPrefix.size());
         if (name.size() != 8)
-            return Error(SqlState::kDataCorrupted, "what is stored of nodes' labels is damaged");
+            return Error(SqlState::kDataCorrupted, "stored node labels are corrupt");
         NodeLabels labels = TRY(parse_labels(states->value()));
         if (!labels.empty()) all[load_big<RaftNode>(name.data())] = std::move(labels);
     }

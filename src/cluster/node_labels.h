@@ -11,28 +11,31 @@ namespace aerolith {
 
 class MvccStore;
 
-/// Where a node is and what else operators say of it, by name; as text "region=eu,zone=a". A label
-/// without a value is one that the node does not have.
+/// Name-value labels that operators assign to a node, such as its location. The text form is "region=eu,zone=a". An
+/// empty value means that the node does not have the label.
 using NodeLabels = std::map<std::string, std::string, std::less<>>;
 
-/// Those that copies of rows spread over, in this order.
+/// The labels across which replicas are spread: first regions, then zones.
 inline constexpr std::string_view kRegionLabel = "region", kZoneLabel = "zone";
 
-/// 22023: the name or the value has other letters than such names have.
+/// Adds a label. Fails with 22023 if the name or value is too long or has invalid characters, or if the name is already
+/// present.
 Status add_label(NodeLabels& labels, std::string_view name, std::string_view value);
+/// Parses the text form. Fails with 22023 if it is malformed.
 Result<NodeLabels> parse_labels(std::string_view text);
 std::string to_string(const NodeLabels& labels);
 
-/// Empty: it has none with that name.
+/// Returns the value of a label, or an empty string if there is no such label.
 std::string_view label_of(const NodeLabels& labels, std::string_view name);
+/// Returns `labels` with `changes` applied. A change with an empty value removes the label.
 NodeLabels changed(NodeLabels labels, const NodeLabels& changes);
-/// Whether all of the wanted ones are among them.
+/// Returns whether `labels` contains every label of `wanted` with the same value.
 bool has_labels(const NodeLabels& labels, const NodeLabels& wanted);
 
-/// Nodes without any are left out.
+/// Labels by node.
 using LabelsOfNodes = std::map<RaftNode, NodeLabels>;
 
-/// As applied to the store.
+/// Reads the applied labels from the store. Nodes without labels are omitted.
 Result<LabelsOfNodes> read_labels(MvccStore& store);
 
 }  // namespace aerolith

@@ -45,7 +45,7 @@ Result<NodeStandings> read_standings(MvccStore& store) {
     for (states->seek(state_names::kStandingPrefix); states->valid(); states->next()) {
         const std::string_view name = states->key().substr(state_names::kStandingPrefix.size());
         if (name.size() != 8 || states->value().size() != 1)
-            return Error(SqlState::kDataCorrupted, "what is stored of the nodes is damaged");
+            return Error(SqlState::kDataCorrupted, "stored administrative state of a node is corrupt");
         const auto flags = static_cast<std::uint8_t>(states->value()[0]);
         if (flags != 0) standings[load_big<RaftNode>(name.data())] = decode_standing(flags);
     }

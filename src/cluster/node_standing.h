@@ -8,14 +8,14 @@
 
 namespace aerolith {
 
-/// What operators have said of a node; it holds until they take it back.
+/// The administrative state of a node. An operator sets it, and it persists until an operator clears it.
 struct NodeStanding {
-    bool draining = false;     ///< it leads nothing and takes no new clients
-    bool quarantined = false;  ///< the others do not listen to it
+    bool draining = false;  ///< the node leads no group and rejects new clients
+    bool quarantined = false;  ///< the other nodes reject its messages
     bool operator==(const NodeStanding&) const = default;
 };
 
-/// On the wire: never change, never reuse.
+/// A change of administrative state. Sent between nodes: never change or reuse a value.
 enum class StandingChange : std::uint8_t {
     kDrain = 1,
     kResume = 2,
@@ -23,16 +23,17 @@ enum class StandingChange : std::uint8_t {
     kEndQuarantine = 4
 };
 
+/// Returns `standing` with `change` applied.
 NodeStanding changed(NodeStanding standing, StandingChange change);
 
-/// By node; those of whom nothing was said are left out.
+/// Administrative states by node. Nodes in the default state are omitted.
 using NodeStandings = std::map<RaftNode, NodeStanding>;
 
-/// One byte: 1 draining, 2 quarantined.
+/// Encodes the state as bit flags: 1 for draining, 2 for quarantined.
 std::uint8_t encode_standing(NodeStanding standing);
 NodeStanding decode_standing(std::uint8_t flags);
 
-/// As applied to the store.
+/// Reads the applied administrative states from the store.
 Result<NodeStandings> read_standings(MvccStore& store);
 
 }  // namespace aerolith

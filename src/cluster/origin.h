@@ -5,14 +5,14 @@
 
 namespace aerolith {
 
-/// Who asked for an entry of the log: a node, and a number that it gives out once.
+/// Identifies the request behind a log entry: the requesting node and a request number that it never reuses.
 struct Origin {
     std::uint64_t node = 0;
     std::uint64_t number = 0;
     auto operator<=>(const Origin&) const = default;
 };
 
-/// Where in its group's log the entry that somebody asked for is.
+/// The log index at which the entry for a request was applied.
 struct AppliedOrigin {
     Origin origin;
     std::uint64_t index = 0;

@@ -79,7 +79,7 @@ void OriginRegistry::dropped_locks(std::uint64_t node) {
     if (node == node_) drops_.fetch_add(1);
 }
 
-// A leader in between that nobody committed anything under has done no harm.
+// An intermediate leader under which no transaction committed is harmless.
 bool OriginRegistry::had_others(std::uint64_t known_in, std::uint64_t next) {
     std::lock_guard lock(mutex_);
     return (newest_term_ < next ? newest_term_ : earlier_term_) > known_in;

@@ -12,18 +12,18 @@
 
 namespace aerolith {
 
-/// What this node learns from the log about what it has asked for. An entry may come back although
-/// the leader that was asked for it could not answer; and locks may be gone without a word from the
-/// leader that gave them. Thread-safe.
+/// Tracks the outcome of this node's requests by watching the applied log. A commit can take effect even though the
+/// leader never responded, and a leader can release this node's locks without notifying it. Thread-safe.
 class OriginRegistry {
   public:
     explicit OriginRegistry(std::uint64_t node) : node_(node) {}
 
+    /// The progress of one expected entry.
     struct Outcome {
-        Event applied;                        ///< set once the entry is visible here
-        std::atomic<std::uint64_t> index{0};  ///< where it is in the log, before it is visible
-        std::atomic<bool> missed{false};      ///< or it may be, and nobody saw it
-        // Of a CheckedCommit only
+        Event applied;  ///< set once the entry is visible on this node
+        std::atomic<std::uint64_t> index{0};  ///< log index; set before the entry is visible
+        std::atomic<bool> missed{false};  ///< a snapshot was installed, which may include the entry
+        // Used only for a CheckedCommit.
         std::optional<CommitTicket> ticket;
         /// Set once an entry with this origin has taken effect or has used up the ticket.
         Event decided;
@@ -31,40 +31,42 @@ class OriginRegistry {
     };
     using OutcomePtr = std::shared_ptr<Outcome>;
 
-    /// Before the entry is asked for; forget() ends it. `ticket`: of a CheckedCommit.
+    /// Starts tracking a request until forget() is called. Call before sending the request. `ticket` is set for a
+    /// CheckedCommit.
     OutcomePtr expect(std::uint64_t number, std::optional<CommitTicket> ticket = {});
     void forget(std::uint64_t number);
     bool is_expected(const Origin& origin);
 
-    /// By the replica, before the entries with these origins are visible.
+    /// Records log indexes. The replica calls this before the entries become visible.
     void placed(std::span<const AppliedOrigin> origins);
-    /// And once they are.
+    /// Wakes the waiters. The replica calls this after the entries have become visible.
     void applied(std::span<const AppliedOrigin> origins);
-    /// By the replica, once the effects of these CheckedCommit entries are visible.
+    /// Records verdicts. The replica calls this once the effects of the CheckedCommit entries are visible.
     void decided(std::span<const CommitDecision> decisions);
-    /// Entries were not applied one by one: the state has been replaced by a later one.
+    /// Marks all tracked requests as missed, because a snapshot has replaced entry-by-entry application.
     void missed();
 
-    /// By the replica: a transaction was committed in the term.
+    /// Called by the replica when it applies a transaction that was committed in `term`.
     void committed_in(std::uint64_t term);
-    /// By the replica: the leader let go of the locks of a node.
+    /// Called by the replica when the log records that the leader released all locks of `node`.
     void dropped_locks(std::uint64_t node);
-    /// How often it was this node.
+    /// Returns how many times the leader has released all locks of this node.
     std::uint64_t drops() const { return drops_.load(); }
-    /// Whether others may have had, meanwhile, what this node's sessions hold: locks that were last
-    /// known to the leader of the term `known_in`, and that are to be brought to the leader of
-    /// `next`. REQUIRES: everything before `next` has been applied.
+    /// Returns whether a transaction committed in a term after `known_in` and before `next`. If so, other transactions
+    /// may have taken locks that this node's sessions last held at the leader of `known_in` and want to reacquire at
+    /// the leader of `next`.
+    /// REQUIRES: all entries before term `next` have been applied.
     bool had_others(std::uint64_t known_in, std::uint64_t next);
 
   private:
-    /// nullptr: of another node, or nobody waits for it.
+    /// Returns nullptr if the origin belongs to another node or is not tracked.
     Outcome* find(const Origin& origin);
     static void decide(Outcome& outcome, const CommitDecision& decision);
 
     const std::uint64_t node_;
     std::mutex mutex_;
     std::map<std::uint64_t, OutcomePtr> expected_;
-    std::uint64_t newest_term_ = 0;  // of a commit; and the last one before it
+    std::uint64_t newest_term_ = 0;  // the two newest terms with a commit
     std::uint64_t earlier_term_ = 0;
     std::atomic<std::uint64_t> drops_{0};
 };

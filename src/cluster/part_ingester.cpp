@@ -39,8 +39,8 @@ class PartIngester::Job {
     Result<StagedCommit> take_result() {
         const std::lock_guard lock(work_mutex_);
         if (failure_) return failure_->clone();
-        if (!staged_) return Error(SqlState::kDataCorrupted, "a part of a transaction is missing");
-        failure_ = Error(SqlState::kInternalError, "the files have been taken");
+        if (!staged_) return Error(SqlState::kDataCorrupted, "cannot apply a large transaction: one of its parts is missing");
+        failure_ = Error(SqlState::kInternalError, "the staged table files of the transaction were already taken");
         return *std::exchange(staged_, std::nullopt);
     }
 
@@ -58,12 +58,12 @@ class PartIngester::Job {
         if (!next) {
             if (!unparsed_.empty())
                 return Error(SqlState::kDataCorrupted,
-                             "the parts of a transaction end within a write");
+                             "the last part of a large transaction ends with an incomplete write");
             staged_ = TRY(writer_->finish());
             writer_.reset();
             return true;
         }
-        // The log of another group brings it, and that may be behind.
+        // The part arrives through another group's log, which may be lagging.
         if (!TRY(store_.get_state(state_names::part(next->group, next->index), body_)))
             return is_busy = false;
         is_busy.store(true);
@@ -83,7 +83,7 @@ class PartIngester::Job {
     const Placement* const placement_;
     const std::optional<Timestamp> commit_;
 
-    std::mutex queue_mutex_;  // after work_mutex_
+    std::mutex queue_mutex_;  // lock after work_mutex_
     std::vector<PartName> parts_;
     bool is_complete_ = false;
 

@@ -30,7 +30,7 @@ Result<RaftFrame> decode_frame(std::string_view bytes) {
     ByteReader reader(bytes);
     RaftFrame frame;
     if (TRY(reader.get<std::uint8_t>()) != kVersion)
-        return Error(SqlState::kProtocolViolation, "consensus frame of an unknown version");
+        return Error(SqlState::kProtocolViolation, "received a Raft frame with an unknown format version");
     frame.sent_at = TRY(reader.get<std::int64_t>());
     frame.echo_term = TRY(reader.get<std::uint64_t>());
     frame.echo = TRY(reader.get<std::int64_t>());

@@ -9,32 +9,33 @@
 
 namespace aerolith {
 
-/// A group in which nothing happens rests: its leader sends no heartbeats, and the others do not
-/// count on any while they hear of the leader's node.
+/// Handshake for quiescing an idle Raft group. In a quiesced group the leader sends no heartbeats, and followers start
+/// no election as long as the leader's node is alive.
 enum class RaftRest : std::uint8_t {
     kNone = 0,
-    kProposed = 1,  ///< a leader's, to a member that has all it has
-    kAgreed = 2,    ///< the answer
-    kAwake = 3      ///< a member's that does not rest, to a leader that seems to; without messages
+    kProposed = 1,  ///< leader to a follower that is fully caught up
+    kAgreed = 2,  ///< the follower's acceptance of kProposed
+    kAwake = 3  ///< active follower to a leader that seems quiesced; the frame has no messages
 };
 
-/// What one node tells another of a group in one go.
+/// The envelope in which one replica sends Raft messages and related data to another replica of its group.
 struct RaftFrame {
-    std::int64_t sent_at = 0;  ///< monotonic nanoseconds of the sender
-    /// To the leader of a term: the sent_at of its latest frame that was acted upon, else 0.
+    std::int64_t sent_at = 0;  ///< monotonic nanoseconds on the sender's clock
+    /// Lease acknowledgement for the leader of `echo_term`: `echo` is the `sent_at` of that leader's latest processed
+    /// frame. Both are 0 in frames to other nodes.
     RaftTerm echo_term = 0;
     std::int64_t echo = 0;
-    /// The sender hands its leadership over: its lease is void, an election need not wait for it.
+    /// The sender is transferring leadership and has given up its lease, so an election need not wait for it.
     bool released = false;
     std::vector<RaftMessage> messages;
-    /// How far the sender knows of certificates.
+    /// The highest log index for which the sender knows a certificate.
     RaftIndex certified = 0;
-    /// Which back the messages.
+    /// Signed attestations that authenticate `messages`.
     std::vector<SignedStatement> statements;
-    /// Of who has lied, see signing/evidence.h.
+    /// Encoded proofs that nodes are Byzantine; see signing/evidence.h.
     std::vector<std::string> evidence;
     RaftRest rest = RaftRest::kNone;
-    /// In byzantine mode an encoded Backing.
+    /// An encoded Backing. Used only in byzantine mode.
     std::string backing;
     /// In byzantine mode: the sender no longer follows the leader of this term. 0: none.
     RaftTerm deposed = 0;
@@ -44,10 +45,11 @@ struct RaftFrame {
 /// bytes)* certified(u64) count(u32) statement* count(u32)
 /// evidence(u32 size, bytes)* rest(u8) backing(u32 size, bytes) [ deposed(u64) ].
 std::string encode_frame(const RaftFrame& frame);
-/// Survives any input.
+/// Decodes a frame. Safe for untrusted input: returns an error if it is malformed.
 Result<RaftFrame> decode_frame(std::string_view bytes);
 
-/// Entries of a message are cut into several messages so that none has many more bytes than this.
+/// Splits an AppendEntries message into messages with at most `bytes` of entry data each; a larger entry gets a message
+/// of its own. Returns other messages unchanged.
 std::vector<RaftMessage> split_by_bytes(RaftMessage message, std::size_t bytes);
 
 }  // namespace aerolith

@@ -31,7 +31,7 @@ std::int64_t RaftLease::followed_at(const RaftConfiguration& members, RaftTerm t
         sent.push_back(member.id == self_ ? now : heard ? echo->second.sent_at : 0);
     }
     if (sent.empty()) return 0;
-    // So many that any quorum shares one with them: the oldest of the latest quorum.
+    // Take the oldest send time among the quorum with the newest ones. Any other quorum intersects it.
     const auto last = sent.begin() + static_cast<std::ptrdiff_t>(quorum_of(mode, sent.size()) - 1);
     std::ranges::nth_element(sent, last, std::greater{});
     return *last;

@@ -7,37 +7,37 @@
 
 namespace aerolith {
 
-/// For how long a leader may be sure that no other has been elected: a quorum acted upon a frame
-/// it sent then, and none of them elects another before its election timeout has passed since
-/// (Ongaro's thesis, section 6.4.1). Clocks may differ in what they show, but hardly in their pace.
-/// Not thread-safe.
+/// Leader lease, as in section 6.4.1 of Ongaro's thesis. Once a quorum has acknowledged a frame, none of its members
+/// votes for another candidate until an election timeout after the frame was sent. The lease lasts 90% of that timeout:
+/// it tolerates any clock offset, but only a small clock drift. Not thread-safe.
 class RaftLease {
   public:
     RaftLease(RaftNode self, RaftMillis election_timeout)
         : self_(self), span_(static_cast<std::int64_t>(election_timeout) * 900'000) {}
 
     // --- As a follower
-    /// A frame of the term's leader was acted upon; `released`: it said so.
+    /// Records that a frame from the leader of `term` was processed. `released` is the frame's flag.
     void heard(RaftNode leader, RaftTerm term, std::int64_t sent_at, bool released);
-    /// What a frame to this member has to echo; 0: it does not lead the term.
+    /// Returns the send time to echo in a frame to `member`, or 0 if it is not the known leader of `term`.
     std::int64_t echo_to(RaftNode member, RaftTerm term) const;
-    /// The leader last heard of has no lease, by its own word.
+    /// Returns whether the most recent leader has announced that it gave up its lease.
     bool leader_released() const { return heard_.released; }
 
     // --- As a leader
+    /// Records that `member` has acknowledged the frame sent at `sent_at`.
     void echoed(RaftNode member, RaftTerm term, std::int64_t sent_at);
-    /// Leadership may be handed over from now on, until resume().
+    /// Gives up the lease until resume(), so that leadership can be transferred.
     void release() { released_ = true; }
     void resume(std::int64_t now) {
         released_ = false;
         valid_from_ = now;
     }
     bool released() const { return released_; }
-    /// When the latest frame was sent that a quorum has acted upon in the term: monotonic
-    /// nanoseconds; 0: there is none.
+    /// Returns the send time, in monotonic nanoseconds, of the latest frame that a quorum has acknowledged in `term`,
+    /// or 0 if there is none.
     std::int64_t followed_at(const RaftConfiguration& members, RaftTerm term, std::int64_t now,
                              ReplicationMode mode = ReplicationMode::kCrash) const;
-    /// The end of the lease, in the same way.
+    /// Returns when the lease expires, in monotonic nanoseconds, or 0 if there is no lease.
     std::int64_t until(const RaftConfiguration& members, RaftTerm term, std::int64_t now,
                        ReplicationMode mode = ReplicationMode::kCrash) const;
 
@@ -51,7 +51,7 @@ class RaftLease {
     RaftNode self_;
     std::int64_t span_;
     bool released_ = false;
-    std::int64_t valid_from_ = 0;  // echoes of what was sent before say nothing
+    std::int64_t valid_from_ = 0;  // echoes of earlier frames do not count
     RaftNode heard_from_ = 0;
     Contact heard_;
     std::map<RaftNode, Contact> echoes_;

@@ -4,7 +4,7 @@ namespace aerolith {
 
 Error lost_proposal() {
     return Error(SqlState::kCannotConnectNow,
-                 "could not commit because another node has taken the lead")
+                 "could not commit because another node has become the leader")
         .hint("The transaction might succeed if retried.");
 }
 
@@ -19,7 +19,7 @@ void RaftProposals::add(RaftIndex index, RaftTerm term, Replica::OnApplied done)
 }
 
 void RaftProposals::applied(RaftIndex index, RaftTerm term, bool is_rejected) {
-    // Terms never fall along a log: behind an entry of a later term there are none of earlier ones.
+    // Terms never decrease along a log, so no proposal of an earlier term can follow this entry.
     for (auto next = pending_.begin(); next != pending_.end();) {
         const bool here = next->first == index && next->second.term == term;
         if (!here && next->first > index && next->second.term >= term) return;

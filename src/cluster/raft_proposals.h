@@ -7,15 +7,14 @@
 
 namespace aerolith {
 
-/// Proposals that have a place in a leader's log, until it is known whether they keep it. Not
-/// thread-safe.
+/// Tracks proposals that a leader has appended to its log until they are applied or overwritten. Not thread-safe.
 class RaftProposals {
   public:
     void add(RaftIndex index, RaftTerm term, Replica::OnApplied done);
-    /// The entry at the index has been applied: settles the proposal there and those that its term
-    /// rules out. `is_rejected`: the entry is a checked commit that had no effect.
+    /// Reports that the entry at `index` was applied. Completes the matching proposal, and fails those that can no
+    /// longer commit after an entry of `term`. `is_rejected` marks a checked commit that had no effect.
     void applied(RaftIndex index, RaftTerm term, bool is_rejected = false);
-    /// Nobody will know any more of those up to the index.
+    /// Fails all proposals up to index `last` with `error`, because their outcome can no longer be learned.
     void give_up(RaftIndex last, const Error& error);
 
   private:
@@ -28,7 +27,7 @@ class RaftProposals {
     std::multimap<RaftIndex, Pending> pending_;
 };
 
-/// A proposal that cannot happen any more.
+/// Returns the error, 57P03, of a proposal that can no longer commit because the leader has changed.
 Error lost_proposal();
 /// Returns the error, 40001, of a checked commit that the replicas have rejected.
 Error rejected_commit();

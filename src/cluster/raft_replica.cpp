@@ -11,7 +11,7 @@ namespace aerolith {
 namespace {
 
 Error not_leading() {
-    return Error(SqlState::kCannotConnectNow, "this node does not lead the group");
+    return Error(SqlState::kCannotConnectNow, "this node is not the leader of the consensus group");
 }
 
 }  // namespace
@@ -27,7 +27,7 @@ RaftReplica::RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore&
       gate_(options_.signing, options_.raft.group, options_.raft.self),
       kept_limit_(options_.kept_bytes),
       lease_(options_.raft.self, options_.raft.election_timeout) {
-    // Something large is applied for long: meanwhile the member goes on, and the lead with it.
+    // A large transaction takes long to apply. Nested turns keep heartbeats and leadership alive meanwhile.
     machine_.set_on_progress(options_.large_bytes, [this] {
         if (take_turn_) take_turn_();
     });
@@ -65,9 +65,7 @@ void RaftReplica::stop() {
 void RaftReplica::propose(std::string entry, ProposeOptions options, OnApplied on_applied) {
     if (is_full_.load())
         return on_applied(
-            Error(SqlState::kInsufficientResources, "the log can take nothing more")
-                .detail("It is kept for nodes that are away and alone have some rows.")
-                .hint("Start them; aerolith.row_places shows which rows lie where."));
+            Error(SqlState::kInsufficientResources, "cannot write: the Raft log has reached its retention limit").detail("The log is retained for offline nodes that have the only copy of some rows.").hint("Start the offline nodes. aerolith.row_places shows which nodes store which rows."));
     Proposal proposal{options.term, std::make_shared<const std::string>(std::move(entry)),
                       std::move(on_applied), options.index, options.quiet};
     {
@@ -196,8 +194,8 @@ bool RaftReplica::leader_is_sending() const {
            now - options_.heard_at(status.leader) <= nanos(options_.raft.election_timeout);
 }
 
-/// Members that are busy answer late, and are for a while no reason to give up the lead: others
-/// would get no sooner answers.
+/// Busy followers respond late. For a while that is no reason to step down, because another leader would not get faster
+/// responses.
 bool RaftReplica::members_are_there() const {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     const bool is_new = led_term_ == hard_state_.term && now < led_from_ + 4 * write_nanos_;
@@ -213,7 +211,7 @@ bool RaftReplica::members_are_there() const {
     return there > count_voters(members) / 2;
 }
 
-/// A member without its state is no help to a group that has lost its leader.
+/// A replica that needs a snapshot would be useless as leader.
 bool RaftReplica::may_campaign() const {
     return !lacks_state() || core_->leads();
 }
@@ -270,8 +268,8 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
     take_released();
 }
 
-/// Whoever heard of a leader helps no other before the leader's lease is over; nor does a node that
-/// has just started, as it may have heard of one in its last life.
+/// A follower does not vote until the lease of its last leader has expired. The same holds after a restart, because the
+/// node may have acknowledged a leader just before it stopped.
 bool RaftReplica::too_early_to_vote(const RaftMessage& message) const {
     const auto* vote = std::get_if<RequestVote>(&message.body);
     if (suspended_.load()) return vote || std::holds_alternative<TimeoutNow>(message.body);
@@ -279,11 +277,11 @@ bool RaftReplica::too_early_to_vote(const RaftMessage& message) const {
     return !vote->disrupt_leader || !lease_.leader_released();
 }
 
-/// A handover that has not come about by now is not waited for any longer.
+/// Abandons a leadership transfer that has timed out.
 void RaftReplica::end_handover() {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     if (!lease_.released() || now < handover_until_) return;
-    std::lock_guard lock(mutex_);  // what keep_alive() says must not be older
+    std::lock_guard lock(mutex_);  // keep_alive() must not send a stale flag
     lease_.resume(now);
     released_ = false;
 }
@@ -372,18 +370,18 @@ void RaftReplica::take_released() {
     for (RaftMessage& message : gate_.released()) take(core_->receive(std::move(message)));
 }
 
-/// What the log still has otherwise on disk, or not at all, waits: a crash would leave effects that
-/// contradict it. So does what no certificate covers, and what names parts that are not here.
+/// An entry must wait until it is on disk, or a crash could leave effects that contradict the log. It also waits for
+/// its certificate and for the transaction parts that it names.
 std::size_t RaftReplica::appliable() const {
     if (suspended_.load() || is_applying_) return 0;
-    // While a state is missing there is nothing but what take_missed() has looked at.
+    // While a snapshot is pending, the only entries are those that take_missed() has verified.
     const RaftIndex certified = installing_ ? installing_->index : gate_.certified();
     const RaftIndex last = std::min(storage_.first_unwritten() - 1, certified);
     std::size_t ready = 0;
-    // What those behind the first that has to wait need can be on its way meanwhile.
+    // Look past the first blocked entry, so that the parts needed by later entries are fetched in parallel.
     std::size_t looked_ahead = 0;
     for (const RaftCommitted& each : committed_) {
-        const bool is_here = each.index <= machine_.applied().index;  // a state that came has it
+        const bool is_here = each.index <= machine_.applied().index;  // covered by a snapshot
         if ((each.index > last && !is_here) || looked_ahead > kLookAhead) break;
         const bool is_command = each.entry.kind == RaftEntryKind::kCommand;
         const bool waits = !is_here && is_command && options_.ready &&
@@ -404,7 +402,7 @@ void RaftReplica::apply_committed() {
     std::vector<RaftCommitted> committed(std::make_move_iterator(committed_.begin()),
                                          std::make_move_iterator(end));
     committed_.erase(committed_.begin(), end);
-    // A state that was fetched is ahead of the snapshot that it was fetched for.
+    // An installed snapshot may be newer than the one that the leader announced.
     std::erase_if(committed, [this](const RaftCommitted& each) {
         return each.index <= machine_.applied().index;
     });
@@ -421,7 +419,7 @@ void RaftReplica::apply_committed() {
             entries.push_back(
                 {record_kind(entry.kind), options_.raft.group, index, entry.term, *entry.data});
         }
-        has_untold_.store(true);  // before anybody can build on it
+        has_untold_.store(true);  // set before the effects become visible
         is_applying_ = true;
         machine_.apply_or_stop(entries, heads());
         is_applying_ = false;

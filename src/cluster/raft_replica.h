@@ -16,132 +16,133 @@
 
 namespace aerolith {
 
-/// A member has stopped following the leader of a term; see RaftReplica::depose().
+/// Records that a replica has stopped following the leader of a term; see RaftReplica::depose().
 struct Deposition {
     RaftTerm term = 0;
-    RaftNode leader = 0;  ///< 0: unknown
+    RaftNode leader = 0;  ///< 0 if unknown
     std::string reason;
-    RaftNode reported_by = 0;  ///< 0: this member has caught the leader itself
+    RaftNode reported_by = 0;  ///< 0 if this replica detected the fault itself
 };
 
-/// How far a member has applied its log, and who votes according to that log.
+/// A replica's applied index and its Raft configuration.
 struct AppliedPosition {
-    RaftIndex index = 0;  ///< 0 while the member's state is being replaced
+    RaftIndex index = 0;  ///< 0 while a snapshot is being installed
     RaftConfiguration members;
 };
 
 struct RaftReplicaOptions {
     RaftOptions raft;
-    /// Called on the replica's thread when the log goes on behind what this member has: the node
-    /// has to take over another's state.
+    /// Called on the replica's thread when the leader's log starts after this replica's last entry, so that the node
+    /// must install a snapshot from another node.
     std::function<void()> need_state = [] {};
-    /// The same of a group that has nothing but parts (commands/parts.h): the node needs those up
-    /// to the index, and says parts_are_here() then. Else the node's whole state does it.
+    /// If set, called instead of `need_state` for a group whose state is only transaction parts (commands/parts.h). The
+    /// node must fetch the parts up to index `last`, then call parts_are_here().
     std::function<void(RaftIndex last)> need_parts;
-    /// Somebody is proven to have lied; called on the replica's thread.
+    /// Called on the replica's thread when a node is proven to be Byzantine.
     std::function<void(const Evidence&)> on_conviction;
-    /// Called on the replica's thread, at most once per term.
+    /// Called on the replica's thread when it deposes a leader, at most once per term.
     std::function<void(std::uint64_t group, const Deposition&)> on_deposition;
-    /// When another node was last heard of, by part of a frame; monotonic nanoseconds. Who is in
-    /// the middle of sending something long is not taken for gone.
+    /// Returns when any bytes were last received from a node, in monotonic nanoseconds. This keeps a node that is
+    /// sending a large message from being considered dead.
     std::function<std::int64_t(RaftNode)> heard_at = [](RaftNode) { return INT64_MIN / 2; };
-    /// A group in which nothing has happened for so long rests; 0: never.
+    /// Idle time after which the group is quiesced; 0 disables quiescing.
     RaftMillis rest_after = 0;
-    /// Makes a group of its own of what the node has, when it is in none yet.
+    /// If the node belongs to no group yet, bootstraps a one-member group from its existing data.
     bool founder = false;
     std::chrono::microseconds log_poll{50};
     RaftGuards guards;
     SigningOptions signing;
-    /// The group cannot go on here; when it returns, the replica does nothing any more.
+    /// Called on an unrecoverable error. If it returns, the replica stays inactive.
     std::function<void(const Error&)> on_fatal = stop_node;
-    /// Whether what the entry needs of other groups is here; look_again() when that changes. What
-    /// lies before it has been applied, as far as it decides about that.
+    /// Returns whether the data that an entry needs from other groups has arrived. Call look_again() when the result
+    /// may have changed. Earlier entries that affect the result have already been applied.
     std::function<bool(RaftIndex index, std::string_view entry)> ready;
-    /// Entries have been applied; on the replica's thread.
+    /// Called on the replica's thread after entries have been applied.
     std::function<void()> on_applied;
-    /// What lies behind this index in the log stays, however much it is.
+    /// Returns an index after which the log must not be truncated, regardless of its size.
     std::function<RaftIndex()> needed_behind = [] { return UINT64_MAX; };
-    /// Of entries that stay in memory and in the log for members that are behind.
+    /// Bytes of entries to retain in memory and on disk for lagging followers.
     std::size_t kept_bytes = 32u << 20;
-    /// A transaction of so many bytes is applied bit by bit, with turns in between.
+    /// A transaction of at least this size is applied incrementally, with Raft turns in between.
     std::uint64_t large_bytes = kLargeTransaction;
 };
 
-/// One member of a group: consensus, its log and its state machine, stepped by whoever has it (see
-/// groups/replica_stepper.h).
+/// One replica of a Raft group: the consensus core, the log and the state machine. It has no thread of its own; a
+/// ReplicaStepper (groups/replica_stepper.h) drives it in turns.
 class RaftReplica final : public StoredReplica, public LeadershipSource {
   public:
-    /// Takes a frame (raft_frame.h) to another member, or loses it; must not wait.
+    /// Sends an encoded frame (raft_frame.h) to another replica. May drop it, and must not block.
     using Send = std::function<void(RaftNode to, std::string frame)>;
-    /// What a member may ask of consensus besides proposing.
+    /// An operation on the Raft core other than a proposal, such as a configuration change.
     using Request = std::function<RaftUpdate(RaftCore&)>;
 
     RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore& log, Runtime& runtime,
                 Send send);
 
-    /// REQUIRES: once, before start().
+    /// Restores the replica from its log and the store. REQUIRES: called once, before start().
     Status recover(RecoveredLog log);
-    /// `wake`: has the replica take a turn soon; thread-safe. `take_turn`: has it take one at once,
-    /// within the one that it is in.
+    /// Attaches the replica to its stepper. `wake` schedules a turn and must be thread-safe. `take_turn` runs a nested
+    /// turn immediately, within the current one.
     void start(std::function<void()> wake, std::function<void()> take_turn);
-    /// Takes nothing more and wakes nobody.
+    /// Stops accepting input and stops calling `wake`.
     void detach();
-    /// REQUIRES: it is stepped no more.
+    /// Fails all pending proposals with 57P01. REQUIRES: no turn is running or will run.
     void stop() override;
 
-    // --- A turn: begin_turn(), then settle(), writing and written() until there is nothing to
-    // write, then end_turn(). What must not run at the same time is called "on the replica's
-    // thread" here.
+    // --- A turn is begin_turn(), then a loop of settle(), gather(), a log write and written() until settle() returns
+    // false, then end_turn(). Turns never overlap; "on the replica's thread" means within a turn.
     void begin_turn();
-    /// Gets on without a write; whether something has to be written.
+    /// Does all work that needs no log write. Returns whether there are records to write.
     bool settle();
     void gather(std::vector<LogRecord>& records) const { storage_.gather(records); }
     void written();
     void end_turn();
-    /// When the next turn is due, if nothing comes before: monotonic nanoseconds.
+    /// Returns when the next turn is due if no input arrives, in monotonic nanoseconds.
     std::int64_t next_turn() const;
-    /// While the replica's thread writes or applies something large, the members must not take it
-    /// for gone: a leader's last heartbeats, said again. Thread-safe.
+    /// Resends a leader's last heartbeats while its thread is busy with a large write or apply, so that followers do
+    /// not start an election. Thread-safe.
     void keep_alive(const Send& send);
 
+    /// Queues a frame from another replica, or drops it if it is malformed. Thread-safe.
     void receive(RaftNode from, std::string_view frame);
-    /// On the replica's thread only.
+    /// REQUIRES: called on the replica's thread.
     const SigningGate& gate() const { return gate_; }
-    /// The node is not heard of any more, or has been started anew: it leads no group. Thread-safe.
-    void lost(RaftNode node);
-    /// Its connection has ended: that it is heard of does not say any more that it still leads.
+    /// Reports that a node has timed out or restarted. Wakes the group if it was quiesced under that leader.
     /// Thread-safe.
+    void lost(RaftNode node);
+    /// Reports that the connection to a node has closed. Other traffic from that node then no longer counts as a sign
+    /// that it is still the leader. Thread-safe.
     void disconnected(RaftNode node);
+    /// Returns whether the group is quiesced.
     bool is_resting() const { return resting_on_.load() != 0; }
-    /// It is a spare: its log is not brought up to date, and who leads it has by hearsay.
+    /// Returns whether this replica is a spare: it receives no log and learns the leader from hear_of_lead().
     bool is_outside() const { return is_outside_.load(); }
-    /// What a leader tells spares. Thread-safe.
+    /// Delivers a leader's announcement to a spare. Thread-safe.
     void hear_of_lead(RaftNode leader, RaftTerm term, RaftConfiguration members);
-    // --- While the node takes over another's state. Thread-safe.
-    /// Nothing is applied, visible or voted for from here on.
+    // --- Snapshot installation. Thread-safe.
+    /// Stops applying entries, serving reads and voting until resume().
     void suspend();
-    /// Goes on with what the store has now.
+    /// Reloads the state from the store and continues.
     void resume();
-    /// See RaftReplicaOptions::need_parts.
+    /// Reports that the parts requested through RaftReplicaOptions::need_parts have arrived.
     void parts_are_here(RaftIndex last);
-    /// The entry cannot be applied here, nor can what comes behind it: the node needs the state of
-    /// another that has done so.
+    /// Reports that the entry at index `entry` cannot be applied here. Requests a snapshot that includes it.
     void need_state_with(RaftIndex entry);
-    /// What is committed behind the index, as far as one message holds it, for another member's
-    /// take_missed(): an encoded AppendEntries. 55000: the log in memory begins later.
+    /// Passes to `then` an encoded AppendEntries with one message's worth of committed entries after `index`, for
+    /// take_missed() on node `to`. Fails with 55000 if the in-memory log no longer has them.
     void committed_behind(RaftIndex index, RaftNode to,
                           std::function<void(Result<std::string>)> then);
-    /// Applied as if the leader had sent it, once it reaches as far back as this member and as far
-    /// as the leader's log; `ask_on` is told behind what more is missing.
+    /// Collects entries from committed_behind() on another node, and applies them once they fill the gap between this
+    /// replica and the start of the leader's log. If more are needed, calls `ask_on` with the last index collected.
     void take_missed(AppendEntries page, std::function<void(RaftIndex behind)> ask_on);
     bool is_suspended() const { return suspended_.load(); }
-    /// It cannot go on with the state that it has.
+    /// Returns whether the replica cannot continue without a snapshot.
     bool needs_state() const { return needs_state_.load(); }
-    /// How far a state has to have been applied for this member's log to go on behind it.
+    /// Returns the minimum applied index of a snapshot from which this replica's log can continue.
     RaftIndex least_state() const { return least_state_.load(); }
-    /// Nothing is applied while it is held.
+    /// Returns a lock that keeps entries from being applied while it is held.
     std::unique_lock<std::mutex> hold() { return std::unique_lock(applying_); }
-    /// The same for who writes to the store: not had while all of it is being replaced.
+    /// Like hold(), for callers that write to the store. The result is unlocked during a snapshot installation.
     std::unique_lock<std::mutex> hold_to_write() {
         std::unique_lock held(applying_);
         if (suspended_.load()) held.unlock();
@@ -150,29 +151,31 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::unique_lock<std::mutex> try_hold() {
         return std::unique_lock(applying_, std::try_to_lock);
     }
-    /// The same for who must not wait long: it is not had while something large is applied.
+    /// Like hold(), but gives up after about 100 ms, as during a large apply. The result is then unlocked.
     std::unique_lock<std::mutex> hold_soon();
-    /// Carried out in turn; `done` runs on the replica's thread.
+    /// Runs `request` in the next turn, then calls `done` on the replica's thread.
     void request(Request request, std::function<void(RaftOutcome)> done);
-    /// To whoever is most up to date when 0.
+    /// Starts a leadership transfer to `to`, or to the most up-to-date voter if `to` is 0.
     void transfer_leadership(RaftNode to, std::function<void(RaftOutcome)> done);
     RaftStatus status() const;
     CertificateStatus certificate() const;
     ReplicationMode replication() const { return options_.signing.replication.mode; }
-    /// For an entry that has been applied here; `then` runs on the replica's thread. 55000: it is
-    /// not in the log in memory any more, or the group is unsigned.
+    /// Builds a receipt for an applied entry and passes it to `then` on the replica's thread. Fails with 55000 if the
+    /// entry has left the in-memory log or the group is unsigned, and with 57P03 if too few acknowledgements are known
+    /// yet.
     void receipt(RaftIndex index, std::function<void(Result<Receipt>)> then);
-    /// What has been applied and is in the log in memory; else 55000. `then` runs on the replica's
-    /// thread.
+    /// Passes the data of an applied entry to `then` on the replica's thread. Fails with 55000 if the entry is not
+    /// applied or has left the in-memory log.
     void entry(RaftIndex index, std::function<void(Result<RaftBytes>)> then);
-    /// Where the transaction with the timestamp is, in the same way.
+    /// Passes to `then` the log index of the transaction with timestamp `commit`. Fails like entry().
     void find_commit(Timestamp commit, std::function<void(Result<RaftIndex>)> then);
-    /// Who is proven to have lied, as this member knows.
+    /// Returns the evidence against each node that this replica knows to be Byzantine.
     std::map<RaftNode, Evidence> evidence() const;
-    /// Who is convicted by what the state has, as far as the keys of those who signed it are known;
-    /// also before this member has looked at it. Thread-safe.
+    /// Returns the nodes convicted by evidence in the store, including evidence that this replica has not processed
+    /// yet. Skips evidence whose signers' keys are unknown. Thread-safe.
     Result<std::set<RaftNode>> accused() const;
-    /// REQUIRES: it convicts, in whatever group it was found. Thread-safe.
+    /// Treats the accused node as Byzantine. Thread-safe.
+    /// REQUIRES: the evidence has been verified, possibly in another group.
     void convict(const Evidence& evidence);
 
     // --- Transactions in byzantine mode. Thread-safe.
@@ -193,15 +196,15 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
 
     std::uint64_t group() const { return options_.raft.group; }
     RaftIndex applied_index() const { return applied_index_.load(); }
-    /// How many entries it has been given to propose since it began.
+    /// Returns the number of propose() calls accepted since construction.
     std::uint64_t proposed() const { return proposed_.load(); }
-    /// Whether it began with nothing: it has never been in the group, or has lost what it knew.
+    /// Returns whether the replica started without any state: it is new to the group, or has lost its data.
     bool began_empty() const { return began_empty_; }
 
-    /// Has the replica take a turn: what `ready` said may be otherwise now. Thread-safe.
+    /// Schedules a turn, for example because the result of `ready` may have changed. Thread-safe.
     void look_again();
-    /// Members hear now of what is committed here, before they are asked or told something that
-    /// builds on it. Thread-safe.
+    /// Sends the commit index to the followers without delay. Call before sending them a message that depends on a
+    /// recent commit. Thread-safe.
     void tell_commits();
 
     void propose(std::string entry, ProposeOptions options, OnApplied on_applied) override;
@@ -225,12 +228,12 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     }
     std::uint64_t replayed_entries() const override { return replayed_; }
     Result<std::uint64_t> droppable_index() override;
-    /// What the store has for good. Thread-safe.
+    /// Returns the applied index that is durable in the store. Thread-safe.
     Result<RaftIndex> durable_index() const { return TRY(machine_.durable()).index; }
-    /// How much the node's log has grown since it was opened: what the replica still has far behind
-    /// is written again, so that the others' segments can go. Thread-safe.
+    /// Reports the bytes written to the node's shared log since it was opened. The replica rewrites its old records at
+    /// the end of the log, so that it does not pin old segments. Thread-safe.
     void log_has_grown(std::uint64_t bytes);
-    /// Of entries that stay in memory and in the log. Thread-safe.
+    /// Changes RaftReplicaOptions::kept_bytes. Thread-safe.
     void set_kept_bytes(std::size_t bytes) { kept_limit_.store(bytes); }
 
     RaftNode self() const override { return options_.raft.self; }
@@ -243,7 +246,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
 
   private:
     struct Proposal {
-        RaftTerm term;  // it is refused in any other
+        RaftTerm term;  // the proposal fails in any other term
         RaftBytes entry;
         OnApplied done;
         RaftIndex* index = nullptr;
@@ -253,31 +256,32 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
         std::vector<Proposal> proposals;
         std::vector<std::pair<RaftNode, RaftFrame>> frames;
         std::vector<std::function<void()>> requests;
-        /// The last of each member that can wait for a turn; see can_wait().
+        /// Each follower's latest frame that needs no immediate turn; see can_wait().
         std::map<RaftNode, RaftFrame> late;
     };
 
-    /// For so long a thread that writes or applies something large is taken for alive.
+    /// How long a replica that is busy with a large write or apply is still considered alive.
     static constexpr std::int64_t kBusyNanos = 5'000'000'000;
     static constexpr std::int64_t kGossipAgainNanos = 1'000'000'000;
-    /// At the latest then members hear of a quiet commit; and when no other node has wanted to know
-    /// of one for a while.
+    /// Maximum delay before followers learn of a quiet commit. kAloneNanos applies instead if no other node has waited
+    /// for a commit within kInterestNanos.
     static constexpr std::int64_t kQuietNanos = 10'000'000;
     static constexpr std::int64_t kAloneNanos = 50'000'000;
     static constexpr std::int64_t kInterestNanos = 1'000'000'000;
     static constexpr std::size_t kMessageBytes = 2u << 20;
-    /// What cannot be forgotten yet is not looked at in every turn.
+    /// Minimum interval between attempts to truncate the log.
     static constexpr std::int64_t kForgetAgainNanos = 50'000'000;
-    /// What lies further back in the node's log is moved to its end, when it is less than this.
+    /// Each time the shared log grows by kMoveAfterBytes, retained entries of at most kMovedBytes in total are
+    /// rewritten at its end.
     static constexpr std::uint64_t kMoveAfterBytes = 128u << 20;
     static constexpr std::size_t kMovedBytes = 1u << 20;
-    /// For members that are there and slow a leader keeps so many times as much of the log.
+    /// A leader retains up to this multiple of `kept_bytes` for followers that are alive but slow.
     static constexpr std::size_t kMoreForSlowMembers = 8;
-    /// More of the log is not held for nodes that are away and alone have some rows.
+    /// Limit on the log retained for offline nodes that have the only copy of some rows.
     static constexpr std::size_t kMostKeptBytes = std::size_t{1} << 30;
     static constexpr std::size_t kApplyBytes = 1u << 20;
     static constexpr std::size_t kLookAhead = 16;             // entries
-    static constexpr std::size_t kProposalBytes = 16u << 20;  // of one step
+    static constexpr std::size_t kProposalBytes = 16u << 20;  // per call to the core
 
     Status apply_standalone_log(const RaftPersisted& persisted);
     Status found(RaftPersisted& persisted);
@@ -285,12 +289,12 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     static ChainAnchor anchor_of(const RaftSnapshot& snapshot);
     RaftSnapshot provable_snapshot(RaftIndex first_index) const;
     ChainAnchor applied_anchor() const;
-    /// Zeros in an unsigned group.
+    /// Returns the hash chain head at `index`; all zeros in an unsigned group.
     Digest head_of(RaftIndex index) const;
     StateMachine::HeadOf heads() const {
         return [this](RaftIndex index) { return head_of(index); };
     }
-    /// From where the chain of the log on disk goes on.
+    /// Returns the point of the hash chain that precedes the first entry on disk.
     Result<ChainAnchor> find_anchor(const RecoveredLog& log) const;
 
     struct ToldLead {
@@ -300,7 +304,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
         bool operator==(const ToldLead&) const = default;
     };
 
-    /// Puts into the status what a spare has been told; whether it is one, or no member yet.
+    /// Fills `status` from the leader's announcement if this replica is a spare. Returns whether it is a spare or not
+    /// yet a member.
     bool take_hearsay(RaftStatus& status) const;
     void begin_install(RaftSnapshot snapshot);
     void ask_for_state();
@@ -309,18 +314,18 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void go_on_with_missed();
     void forget_need_of_state();
 
-    /// For the replica's thread, unless it is stopping.
+    /// Queues a task for the replica's thread. Drops it if the replica is stopping.
     void enqueue(std::function<void()> task);
-    /// Of a leader, while it says nothing of commits: whether it acknowledges no more than what has
-    /// been applied. Nobody waits for that, and the member's next one says it too. REQUIRES:
-    /// mutex_.
+    /// Returns whether a leader that is delaying its commit notification may defer this frame: it only acknowledges
+    /// entries that are already applied, and the follower's next frame supersedes it.
+    /// REQUIRES: mutex_ is held.
     bool can_wait(const RaftFrame& frame) const;
     void take_inbox();
     void take_frame(RaftNode from, RaftFrame frame);
     bool too_early_to_vote(const RaftMessage& message) const;
     void propose_waiting();
     void take(RaftUpdate update);
-    /// A leader that is new begins with an entry of its term.
+    /// Proposes the no-op entry with which a new leader starts its term.
     void begin_lead();
     void note_write_time();
     void send_messages();
@@ -329,18 +334,18 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void send_news();
     void hold_back_appends();
     void store_hard_state();
-    /// What the gate has held back reaches the core.
+    /// Passes to the core the messages that the signing gate has stopped holding back.
     void take_released();
     void note_sent(const RaftMessage& message);
     bool leader_is_sending() const;
     bool members_are_there() const;
     void apply_committed();
-    /// It applies nothing until it has another node's.
+    /// Returns whether applying is blocked until a snapshot has been installed.
     bool lacks_state() const { return suspended_.load() || needs_state_.load(); }
-    /// Of what is committed, how many entries may be applied now.
+    /// Returns how many of the committed entries may be applied now.
     std::size_t appliable() const;
     void compact();
-    /// Entries of more bytes than these go, as far as the store has them for good.
+    /// Truncates the oldest entries until `kept_bytes` remain, but only those whose effects are durable in the store.
     void forget(std::size_t kept_bytes);
     RaftIndex known_to_members() const;
     void move_up_log();
@@ -348,7 +353,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void end_handover();
     bool may_campaign() const;
     bool is_time_to_tick() const;
-    // Of a group that rests, or is about to.
+    // Quiescing and waking; see raft_replica_rest.cpp.
     void stir();
     void note_stir();
     bool may_rest() const;
@@ -361,7 +366,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void note_evidence(std::string_view entry);
     void judge_stored_evidence();
     void gossip();
-    /// A leader's: what members are convicted of becomes part of the state.
+    /// On the leader, proposes new evidence so that it becomes part of the replicated state.
     void record_evidence();
     void publish();
 
@@ -392,11 +397,10 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     RaftStatus status_;                       // under mutex_
     CertificateStatus certificate_;           // under mutex_
     std::map<RaftNode, Evidence> convicted_;  // under mutex_
-    RaftIndex published_index_ = 0;           // applied, as of status_; under mutex_
+    RaftIndex published_index_ = 0;  // applied index that matches status_; under mutex_
     Leadership leadership_;                   // under mutex_
-    std::int64_t followed_at_ = 0;            // by a quorum, while it leads; under mutex_
-    /// Of a leader, by member: its last message without the entries, to be said again while the
-    /// thread is busy. Under mutex_.
+    std::int64_t followed_at_ = 0;  // last quorum acknowledgement; under mutex_
+    /// On a leader, the last AppendEntries to each follower without its entries, for keep_alive(). Under mutex_.
     std::map<RaftNode, RaftMessage> heartbeats_;
     bool leads_ = false;        // under mutex_
     bool released_ = false;     // under mutex_
@@ -407,24 +411,24 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::atomic<bool> is_outside_{false};
     std::atomic<RaftIndex> least_state_{0};
     std::atomic<bool> needs_state_{false};
-    std::atomic<RaftNode> resting_on_{0};  // the leader while the group rests; else 0
+    std::atomic<RaftNode> resting_on_{0};  // the leader while quiesced, otherwise 0
     std::atomic<RaftTerm> lease_term_{0};
     std::atomic<std::int64_t> lease_until_{0};
     std::atomic<RaftIndex> applied_index_{0};
     std::atomic<RaftIndex> certified_index_{0};
     std::atomic<std::uint64_t> proposed_{0};
-    std::atomic<RaftIndex> flushed_index_{0};    // the store has it for good
-    std::atomic<RaftIndex> droppable_index_{0};  // and the log needs it no more
+    std::atomic<RaftIndex> flushed_index_{0};  // durable in the store
+    std::atomic<RaftIndex> droppable_index_{0};  // the log may be deleted up to here
     std::atomic<std::uint64_t> log_bytes_{0};
-    std::atomic<std::uint64_t> moved_up_at_{0};  // log_bytes_ then
-    std::atomic<bool> has_untold_{false};        // committed quietly
+    std::atomic<std::uint64_t> moved_up_at_{0};  // log_bytes_ at the last move_up_log()
+    std::atomic<bool> has_untold_{false};  // followers do not know of some commits yet
     std::atomic<bool> tells_{false};
-    std::atomic<std::int64_t> late_until_{0};  // what can_wait() does so; 0: nothing does
+    std::atomic<std::int64_t> late_until_{0};  // frames are deferred until then; 0: never
     std::atomic<bool> keeps_much_{false};
     std::atomic<bool> is_full_{false};
     std::atomic<std::size_t> kept_limit_;
 
-    // The replica's thread's.
+    // Accessed only on the replica's thread.
     std::unique_ptr<RaftCore> core_;
     RaftLease lease_;
     AppendPacing pacing_;
@@ -432,49 +436,49 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     RaftProposals proposals_;
     std::deque<Proposal> waiting_;
     std::map<RaftNode, std::vector<RaftMessage>> outbox_;
-    std::map<RaftNode, RaftMessage> unbacked_;  // snapshots that nobody could believe yet
+    std::map<RaftNode, RaftMessage> unbacked_;  // snapshots that cannot be proven yet
     bool failed_ = false;
-    bool write_first_ = false;                             // before anything in the outbox leaves
-    std::vector<std::pair<RaftIndex, RaftTerm>> written_;  // ends of what storage_ gathered
+    bool write_first_ = false;  // write before sending the outbox
+    std::vector<std::pair<RaftIndex, RaftTerm>> written_;  // last entry of each pending append
     std::vector<RaftCommitted> committed_;
     bool is_applying_ = false;
     std::deque<std::pair<RaftIndex, std::size_t>> kept_;  // sizes of entries in memory
     std::size_t kept_bytes_ = 0;
     RaftHardState hard_state_;
-    RaftIndex told_ = 0;                     // applied when members were told last
-    std::deque<RaftIndex> loud_;             // entries that they are to hear of at once
-    std::int64_t tell_by_ = 0;               // monotonic nanoseconds; 0: they know all
-    std::int64_t asked_at_ = INT64_MIN / 2;  // when another node last wanted to know at once
+    RaftIndex told_ = 0;  // applied index last announced to followers
+    std::deque<RaftIndex> loud_;  // entries whose commit is announced at once
+    std::int64_t tell_by_ = 0;  // announcement deadline; 0 if none is pending
+    std::int64_t asked_at_ = INT64_MIN / 2;  // when another node last waited for a commit
     RaftTerm led_term_ = 0;
-    std::int64_t led_from_ = 0;       // monotonic nanoseconds, when it became so
-    std::int64_t writing_since_ = 0;  // in the same way
-    std::int64_t write_nanos_ = 0;    // what the last write took
+    std::int64_t led_from_ = 0;  // start of led_term_, monotonic nanoseconds
+    std::int64_t writing_since_ = 0;  // start of the current write
+    std::int64_t write_nanos_ = 0;  // duration of the last write
     RaftMillis timer_ = 0;
-    std::int64_t votes_from_ = 0;  // monotonic nanoseconds before which no vote is given
+    std::int64_t votes_from_ = 0;  // no vote is granted before this monotonic time
     std::int64_t handover_until_ = 0;
     std::int64_t leader_spoke_at_ = INT64_MIN / 2;
-    std::int64_t stirred_at_ = 0;                  // something happened
-    std::int64_t awake_from_ = 0;                  // said so, and not again before
-    std::int64_t tick_from_ = 0;                   // not before, after a rest
-    std::set<RaftNode> rest_agreed_;               // of a leader
-    std::pair<RaftNode, RaftTerm> rest_proposed_;  // by whom
+    std::int64_t stirred_at_ = 0;  // time of the last activity
+    std::int64_t awake_from_ = 0;  // earliest time for the next kAwake frame
+    std::int64_t tick_from_ = 0;  // earliest tick; staggers elections
+    std::set<RaftNode> rest_agreed_;  // followers that agreed to quiesce
+    std::pair<RaftNode, RaftTerm> rest_proposed_;  // the leader that proposed quiescing
     std::optional<RaftSnapshot> installing_;
-    std::vector<RaftEntry> missed_;  // behind what is applied: see take_missed()
-    RaftIndex delivered_ = 0;        // the last that has been in committed_
+    std::vector<RaftEntry> missed_;  // follow the applied index; see take_missed()
+    RaftIndex delivered_ = 0;  // last committed index delivered by the core
     RaftIndex compacted_to_ = 0;
     std::int64_t forget_from_ = 0;  // monotonic nanoseconds
-    std::set<RaftNode> recorded_;   // the evidence against them is in the log
+    std::set<RaftNode> recorded_;  // nodes whose evidence is in the log
     std::vector<Evidence> stored_evidence_;
     std::vector<SignedStatement> gossip_;
     std::int64_t gossip_at_ = 0;
     std::int64_t gossip_again_at_ = 0;
     RaftTerm deposed_term_ = 0;
     RaftNode banned_ = 0;            // the leader of that term
-    std::int64_t banned_until_ = 0;  // monotonic nanoseconds, as the next
+    std::int64_t banned_until_ = 0;  // monotonic nanoseconds
     std::int64_t complain_at_ = 0;
 
     bool is_stepped_ = false;  // under mutex_
-    /// Its own, for who is woken wants mutex_ at once.
+    /// Separate from mutex_, which the woken thread locks immediately.
     std::mutex wake_mutex_;
     std::function<void()> wake_;  // under wake_mutex_
     std::function<void()> take_turn_;

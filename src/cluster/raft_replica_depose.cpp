@@ -10,8 +10,8 @@ namespace aerolith {
 
 namespace {
 
-/// For so many election timeouts a deposed leader gets no vote. The ban ends because the group may
-/// need that member's log.
+/// Number of election timeouts for which a deposed leader gets no vote. The ban expires because the group may need that
+/// member's log.
 constexpr std::int64_t kBannedTimeouts = 10;
 
 }  // namespace
@@ -80,7 +80,7 @@ void RaftReplica::dispute_commit(const SignedStatement& attestation) {
 // Only two entries of one term prove the lie: the timestamps of an earlier term are not this
 // leader's, and the replicas may have rejected them.
 void RaftReplica::dispute_timestamp(const CommitDecision& decision) {
-    take_complaint({decision.term, 0, "it gave a commit a timestamp that is too low"});
+    take_complaint({decision.term, 0, "it assigned a commit timestamp that is too low"});
     constexpr RaftIndex kMaxDistance = 1024;
     const RaftEntry* later = core_->entry(decision.index);
     const std::optional<Timestamp> low = later ? commit_of(*later->data) : std::nullopt;

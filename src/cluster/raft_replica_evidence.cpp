@@ -1,13 +1,13 @@
-// Members tell each other what leaders and voters have said, and who is proven to have lied.
+// Gossip of signed attestations, and of evidence against Byzantine nodes.
 #include "cluster/commands/list.h"
 #include "cluster/raft_replica.h"
 #include "cluster/shard_map.h"
 
 namespace aerolith {
 
-/// It is judged when the keys of those who signed it are known.
+/// The evidence is verified later, once the keys of its signers are known.
 Status RaftReplica::load_evidence() {
-    if (group() != kLocalGroup) return {};  // it hears of it from the first group
+    if (group() != kLocalGroup) return {};  // other groups get evidence from the system group
     auto states = store_.iterate_state(state_names::kEvidencePrefix);
     for (states->seek(state_names::kEvidencePrefix); states->valid(); states->next()) {
         Evidence evidence = TRY(decode_evidence(states->value()));
@@ -37,7 +37,7 @@ void RaftReplica::convict(const Evidence& evidence) {
     });
 }
 
-/// A member that was away while the others found out hears of it from the log.
+/// A replica that was offline during a conviction learns of it from the log.
 void RaftReplica::note_evidence(std::string_view entry) {
     ByteReader reader(entry);
     const Result<CommandKind> kind = reader.get<CommandKind>();
@@ -86,7 +86,7 @@ void RaftReplica::record_evidence() {
     for (const auto& [node, evidence] : gate_.convicted()) {
         if (!recorded_.insert(node).second) continue;
         if (!convicts(gate_.context(), *options_.signing.signatures, evidence))
-            continue;  // it was found in another group, and can be judged there only
+            continue;  // found in another group, and verifiable only there
         stir();
         const std::string bytes = encode_evidence(evidence);
         auto entry = std::make_shared<const std::string>(encode_entry(SetEvidence{node, bytes}));

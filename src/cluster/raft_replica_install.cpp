@@ -1,4 +1,4 @@
-// How a replica that is too far behind for the log takes over another member's state.
+// Snapshot installation for a replica that is too far behind to catch up from the log.
 #include <thread>
 
 #include "cluster/raft_replica.h"
@@ -13,8 +13,8 @@ ChainAnchor RaftReplica::anchor_of(const RaftSnapshot& snapshot) {
     return anchor;
 }
 
-/// The log on disk stays as it is until the new state is in place: with the node's old state or
-/// without any it says what this member has promised.
+/// The log on disk is left unchanged until the snapshot is in place, because it records this replica's votes and
+/// acknowledged entries.
 void RaftReplica::begin_install(RaftSnapshot snapshot) {
     installing_ = std::move(snapshot);
     missed_.clear();
@@ -25,7 +25,7 @@ void RaftReplica::begin_install(RaftSnapshot snapshot) {
     delivered_ = installing_->index;
     if (options_.need_parts) return options_.need_parts(installing_->index);
     least_state_.store(installing_->index);
-    // A state that was taken over before can be ahead of this.
+    // A previously installed snapshot may already cover this one.
     if (machine_.applied().index >= installing_->index) return parts_are_here(installing_->index);
     ask_for_state();
 }
@@ -65,7 +65,7 @@ void RaftReplica::suspend() {
         suspended_.store(true);
         machine_.hide();
     }
-    enqueue([] {});  // it does not rest
+    enqueue([] {});  // wakes a quiesced group
 }
 
 void RaftReplica::resume() {
@@ -82,7 +82,7 @@ void RaftReplica::reload() {
     proposals_.give_up(
         applied,
         Error(SqlState::kConnectionFailure, "it is not known whether the transaction was committed")
-            .hint("This node was too far behind to see what became of it."));
+            .hint("This node fell behind and installed a snapshot. Check whether the changes exist before retrying."));
     committed_.clear();
     needs_state_.store(false);
     suspended_.store(false);

@@ -1,11 +1,11 @@
-// How a replica begins with what is on disk, and what of its log it keeps.
+// Recovery of a replica from disk, and log truncation.
 #include "cluster/raft_replica.h"
 #include "common/assert.h"
 #include "common/bytes.h"
 
 namespace aerolith {
 
-/// The state itself is the store's: members ask the sender for it.
+/// The snapshot carries only its source node and chain head. The receiver fetches the data separately.
 RaftSnapshot RaftReplica::snapshot_of(const AppliedState& applied) const {
     if (applied.configuration.empty()) return {};
     std::string source;
@@ -15,7 +15,7 @@ RaftSnapshot RaftReplica::snapshot_of(const AppliedState& applied) const {
             std::make_shared<const std::string>(std::move(source))};
 }
 
-/// In byzantine mode a snapshot is of use to others if it can be shown to be confirmed.
+/// In byzantine mode, other replicas accept a snapshot only at an index whose confirmation can be proven.
 RaftSnapshot RaftReplica::provable_snapshot(RaftIndex first_index) const {
     AppliedState applied = machine_.applied();
     const RaftIndex provable = gate_.provable();
@@ -41,8 +41,7 @@ Digest RaftReplica::head_of(RaftIndex index) const {
 Result<ChainAnchor> RaftReplica::find_anchor(const RecoveredLog& log) const {
     const AppliedState& applied = machine_.applied();
     if (gate_.signs() && !applied.configuration.empty() && applied.head == Digest{})
-        return Error(SqlState::kConfigFileError, "the cluster was begun without signatures")
-            .hint("Say \"replication unsigned\" in the nodes' node.conf.");
+        return Error(SqlState::kConfigFileError, "cannot use signed replication: the cluster was created without signatures").hint("Set \"replication unsigned\" in node.conf on every node.");
     const RaftIndex first = log.persisted.first_index;
     if (!log.anchor) {
         ChainAnchor genesis = gate_.genesis(first - 1);
@@ -50,7 +49,7 @@ Result<ChainAnchor> RaftReplica::find_anchor(const RecoveredLog& log) const {
         return genesis;
     }
     if (gate_.signs() && log.anchor->index + 1 != first)
-        return error(SqlState::kDataCorrupted, "the log does not go on behind entry {}",
+        return error(SqlState::kDataCorrupted, "the Raft log does not continue at its hash chain anchor, entry {}",
                      log.anchor->index);
     return *log.anchor;
 }
@@ -65,7 +64,7 @@ Status RaftReplica::recover(RecoveredLog log) {
     const RaftIndex applied = machine_.applied().index;
     const RaftIndex end = persisted.first_index + persisted.entries.size();
     const bool founds = machine_.applied().configuration.empty();
-    // Entries behind one that others have otherwise were never committed.
+    // If the log disagrees with the state about the applied entry, its later entries were never committed.
     const bool differs =
         !founds && applied >= persisted.first_index && applied < end &&
         persisted.entries[applied - persisted.first_index].term != machine_.applied().term;
@@ -82,13 +81,13 @@ Status RaftReplica::recover(RecoveredLog log) {
         storage_.put(persisted.hard_state, anchor, log.certificates);
     } else if (persisted.first_index > applied + 1) {
         return error(SqlState::kDataCorrupted, "log entry {} is missing", applied + 1)
-            .detail(fmt::format("The log goes on at entry {}.", persisted.first_index));
+            .detail(fmt::format("The next entry in the log is {}.", persisted.first_index));
     } else {
         anchor = TRY(find_anchor(log));
     }
     replayed_ = persisted.first_index + persisted.entries.size() - 1 - applied;
-    // In a later term it belongs to a group already, and may have lost its state while it took over
-    // another member's.
+    // A term above 1 means that the node already belongs to a group, even if an interrupted snapshot installation has
+    // erased its state.
     TRY(load_evidence());
     const bool alone = founds && persisted.hard_state.term <= 1;
     gate_.begin(anchor, machine_.applied().configuration, machine_.applied().configuration_index,
@@ -96,8 +95,7 @@ Status RaftReplica::recover(RecoveredLog log) {
     TRY(gate_.restore(log.certificates));
     const Digest* head = gate_.head_at(applied);
     if (!founds && head && *head != machine_.applied().head)
-        return error(SqlState::kDataCorrupted, "the log was changed below entry {}", applied)
-            .detail("Its hash chain does not lead to what the state was made of.");
+        return error(SqlState::kDataCorrupted, "the Raft log was modified at or before entry {}", applied).detail("The hash chain of the log does not match the one recorded in the applied state.");
     if (options_.founder && alone) TRY(found(persisted));
     began_empty_ = persisted.hard_state.term == 0 && persisted.entries.empty() &&
                    machine_.applied().index == 0;
@@ -134,8 +132,7 @@ Status RaftReplica::apply_standalone_log(const RaftPersisted& persisted) {
     return store_.engine().flush();
 }
 
-/// What the node has was decided by itself alone, so all of it is committed. The group begins with
-/// the next entry.
+/// The node wrote its log in single-node mode, so every entry is committed. The group starts at the next entry.
 Status RaftReplica::found(RaftPersisted& persisted) {
     std::vector<LogRecord> records;
     RaftIndex next = machine_.applied().index + 1;
@@ -177,7 +174,7 @@ void RaftReplica::log_has_grown(std::uint64_t bytes) {
     look_again();
 }
 
-/// What the store has for good and members that are behind a little do not need is forgotten.
+/// Truncates entries that are durable in the store and that slightly lagging followers do not need.
 void RaftReplica::compact() {
     if (installing_ || suspended_.load() || is_applying_) return;
     const std::size_t limit = kept_limit_.load();
@@ -195,7 +192,7 @@ void RaftReplica::compact() {
     if (kept_bytes_ <= kMovedBytes) move_up_log();
 }
 
-/// Who falls behind while much is written would have to take over the whole state.
+/// Retains the log for live followers, which would otherwise need a snapshot after each burst of writes.
 RaftIndex RaftReplica::known_to_members() const {
     RaftIndex known = UINT64_MAX;
     if (!core_->leads() || kept_bytes_ > kMoreForSlowMembers * kept_limit_.load()) return known;
@@ -210,10 +207,10 @@ RaftIndex RaftReplica::known_to_members() const {
 }
 
 void RaftReplica::forget(std::size_t kept_bytes) {
-    std::lock_guard lock(applying_);  // while it needs the log no less than it says
+    std::lock_guard lock(applying_);  // keeps needed_behind() valid
     Result<AppliedState> durable = machine_.durable();
     if (suspended_.load() || !durable.ok() || durable->index <= 1) return;
-    if (durable->index > delivered_) return;  // a state that the log has not come to yet
+    if (durable->index > delivered_) return;  // the snapshot is ahead of the log
     if (gate_.has_two_phases() &&
         durable->index > std::min(gate_.provable(), core_->status().commit))
         return;
@@ -227,20 +224,20 @@ void RaftReplica::forget(std::size_t kept_bytes) {
     }
     if (first == kept_.front().first) return;
     take(core_->snapshot_taken(snapshot_of(*durable), durable->index + 1 - first));
-    first = core_->status().first_index;  // it keeps what lies behind a newer snapshot
+    first = core_->status().first_index;  // the core may retain more than requested
     if (first == kept_.front().first) return;
     while (!kept_.empty() && kept_.front().first < first) {
         kept_bytes_ -= kept_.front().second;
         kept_.pop_front();
     }
     gate_.forget_below(first);
-    // Segments that hold the term and vote may go with the entries in them.
+    // Rewrite the term and vote, because their segment may now be deleted.
     store_hard_state();
     compacted_to_ = first - 1;
     least_state_.store(std::max(least_state_.load(), compacted_to_));
 }
 
-/// A group that has little to write must not keep the segments of those that write much.
+/// Rewrites the retained entries, so that a quiet group does not pin log segments shared with busy groups.
 void RaftReplica::move_up_log() {
     RaftAppend again{core_->status().first_index, {}};
     store_hard_state();

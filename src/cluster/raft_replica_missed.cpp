@@ -1,5 +1,5 @@
-// Entries that a member lacks and its leader's log does not reach back to, where it cannot take
-// over another's state instead: it alone has some rows as they were before them.
+// Fetching entries that the leader's log no longer has from other replicas. This replaces snapshot installation for a
+// node that has the only copy of some rows.
 #include "cluster/raft_replica.h"
 
 namespace aerolith {
@@ -15,7 +15,7 @@ void RaftReplica::committed_behind(RaftIndex index, RaftNode to,
             const RaftEntry* entry = core_->entry(next);
             if (!entry)
                 return then(error(SqlState::kObjectNotInPrerequisiteState,
-                                  "entry {} is not in the log in memory", next));
+                                  "Raft log entry {} is no longer in memory", next));
             bytes += entry->data->size();
             page.entries.push_back(*entry);
         }
@@ -36,7 +36,7 @@ void RaftReplica::take_missed(AppendEntries page, std::function<void(RaftIndex)>
     });
 }
 
-/// In a signed group they lead to the head that the leader's log goes on from, or are not its.
+/// In a signed group, the entries are discarded unless their hash chain leads to the leader's snapshot.
 void RaftReplica::go_on_with_missed() {
     const RaftIndex first = machine_.applied().index + 1;
     RaftAppend missed{first, std::exchange(missed_, {})};
@@ -52,7 +52,7 @@ void RaftReplica::go_on_with_missed() {
         committed_.push_back({index++, std::move(entry)});
 }
 
-/// What was missing, of the log or of parts, may have come before another's state.
+/// The missing entries or parts may have arrived before the snapshot did.
 void RaftReplica::forget_need_of_state() {
     if (!needs_state_.load() || suspended_.load()) return;
     const RaftIndex applied = machine_.applied().index;

@@ -1,4 +1,4 @@
-// A member that gets no log, for its node has no rows that the group's log is about.
+// Spare replicas: they receive no log, because their node stores none of the group's rows.
 #include "cluster/raft_replica.h"
 #include "cluster/shard_map.h"
 
@@ -14,8 +14,8 @@ void RaftReplica::hear_of_lead(RaftNode leader, RaftTerm term, RaftConfiguration
     look_again();
 }
 
-/// Who was made a voter by a leader that others never followed in it hears nothing of the next
-/// one's log: its entry says so for good.
+/// A replica can be promoted by an entry that never commits. The next leader sends it no log, so the entry is never
+/// overwritten, and an announcement from a later term must override it.
 bool RaftReplica::take_hearsay(RaftStatus& status) const {
     if (group() == kLocalGroup) return false;
     std::lock_guard lock(mutex_);

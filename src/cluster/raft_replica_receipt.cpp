@@ -1,4 +1,4 @@
-// What others may have of the log in memory.
+// Lookups in the in-memory log: receipts, entries and commits.
 #include "cluster/raft_replica.h"
 #include "cluster/signing/row_proof.h"
 
@@ -18,14 +18,13 @@ void RaftReplica::receipt(RaftIndex index, std::function<void(Result<Receipt>)> 
         const RaftEntry* entry = core_->entry(index);
         if (!gate_.signs())
             return then(Error(SqlState::kObjectNotInPrerequisiteState,
-                              "the cluster does not sign what it replicates"));
+                              "receipts are not available because the cluster uses unsigned replication"));
         if (!entry || index > machine_.applied().index)
             return then(not_in_memory(fmt::format("entry {}", index)));
         std::optional<Receipt> receipt = gate_.receipt(index, *entry);
         if (receipt) return then(std::move(*receipt));
         then(Error(SqlState::kCannotConnectNow,
-                   "too few acknowledgements of the leader's term are known here yet")
-                 .hint("Try again."));
+                   "cannot build a receipt: this node does not have a quorum of signed acknowledgements from the current term yet").hint("Try again."));
     });
 }
 
@@ -39,7 +38,7 @@ void RaftReplica::entry(RaftIndex index, std::function<void(Result<RaftBytes>)> 
     });
 }
 
-/// Later commits are later in the log, but for those that the replicas have rejected.
+/// Commit timestamps increase along the log, except in commits that the replicas have rejected.
 void RaftReplica::find_commit(Timestamp commit, std::function<void(Result<RaftIndex>)> then) {
     enqueue([this, commit, then = std::move(then)] {
         RaftIndex index = machine_.applied().index;

@@ -1,15 +1,15 @@
-// How a group in which nothing happens comes to rest, and wakes.
+// Quiescing and waking an idle Raft group.
 //
-// A leader that has had nothing to do for a while, and whose members have all it has, proposes to
-// rest along with its heartbeats. Who has applied everything agrees and from then on does not miss
-// them. When all have agreed the leader sends no more. Any message but those of a rest wakes whom
-// it reaches; a leader's node that falls silent or is started anew wakes all that rest on it. A
-// member that wakes alone tells the leader, which wakes the others or brings it to rest again.
+// An idle leader whose followers are fully caught up proposes quiescing with its heartbeats. A follower that has
+// applied everything agrees and stops its election timer. Once all have agreed, the leader stops sending heartbeats.
+// Any message outside this handshake wakes its receiver. If the leader's node times out or restarts, all groups
+// quiesced under it wake. A follower that wakes alone notifies the leader, which wakes the other followers or quiesces
+// the group again.
 #include "cluster/raft_replica.h"
 
 namespace aerolith {
 
-/// Something happens.
+/// Records activity and wakes the group.
 void RaftReplica::stir() {
     const bool rested_as_leader = resting_on_.load() == self();
     note_stir();
@@ -26,7 +26,7 @@ void RaftReplica::note_stir() {
 void RaftReplica::lost(RaftNode node) {
     if (resting_on_.load() != node) return;
     enqueue([this, node] {
-        // Not all that rested on it at once.
+        // Random delay, so that the groups led by that node do not all hold elections at once.
         tick_from_ = runtime_.clock.monotonic_nanos() +
                      static_cast<std::int64_t>(
                          runtime_.random.next() %
@@ -41,7 +41,7 @@ void RaftReplica::disconnected(RaftNode node) {
     });
 }
 
-/// A leader's. What has not happened for a while has been told all members.
+/// Leader only. After the idle period, all followers have been sent the commit index.
 bool RaftReplica::may_rest() const {
     if (options_.rest_after == 0 || !core_->leads() || !waiting_.empty()) return false;
     if (suspended_.load() || lease_.released()) return false;
@@ -51,7 +51,7 @@ bool RaftReplica::may_rest() const {
     return machine_.applied().index >= last && gate_.certified() >= last;
 }
 
-/// Before the messages that come along reach the core.
+/// Called before the frame's messages reach the core.
 void RaftReplica::hear_of_rest(RaftNode from, const RaftFrame& frame) {
     if (frame.rest == RaftRest::kAwake && core_->leads() && is_resting()) stir();
     if (frame.messages.empty()) return;
@@ -77,7 +77,7 @@ void RaftReplica::hear_of_rest(RaftNode from, const RaftFrame& frame) {
         rest_proposed_ = {from, message.term};
         return;
     }
-    // Who leads no longer asks for votes; what others want does not concern those that rest.
+    // A vote request from the leader means that it has stepped down. A quiesced follower ignores other senders.
     if (leads || from == resting_on_.load() || from == rest_proposed_.first) {
         if (std::holds_alternative<RequestVote>(message.body)) leader_spoke_at_ = INT64_MIN / 2;
         stir();

@@ -1,4 +1,4 @@
-// What a replica tells the other members, and how it stays heard while it is busy.
+// Sending messages to other replicas, including heartbeats while the replica is busy.
 #include "cluster/raft_replica.h"
 
 namespace aerolith {
@@ -11,7 +11,7 @@ void RaftReplica::note_sent(const RaftMessage& message) {
     heartbeats_[message.to] = {message.group, message.from, message.to, message.term, empty};
 }
 
-/// A message said twice does no harm.
+/// Duplicate Raft messages are harmless.
 void RaftReplica::keep_alive(const Send& send) {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     std::lock_guard lock(mutex_);
@@ -23,7 +23,7 @@ void RaftReplica::keep_alive(const Send& send) {
         send(to, encode_frame({now, 0, 0, released_, {message}, 0, {}, {}, {}}));
 }
 
-/// Who has said what it has hears of the commit of that.
+/// Processes deferred acknowledgements, so that their senders receive the new commit index.
 void RaftReplica::take_late() {
     std::map<RaftNode, RaftFrame> late;
     {
@@ -33,8 +33,8 @@ void RaftReplica::take_late() {
     for (auto& [from, frame] : late) take_frame(from, std::move(frame));
 }
 
-/// What is committed quietly the next entry tells, which saves a round of messages, signatures and
-/// their checks; unless somebody waits for it.
+/// A quiet commit is announced together with the next entry unless a node is waiting for it. That saves a round of
+/// messages, signatures and signature checks.
 void RaftReplica::announce_commit() {
     const RaftIndex applied = machine_.applied().index;
     const auto quiet_from = std::ranges::upper_bound(loud_, applied);
@@ -55,7 +55,7 @@ void RaftReplica::announce_commit() {
     take(core_->announce_commit());
 }
 
-/// What the signing of this turn has brought about, for members that no message goes to.
+/// Sends this turn's new certificates and confirmations to replicas that get no other message.
 void RaftReplica::send_news() {
     if (!gate_.has_two_phases()) return;
     for (const RaftMember& member : core_->status().configuration) {
@@ -70,7 +70,7 @@ void RaftReplica::send_news() {
     }
 }
 
-/// Not while other nodes wait for what is committed: they need the entries first.
+/// Holds nothing back while other nodes wait for commits, because they need the entries first.
 void RaftReplica::hold_back_appends() {
     if (!core_->leads()) return thrifty_.clear();
     const std::int64_t now = runtime_.clock.monotonic_nanos();
@@ -84,8 +84,8 @@ void RaftReplica::hold_back_appends() {
 void RaftReplica::send_messages() {
     hold_back_appends();
     const RaftTerm term = hard_state_.term;
-    // No member shows what its leader does not. What is committed since members were told last does
-    // not come along with entries: they would check a certificate for each before they write it.
+    // The commit index is capped at the leader's applied index, so that no follower is ahead of its leader. Messages
+    // with entries carry no new commit index: the follower would have to verify a certificate before each write.
     const RaftIndex applied = machine_.applied().index;
     const RaftIndex known = std::min(told_, applied);
     for (auto& [to, message] : std::exchange(unbacked_, {})) outbox_[to].push_back(message);
@@ -123,7 +123,7 @@ void RaftReplica::send_messages() {
         frame.echo = lease_.echo_to(to, term);
         frame.echo_term = frame.echo == 0 ? 0 : term;
         frame.rest = rest_for(to);
-        // A frame of several large messages is sent as several, for the network has its limits.
+        // Split large batches into several frames to respect the network's message size limit.
         std::size_t bytes = 0;
         for (RaftMessage& message : messages) {
             std::size_t size = 0;

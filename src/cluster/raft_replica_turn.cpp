@@ -1,10 +1,10 @@
-// A replica's turn, cut where something has to be written first.
+// The phases of a replica's turn, which is split wherever a log write must complete first.
 #include "cluster/raft_replica.h"
 
 namespace aerolith {
 
 namespace {
-/// What could not be done now is looked at again after this.
+/// Retry interval for work that is blocked.
 constexpr std::int64_t kAgainNanos = 10'000'000;
 }  // namespace
 
@@ -43,8 +43,8 @@ bool RaftReplica::settle() {
     return !failed_ && storage_.anything_to_write();
 }
 
-/// Nothing of earlier terms is known to be committed before an entry of the own one is. While it
-/// hands over it takes none.
+/// A leader knows that entries of earlier terms are committed only after it commits one of its own term. The proposal
+/// fails during a leadership transfer and is then retried.
 void RaftReplica::begin_lead() {
     const RaftTerm term = hard_state_.term;
     if (!core_->leads() || led_term_ == term) return;
@@ -56,8 +56,8 @@ void RaftReplica::begin_lead() {
     propose_waiting();
 }
 
-/// Where it takes long to keep a vote it does so at the others, too: they get the time for it, or
-/// no election would ever come to an end. Not all wait for as long as each other.
+/// If persisting a vote is slow here, it is probably slow on the other nodes too. Extend the election timeout by a
+/// random amount, or no election would ever finish.
 void RaftReplica::note_write_time() {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     write_nanos_ = now - writing_since_;
@@ -78,11 +78,11 @@ void RaftReplica::written() {
     }
 }
 
-/// Clients wait for what a leader applies, and for the acknowledgements of the others, which have
-/// left by now.
+/// Followers apply entries only now, after sending their acknowledgements, because clients wait for those and for the
+/// leader's apply.
 void RaftReplica::end_turn() {
     if (failed_) return;
-    // More may be committed in the turns within one that applies something large.
+    // Nested turns during a large apply may commit more entries.
     while (!core_->leads() && appliable() > 0) apply_committed();
     forget_need_of_state();
     droppable_index_.store(compacted_to_);

@@ -39,9 +39,9 @@ Status replay_entry(const LogRecord& record, RaftPersisted& persisted) {
     if (record.index > end) {
         return error(SqlState::kDataCorrupted, "log entry {} of group {} is missing", end,
                      record.group)
-            .detail(fmt::format("The log goes on at entry {}.", record.index));
+            .detail(fmt::format("The next entry in the log is {}.", record.index));
     }
-    if (record.index < persisted.first_index) {  // the log began later, and is replaced from here
+    if (record.index < persisted.first_index) {  // replaces the whole log read so far
         persisted.first_index = record.index;
         persisted.entries.clear();
     }
@@ -71,7 +71,7 @@ Status replay(const LogRecord& record, RecoveredLog& log) {
     return replay_entry(record, persisted);
 }
 
-/// Their segments are still there, their place in the chain is not known any more.
+/// Drops entries up to the anchor. Their segments still exist, but their chain hashes are no longer known.
 void drop_unanchored(RecoveredLog& log) {
     RaftPersisted& persisted = log.persisted;
     if (!log.anchor || log.anchor->index < persisted.first_index) return;

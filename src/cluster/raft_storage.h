@@ -9,36 +9,37 @@
 
 namespace aerolith {
 
-/// What the node's log has of one group.
+/// The records of one Raft group, as recovered from the node's shared log.
 struct RecoveredLog {
     RaftPersisted persisted;  ///< hard state and entries
-    /// Where the chain of the entries begins; nothing when they were never signed.
+    /// The start of the entries' hash chain; `nullopt` if the log has no anchor.
     std::optional<ChainAnchor> anchor;
-    std::string certificates;  ///< as they were put; empty when there are none
+    std::string certificates;  ///< as passed to RaftStorage::put(); may be empty
 };
 
-/// Of all groups at once, for the log is read once. REQUIRES: before the first append.
+/// Reads the shared log once and returns the records of every group, by group id.
+/// REQUIRES: nothing has been appended since the log was opened.
 Result<std::map<std::uint64_t, RecoveredLog>> recover_logs(LogStore& log);
 
-/// One group's part of the node's log: what consensus wants durable, as records.
+/// Buffers the Raft state that one group must persist, as records of the node's shared log. Not thread-safe.
 class RaftStorage {
   public:
     RaftStorage(std::uint64_t group, LogStore& log) : group_(group), log_(log) {}
 
-    // Gathered, then made durable together.
-    /// Anchor and certificates go along, for the record that is kept of a group is this one.
+    // The put methods buffer records, which later become durable together.
+    /// Buffers the hard state. The anchor and certificates share its record, because the log always retains it.
     void put(const RaftHardState& state, const ChainAnchor& anchor, std::string_view certificates);
     void put(RaftAppend append);
-    /// The log begins anew behind a snapshot.
+    /// Buffers a record that discards all entries and restarts the log after the snapshot at `anchor`.
     void put_reset(const ChainAnchor& anchor);
     bool anything_to_write() const { return !pending_.empty(); }
-    /// From here on the log on disk is not yet what consensus takes it for.
+    /// Returns the first index at which the log on disk differs from the log in memory; UINT64_MAX if none.
     RaftIndex first_unwritten() const { return first_unwritten_; }
-    /// What has to be appended to the log; it lasts until written().
+    /// Appends the buffered records to `records`. Their data stays valid until written().
     void gather(std::vector<LogRecord>& records) const;
-    /// It is durable.
+    /// Clears the buffer. Call once the gathered records are durable.
     void written();
-    /// Both. An error (of a full disk) leaves everything gathered, for another try.
+    /// Writes and syncs the buffered records. After an error, such as a full disk, they stay buffered for a retry.
     Status write();
 
   private:

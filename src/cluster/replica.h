@@ -12,38 +12,38 @@ class OriginRegistry;
 struct PartName;
 
 struct ProposeOptions {
-    /// false: may be applied and acknowledged before it is durable.
+    /// If false, the entry may be applied and acknowledged before it is durable.
     bool sync = true;
-    /// Of the lead it was made in: refused in any other. 0: the present one.
+    /// The proposal fails unless this node is the leader in this term. 0 means the current term.
     std::uint64_t term = 0;
-    /// Takes the entry's place in the log, before on_applied runs.
+    /// If not null, receives the entry's log index before `on_applied` runs.
     std::uint64_t* index = nullptr;
-    /// The other members need not hear at once that it is committed: the next entry may say so.
+    /// If true, followers may learn of the commit later, together with the next entry.
     bool quiet = false;
-    /// The caller goes on with Replica::lend_thread(): no other thread need be woken.
+    /// The caller will call Replica::lend_thread() next, so no log thread needs to be woken.
     bool lends_thread = false;
 };
 
-/// One group's replicated log as its users see it: an entry goes in, and comes back applied.
+/// The interface to one group's replicated log: callers propose entries and are notified when they are applied.
 class Replica {
   public:
     using OnApplied = std::function<void(const Status&)>;
 
     virtual ~Replica() = default;
-    /// Entries are applied in the order of the calls. `on_applied` runs once the entry's effects
-    /// are visible, or with the error that kept it out of the log; 08006 when that is not known
-    /// (leadership was lost). It runs on a thread of the log and must be short.
+    /// Proposes an entry. Entries are applied in call order. `on_applied` runs once the entry's effects are visible, or
+    /// with the error that kept it out of the log, or with 08006 if the outcome is unknown. It runs on a log thread and
+    /// must return quickly.
     virtual void propose(std::string entry, ProposeOptions options, OnApplied on_applied) = 0;
-    /// Does the log's work on the calling thread, where that is quicker than to hand it over; it is a
-    /// thread of the log meanwhile, and waits for the disk. REQUIRES: the caller holds no mutex.
+    /// Writes and applies pending entries on the calling thread, if that is faster than waking a log thread. The caller
+    /// acts as a log thread meanwhile and blocks on the disk. REQUIRES: the caller holds no mutex.
     virtual void lend_thread() {}
-    /// Every commit at or below it has been applied.
+    /// Returns a timestamp such that every commit at or below it has been applied.
     virtual Timestamp visible() const = 0;
-    /// Calls back when visible() has reached the timestamp: at once, or on a thread of the log.
+    /// Calls `then` once visible() has reached `timestamp`: immediately, or later on a log thread.
     virtual void when_visible(Timestamp timestamp, std::function<void()> then) = 0;
     /// Returns whether this replica is still writing table files for the transaction with that first part.
     virtual bool is_preparing(const PartName& /*first*/) { return false; }
-    /// Hears of every entry that names its origin (OriginatedCommand) once it is visible here.
+    /// Sets the registry to notify when an entry with an origin (OriginatedCommand) becomes visible.
     /// REQUIRES: the replica has not been started.
     virtual void set_origins(OriginRegistry* origins) = 0;
     /// Returns whether entries depend on other nodes, so that has_quorum() can be false.

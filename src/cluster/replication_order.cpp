@@ -15,7 +15,7 @@ Result<ReplicationOrder> decode_order(ByteReader& reader) {
     order.changes = TRY(reader.get<std::uint32_t>());
     order.in_force = TRY(reader.get<std::uint8_t>()) != 0;
     if (order.mode > ReplicationMode::kByzantine)
-        return Error(SqlState::kDataCorrupted, "unknown mode of replication");
+        return Error(SqlState::kDataCorrupted, "replication mode change has an unknown mode");
     return order;
 }
 

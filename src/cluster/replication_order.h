@@ -10,12 +10,12 @@ namespace aerolith {
 
 class MvccStore;
 
-/// That the cluster is to change its mode of replication. Every node writes the order down before
-/// it is in force. Then each starts anew in that mode, whenever it hears of it: nodes of different
-/// modes do not listen to each other, but majorities of before and after have a member in common.
+/// A change of the cluster's replication mode. Every node stores it durably before it comes into force. Each node then
+/// restarts in the new mode as soon as it learns of that. Nodes in different modes reject each other's messages; this
+/// is safe because any old quorum intersects any new one.
 struct ReplicationOrder {
     ReplicationMode mode = ReplicationMode::kCrash;
-    /// How often the cluster will have changed it.
+    /// The number of mode changes in the cluster's history, including this one.
     std::uint32_t changes = 0;
     bool in_force = false;
     bool operator==(const ReplicationOrder&) const = default;
@@ -24,7 +24,7 @@ struct ReplicationOrder {
 /// mode(u8) changes(u32) in force(u8)
 void encode_order(ByteWriter& writer, const ReplicationOrder& order);
 Result<ReplicationOrder> decode_order(ByteReader& reader);
-/// As the store's node has applied it; nothing: there was never one.
+/// Returns the latest mode change applied to the store, or `nullopt` if there has been none.
 Result<std::optional<ReplicationOrder>> read_replication_order(MvccStore& store);
 
 }  // namespace aerolith

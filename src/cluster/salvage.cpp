@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// None when the state came from another member, and the log does not go on from it.
+/// Returns the entries after the applied index; none if the state is a snapshot that the log does not continue.
 std::vector<LogRecord> entries_behind(const AppliedState& applied, std::uint64_t group,
                                       const RaftPersisted& log) {
     std::vector<LogRecord> entries;
@@ -23,7 +23,7 @@ std::vector<LogRecord> entries_behind(const AppliedState& applied, std::uint64_t
     return entries;
 }
 
-/// A part that was never committed may lie in the place of the one that is named.
+/// Compares digests, because an uncommitted part may occupy the index of the part that the entry names.
 Result<bool> has_parts_of(const LogRecord& entry, MvccStore& store, const Placement& placement) {
     if (entry.kind != LogRecordKind::kEntry || entry.data.empty() || drops_parts(entry.data))
         return true;
@@ -36,14 +36,14 @@ Result<bool> has_parts_of(const LogRecord& entry, MvccStore& store, const Placem
     return true;
 }
 
-/// The logs of these groups have nothing but parts, which do nothing by themselves.
+/// The logs of the other groups contain only transaction parts, which have no effect until a commit names them.
 Status stage_parts(const std::map<std::uint64_t, RecoveredLog>& logs, MvccStore& store) {
     for (const auto& [group, log] : logs) {
         if (group == kLocalGroup) continue;
         StateMachine machine(group, store);
         TRY(machine.load());
         AppliedState applied = machine.applied();
-        // An entry that is yet to be applied has made the group.
+        // The entry that created this group has not been applied yet.
         if (applied.index == 0) applied = {.index = log.persisted.first_index - 1};
         for (const LogRecord& entry : entries_behind(applied, group, log.persisted))
             TRY(machine.apply({&entry, 1}));
@@ -70,8 +70,7 @@ Status forget_cluster(MvccStore& store, const SalvagedLog& salvaged) {
 Result<SalvagedLog> salvage_member(RaftNode self, MvccStore& store, LogStore& log) {
     if (std::string had; TRY(store.get_state(state_names::kTakeover, had)))
         return Error(SqlState::kObjectNotInPrerequisiteState,
-                     "this node was being given the rows of another, and does not have them all")
-            .hint("Take another survivor, or restore a backup.");
+                     "cannot salvage this node: it was installing a snapshot and its data is incomplete").hint("Use another surviving node, or restore a backup.");
     std::map<std::uint64_t, RecoveredLog> logs = TRY(recover_logs(log));
     TRY(stage_parts(logs, store));
     Placement placement(self);

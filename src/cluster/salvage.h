@@ -6,18 +6,20 @@
 
 namespace aerolith {
 
-/// How far a node's log of the first group could be applied.
+/// The position up to which salvage_member() could apply the system group's log.
 struct SalvagedLog {
     RaftIndex index = 0;
     RaftTerm term = 0;
     Timestamp commit;
-    std::uint64_t entries_left = 0;  ///< behind it: the first of them names a part that is not here
-    std::vector<KeySpan> missing;    ///< rows that this node did not have, or not all of
+    /// Not applied, because the first of them needs a missing transaction part
+    std::uint64_t entries_left = 0;
+    std::vector<KeySpan> missing;  ///< key ranges that this node lacked, fully or in part
 };
 
-/// Makes a member's store that of a node on its own, whose log is empty. It applies all that the member's log has,
-/// for what a majority had acknowledged cannot be told from the rest, and forgets the cluster. Durable.
-/// 55000: the member was taking over another's state. REQUIRES: nobody else uses the two.
+/// Durably converts the store of a cluster member into that of a standalone node with an empty log. Applies all entries
+/// in the member's log, since committed ones cannot be told from the rest, and erases the cluster metadata. Fails with
+/// 55000 if the member was installing a snapshot.
+/// REQUIRES: `store` and `log` are not otherwise in use.
 Result<SalvagedLog> salvage_member(RaftNode self, MvccStore& store, LogStore& log);
 
 }  // namespace aerolith

@@ -40,7 +40,7 @@ class ShardPlacer {
     Status cut(std::size_t at, std::string_view key) {
         if (shards_.size() >= kMaxShards)
             return Error(SqlState::kProgramLimitExceeded, "there are too many shards")
-                .detail(fmt::format("There may be {}.", kMaxShards));
+                .detail(fmt::format("The maximum number of shards is {}.", kMaxShards));
         Shard right{{++last_id_}, shards_[at].group, std::string(key), shards_[at].end};
         shards_[at].end = right.start;
         shards_.insert(shards_.begin() + static_cast<std::ptrdiff_t>(at) + 1, std::move(right));
@@ -67,7 +67,7 @@ class ShardPlacer {
         });
     }
 
-    /// What was cut off a shard for its size goes where that goes.
+    /// Returns the position after the shards that were automatically split off shard `at`. They move with it.
     std::size_t behind_offcuts(std::size_t at) const {
         std::size_t end = at + 1;
         while (end < shards_.size() && shards_[end].by_itself &&
@@ -76,7 +76,7 @@ class ShardPlacer {
         return end;
     }
 
-    /// One that waits for a shard, or a new one.
+    /// Returns a group that has no keys, or else a new group id.
     std::uint64_t free_group() {
         const auto waiting = std::ranges::find_if(shards_, has_no_keys);
         return waiting == shards_.end() ? ++last_group_ : waiting->group;

@@ -4,14 +4,14 @@
 
 namespace aerolith {
 
-/// That a shard begins at a key.
+/// A request to start a shard at `key`, and how to choose the shard's Raft group.
 struct ShardStart {
     enum class Group : std::uint8_t {
-        kNew = 0,   ///< of its own, unless the shard is there already
-        kOwn = 1,   ///< of its own: one that is there parts with those it shares its group with
-        kLike = 2,  ///< that of the shard which has the key `like`
-        kSame = 3,  ///< that of the shard it is cut from: here something else ends
-        kNone = 4,  ///< none begins here any more: it becomes part of the one before
+        kNew = 0,  ///< a dedicated group, unless the shard already exists
+        kOwn = 1,  ///< a dedicated group, even for an existing shard that shares one
+        kLike = 2,  ///< the group of the shard that contains the key `like`
+        kSame = 3,  ///< the group of the shard being split; only marks the end of a range
+        kNone = 4,  ///< removes the boundary: the shard is merged into the previous one
     };
     Group group = Group::kNew;
     std::string_view key;
@@ -20,22 +20,22 @@ struct ShardStart {
     void fields(auto& archive) { archive(group, key, like); }
 };
 
-/// The map with shards that begin so, one after the other; several may have one group. A shard that
-/// is there keeps its group when it is the last of it: commits may be under way to it. What was cut
-/// off it for its size goes along, unless this is `by_itself`, too.
-/// 22023: a key of system tables; 54000: there would be too many shards.
+/// Returns `shards` with `starts` applied in order. Several shards may share a group. The last shard of a group keeps
+/// that group, because commits to it may be in flight. Shards that were automatically split off a shard move with it,
+/// unless `by_itself` marks this change as automatic too. Fails with 22023 for a key in the system shard, and with
+/// 54000 if there would be more than kMaxShards shards.
 Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
                                         std::span<const ShardStart> starts, bool by_itself = false);
-/// The same with groups of their own; boundaries that are there already change nothing.
+/// Like place_shards(), with a dedicated group for each new shard. Existing boundaries are ignored.
 Result<std::vector<Shard>> split_shards(std::vector<Shard> shards,
                                         std::span<const std::string_view> boundaries);
 
-/// Whether it has keys of one index only.
+/// Returns whether all keys of the shard belong to one index.
 bool is_within_index(const Shard& shard);
-/// Shards of the same group whose ranges are the same within their index are of colocated tables.
-/// REQUIRES: the first is within an index.
+/// Returns whether two shards belong to colocated tables: they have the same group and the same key range within their
+/// indexes. REQUIRES: is_within_index(one).
 bool is_alike(const Shard& one, const Shard& other);
-/// Where other shards have to be cut when one is cut at the key: those that are alike.
+/// Returns the keys at which colocated shards must be split when a shard is split at `key`.
 std::vector<std::string> boundaries_alike(const std::vector<Shard>& shards, std::string_view key);
 
 }  // namespace aerolith

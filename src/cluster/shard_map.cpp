@@ -15,7 +15,7 @@ Status check_shards(const std::vector<Shard>& shards) {
     for (std::size_t i = 0; i < shards.size(); ++i) {
         bool last = i + 1 == shards.size();
         if (shards[i].start != expected || shards[i].end.empty() != last) {
-            return Error(SqlState::kDataCorrupted, "stored shard map is damaged");
+            return Error(SqlState::kDataCorrupted, "stored shard map is corrupt");
         }
         expected = shards[i].end;
     }

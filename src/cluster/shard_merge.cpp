@@ -9,7 +9,7 @@ namespace aerolith {
 
 namespace {
 
-/// The shard gets another group or has no keys any more; its old group waits if it was the last.
+/// Called after a shard has left its group. Adds an empty placeholder shard if it was the group's last.
 void leave_group(std::vector<Shard>& shards, Shard left) {
     if (left.group == kLocalGroup || std::ranges::count(shards, left.group, &Shard::group) > 0)
         return;
@@ -93,7 +93,7 @@ std::vector<Shard> without_index(std::vector<Shard> shards, std::uint32_t index)
         leave_group(shards, std::move(before));
         at = shard_at(shards, prefix);
     }
-    // What was only cut off from the table needs no shard of its own.
+    // The boundary that marked the end of the index is no longer needed.
     if (at + 1 < shards.size() && shards[at].group == kLocalGroup &&
         shards[at + 1].group == kLocalGroup)
         end_shard(shards, at + 1);

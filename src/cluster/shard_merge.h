@@ -4,28 +4,26 @@
 
 namespace aerolith {
 
-// How shards become fewer. No row moves, and no group ends: parts of transactions may be on their
-// way to it, and some node may yet have to apply commits that name them. It waits for the next
-// shard that needs a group.
+// Merging shards. A merge moves no rows and never deletes a Raft group: transaction parts may be in flight to the
+// group, and a node may still have to apply commits that name them. An emptied group is reused for the next shard that
+// needs one.
 
-/// The shard at the position becomes part of the one before. Nothing happens where the system shard
-/// would have to grow.
+/// Merges the shard at position `at` into the previous one. Does nothing if that would extend the system shard.
 void end_shard(std::vector<Shard>& shards, std::size_t at);
 
-/// The keys at which shards begin within what has the prefix, but for its first.
+/// Returns the start keys of the shards that begin inside `prefix`, excluding `prefix` itself.
 std::vector<std::string> inner_boundaries(const std::vector<Shard>& shards,
                                           std::string_view prefix);
 
-/// The boundaries that go together with the one at the key, itself first: those between shards of
-/// colocated tables.
+/// Returns `key`, followed by the corresponding shard boundaries of colocated tables, which must be removed with it.
 std::vector<std::string> joints_alike(const std::vector<Shard>& shards, std::string_view key);
 
-/// Which ranges become part of the one before, so that `count` are left: of all neighbours those
-/// that weigh least together go first.
+/// Returns the positions of the ranges to merge into their predecessors so that `count` ranges remain. Greedily merges
+/// the adjacent pair with the lowest total weight.
 std::vector<std::size_t> join_lightest(std::vector<std::uint64_t> weights, std::size_t count);
 
-/// The map without the shards of an index that is gone. What is left of its range belongs to the
-/// system group or to a neighbour that is not cut for a table of its own.
+/// Returns the map without the shards of a dropped index. The index's key range goes to the system group, or to a
+/// neighbouring shard that is not dedicated to one table.
 std::vector<Shard> without_index(std::vector<Shard> shards, std::uint32_t index);
 
 }  // namespace aerolith

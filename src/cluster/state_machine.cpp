@@ -13,7 +13,7 @@ namespace aerolith {
 
 namespace {
 
-/// Somebody looks at what the store holds then.
+/// These entries must end their batch, because the store is inspected as of exactly their index.
 bool ends_batch(const LogRecord& entry) {
     return entry.kind == LogRecordKind::kEntry &&
            (takes_digests(entry.data) || places_rows(entry.data));
@@ -65,7 +65,7 @@ Status StateMachine::adopt(AppliedState state) {
     return {};
 }
 
-/// Who reads the catalog in between does not keep it.
+/// The hooks bracket the change of visibility, so that catalog reads in between are not cached.
 void StateMachine::show(Timestamp timestamp, const std::vector<std::string>* catalog_keys,
                         const std::vector<std::string_view>& notifications) {
     const bool catalog = (!catalog_keys || !catalog_keys->empty()) && catalog_hooks_.begin;
@@ -147,7 +147,7 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     batch.put_state(state_names::applied(group_), encode_applied(next));
     std::vector<PlacedRange> placed = context.take_placed();
     if (!placed.empty()) {
-        ingester_.discard_all();  // its files have the rows that the node had to keep
+        ingester_.discard_all();  // its files follow the old placement
         store_.note_new_placement();
     }
     if (placement_) placement_->follow(std::move(placed), next.commit, next.index, batch);
@@ -178,8 +178,8 @@ void StateMachine::tell_of_digests(const ApplyContext& context) {
     if (context.digests_changed() && digest_hooks_.changed) digest_hooks_.changed();
 }
 
-/// A group that the map names first has the members that the map's own group has then. All of them
-/// begin it alike, behind an entry that nobody has.
+/// Initializes each group that appears in the shard map for the first time. It starts with the current members of the
+/// system group, and with the same initial state on all of them.
 Status StateMachine::begin_groups(std::string_view map, RaftIndex made_at,
                                   const RaftConfiguration& members, ApplyBatch& batch,
                                   std::set<std::uint64_t>& begun) {
@@ -202,8 +202,8 @@ void StateMachine::apply_or_stop(std::span<const LogRecord> entries, const HeadO
     }
 }
 
-// The count is raised before told_ is read, and told_ written before the count is read: one
-// of the two sees the other.
+// A waiter increments waiting_ before it reads told_, and show() writes told_ before it reads waiting_, so no wakeup is
+// lost.
 void StateMachine::when_visible(Timestamp timestamp, std::function<void()> then) {
     {
         std::lock_guard lock(waiters_mutex_);

@@ -22,87 +22,87 @@ class ApplyContext;
 class OriginRegistry;
 class Placement;
 
-/// What is to be done about digests of rows (commands/digests.h).
+/// Callbacks for row digest commands (commands/digests.h); see StateMachine::set_digest_hooks().
 struct DigestHooks {
     std::function<void(RaftIndex index, Timestamp commit)> taken;
     std::function<void()> changed;
 };
 
-/// From so much on a transaction is applied part by part, so that it needs not be in memory at
-/// once.
+/// A transaction of at least this many bytes is applied part by part, so that it need not fit in memory.
 inline constexpr std::uint64_t kLargeTransaction = 16u << 20;
 
-/// A group's entries made effects in the node's store, each once and in order. One thread applies;
-/// what is const comes from any.
+/// Applies a Raft group's log entries to the node's store, in order and exactly once. One thread applies entries; const
+/// methods may be called from any thread.
 class StateMachine {
   public:
-    /// `scheduler`: see PartIngester.
+    /// `scheduler` runs the background work of the PartIngester and may be nullptr.
     StateMachine(std::uint64_t group, MvccStore& store, SigningGuards guards = {},
                  Scheduler* scheduler = nullptr)
         : group_(group), store_(store), guards_(guards), ingester_(store, scheduler) {}
 
-    /// What the store holds already. REQUIRES: first, and whenever it was replaced.
+    /// Reads the applied state from the store. Call before applying entries, and again after a snapshot installation.
     Status load();
-    /// As a crash now would leave it.
+    /// Returns the applied state that would survive a crash.
     Result<AppliedState> durable() const;
 
-    /// Nothing is visible until the next load().
+    /// Makes no commit visible until the next load().
     void hide() {
         visible_.store(0);
         told_.store(0);
     }
 
-    /// Goes on from there: what the state lacks has come by another way. Durable.
+    /// Durably advances the applied state to `state`. The effects of the skipped entries must already be in the store.
     Status adopt(AppliedState state);
 
     const AppliedState& applied() const { return applied_; }
     Timestamp visible() const { return {visible_.load()}; }
 
-    /// REQUIRES: they follow on what was applied.
-    /// `head_of`: of the chain behind an entry, in a signed group.
+    /// Returns the hash chain head at a log index. Used only in signed groups.
     using HeadOf = std::function<Digest(RaftIndex)>;
+    /// Applies the entries. REQUIRES: they are consecutive and directly follow the applied index.
     Status apply(std::span<const LogRecord> entries, const HeadOf& head_of = {});
-    /// The entries have happened: a full disk only delays them. Whatever else goes wrong ends the
-    /// node, for a restart with its replay is the way out.
+    /// Like apply(), for committed entries that cannot be rejected. Retries while the disk is full. Any other error
+    /// stops the node, which recovers by replaying the log at its restart.
     void apply_or_stop(std::span<const LogRecord> entries, const HeadOf& head_of = {});
 
     /// Returns, in log order, the checked commits that were rejected since the last call.
     std::vector<CommitDecision> take_rejections() { return std::exchange(rejections_, {}); }
 
-    /// Called, by the applying thread or at once, when every commit at or below it is visible and
-    /// the node's sessions have been told what it notifies of.
+    /// Calls `then` once every commit at or below `timestamp` is visible and its notifications have been delivered to
+    /// the node's sessions. Runs it immediately or on the applying thread.
     void when_visible(Timestamp timestamp, std::function<void()> then);
-    /// REQUIRES: before the first entry is applied.
+    /// REQUIRES: no entry has been applied yet.
     void set_catalog_hooks(CatalogHooks hooks) {
         DEBUG_ASSERT(!has_applied_);
         catalog_hooks_ = std::move(hooks);
     }
-    /// REQUIRES: before the first entry is applied.
+    /// REQUIRES: no entry has been applied yet.
     void set_notified(OnNotified notified) {
         DEBUG_ASSERT(!has_applied_);
         notified_ = std::move(notified);
     }
-    /// Told, on the thread that applies, that there is another shard map.
-    /// REQUIRES: before the first entry is applied.
+    /// Sets a callback that runs on the applying thread after the shard map has changed.
+    /// REQUIRES: no entry has been applied yet.
     void set_on_shard_map(std::function<void()> told) {
         DEBUG_ASSERT(!has_applied_);
         on_shard_map_ = std::move(told);
     }
-    /// Called now and then, by the applying thread, while a transaction of so many bytes is
-    /// applied. REQUIRES: before the first entry is applied.
+    /// Sets a callback that the applying thread runs periodically while it applies a transaction of at least
+    /// `large_bytes`. REQUIRES: no entry has been applied yet.
     void set_on_progress(std::uint64_t large_bytes, std::function<void()> told) {
         DEBUG_ASSERT(!has_applied_);
         large_bytes_ = large_bytes;
         on_progress_ = std::move(told);
     }
-    /// `taken`: told where an entry is that asks for digests, and of the newest commit up to it,
-    /// before anything else is applied. `changed`: digests have been put into the state. Both on
-    /// the thread that applies. REQUIRES: before the first entry is applied.
+    /// Sets callbacks that run on the applying thread. `taken` receives the index of a TakeDigests entry and the newest
+    /// commit timestamp at that index, before any later entry is applied. `changed` runs after digests have been
+    /// stored. REQUIRES: no entry has been applied yet.
     void set_digest_hooks(DigestHooks hooks) {
         DEBUG_ASSERT(!has_applied_);
         digest_hooks_ = std::move(hooks);
     }
-    /// Which rows the node has; without it, all. REQUIRES: before load().
+    /// Sets the placement that decides which rows this node stores; by default it stores all.
+    /// REQUIRES: load() has not been called.
     void set_placement(Placement* placement) {
         DEBUG_ASSERT(applied_.index == 0);
         placement_ = placement;
@@ -142,7 +142,7 @@ class StateMachine {
     std::uint64_t large_bytes_ = kLargeTransaction;
     std::function<void()> on_progress_;
     std::atomic<std::uint64_t> visible_{0};
-    std::atomic<std::uint64_t> told_{0};  // of what is visible
+    std::atomic<std::uint64_t> told_{0};  // like visible_, once notifications are delivered
     std::atomic<std::uint64_t> waiting_{0};
     std::mutex waiters_mutex_;
     std::multimap<Timestamp, std::function<void()>> waiters_;

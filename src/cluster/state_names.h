@@ -8,20 +8,20 @@
 
 namespace aerolith::state_names {
 
-// Names in the `state` family. On disk: never change. Numbers in names are big endian, in values
-// little endian.
+// Keys of the `state` column family. They are stored on disk and must never change. Numbers are big endian in keys and
+// little endian in values.
 //   applied group(u64)                  -> see AppliedState
-//   takeover                            -> nothing; the node has no state before it has another's
+//   takeover                            -> present while a snapshot installation is incomplete
 //   timestamp                           -> high-water mark(u64), see TimestampAdvance
 //   sequence oid(u32) generation(u64)   -> see SequenceAdvance
-//   dropped commit(u64) index id(u32)   -> nothing; rows that go when the horizon passes the commit
+//   dropped commit(u64) index id(u32)   -> empty; the index is deleted once the GC horizon passes the commit
 //   shards                              -> see ShardMap
-//   member node(u64)                    -> the address it listens on for the others
+//   member node(u64)                    -> the node's peer address; empty if the node was removed
 //   evidence node(u64)                  -> see signing/evidence.h
 //   standing node(u64)                  -> see node_standing.h
 //   labels node(u64)                    -> see node_labels.h
-//   version                             -> the cluster's(u32), see cluster_version.h; none: oldest
-//   replication                         -> see encode_order in replication_order.h; none: as ever
+//   version                             -> cluster version(u32), see cluster_version.h; absent: the oldest
+//   replication                         -> see encode_order in replication_order.h; absent: never changed
 //   part group(u64) index(u64)           -> see StagePart
 //   digests index(u64)                  -> the plan of a TakeDigests
 //   digests index(u64) node(u64)        -> see NodeDigests

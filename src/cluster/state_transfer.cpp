@@ -11,12 +11,12 @@ namespace {
 
 constexpr std::uint8_t kVersion = 2;
 constexpr Family kFamilies[] = {Family::kRows, Family::kHistory, Family::kIntents, Family::kState};
-/// Above every key there is.
+/// Greater than every key in the store.
 // NOLINTNEXTLINE(bugprone-throwing-static-initialization): one small allocation at startup
 const std::string kEndOfKeys(16, '\xff');
 
 Error bad_transfer() {
-    return Error(SqlState::kProtocolViolation, "malformed part of a replica's state");
+    return Error(SqlState::kProtocolViolation, "invalid snapshot transfer message");
 }
 
 }  // namespace
@@ -27,7 +27,7 @@ Status check_applied(MvccStore& store, const LeastApplied& least) {
         const bool found = TRY(store.get_state(state_names::applied(group), value));
         const RaftIndex applied = found ? TRY(decode_applied(value)).index : 0;
         if (applied < index)
-            return error(SqlState::kCannotConnectNow, "the other node is behind itself in group {}",
+            return error(SqlState::kCannotConnectNow, "cannot provide a snapshot: the source node is too far behind in consensus group {}",
                          group);
     }
     return {};
@@ -116,7 +116,7 @@ Result<RaftIndex> applied_before_takeover(MvccStore& store) {
     return TRY(decode_applied(value)).index;
 }
 
-/// A crash from here on finds a node that knows it has no state.
+/// Writes the takeover marker atomically with the erasure, so that after a crash the node knows its data is gone.
 Status StateImport::wipe() {
     store_.begin_replacement();
     std::string had;
@@ -175,7 +175,7 @@ void StateImport::take(Result<std::string> answer) {
         ask(transfer_);
 }
 
-/// Names come in order: what a group has applied before its parts.
+/// Keys arrive in order, so a group's applied state precedes its parts.
 Status StateImport::take_state(StoreBatch& batch, std::string_view name, std::string_view value) {
     const bool is_of_group =
         name.starts_with(state_names::kAppliedPrefix) && name != state_names::applied(kLocalGroup);
@@ -202,7 +202,7 @@ Result<bool> StateImport::import(std::string_view answer) {
     const bool last = TRY(reader.get<std::uint8_t>()) != 0;
     if (part_ == 0) {
         TRY(begin_(least_));
-        TRY(wipe());  // also of what an earlier attempt left
+        TRY(wipe());  // also erases the leftovers of an earlier attempt
         load_ = store_.engine().new_load();
     }
     auto batch = store_.engine().new_batch();

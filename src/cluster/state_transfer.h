@@ -9,30 +9,30 @@
 
 namespace aerolith {
 
-// How a member that is too far behind for the log gets another's state: it asks for part after
-// part.
+// Snapshot transfer. A node that is too far behind to catch up from the log pulls the contents of another node's store,
+// one chunk (`part`) per request.
 //   request = version(u8) transfer(u64, 0: a new one) part(u32) count(u32)
 //             { group(u64) least applied index(u64) }*
 //   answer  = version(u8) transfer(u64) last(u8)
 //             { family(u8) key(u32 size, bytes) value(u32 size, bytes) }*
 
-/// Asks another member; the answer comes on any thread, or an error when there is none.
+/// Sends a snapshot request to another node. The callback runs on any thread, with the response or an error.
 using FetchState = std::function<void(RaftNode from, std::string request,
                                       std::function<void(Result<std::string>)>)>;
 
-/// How far each group has to have been applied.
+/// The minimum applied index that a snapshot must have, by group id.
 using LeastApplied = std::map<std::uint64_t, RaftIndex>;
 
-/// 57P03 when the store's groups are not as far as that.
+/// Fails with 57P03 if any group in the store is behind its index in `least`.
 Status check_applied(MvccStore& store, const LeastApplied& least);
 
-/// The state of the store at one moment, in parts.
+/// A point-in-time snapshot of the store, served in chunks of about 1 MB.
 class StateExport {
   public:
-    /// REQUIRES: while nobody applies to rows, so that the families belong together.
+    /// REQUIRES: no entries are applied to rows during the call, so that the column families are consistent.
     explicit StateExport(MvccStore& store);
 
-    /// Parts are asked for in order; the last one again when its answer was lost.
+    /// Returns chunk `number`. Chunks must be requested in order; the last one may be requested again.
     Result<std::string> part(std::uint64_t transfer, std::uint32_t number);
 
   private:
@@ -45,14 +45,14 @@ class StateExport {
     std::string last_part_;
 };
 
-/// The exports under way. Thread-safe.
+/// The snapshot transfers that this node is serving. Thread-safe.
 class StateExports {
   public:
     explicit StateExports(Clock& clock) : clock_(clock) {}
 
     using Respond = std::function<void(Result<std::string>)>;
     using Start = std::function<Result<std::unique_ptr<StateExport>>(const LeastApplied& least)>;
-    /// `start`: makes a new export.
+    /// Handles one request and passes the result to `respond`. Calls `start` if the request opens a new transfer.
     void serve(std::string_view request, const Start& start, const Respond& respond);
 
   private:
@@ -70,20 +70,20 @@ class StateExports {
     std::map<std::uint64_t, Running> running_;
 };
 
-/// Whether the node has begun to replace its state and not ended.
+/// Returns whether a snapshot installation has started and not finished.
 Result<bool> is_taking_over(MvccStore& store);
-/// How far the first group has been applied to the state that the node has, or had before that.
+/// Returns the system group's applied index, or its value before an unfinished snapshot installation.
 Result<RaftIndex> applied_before_takeover(MvccStore& store);
 
-/// Replaces what the store has by another node's state, durably: is_taking_over() until it is
-/// whole. It begins with that once the other node has answered. Between begin and end nothing else
-/// may write, and what is read makes no sense. Only who the cluster's nodes are, and
-/// what was said of them, is still known. Groups behind the first go on where their logs are: of
-/// their parts those stay that the other node has not come to.
+/// Durably replaces the contents of the store with a snapshot from another node. The old data is erased only after that
+/// node has responded, and is_taking_over() is true from then until the end. Meanwhile nothing else may write to the
+/// store, and only the member list and the nodes' administrative state are valid to read. Groups other than the system
+/// group continue from their own logs, and keep the transaction parts that are newer than the snapshot.
 class StateImport : public std::enable_shared_from_this<StateImport> {
   public:
     using Done = std::function<void(Status)>;
-    /// Nobody reads or applies when it returns. An error: the state would not do any more.
+    /// Stops all reading and applying before the store is erased. Returns an error if a snapshot at `least` is no
+    /// longer sufficient.
     using Begin = std::function<Status(const LeastApplied& least)>;
 
     StateImport(MvccStore& store, FetchState fetch, RaftNode from, LeastApplied least, Begin begin,
@@ -95,16 +95,16 @@ class StateImport : public std::enable_shared_from_this<StateImport> {
           begin_(std::move(begin)),
           done_(std::move(done)) {}
 
-    /// Calls `begin` and then `done` once it is over, on any thread.
+    /// Starts the transfer. `begin` and finally `done` are called on any thread.
     void start() { ask(0); }
-    /// From here on nothing is written and `done` is not called.
+    /// Cancels the transfer. Afterwards nothing is written and `done` is not called.
     void stop();
 
   private:
     Status wipe();
     void ask(std::uint64_t transfer);
     void take(Result<std::string> answer);
-    /// Whether it was the last part.
+    /// Writes one chunk. Returns whether it was the last.
     Result<bool> import(std::string_view answer);
     Status take_state(StoreBatch& batch, std::string_view name, std::string_view value);
     Status complete();

@@ -4,15 +4,15 @@
 
 namespace aerolith {
 
-/// A replica as the node's upkeep sees it.
+/// Extends Replica with the operations needed for shutdown and background maintenance.
 class StoredReplica : public Replica {
   public:
-    /// Writes and applies what was proposed, then takes nothing more.
+    /// Finishes or fails the pending proposals, and accepts no more.
     virtual void stop() = 0;
-    /// Entries at or below it are needed neither for recovery nor by other members. Asked for now
-    /// and then, after a flush of the store.
+    /// Returns the index up to which the log may be deleted: neither recovery nor another replica needs those entries.
+    /// Called periodically, after a flush of the store.
     virtual Result<std::uint64_t> droppable_index() = 0;
-    /// Entries that the last start found in the log behind what the store had.
+    /// Returns how many log entries were not yet applied to the store at the last start.
     virtual std::uint64_t replayed_entries() const = 0;
 };
 

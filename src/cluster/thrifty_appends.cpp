@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t kHeldBytes = 64u << 10;
 
-/// Entries that are on their way to being committed; a member that is behind gets them at once.
+/// Returns whether the message has only uncommitted entries. Catch-up messages are never delayed.
 bool is_new(const RaftMessage& message) {
     const auto* append = std::get_if<AppendEntries>(&message.body);
     return append && !append->entries.empty() && append->prev_index >= append->commit;
@@ -22,7 +22,7 @@ std::size_t bytes_of(const RaftMessage& message) {
     return bytes;
 }
 
-/// Whether the message said what follows, and now does so itself.
+/// Moves the entries of `next` into `message` if they directly follow its own. Returns whether it did.
 bool join(RaftMessage& message, RaftMessage& next) {
     auto* first = std::get_if<AppendEntries>(&message.body);
     auto* second = std::get_if<AppendEntries>(&next.body);
@@ -76,7 +76,7 @@ void ThriftyAppends::hold_back(Outbox& outbox, std::size_t needed, std::int64_t 
     }
 }
 
-/// What waits keeps its time, unless the quickest have answered for it, as the next message shows.
+/// A delayed message keeps its deadline, unless `next` shows that its first entry has been committed meanwhile.
 std::int64_t ThriftyAppends::deadline(RaftNode member, const RaftMessage& next,
                                       std::int64_t now) const {
     const auto held = held_.find(member);

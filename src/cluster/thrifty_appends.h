@@ -8,10 +8,10 @@
 
 namespace aerolith {
 
-/// A leader needs the acknowledgements of a quorum only. Entries go at once to as many members as
-/// make one with it, the quickest; what the others get waits until they are told of commits, and is
-/// one message then, with one write and one signature to check instead of many. Now and then all
-/// are asked at once, which shows who is quick.
+/// Reduces replication work by sending new entries immediately only to the fastest followers that form a quorum with
+/// the leader. Entries for the other followers are batched until the next commit notification, which costs them one
+/// message, one write and one signature check instead of many. Periodically all followers are sent to at once, to find
+/// the fastest.
 /// ("Thrifty": Moraru et al., "There Is More Consensus in Egalitarian Parliaments", SOSP 2013.)
 ///
 /// Not thread-safe.
@@ -19,20 +19,20 @@ class ThriftyAppends {
   public:
     using Outbox = std::map<RaftNode, std::vector<RaftMessage>>;
 
-    /// A member has acknowledged what was not committed yet.
+    /// Records that `member` acknowledged an entry before it was committed, and so is among the fastest.
     void answered_in_time(RaftNode member);
-    /// Takes entries that can wait out of the outbox, and puts in those for which the quickest have
-    /// not answered for too long. `needed`: how many members make a quorum with the leader. Time in
+    /// Removes from the outbox the entries that can be delayed, and adds back those that the fastest followers have not
+    /// acknowledged in time. `needed` is the number of followers that form a quorum with the leader. `now` is in
     /// monotonic nanoseconds.
     void hold_back(Outbox& outbox, std::size_t needed, std::int64_t now);
-    /// Puts everything that waits into the outbox.
+    /// Moves all delayed entries into the outbox.
     void release(Outbox& outbox);
     void clear() { held_.clear(); }
-    /// When something is to leave at the latest; INT64_MAX: nothing waits.
+    /// Returns when the next delayed message must be sent, or INT64_MAX if there is none.
     std::int64_t due() const;
 
   private:
-    /// When one of the quickest is gone, the next entries wait for so long once.
+    /// Maximum delay of an entry. If a fast follower fails, commits stall once for this long.
     static constexpr std::int64_t kPatienceNanos = 10'000'000;
     static constexpr std::int64_t kAskAllNanos = 100'000'000;
 
@@ -43,10 +43,10 @@ class ThriftyAppends {
 
     bool is_needed(RaftNode member, std::size_t needed) const;
     std::int64_t deadline(RaftNode member, const RaftMessage& next, std::int64_t now) const;
-    /// Puts what waits for the member before the messages to it.
+    /// Prepends the message delayed for `member` to `messages`.
     void put_back(RaftNode member, std::vector<RaftMessage>& messages);
 
-    std::vector<RaftNode> quickest_;  // first
+    std::vector<RaftNode> quickest_;  // fastest first
     std::map<RaftNode, Held> held_;
     std::int64_t ask_all_at_ = 0;
 };

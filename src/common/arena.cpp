@@ -7,7 +7,7 @@
 namespace aerolith {
 
 void* Arena::allocate_in_new_block(std::size_t size) {
-    // One that has grown large goes on in huge pages, at the price of a quarter unused.
+    // A large arena switches to blocks backed by huge pages, which may leave up to a quarter of it unused.
     constexpr std::size_t kHugeBlock = 16u << 20;
     std::size_t bytes = std::max(reserved_ >= 4 * kHugeBlock ? kHugeBlock : block_bytes_, size);
     blocks_.push_back({std::make_unique_for_overwrite<char[]>(bytes), bytes});

@@ -8,8 +8,7 @@
 
 namespace aerolith {
 
-/// Bump allocation with one lifetime for everything in it. Not thread-safe. Objects are not
-/// destroyed.
+/// A bump allocator whose allocations are all freed together. It does not run destructors. Not thread-safe.
 class Arena {
   public:
     explicit Arena(std::size_t block_bytes = 16 * 1024) : block_bytes_(block_bytes) {}
@@ -22,13 +21,14 @@ class Arena {
         used_ = start + size;
         return current_ + start;
     }
+    /// Returns a copy of `text` that is owned by the arena.
     std::string_view copy(std::string_view text) {
         if (text.empty()) return {};
         char* to = static_cast<char*>(allocate(text.size(), 1));
         std::memcpy(to, text.data(), text.size());
         return {to, text.size()};
     }
-    /// Forgets everything; keeps the first block for reuse.
+    /// Frees all allocations. Keeps the first block for reuse.
     void clear();
     std::size_t bytes_reserved() const { return reserved_; }
 

@@ -10,7 +10,7 @@ namespace aerolith {
 
 namespace {
 
-/// From the source folder on, wherever that was built.
+/// Strips the build location from `file`, so that the path starts at "src/".
 const char* in_tree(const char* file) {
     const char* source = std::strstr(file, "/src/");
     return source ? source + 1 : file;
@@ -23,7 +23,7 @@ void assertion_failed(const char* condition, const char* file, int line) {
         throw StatementFailure{
             error(SqlState::kInternalError, "assertion failed: {} ({}:{})", condition,
                   in_tree(file), line)
-                .hint("This is a fault of the server. Please report it with the statement.")};
+                .hint("This is a bug in the server. Please report it together with the statement.")};
     }
     std::fprintf(stderr, "PANIC: assertion failed: %s (%s:%d)\n", condition, file, line);
     std::abort();

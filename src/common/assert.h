@@ -2,12 +2,12 @@
 
 namespace aerolith {
 
-/// Ends the running statement with XX000 and the place, or the process.
+/// Reports a failed assertion: aborts the running statement with XX000 and the source location, or aborts the process.
 ///
-/// A statement ends where only that statement can be wrong: in parser, planner, functions, executor
-/// and session, on the fibers and threads that work for it. The process ends where going on could
-/// lose or spoil what others have: in storage, txn, cluster and runtime, in what is marked vital()
-/// or noexcept, and on threads of the node's own (common/statement_boundary.h).
+/// Only the statement is aborted where the failure cannot affect other sessions: in the parser, planner, functions,
+/// executor and session, on the fibers and threads that run the statement. The process is aborted where continuing
+/// could lose or corrupt shared state: in storage, txn, cluster and runtime, in vital() or noexcept code, and on the
+/// node's background threads. See common/statement_boundary.h.
 [[noreturn]] void assertion_failed(const char* condition, const char* file, int line);
 
 /// Whether DEBUG_ASSERT evaluates its condition.
@@ -19,7 +19,7 @@ inline constexpr bool kDebugAsserts = false;
 
 }  // namespace aerolith
 
-/// An invariant of our own code; stays on in release builds. Input of users never reaches one.
+/// Checks an internal invariant, also in release builds. User input must never be able to violate one.
 #define ASSERT(condition)                                                 \
     do {                                                                  \
         if (!(condition)) [[unlikely]]                                    \

@@ -7,15 +7,17 @@
 
 namespace aerolith {
 
-/// For output that is made of many short pieces: each append to a std::string is two calls.
+/// An append-only buffer for output that consists of many short strings. It is faster than std::string, where each
+/// append costs two function calls.
 class ByteBuffer {
   public:
     std::string_view view() const { return {bytes_.get(), size_}; }
     std::size_t size() const { return size_; }
-    /// Keeps the first bytes, and all memory.
+    /// Keeps the first `size` bytes. Does not release memory.
     void truncate(std::size_t size) { size_ = size; }
 
-    /// Where up to so many may be written; end_at() then says how far.
+    /// Returns a pointer to at least `bytes` writable bytes after the content. The caller then passes the end of the
+    /// written bytes to end_at().
     char* room(std::size_t bytes) {
         if (bytes > capacity_ - size_) [[unlikely]]
             grow(size_ + bytes);
@@ -27,7 +29,7 @@ class ByteBuffer {
         *room(1) = byte;
         ++size_;
     }
-    /// REQUIRES: they are not its own.
+    /// REQUIRES: `bytes` does not point into this buffer.
     void operator+=(std::string_view bytes) {
         copy_short(room(bytes.size()), bytes);
         size_ += bytes.size();

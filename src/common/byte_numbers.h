@@ -6,7 +6,8 @@
 
 namespace aerolith {
 
-/// Big endian, so that those of one size have the order of their numbers. REQUIRES: at most 8.
+/// Decodes `bytes` as a big-endian integer, so that strings of equal length sort like their numbers.
+/// REQUIRES: bytes.size() <= 8.
 inline std::uint64_t number_of_bytes(std::string_view bytes) {
     if (bytes.size() == 8) return load_big<std::uint64_t>(bytes.data());
     std::uint64_t number = 0;

@@ -11,7 +11,8 @@
 
 namespace aerolith {
 
-/// Unaligned loads and stores in a fixed byte order, for everything stored or sent.
+/// Loads a little-endian value from a possibly unaligned address. All stored and transmitted data uses the
+/// fixed-byte-order functions in this file.
 template <class T>
 T load_little(const void* from) {
     static_assert(std::endian::native == std::endian::little);
@@ -77,8 +78,8 @@ class ByteWriter {
     std::string bytes_;
 };
 
-/// Reads what ByteWriter wrote. Truncated or hostile bytes give kDataCorrupted, never a read past
-/// the end.
+/// Reads the output of ByteWriter. Fails with kDataCorrupted on truncated or malicious input, and never reads past the
+/// end.
 class ByteReader {
   public:
     explicit ByteReader(std::string_view bytes) : rest_(bytes) {}
@@ -90,6 +91,7 @@ class ByteReader {
         rest_.remove_prefix(sizeof(T));
         return value;
     }
+    /// Reads a length-prefixed string. The result points into the input.
     Result<std::string_view> get_string() {
         std::uint32_t size = TRY(get<std::uint32_t>());
         if (rest_.size() < size) return truncated();

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// The whole characters of a text in UTF-8 that fit into so many bytes.
+/// Returns the longest prefix of the UTF-8 string `text` that fits in `bytes` bytes without splitting a character.
 inline std::string_view clip_text(std::string_view text, std::size_t bytes) {
     if (text.size() <= bytes) return text;
     while (bytes > 0 && (static_cast<unsigned char>(text[bytes]) & 0xC0) == 0x80) --bytes;

@@ -28,16 +28,16 @@ std::string_view severity_name(Severity severity);
 struct Diagnostic {
     Severity severity = Severity::kError;
     SqlState state = SqlState::kInternalError;
-    /// The SQLSTATE of a RAISE that is none of PostgreSQL's; empty: that of `state`.
+    /// A custom SQLSTATE from RAISE that PostgreSQL does not define. If empty, the code of `state` applies.
     std::string own_code;
     std::string message;
     std::string detail;
     std::string hint;
     std::string context;
-    /// Byte offset into the statement's text, -1 when unknown; the wire turns it into a character
+    /// Byte offset into the statement text, or -1 if unknown. The wire protocol layer converts it to a character
     /// position.
     int position = -1;
-    /// What a function ran when it failed, and where in that.
+    /// The query that a function was running when it failed, and the error position within that query.
     std::string internal_query;
     int internal_position = -1;
     std::string schema_name;
@@ -47,6 +47,7 @@ struct Diagnostic {
     std::string constraint_name;
 };
 
+/// Returns the five-character SQLSTATE to send to the client.
 inline std::string_view code_of(const Diagnostic& diagnostic) {
     return diagnostic.own_code.empty() ? sqlstate_code(diagnostic.state) : diagnostic.own_code;
 }
@@ -61,7 +62,7 @@ class [[nodiscard]] Error {
     SqlState state() const { return diagnostic_->state; }
     const std::string& message() const { return diagnostic_->message; }
 
-    /// Each returns the error itself, so that a construction reads as one expression.
+    /// The following setters return the error itself, so that calls can be chained.
     Error&& detail(std::string text) && {
         diagnostic_->detail = std::move(text);
         return std::move(*this);
@@ -95,30 +96,31 @@ class [[nodiscard]] Error {
         diagnostic_->data_type_name = std::move(name);
         return std::move(*this);
     }
-    /// Keeps a position that was set deeper down, where it is more exact.
+    /// Sets the error position, unless a callee has already set a (more exact) one.
     Error&& at(int position) && {
         if (diagnostic_->position < 0) diagnostic_->position = position;
         return std::move(*this);
     }
 
-    /// Errors travel in a unique_ptr; a copy is deliberate.
+    /// Returns a deep copy. Error is move-only, so copying must be explicit.
     Error clone() const;
 
   private:
-    /// Not inline: every TRY would have a copy of it.
+    /// Defined out of line so that the destructor code is not duplicated in every TRY.
     struct Delete {
         void operator()(Diagnostic* diagnostic) const;
     };
     std::unique_ptr<Diagnostic, Delete> diagnostic_;
 };
 
+/// Returns an Error with a formatted message. For example:
 /// error(SqlState::kUndefinedTable, "relation \"{}\" does not exist", name)
 template <class... Args>
 Error error(SqlState state, fmt::format_string<Args...> format, Args&&... args) {
     return Error(state, fmt::format(format, std::forward<Args>(args)...));
 }
 
-/// "foo is not supported": syntax we know and do not implement yet.
+/// Returns the 0A000 error "<what> is not supported yet", for syntax that is recognized but not implemented.
 inline Error not_supported(std::string_view what, int position = -1) {
     return error(SqlState::kFeatureNotSupported, "{} is not supported yet", what).at(position);
 }

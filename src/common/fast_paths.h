@@ -33,6 +33,7 @@ inline bool is_enabled(FastPath path) {
 /// Returns the bits of a comma-separated list of names, or of `all`. Fails with 22023 on an unknown name.
 Result<std::uint32_t> parse_fast_paths(std::string_view names);
 
+/// Counts one use of the fast path.
 void count_hit(FastPath path);
 /// Returns the number of count_hit() calls since the process started.
 std::uint64_t hits_of(FastPath path);

@@ -7,8 +7,9 @@
 
 namespace aerolith {
 
-/// For memory that is about to be filled: it takes fewer faults, and reads all over it miss the TLB
-/// less. Only for blocks so large that jemalloc keeps their addresses for other large ones.
+/// Advises the kernel to back `memory` with huge pages, which reduces page faults and TLB misses. Intended for memory
+/// that is about to be filled. Ignores blocks below 8 MB: only the addresses of large blocks are reserved by jemalloc
+/// for other large blocks.
 inline void prefer_huge_pages(const void* memory, std::size_t bytes) {
     constexpr std::uintptr_t kPage = 2u << 20, kLeast = 8u << 20;
     if (bytes < kLeast) return;

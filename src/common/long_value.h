@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// For loops over long values: called with where each round begins and ends, it leaves the statement
-/// when that is to end. It looks once for every 64 kB.
+/// Makes a loop over a long value cancellable. The loop passes the byte offsets at which each iteration begins and
+/// ends, and this function calls stop_point() whenever they cross a 64 kB boundary.
 inline void pass_bytes(std::size_t begin, std::size_t end) {
     if ((begin ^ end) >> 16) [[unlikely]]
         stop_point();

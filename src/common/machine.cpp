@@ -9,8 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// The least limit on the way from the process's group to the root (control groups, version 2), or
-/// SIZE_MAX.
+/// Returns the smallest memory limit of the process's cgroup (v2) and its ancestors, or SIZE_MAX if there is none.
 std::size_t group_memory_bytes() {
     std::ifstream membership("/proc/self/cgroup");
     std::string line;
@@ -20,7 +19,7 @@ std::size_t group_memory_bytes() {
     for (std::string group = line.substr(3);; group.resize(group.rfind('/'))) {
         std::ifstream limit("/sys/fs/cgroup" + group + "/memory.max");
         std::size_t bytes = 0;
-        if (limit >> bytes) least = std::min(least, bytes);  // "max" is no number
+        if (limit >> bytes) least = std::min(least, bytes);  // "max" fails to parse and is skipped
         if (group.find('/') == std::string::npos) return least;
     }
 }

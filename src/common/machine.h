@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// Physical memory of the machine, or what the process's control group may have of it.
+/// Returns the machine's physical memory or the process's cgroup memory limit, whichever is smaller.
 std::size_t machine_memory_bytes();
 
 }  // namespace aerolith

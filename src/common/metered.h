@@ -5,8 +5,9 @@
 
 namespace aerolith {
 
-/// Runs work for a statement beside the statement's own fiber, guarded. Nothing touches the
-/// statement's use afterwards, so the caller may then say that it is done, and the session may end.
+/// Runs `body` in guarded() on behalf of a statement, outside the statement's own fiber, and charges its allocations to
+/// the statement. The StatementUse is not accessed after this returns, so the caller may then signal completion and let
+/// the session end.
 template <class Body>
 auto metered(StatementMeter& meter, Body&& body) -> decltype(body()) {
     const StatementMeter::Scope scope(meter);

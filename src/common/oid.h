@@ -4,11 +4,11 @@
 
 namespace aerolith {
 
-/// PostgreSQL's object identifier. 0 is invalid; objects of users start at 16384.
+/// PostgreSQL's object identifier. 0 is invalid; user-defined objects start at 16384.
 using Oid = std::uint32_t;
 
 inline constexpr Oid kInvalidOid = 0;
-/// Types below it are built in; from here on they are in the catalog, those of the system first.
+/// Types with a lower OID are built in. Types from this OID on are stored in the catalog, system types first.
 inline constexpr Oid kFirstCatalogType = 12000;
 inline constexpr Oid kFirstUserOid = 16384;
 

@@ -2,8 +2,8 @@
 
 namespace aerolith {
 
-/// Asks the processor for the cache line. The builtin alone is dropped together with a function that
-/// does nothing else (findings/gcc-drops-prefetch-loops.sh).
+/// Prefetches the cache line at `address`. The empty asm statement keeps GCC from removing a function that only calls
+/// the builtin (findings/gcc-drops-prefetch-loops.sh).
 inline void prefetch_memory(const void* address) {
     __builtin_prefetch(address);
     asm volatile("");

@@ -7,7 +7,7 @@
 #include <chrono>
 #include <cstdio>
 
-// jemalloc's; not there under a sanitizer and in some tests.
+// Provided by jemalloc. Null in sanitizer builds and in some tests.
 extern "C" int mallctl(const char*, void*, std::size_t*, void*, std::size_t) __attribute__((weak));
 
 namespace aerolith::process_memory {

@@ -4,23 +4,26 @@
 
 namespace aerolith::process_memory {
 
-/// What the process may have resident, in bytes; nothing is refused before it is said.
+/// Sets the limit on the process's resident memory, in bytes. There is no limit until this is called.
 void set_limit(std::int64_t bytes);
 std::int64_t limit_bytes();
-/// 0 where the system does not say.
+/// Returns the resident set size of the process, or 0 if the operating system does not report it.
 std::int64_t resident_bytes();
 
-/// Bytes left below the limit, measured now. Cheap enough for some hundred calls a second.
+/// Returns the limit minus the current resident size, in bytes. Cheap enough for a few hundred calls per second.
 std::int64_t room();
 
-/// Whether there is room for so much more. Makes the allocator give back what it keeps of freed
-/// memory if that is what is missing.
+/// Returns whether `bytes` more fit within the limit. If they do not, first makes the allocator return freed memory to
+/// the operating system and checks again.
 bool has_room_for(std::int64_t bytes);
 
-/// Whether less than a fifth of the limit was left when somebody last looked: who can do with less should.
+/// Returns whether less than a fifth of the limit was free at the last look_for_shortage(). Components that can work
+/// with less memory should then do so.
 bool is_short();
+/// Measures memory usage and updates the result of is_short().
 void look_for_shortage();
-/// Whether it is far above the limit, or has been above it for long enough for those to have given way.
+/// Returns whether the process exceeds the limit by more than an eighth, or has exceeded it for over a second, which is
+/// long enough for components to have reacted to is_short().
 bool is_exhausted();
 
 }  // namespace aerolith::process_memory

@@ -10,14 +10,15 @@
 
 namespace aerolith {
 
-/// What has a name; of a role or a schema it has one part.
+/// The kind of object that a name refers to. kAlone is for roles and schemas, whose names cannot be qualified.
 enum class Named : std::uint8_t { kRelation, kInSchema, kAlone };
 
 inline Error invalid_name_syntax() {
     return Error(SqlState::kInvalidName, "invalid name syntax");
 }
 
-/// Takes a name from the front, and the space around it; false: there is none.
+/// Removes one identifier and its surrounding whitespace from the front of `text` and appends it to `name`, lowercased
+/// unless it is quoted. Returns false if there is no valid identifier.
 inline bool take_identifier(std::string_view& text, std::string& name) {
     constexpr std::string_view kDotOrSpace = ". \t\n\r\f";
     const auto skip_space = [&] {
@@ -38,8 +39,9 @@ inline bool take_identifier(std::string_view& text, std::string& name) {
     return is_quoted || !name.empty();
 }
 
-/// A name that is given as a text: `a."B"` into a and B. That of the current `database` in front of a
-/// schema is left out. 42602, 42601 or 0A000 as in PostgreSQL.
+/// Splits a qualified name into its identifiers: `a."B"` yields a and B. Drops the first of three parts if it is the
+/// current `database`. Fails like PostgreSQL with 42602 (invalid syntax), 42601 (too many parts) or 0A000 (another
+/// database).
 inline Result<std::vector<std::string>> split_name(std::string_view text, Named what,
                                                    std::string_view database) {
     std::vector<std::string> parts;

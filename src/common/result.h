@@ -10,9 +10,9 @@
 
 namespace aerolith {
 
-/// A value or an Error. Layers never throw at each other; TRY passes errors up.
-/// A union, not std::variant: there is one of these for nearly every type, and each variant takes
-/// the compiler milliseconds in each file.
+/// Holds either a value or an Error. Exceptions do not cross layers; TRY propagates errors instead.
+/// Implemented as a union because Result is instantiated for nearly every type, and each std::variant instantiation
+/// costs milliseconds of compile time per file.
 template <class T>
 class [[nodiscard]] Result {
   public:
@@ -126,7 +126,8 @@ T take_value(Result<T>& result) {
 
 }  // namespace aerolith
 
-/// auto row = TRY(decode(bytes)); passes an error up, else yields the value.
+/// Evaluates a Result and yields its value, or returns its error from the enclosing function:
+/// auto row = TRY(decode(bytes));
 #define TRY(...)                                     \
     ({                                               \
         auto try_result_ = (__VA_ARGS__);            \

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// Gives a variable another value until the end of the scope, however that ends.
+/// Saves a variable, optionally assigns a new value, and restores the saved value when the scope exits.
 template <typename T>
 class ScopedValue {
   public:

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// As left.compare(right), for keys of some bytes: a call of memcmp costs more.
+/// Equivalent to left.compare(right), but faster for short keys because it avoids a call to memcmp.
 [[gnu::always_inline]] inline int compare_short(std::string_view left, std::string_view right) {
     const std::size_t common = std::min(left.size(), right.size());
     std::size_t at = 0;
@@ -22,7 +22,7 @@ namespace aerolith {
     return left.size() == right.size() ? 0 : left.size() < right.size() ? -1 : 1;
 }
 
-/// As left == right, likewise.
+/// Equivalent to left == right, but faster for strings of up to 16 bytes.
 [[gnu::always_inline]] inline bool equal_short(std::string_view left, std::string_view right) {
     const auto ends_agree = [&]<class Word>(Word) __attribute__((always_inline)) {
         return load_little<Word>(left.data()) == load_little<Word>(right.data()) &&
@@ -36,7 +36,7 @@ namespace aerolith {
     return left.size() >= 2 ? ends_agree(std::uint16_t()) : left.empty() || left[0] == right[0];
 }
 
-/// As memcpy, where most are a few bytes: the call costs more than two moves that overlap.
+/// Equivalent to memcpy, but faster for up to 32 bytes, where two overlapping moves cost less than a call.
 inline void copy_short(char* to, std::string_view bytes) {
     const char* from = bytes.data();
     const std::size_t size = bytes.size();

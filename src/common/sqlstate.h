@@ -14,13 +14,13 @@ enum class SqlState : std::uint32_t {
 #undef SQLSTATE
 };
 
-/// "23505"
+/// Returns the five-character code, such as "23505".
 std::string_view sqlstate_code(SqlState state);
-/// The state with the code, if we know it.
+/// Returns the state for a five-character code, or nullopt if the code is unknown.
 std::optional<SqlState> sqlstate_of_code(std::string_view code);
-/// Of "unique_violation".
+/// Returns the state for a condition name such as "unique_violation", or nullopt if the name is unknown.
 std::optional<SqlState> sqlstate_of_condition(std::string_view condition);
-/// "unique_violation"
+/// Returns PostgreSQL's condition name, such as "unique_violation".
 std::string_view sqlstate_condition(SqlState state);
 
 }  // namespace aerolith

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// Nesting went deeper than the stack of a statement allows.
+/// Returns PostgreSQL's 54001 error for a statement that recursed deeper than its stack allows.
 inline Error stack_depth_exceeded() {
     return Error(SqlState::kStatementTooComplex, "stack depth limit exceeded")
         .hint(

@@ -8,7 +8,7 @@
 #include <new>
 
 extern "C" {
-// The linker's, around the sections that aerolith_vital() names so.
+// Defined by the linker around the code that aerolith_vital() places in the section vital_text.
 extern const char __start_vital_text[] __attribute__((weak));
 extern const char __stop_vital_text[] __attribute__((weak));
 }
@@ -22,11 +22,11 @@ class CallSites {
   public:
     explicit CallSites(const std::uint8_t* table) : at_(table) {}
 
-    /// The C++ runtime ends the process for a call that the table does not list: so it is in
-    /// functions that must not throw.
+    /// Returns whether an exception can propagate through the call at `call_offset`. The C++ runtime terminates the
+    /// process if the table does not list the call, which is how noexcept is implemented.
     bool let_pass(std::uint64_t call_offset) {
         constexpr std::uint8_t kOmitted = 0xFF;
-        if (*at_++ != kOmitted) return false;  // landing pads elsewhere: not made by GCC
+        if (*at_++ != kOmitted) return false;  // explicit landing pad base: not GCC's
         if (*at_++ != kOmitted) read_uleb();
         encoding_ = *at_++;
         const std::uint64_t length = read_uleb();
@@ -106,7 +106,7 @@ namespace detail {
 
 [[gnu::noinline]] void run_vital(void (*body)(void*), void* argument) {
     body(argument);
-    asm volatile("");  // no tail call: the frame has to be there
+    asm volatile("");  // prevents a tail call: this frame must stay on the stack
 }
 
 [[gnu::noinline]] std::optional<Error> run_guarded(void (*body)(void*), void* argument) {

@@ -7,20 +7,20 @@
 
 namespace aerolith {
 
-/// Thrown where a statement cannot go on and no Error can be returned; only guarded() catches it.
+/// Thrown to abort a statement from code that cannot return an Error. Only guarded() catches it.
 struct StatementFailure {
     Error error;
 };
 
-/// Whether a throw from here would unwind to a guarded() without passing a noexcept function, a
-/// destructor, vital code, or code that has no unwind tables. Walks the stack: some microseconds.
+/// Returns whether an exception thrown by the caller would reach a guarded() without unwinding through a noexcept
+/// function, a destructor, vital code, or code without unwind tables. Walks the stack, which takes a few microseconds.
 ///
-/// Vital is what a failure in its middle would leave broken for everybody: the folders that call
-/// aerolith_vital() in their CMakeLists.txt, and what runs in vital().
+/// Vital code is a critical section: interrupting it would leave shared state inconsistent. It comprises the folders
+/// that call aerolith_vital() in their CMakeLists.txt and any code that runs inside vital().
 bool can_end_statement();
 
 namespace detail {
-// Their addresses mark the boundary on the stack.
+// The stack walk recognizes the boundaries by the addresses of these two functions.
 std::optional<Error> run_guarded(void (*body)(void*), void* argument);
 void run_vital(void (*body)(void*), void* argument);
 
@@ -38,8 +38,8 @@ struct Call {
 };
 }  // namespace detail
 
-/// Runs a part of a statement that gives a Status or Result. What is thrown in it comes back as its
-/// error, and `threw` says so.
+/// Runs `body`, which does work for a statement and returns a Status or Result. Converts a StatementFailure or standard
+/// exception into the returned error, and sets `threw` to whether that happened.
 template <class Body>
 auto guarded(bool& threw, Body&& body) -> decltype(body()) {
     detail::Call<std::remove_reference_t<Body>> call{body};
@@ -49,8 +49,9 @@ auto guarded(bool& threw, Body&& body) -> decltype(body()) {
     return *std::move(call.outcome);
 }
 
-/// Changes what sessions share: a failed assertion in it ends the process, and a statement that is
-/// to end goes on until it is done. What the body itself throws passes.
+/// Runs `body` as a critical section that modifies state shared between sessions. Inside it, a failed assertion aborts
+/// the process, and cancellation of the statement is deferred until it returns. Exceptions thrown by `body` itself
+/// propagate.
 template <class Body>
 auto vital(Body&& body) -> decltype(body()) {
     detail::Call<std::remove_reference_t<Body>> call{body};

@@ -9,7 +9,7 @@
 #include "common/statement_boundary.h"
 #include "common/stop_point.h"
 
-// jemalloc's; not there under a sanitizer and in some tests.
+// Provided by jemalloc. Null in sanitizer builds and in some tests.
 extern "C" int mallctl(const char*, void*, std::size_t*, void*, std::size_t) __attribute__((weak));
 
 namespace aerolith {
@@ -17,7 +17,7 @@ namespace {
 
 constinit thread_local StatementMeter* running_meter = nullptr;
 
-/// What the allocator counts for each thread anyway.
+/// Pointers to jemalloc's per-thread allocation counters.
 struct ThreadCounters {
     ThreadCounters() {
         static constexpr std::uint64_t kNothing = 0;
@@ -30,8 +30,8 @@ struct ThreadCounters {
     const std::uint64_t* freed = nullptr;
 };
 
-// Not inlined, like all that looks at a thread's own: a fiber may change its thread between two
-// calls, and the address must not be kept.
+// Like every function that accesses a thread-local, this is not inlined: a fiber may move to another thread between two
+// calls, so the compiler must not cache the address.
 [[gnu::noinline]] std::int64_t balance_of_thread() {
     thread_local const ThreadCounters counters;
     return static_cast<std::int64_t>(*counters.allocated - *counters.freed);
@@ -65,7 +65,7 @@ void StatementMeter::fail_every(std::int64_t bytes) {
     credit_ = bytes;
 }
 
-/// The next one comes somewhere up to twice as far away (xorshift64, Marsaglia 2003).
+/// Schedules the next injected failure at a random distance of up to twice the interval (xorshift64, Marsaglia 2003).
 bool StatementMeter::fails_now() {
     if (fails_every_ <= 0) return false;
     random_ ^= random_ << 13, random_ ^= random_ >> 7, random_ ^= random_ << 17;
@@ -96,12 +96,12 @@ void StatementMeter::look(std::size_t size) {
     if (has_counted_down && fails_now() && can_end_statement())
         throw StatementFailure{out_of_memory(size)};
     const bool is_cancelled = use_.stop.is_cancelled();
-    // Of smaller requests it is not said who has to go without: whoever has most, see Instance.
+    // Small requests are never rejected here. When memory runs out, Instance cancels the statement that uses the most.
     constexpr std::size_t kLarge = 32 << 20;
     if (!is_cancelled && !overflows_ &&
         (size < kLarge || process_memory::has_room_for(static_cast<std::int64_t>(size))))
         return;
-    // Vital code may allocate often before it is done.
+    // Vital code may allocate many times before it returns, so the stack is only walked occasionally.
     constexpr std::uint32_t kPatience = 64;
     if (refusals_++ % kPatience != 0 || !can_end_statement()) return;
     armed_ = false;

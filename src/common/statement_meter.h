@@ -12,29 +12,29 @@ namespace aerolith {
 
 struct DraftTypes;
 
-/// A running statement as its allocations see it. One for all that works for it, on whatever
-/// threads.
+/// The state of a running statement that the allocator and low-level code can access. Shared by all fibers and threads
+/// that work for the statement.
 struct StatementUse {
     const StopRequest& stop;
-    /// Allocated less freed since the statement began; up to 1 MB behind.
+    /// Bytes allocated minus bytes freed since the statement began. May lag by up to 1 MB.
     std::atomic<std::int64_t> bytes{0};
-    std::string_view text{};  // of the statement, while it runs
-    /// Types that its transaction has changed; null: none.
+    std::string_view text{};  // SQL text, while the statement runs
+    /// Types modified by the statement's transaction, or nullptr if there are none.
     std::atomic<const DraftTypes*> draft_types{nullptr};
     mutable std::atomic<WaitEvent> wait_event{WaitEvent::kNone};
 };
 
-/// Counts what a fiber allocates for a statement, and ends it in the middle of whatever it does
-/// when it is to end. Operator new asks it, so that a single call of a function can be ended too.
-/// Belongs to one fiber (or one thread's task); follows it over threads.
+/// Accounts a fiber's allocations to a statement, and aborts the statement at an allocation if it has been cancelled or
+/// is out of memory. Operator new consults the meter, so even a single long function call can be interrupted. A meter
+/// belongs to one fiber (or one task on a thread) and follows it between threads.
 class StatementMeter {
   public:
     explicit StatementMeter(StatementUse& use) : use_(use) {}
     StatementMeter(const StatementMeter&) = delete;
     StatementMeter& operator=(const StatementMeter&) = delete;
 
-    /// Work for the statement, by the calling fiber: what it allocates is counted, and it can be
-    /// ended, while this lives.
+    /// Installs and arms a meter on the calling fiber. During the lifetime of the scope, the fiber's allocations are
+    /// charged to the statement and may abort it.
     class Scope {
       public:
         explicit Scope(StatementMeter& meter) : meter_(meter), outer_(exchange(&meter)) {
@@ -51,39 +51,42 @@ class StatementMeter {
         StatementMeter& meter_;
         StatementMeter* outer_;
     };
-    /// The thread's, which is null at first, for another. For who switches fibers.
+    /// Makes `meter` the calling thread's meter and returns the previous one, which is initially nullptr. Called when
+    /// switching fibers.
     static StatementMeter* exchange(StatementMeter* meter);
 
-    /// Of the statement that the calling thread works for; null: none.
+    /// Returns the statement that the calling thread works for, or nullptr if there is none.
     static const StatementUse* running_use();
-    /// Its stack is nearly used up: it ends at its next allocation, with 54001. For signal
-    /// handlers. REQUIRES: there is one.
+    /// Reports that the running statement has nearly exhausted its stack, so that its next allocation aborts it with
+    /// 54001. Called from signal handlers.
+    /// REQUIRES: running_use() != nullptr.
     static void report_overflow();
 
-    /// Lets an allocation fail after about so many bytes, again and again; 0: none. For tests.
+    /// Injects an allocation failure about every `bytes` allocated bytes; 0 disables this. For tests.
     void fail_every(std::int64_t bytes);
 
-    /// What has been allocated so far does not count any more.
+    /// Resets the statement's allocation count to zero.
     void restart();
-    /// It can be ended wherever it allocates, or not: what follows a commit must not look like a
-    /// failure.
+    /// Allows allocations to abort the statement.
     void arm() {
         armed_ = true;
         overflows_ = false;
         refusals_ = 0;
     }
+    /// Prevents allocations from aborting the statement. Used after a commit, which must not be reported as a failure.
     void disarm() { armed_ = false; }
 
-    // For operator new.
+    // Charges `size` bytes and returns whether operator new must call look().
     bool has_to_look(std::size_t size) {
         credit_ -= static_cast<std::int64_t>(size);
         return credit_ < 0 || (armed_ && use_.stop.is_cancelled());
     }
-    /// Throws StatementFailure if the statement is to end, and can, before it gets `size` bytes.
+    /// Called before allocating `size` bytes. Throws StatementFailure if the statement must be aborted (cancellation,
+    /// stack overflow or lack of memory) and can_end_statement() allows it.
     void look(std::size_t size);
-    /// There is no memory at all.
+    /// Handles a failure of malloc: aborts the statement if possible, and otherwise the process.
     [[noreturn]] void fail_allocation(std::size_t size);
-    /// Adds what has been allocated since the last time to the statement's.
+    /// Adds the net allocations since the previous call to StatementUse::bytes.
     void settle();
 
   private:
@@ -93,15 +96,15 @@ class StatementMeter {
 
     StatementUse& use_;
     std::int64_t credit_ = kBytesBetweenLooks;
-    std::int64_t thread_balance_ = 0;  // when it last settled, on the thread it runs on
-    std::uint32_t refusals_ = 0;       // to end, since the code that ran could not be left
+    std::int64_t thread_balance_ = 0;  // the current thread's net allocations at the last settle()
+    std::uint32_t refusals_ = 0;  // attempts to abort, deferred by vital code
     bool armed_ = false;
     bool overflows_ = false;
     std::int64_t fails_every_ = 0;  // bytes
     std::uint64_t random_ = 88172645463325252;
 };
 
-/// 53200, with how much was asked for.
+/// Returns the 53200 error for a failed request of `size` bytes.
 Error out_of_memory(std::size_t size);
 
 }  // namespace aerolith

@@ -2,8 +2,8 @@
 
 namespace aerolith {
 
-/// For long loops that neither allocate nor can ask an EvalContext: leaves the statement when it is
-/// to end. A few nanoseconds; once per some 100 us of work is enough.
+/// A cancellation point for long loops that neither allocate nor have an EvalContext. Throws StatementFailure if the
+/// running statement must be aborted. Costs a few nanoseconds; one call per 100 us of work is enough.
 void stop_point();
 
 }  // namespace aerolith

@@ -9,11 +9,12 @@ namespace aerolith {
 
 enum class CancelReason : std::uint8_t;
 
-/// Whether a statement is to end, for code below `runtime`, whose CancelToken it is.
+/// The cancellation state of a statement. This is the base class of CancelToken, for code that cannot depend on
+/// `runtime`.
 class StopRequest {
   public:
     bool is_cancelled() const { return reason_.load(std::memory_order_relaxed) != CancelReason{}; }
-    /// What the client is told.
+    /// Returns the cancellation error to send to the client.
     virtual Error error() const = 0;
 
   protected:

@@ -4,7 +4,8 @@
 
 namespace aerolith {
 
-/// While it lives, what the calling fiber allocates is no statement's, and does not end one.
+/// Suspends statement metering for its lifetime: the calling fiber's allocations are not charged to any statement and
+/// cannot abort one.
 class Unmetered {
   public:
     Unmetered() = default;

@@ -6,13 +6,13 @@
 
 namespace aerolith {
 
-/// Seven bits a byte, the lowest first (LEB128).
+/// Appends `number` in LEB128 encoding: seven bits per byte, least significant first.
 inline void append_varint(std::string& out, std::uint64_t number) {
     for (; number >= 0x80; number >>= 7) out += static_cast<char>(number | 0x80);
     out += static_cast<char>(number);
 }
 
-/// Takes it from the front; false: there is none.
+/// Decodes and removes a varint from the front of `in`. Returns false if it is truncated or too long.
 [[gnu::always_inline]] inline bool take_varint(std::string_view& in, std::uint64_t& number) {
     number = 0;
     for (int shift = 0; shift < 64 && !in.empty(); shift += 7) {
@@ -24,12 +24,13 @@ inline void append_varint(std::string& out, std::uint64_t number) {
     return false;
 }
 
-/// Bytes behind their size.
+/// Appends `bytes`, prefixed with their length as a varint.
 inline void append_sized(std::string& out, std::string_view bytes) {
     append_varint(out, bytes.size());
     out += bytes;
 }
 
+/// Removes a string written by append_sized() from the front of `in`. Returns false if it is truncated.
 inline bool take_sized(std::string_view& in, std::string_view& bytes) {
     std::uint64_t size = 0;
     if (!take_varint(in, size) || size > in.size()) return false;

@@ -1,8 +1,8 @@
 #pragma once
 
-/// Before the definition of a function that loops over plain numbers and calls nothing that is not
-/// inline: it is compiled for several generations of processors, and the program takes the newest that
-/// the machine has when it starts. Sanitizers are not ready by then.
+/// Compiles a function for several x86-64 instruction set levels; the best one that the CPU supports is selected at
+/// startup. Place it before the definition of a function that loops over plain numbers and calls only inline functions.
+/// Disabled in sanitizer builds, whose runtime is not yet initialized when the selection runs.
 #if defined(__x86_64__) && !defined(__clang__) && !defined(__SANITIZE_ADDRESS__) && \
     !defined(__SANITIZE_THREAD__)
 #define VECTORISED \

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// The PostgreSQL that clients are told they speak to.
+/// The PostgreSQL version that the server reports to clients.
 inline constexpr std::string_view kPostgresVersion = "15.20";
 inline constexpr std::string_view kPostgresVersionNumber = "150020";
 

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// What a statement waits for. Nodes tell each other the numbers: new ones go at the end.
+/// The event that a statement is waiting for. The numeric values are sent between nodes, so add new ones at the end.
 enum class WaitEvent : std::uint8_t {
     kNone,
     kRowLock,
@@ -18,16 +18,16 @@ enum class WaitEvent : std::uint8_t {
     kClientWrite,
 };
 
-/// PostgreSQL 15 manual, table 28.4 and those after it.
+/// The wait_event_type and wait_event of pg_stat_activity (PostgreSQL 15 manual, table 28.4 and following).
 struct WaitEventName {
     std::string_view type, event;
 };
-/// Empty of kNone, and of what only a newer node knows.
+/// Returns empty names for kNone and for unknown events, which a node of a newer version may send.
 WaitEventName name_of(WaitEvent event);
 
 struct StatementUse;
 
-/// While it lives, the statement that the calling fiber works for, if any, is seen to wait.
+/// Reports, for its lifetime, that the calling fiber's statement (if any) is waiting for `event`.
 class Waiting {
   public:
     explicit Waiting(WaitEvent event);

@@ -20,11 +20,11 @@
 
 namespace aerolith {
 
-/// Rows of a COPY FROM stream, in the column order of the plan's source.
+/// Supplies the rows of a COPY FROM stream, in the column order of the plan's source.
 class RowSource {
   public:
     virtual ~RowSource() = default;
-    /// Fills up to kVectorSize rows; none is the end.
+    /// Fills `out` with up to kVectorSize rows. An empty chunk marks the end of the stream.
     virtual Status next(Chunk& out) = 0;
 };
 
@@ -32,25 +32,26 @@ class PushTarget;
 class RowSpool;
 struct StatementChanges;
 
-/// Hands out ascending row ids for tables without a primary key; unique across restarts.
+/// Allocates ascending row ids for tables without a primary key. Ids are unique across restarts.
 class RowIdSource {
   public:
     virtual ~RowIdSource() = default;
-    /// The first of so many that follow each other. REQUIRES: at most kVectorSize.
+    /// Reserves `count` consecutive ids and returns the first. REQUIRES: count <= kVectorSize.
     virtual Result<std::int64_t> next_row_ids(std::size_t count) = 0;
 };
 
-/// The rows of a WITH query.
+/// The result of a WITH query (CTE).
 class WithRows {
   public:
     virtual ~WithRows() = default;
-    /// All of them, computed now if nobody has asked before.
+    /// Returns all rows, materializing them on the first call.
     virtual Result<const RowSpool*> all() = 0;
-    /// The same for one who asks once and alone: they need not be computed beyond what is wanted.
+    /// Pushes the rows to `target`. For a CTE that has a single reader and is read once: evaluation may stop as soon as
+    /// `target` needs no more rows.
     virtual Status stream(PushTarget& target, EvalContext& eval);
 };
 
-/// Leaves the list that it is in when it ends.
+/// An entry in a session's list of executing plans. Unlinks itself when destroyed.
 struct RunningPlan
     : boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
     PhysicalPlanPtr plan;
@@ -69,71 +70,72 @@ class RuntimeFilter;
 class TransactionCounts;
 class WorkerPool;
 
-/// Of a slot of a scan, while the join runs that has made it.
+/// A runtime filter that a hash join has published for one output slot of a scan. It expires when the join finishes.
 struct PublishedFilter {
     const PhysicalScan* scan;
     std::uint32_t slot;
     std::weak_ptr<const RuntimeFilter> filter;
 };
 
-/// What the workers of a parallel part of a plan share.
+/// State shared by the workers that execute one parallel fragment of a plan.
 struct ParallelScope {
-    const PhysicalNode* source = nullptr;  // the scan that is divided, or the join
+    const PhysicalNode* source = nullptr;  // the scan or join that is split up
     std::map<const PhysicalNode*, HashJoinTable*> joins;
-    PartitionSource* partitions = nullptr;  // of the join
+    PartitionSource* partitions = nullptr;  // set if `source` is a partitioned join
 };
 
-/// What a running statement needs besides its plan. Belongs to the statement; one fiber at a time.
+/// Everything a running statement needs besides its plan. Owned by the statement and used by one fiber at a time.
 struct ExecContext {
     Transaction& transaction;
     Snapshot snapshot;
     EvalContext& eval;
     RowIdSource& row_ids;
     TempSpace& temp;
-    RunningPlan running;  // of whose tables the session knows that they are in use
-    CatalogPtr catalog;   // of the statement; null in another node's fragment
+    RunningPlan running;  // marks the plan's tables as in use by the session
+    CatalogPtr catalog;  // null in a fragment run for another node
     SystemViewContext* views = nullptr;
     InternalQueries* internal = nullptr;
-    StatementUse* use = nullptr;     // where `workers` are
-    bool keeps_foreign_keys = true;  // false: rows come from where they were checked
-    /// What foreign keys have to be told at the end of the statement; look-ups it already holds.
+    StatementUse* use = nullptr;  // resource accounting; set whenever `workers` is
+    bool keeps_foreign_keys = true;  // false: the rows were checked at their origin
+    /// Foreign key checks and actions to run at the end of the statement, and the lookup keys already queued (to avoid
+    /// duplicates).
     EventQueue foreign_key_events;
     std::set<std::string> foreign_key_keys;
     /// Shared with the statement's foreign key actions. Null until a trigger needs it.
     std::shared_ptr<StatementChanges> trigger_state;
     RowSource* copy_source = nullptr;
-    std::size_t work_mem_bytes = 4u << 20;      // of one sort or store
-    std::size_t hash_mem_bytes = 8u << 20;      // of one hash table
+    std::size_t work_mem_bytes = 4u << 20;  // limit per sort or row store
+    std::size_t hash_mem_bytes = 8u << 20;  // limit per hash table
     std::size_t pending_list_bytes = 4u << 20;  // gin_pending_list_limit
     std::vector<Value> parameters;
-    /// In their place: the variables of the function that runs the statement.
+    /// The variables of the routine that runs the statement. If set, they replace `parameters`.
     const std::vector<Value>* variables = nullptr;
-    std::vector<Value> correlations;  // by index - kFirstCorrelation
+    std::vector<Value> correlations;  // indexed by index - kFirstCorrelation
     Vector assigned_row;              // see FieldRef::sharing
-    /// WITH queries that what runs may read.
+    /// The CTEs that the running operators may read, by id.
     std::map<std::uint32_t, WithRows*> ctes;
     std::vector<PublishedFilter> filters;
     std::uint64_t rows_affected = 0;
     bool in_turn = false;                  // see PhysicalPlan
     WorkerPool* workers = nullptr;         // null: everything runs on the statement's fiber
-    ClusterNode* cluster = nullptr;        // null: no other nodes may help
-    FragmentService* fragments = nullptr;  // in a cluster
-    PendingFolder* folder = nullptr;       // null: no pending list is written to
+    ClusterNode* cluster = nullptr;  // null: no work is sent to other nodes
+    FragmentService* fragments = nullptr;  // null in single-node mode
+    PendingFolder* folder = nullptr;  // null: pending lists are not written
     CountTable* counts = nullptr;          // null: scans are not counted
-    TransactionCounts* changes = nullptr;  // null: nor is what plans write
+    TransactionCounts* changes = nullptr;  // null: written rows are not counted
     Oid database = kInvalidOid;
     Oid role = kInvalidOid;  // the current user; invalid outside of a session
     TraceContext trace;
-    const ParallelScope* scope = nullptr;  // in a worker
-    const KeySpan* part = nullptr;         // in a worker: what `scope->source` reads now
-    std::size_t partition = 0;             // or joins
-    const RowsAhead* ahead = nullptr;      // of what a join has looked up for its other side
-    const std::vector<std::string>* shipped = nullptr;  // in a fragment: rows that came with it
-    /// While set, an evaluation whose values take too much memory for so many rows sets the second
-    /// and fails: it will be repeated with fewer.
+    const ParallelScope* scope = nullptr;  // set in parallel workers
+    const KeySpan* part = nullptr;  // in a worker: the key range `scope->source` reads
+    std::size_t partition = 0;  // in a worker: the partition it joins
+    const RowsAhead* ahead = nullptr;  // rows a join has prefetched for its inner side
+    const std::vector<std::string>* shipped = nullptr;  // in a fragment: the rows sent with it
+    /// While `takes_slices` is set, an expression whose values need too much memory for a whole chunk sets
+    /// `needs_slices` and fails. The caller then evaluates it again on fewer rows.
     bool takes_slices = false;
     bool needs_slices = false;
-    /// As a dump does: what it scans is worth neither the cache nor segments.
+    /// Set for one-off scans such as a dump, which should neither fill the cache nor build columnar segments.
     bool reads_once = false;
     /// Set by EXPLAIN ANALYZE: operators then count rows and time.
     struct NodeStatistics {
@@ -141,19 +143,21 @@ struct ExecContext {
         std::uint64_t loops = 0;
         std::int64_t nanoseconds = 0;
         std::int64_t first_row_nanoseconds = 0;
-        std::uint64_t blocks_read = 0, blocks_skipped = 0;  // of segments, at this node
+        std::uint64_t blocks_read = 0, blocks_skipped = 0;  // segment blocks, on this node
         std::uint64_t large_values_read = 0;
-        std::uint64_t pieces_read = 0;   // of large documents
-        std::uint64_t filtered = 0;      // rows that runtime filters have stopped
-        std::vector<std::string> notes;  // lines of the operator's own, of its last run
+        std::uint64_t pieces_read = 0;  // chunks of large documents
+        std::uint64_t filtered = 0;  // rows rejected by runtime filters
+        std::vector<std::string> notes;  // extra EXPLAIN lines from the last run
     };
     std::map<const PhysicalNode*, NodeStatistics>* statistics = nullptr;
 
-    /// REQUIRES: statistics.
+    /// Sets the extra lines that EXPLAIN ANALYZE prints for `node`. REQUIRES: `statistics` is not null.
     void note(const PhysicalNode& node, std::vector<std::string> lines) {
         (*statistics)[&node].notes = std::move(lines);
     }
 
+    /// Returns the value of a statement parameter or routine variable, or, from kFirstCorrelation on, of an outer
+    /// reference.
     const Value& parameter(std::uint32_t index) const {
         if (index >= kFirstCorrelation) return correlations[index - kFirstCorrelation];
         return variables ? (*variables)[index] : parameters[index];

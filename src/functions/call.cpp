@@ -35,12 +35,12 @@ Result<std::unique_ptr<SetSource>> open_set(const SetFunction& function, EvalCon
 }
 
 Status EvalContext::call_routine(const Routine&, std::span<const Vector>, std::size_t, Vector&) {
-    return Error(SqlState::kFeatureNotSupported, "functions cannot be called here");
+    return Error(SqlState::kFeatureNotSupported, "user-defined functions cannot be called in this context");
 }
 
 Result<std::unique_ptr<SetSource>> EvalContext::open_routine(const Routine&,
                                                              std::span<const Value>) {
-    return Error(SqlState::kFeatureNotSupported, "functions cannot be called here");
+    return Error(SqlState::kFeatureNotSupported, "user-defined functions cannot be called in this context");
 }
 
 bool EvalContext::may_show(Oid, std::span<const std::int16_t>) {
@@ -48,11 +48,11 @@ bool EvalContext::may_show(Oid, std::span<const std::int16_t>) {
 }
 Result<bool> EvalContext::read_query(std::string_view, std::span<const Oid>,
                                      const std::function<Status(const Chunk&)>&) {
-    return Error(SqlState::kFeatureNotSupported, "queries cannot be run here");
+    return Error(SqlState::kFeatureNotSupported, "functions cannot run queries in this context");
 }
 
 Status EvalContext::check_domain(Oid, const Vector&, std::size_t) {
-    return Error(SqlState::kFeatureNotSupported, "domains cannot be checked here");
+    return Error(SqlState::kFeatureNotSupported, "domain constraints cannot be checked in this context");
 }
 
 }  // namespace aerolith

@@ -23,36 +23,36 @@ struct Configuration;
 class Dictionary;
 }  // namespace fts
 
-/// What a function may ask of the session that calls it. Declared here, implemented by the session,
-/// so that functions stay below it. One per running statement; used by one thread at a time.
+/// The interface through which SQL functions access the calling session. The session layer implements it, so this layer
+/// does not depend on the session. Each running statement has its own context, which one thread at a time may use.
 class EvalContext {
   public:
     virtual ~EvalContext() = default;
 
+    /// Returns the settings that control the text input and output of values.
     const FormatSettings& format() const { return *format_; }
-    /// Microseconds since 2000-01-01 UTC.
+    /// Returns the start time of the transaction. All times here are in microseconds since 2000-01-01 UTC.
     std::int64_t transaction_time() const { return format_->now; }
     std::int64_t statement_time() const { return statement_time_; }
     virtual std::int64_t clock_time() = 0;
 
-    /// Fails when the statement was cancelled or timed out; called at batch boundaries and in long
-    /// loops.
+    /// Returns an error if the statement was canceled or has timed out. Called at batch boundaries and in long loops.
     virtual Status check_interrupts() = 0;
-    /// Parks the statement (pg_sleep).
+    /// Suspends the statement for `seconds` (pg_sleep).
     virtual Status sleep(double seconds) = 0;
 
     virtual std::string current_user() = 0;
     virtual std::string session_user() = 0;
     virtual std::string current_database() = 0;
     virtual std::int32_t backend_pid() = 0;
-    /// Of the cluster, those that could work for this one now.
+    /// Returns the number of other cluster nodes that can currently execute work for this node.
     virtual std::size_t other_nodes() { return 0; }
-    /// Names of the schemas searched, first the one that creates; `implicit` adds pg_catalog where
-    /// it is implied.
+    /// Returns the names of the schemas in the search path, starting with the one in which new objects are created. If
+    /// `implicit` is true, includes pg_catalog where it is searched implicitly.
     virtual std::vector<std::string> search_path(bool implicit) = 0;
 
     virtual Result<std::int64_t> nextval(Oid sequence) = 0;
-    /// For the column whose identity it is: that takes no right to the sequence.
+    /// Like nextval(), but for the sequence of an identity column, so no privilege on the sequence is required.
     virtual Result<std::int64_t> next_identity(Oid sequence) { return nextval(sequence); }
     /// Announces that the next call of nextval() or next_identity() is the first of `count`
     /// consecutive calls for one sequence, so that their values can be fetched together.
@@ -61,42 +61,49 @@ class EvalContext {
     virtual Result<std::int64_t> lastval() = 0;
     virtual Result<std::int64_t> setval(Oid sequence, std::int64_t value, bool is_called) = 0;
 
-    /// Catalog look-ups behind regclass, pg_get_expr and their kin. Names print qualified only
-    /// where the search path would not find them; an empty text says there is no such object.
+    /// Returns the name of a relation, schema-qualified only if the search path would not find it. Returns an empty
+    /// string if there is no such relation.
     virtual std::string relation_name(Oid oid) = 0;
+    /// Resolves a possibly qualified relation name, as a cast to regclass does.
     virtual Result<Oid> relation_oid(std::string_view name) = 0;
+    /// Evaluates the function `name` that needs catalog access, such as pg_get_expr.
     virtual Result<Value> catalog_function(std::string_view name,
                                            const std::vector<Value>& arguments) = 0;
 
-    /// Functions that somebody has made: the value for each of `count` rows, and the rows of one call.
+    /// Calls a user-defined function for each of `count` rows and stores the results in `out`.
     virtual Status call_routine(const Routine& routine, std::span<const Vector> arguments,
                                 std::size_t count, Vector& out);
+    /// Calls a user-defined set-returning function once and returns the source of its rows.
     virtual Result<std::unique_ptr<SetSource>> open_routine(const Routine& routine,
                                                             std::span<const Value> arguments);
 
-    /// Gives `each` the rows of a query, which sees what the statement sees and may not write.
-    /// False: its columns are not of these types.
+    /// Runs `sql` as a read-only query that sees the same data as the current statement, and passes each chunk of its
+    /// result to `each`. Returns false if the result's column types differ from `columns`.
     virtual Result<bool> read_query(std::string_view sql, std::span<const Oid> columns,
                                     const std::function<Status(const Chunk&)>& each);
 
-    /// Away from the session only those that are built in. 42704: there is none.
+    /// Looks up a text search configuration; fails with 42704 if it does not exist. Without a session, only built-in
+    /// configurations are found.
     virtual Result<std::shared_ptr<const fts::Configuration>> text_search_configuration(Oid oid);
+    /// Like text_search_configuration(), for a dictionary.
     virtual Result<std::shared_ptr<const fts::Dictionary>> text_search_dictionary(Oid oid);
 
-    /// 23514, or 23502 for NULL, unless all of `count` values meet the domain's constraints.
+    /// Checks `count` values against the constraints of `domain`. Fails with 23514 for a violated CHECK constraint and
+    /// with 23502 for a disallowed NULL.
     virtual Status check_domain(Oid domain, const Vector& values, std::size_t count);
 
-    /// Whether an error may tell the user what is in these columns of a table.
+    /// Returns true if an error message may reveal the values of these columns of `relation` to the current user.
     virtual bool may_show(Oid relation, std::span<const std::int16_t> columns);
 
     virtual Result<std::string> setting(std::string_view name, bool missing_ok) = 0;
     virtual Result<std::string> set_setting(std::string_view name, std::string_view value,
                                             bool is_local) = 0;
 
-    /// A random number in [0, 1) of the session's generator.
+    /// Returns a random number in [0, 1) from the session's generator.
     virtual double random() = 0;
     virtual void seed_random(double seed) = 0;
     virtual Uuid random_uuid() = 0;
+    /// Sends a notice or warning to the client.
     virtual void notice(Diagnostic diagnostic) = 0;
 
   protected:

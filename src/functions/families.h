@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-// One list per family, in its folder's list.cpp; families.cpp gathers them for the registry.
+// Each family of built-in functions defines one list in its folder. all_families() collects the lists for the Registry.
 std::span<const FunctionSpec> integer_arithmetic_functions();
 std::span<const FunctionSpec> float_arithmetic_functions();
 std::span<const FunctionSpec> comparison_functions();
@@ -101,6 +101,7 @@ std::span<const AggregateSpec> extreme_aggregates();
 std::span<const AggregateSpec> ordered_set_aggregates();
 std::span<const WindowSpec> window_functions();
 
+/// The lists of all built-in functions, grouped by kind.
 struct Families {
     std::vector<std::span<const FunctionSpec>> scalars;
     std::vector<std::span<const AggregateSpec>> aggregates;

@@ -14,58 +14,62 @@ namespace aerolith {
 
 enum class Volatility : char { kImmutable = 'i', kStable = 's', kVolatile = 'v' };
 enum class Nulls : std::uint8_t {
-    kReturnNull,  // strict: any NULL argument gives NULL; the kernel sees none
-    kCalled,      // the kernel sees NULLs
+    kReturnNull,  // strict: a NULL argument yields NULL
+    kCalled,  // the kernel handles NULL arguments itself
 };
 
-/// Computes `count` rows. `out` is an empty flat vector of the result type with room for `count`
-/// rows; the kernel may instead replace it. Constant arguments arrive as constant vectors.
+/// Evaluates a function for `count` rows. `out` is an empty flat vector of the result type with capacity for `count`
+/// rows; the kernel either fills or replaces it. Constant arguments are passed as constant vectors.
 using ScalarKernel = Status (*)(EvalContext& context, std::span<const Vector> arguments,
                                 std::size_t count, Vector& out);
 
-/// A SQL function: signature, kernel, documentation, example. Signature types are SQL names; pseudo
-/// types (anyelement ...) resolve by PostgreSQL's rules. "concat(variadic \"any\") -> text" marks
-/// variadics. A name without a schema is pg_catalog's.
+/// Defines a built-in scalar function: its signature, kernel, documentation and example. The signature uses SQL type
+/// names, and pseudo-types such as anyelement are resolved by PostgreSQL's rules. A variadic function is written as
+/// "concat(variadic \"any\") -> text". An unqualified name belongs to pg_catalog.
 struct FunctionSpec {
     Oid oid = kInvalidOid;  // PostgreSQL's pg_proc OID
     std::string_view signature;
     Volatility volatility = Volatility::kImmutable;
     Nulls nulls = Nulls::kReturnNull;
+    /// One-line description for the reference manual.
     std::string_view summary;
-    /// Of a stable one: all it looks at besides its arguments are the statement's clock and the
-    /// settings of how values read and print.
+    /// True for a stable function that depends only on its arguments, the statement's timestamps and the
+    /// FormatSettings.
     bool by_format = false;
-    /// Of a volatile one: it changes or sees what other calls in the same statement see or change.
+    /// True for a volatile function that shares state with other calls in the same statement, so that the order of the
+    /// calls matters.
     bool in_turn = false;
-    /// A query and the text of its single result, run as a test; empty for operators' and casts'
-    /// functions.
+    /// A query and its single result value as text, which is run as a test. Empty for functions that implement
+    /// operators or casts.
     struct Example {
         std::string_view query, result;
     } example;
     ScalarKernel kernel = nullptr;
 };
 
-/// Signature of any kind of function, parsed once when the registry is built.
+/// The parsed signature of a function of any kind. Built-in signatures are parsed once, when the Registry is built.
 struct Signature {
-    std::string_view schema;  // empty: pg_catalog
+    std::string_view schema;  // empty means pg_catalog
     std::string_view name;
     std::vector<Oid> arguments;
     Oid result = kInvalidOid;
-    Oid variadic_element = kInvalidOid;  // of the last argument; type_oid::kAny for VARIADIC "any"
-    std::uint16_t defaults = 0;  // trailing arguments that may be left out ("x integer = 1")
+    // Element type of the variadic last argument; type_oid::kAny for VARIADIC "any".
+    Oid variadic_element = kInvalidOid;
+    std::uint16_t defaults = 0;  // number of trailing arguments that have defaults
     bool returns_set = false;
 };
 
 struct Routine;  // catalog/routine.h
 
+/// A built-in or user-defined scalar function.
 struct ScalarFunction {
     const FunctionSpec* spec;
     Signature signature;
-    /// Of a function that somebody has made: called by EvalContext, it has no kernel.
+    /// Set only for a user-defined function, which has no kernel and is called through EvalContext::call_routine().
     const Routine* routine = nullptr;
 };
 
-/// A binary or prefix operator (left kInvalidOid) and the function behind it.
+/// A binary or prefix operator and the function that implements it. `left` is kInvalidOid for a prefix operator.
 struct OperatorSpec {
     Oid oid;
     std::string_view name;
@@ -73,7 +77,7 @@ struct OperatorSpec {
     Oid function;  // pg_proc OID
     Oid commutator = kInvalidOid;
     Oid negator = kInvalidOid;
-    /// How the planner estimates it, and whether an ordered index serves it.
+    /// Determines how the planner estimates the operator's selectivity and whether an ordered index can evaluate it.
     enum class Kind : std::uint8_t {
         kOther,
         kEqual,
@@ -90,6 +94,7 @@ struct OperatorSpec {
 enum class CastContext : char { kImplicit = 'i', kAssignment = 'a', kExplicit = 'e' };
 enum class CastMethod : char { kFunction = 'f', kBinary = 'b', kInOut = 'i' };
 
+/// A built-in cast, corresponding to a row of pg_cast.
 struct CastSpec {
     Oid source, target;
     CastContext context;
@@ -97,37 +102,41 @@ struct CastSpec {
     Oid function = kInvalidOid;  // for kFunction
 };
 
-/// An aggregate. States are plain bytes of `state_size` in a group's arena, so a state that grows
-/// keeps its bytes in that arena and needs no destructor.
+/// Defines an aggregate function. The transition state of a group is `state_size` plain bytes in an arena. A state that
+/// grows allocates from the same arena, so it needs no destructor.
 struct AggregateSpec {
     Oid oid = kInvalidOid;
     std::string_view signature;
     std::string_view summary;
     FunctionSpec::Example example;
     std::uint32_t state_size = 0;
-    /// WITHIN GROUP: rows come sorted by the last argument.
+    /// True for an ordered-set aggregate (WITHIN GROUP), whose input is sorted by the last argument.
     bool ordered_set = false;
     /// Rows with a NULL argument are skipped before `update` (PostgreSQL's strict transition
     /// functions).
     bool skips_nulls = true;
     void (*initialise)(std::byte* state) = nullptr;
-    /// Row i goes to states[i].
+    /// Adds `count` input rows, row i to states[i].
     Status (*update)(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                      std::byte* const* states, Arena& arena) = nullptr;
-    /// The same where all rows go to one state. Null: `update` does it.
+    /// Like `update`, but adds all rows to one state. If null, the caller uses `update`.
     Status (*update_one)(std::span<const Vector> arguments, std::size_t count, std::byte* state,
                          Arena& arena) = nullptr;
-    /// Adds `from` to `into`, for parallel and distributed aggregation. Null: cannot be split.
+    /// Merges the state `from` into `into`, for parallel and distributed aggregation. Null if the aggregate does not
+    /// support partial aggregation.
     Status (*combine)(EvalContext& context, const std::byte* from, std::byte* into,
                       Arena& arena) = nullptr;
+    /// Stores the final value of `state` in row `row` of `out`.
     Status (*finish)(EvalContext& context, const std::byte* state, Vector& out,
                      std::size_t row) = nullptr;
-    /// A state as bytes, for another node, and back into a fresh state. Null: it cannot travel.
+    /// Serializes a state for transfer to another node. Null if the state cannot be serialized.
     void (*encode)(const std::byte* state, std::string& out) = nullptr;
+    /// Deserializes the output of `encode` into a newly initialized state.
     Status (*decode)(std::string_view in, std::byte* state, Arena& arena) = nullptr;
 };
 
-/// Whether the same rows in another order may give another result, as sums of floats do.
+/// Returns true if the aggregate's result may depend on the order of its input rows, as a floating-point sum does.
+/// `result` is the result type.
 inline bool depends_on_input_order(const AggregateSpec& aggregate, Oid result) {
     return !aggregate.combine || result == type_oid::kFloat4 || result == type_oid::kFloat8;
 }
@@ -137,7 +146,7 @@ struct AggregateFunction {
     Signature signature;
 };
 
-/// A function that only makes sense over a window; the executor knows what each kind computes.
+/// Identifies a built-in window function. The executor implements each kind.
 enum class WindowKind : std::uint8_t {
     kRowNumber,
     kRank,
@@ -164,39 +173,41 @@ struct WindowFunction {
     Signature signature;
 };
 
-/// A set-returning function: `open` takes one row's arguments, `next` fills chunks of up to
-/// kVectorSize rows and ends with an empty one.
+/// Produces the rows of one call of a set-returning function.
 class SetSource {
   public:
     virtual ~SetSource() = default;
-    /// One column of AS t(a int, b text), before the first row is asked for.
+    /// Declares one column of the column definition list, as in AS t(a int, b text). Called before the first next().
     virtual void define_column(std::string_view, Type) {}
+    /// Fills `out` with up to kVectorSize rows. An empty chunk marks the end.
     virtual Status next(EvalContext& context, Chunk& out) = 0;
 };
 
-/// The rows of many calls, in the order of the calls: for functions that yield a few each.
+/// Produces the rows of many calls of a set-returning function, in call order. Suits functions that return few rows per
+/// call.
 class BatchSetSource {
   public:
     virtual ~BatchSetSource() = default;
-    /// Fills the empty columns of `out`, and appends to `calls` which call each row is of. An empty
-    /// chunk is the end.
+    /// Fills the empty columns of `out` and, for each row, appends to `calls` the index of the call that produced it.
+    /// An empty chunk marks the end.
     virtual Status next(Chunk& out, Selection& calls) = 0;
 };
 
+/// Defines a built-in set-returning function.
 struct SetFunctionSpec {
     Oid oid = kInvalidOid;
     std::string_view signature;  // "generate_series(integer, integer) -> setof integer"
     std::string_view summary;
     FunctionSpec::Example example;
-    /// Column names and types of a function that returns rows; empty: one column, named after the
-    /// function.
+    /// Names and types of the result columns. If empty, the result has one column, named after the function.
     std::span<const std::pair<std::string_view, Oid>> columns;
     Volatility volatility = Volatility::kImmutable;
-    Nulls nulls = Nulls::kReturnNull;  // kReturnNull: a NULL argument gives no rows
+    Nulls nulls = Nulls::kReturnNull;  // kReturnNull: a NULL argument yields no rows
     bool takes_definitions = false;    // see SetSource::define_column()
     Result<std::unique_ptr<SetSource>> (*open)(EvalContext& context,
                                                std::span<const Value> arguments) = nullptr;
-    /// Instead of `open`. It minds NULLs itself, and asks the session for no more than formats.
+    /// Alternative to `open` that evaluates `count` calls at once. It must handle NULL arguments itself and may use
+    /// only the format settings of `context`.
     std::unique_ptr<BatchSetSource> (*open_batch)(EvalContext& context,
                                                   std::vector<Vector> arguments,
                                                   std::size_t count) = nullptr;
@@ -205,12 +216,13 @@ struct SetFunctionSpec {
 struct SetFunction {
     const SetFunctionSpec* spec;
     Signature signature;
-    const Routine* routine = nullptr;  // as of a ScalarFunction
+    const Routine* routine = nullptr;  // set only for a user-defined function
 };
 
-/// The value of a function for each of `count` rows, whoever has made it.
+/// Evaluates a built-in or user-defined function for `count` rows and stores the results in `out`.
 Status call_function(const ScalarFunction& function, EvalContext& context,
                      std::span<const Vector> arguments, std::size_t count, Vector& out);
+/// Calls a built-in or user-defined set-returning function once and returns the source of its rows.
 Result<std::unique_ptr<SetSource>> open_set(const SetFunction& function, EvalContext& context,
                                             std::span<const Value> arguments);
 

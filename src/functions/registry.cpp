@@ -91,7 +91,8 @@ struct Registry::Tables {
             sets_by_name[function.signature.name].push_back(&function);
     }
 
-    /// Operators and casts whose function is there; links to operators that are not are cleared.
+    /// Registers the operators and casts whose function is implemented, and clears commutator and negator links to
+    /// missing operators.
     void add_operators_and_casts() {
         for (const OperatorSpec& spec : kOperatorFacts)
             if (scalars_by_oid.contains(spec.function)) operators.push_back(spec);

@@ -7,9 +7,9 @@
 
 namespace aerolith {
 
-/// Every built-in function, operator, cast and aggregate, by name and by PostgreSQL's OID. Built
-/// once on first use from the lists of the families (scalar/list.cpp ...); immutable and shared by
-/// all threads afterwards.
+/// Looks up built-in functions, aggregates, operators and casts by name or by PostgreSQL OID. Built on first use from
+/// all_families(); immutable and thread-safe afterwards.
+/// Lookups by name return all overloads. Lookups that return a pointer return nullptr if nothing matches.
 class Registry {
   public:
     static const Registry& instance();
@@ -19,13 +19,13 @@ class Registry {
     std::span<const SetFunction* const> sets(std::string_view name) const;
     std::span<const WindowFunction* const> windows(std::string_view name) const;
     std::span<const OperatorSpec* const> operators(std::string_view name) const;
-    const ScalarFunction* scalar(Oid oid) const;  // null: none
+    const ScalarFunction* scalar(Oid oid) const;
     const AggregateFunction* aggregate(Oid oid) const;
     const SetFunction* set(Oid oid) const;
-    /// Names of a function's arguments, with commas between; empty: they have none.
+    /// Returns the comma-separated argument names of a function, or an empty string if its arguments are unnamed.
     std::string_view argument_names(Oid function) const;
     const OperatorSpec* find_operator(Oid oid) const;
-    /// The operator of exactly these operand types; null: none.
+    /// Returns the operator with exactly these operand types, or nullptr.
     const OperatorSpec* find_operator(std::string_view name, Oid left, Oid right) const;
     const CastSpec* find_cast(Oid source, Oid target) const;
 

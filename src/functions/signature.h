@@ -4,9 +4,9 @@
 
 namespace aerolith {
 
-/// Reads "name(integer, variadic text[]) -> setof text". Types are SQL names ("double precision",
-/// "integer[]") or pg_type's ("timestamptz"). Signatures are our own constants: a bad one is a
-/// programming error.
+/// Parses a signature such as "name(integer, variadic text[]) -> setof text". Types are given by SQL name ("double
+/// precision", "integer[]") or by pg_type name ("timestamptz"). Signatures are compile-time constants, so an invalid
+/// one aborts the process. The result points into `text`.
 Signature parse_signature(std::string_view text);
 
 }  // namespace aerolith

@@ -4,13 +4,13 @@
 
 namespace aerolith {
 
-/// Short forms for the lists of the families. A function behind operators or casts needs no example
-/// of its own.
+/// Defines an immutable, strict function that implements an operator or a cast and therefore needs no example.
 constexpr FunctionSpec internal(Oid oid, std::string_view signature, ScalarKernel kernel,
                                 std::string_view summary = {}) {
     return {.oid = oid, .signature = signature, .summary = summary, .kernel = kernel};
 }
 
+/// Defines an immutable, strict function that is documented in the reference manual.
 constexpr FunctionSpec function(Oid oid, std::string_view signature, ScalarKernel kernel,
                                 std::string_view summary, FunctionSpec::Example example = {}) {
     return {.oid = oid,
@@ -25,7 +25,8 @@ constexpr FunctionSpec stable(FunctionSpec spec) {
     return spec;
 }
 
-/// Stable, and as good on any thread and node that knows the formats.
+/// Marks `spec` as stable and dependent only on the format settings, so any thread or node that has those settings can
+/// evaluate it.
 constexpr FunctionSpec by_format(FunctionSpec spec) {
     spec.by_format = true;
     return stable(spec);
@@ -37,13 +38,13 @@ constexpr FunctionSpec volatile_(FunctionSpec spec) {
     return spec;
 }
 
-/// Volatile, and others see what it does, or it what they do.
+/// Marks `spec` as volatile and as sharing state with other calls in the same statement (see FunctionSpec::in_turn).
 constexpr FunctionSpec in_turn(FunctionSpec spec) {
     spec.in_turn = true;
     return volatile_(spec);
 }
 
-/// The kernel sees NULLs.
+/// Marks `spec` as not strict: its kernel handles NULL arguments itself.
 constexpr FunctionSpec on_null(FunctionSpec spec) {
     spec.nulls = Nulls::kCalled;
     return spec;

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// For tests: a session that stands still.
+/// A fake EvalContext for tests, with a fixed clock, user and random number.
 class TestContext : public EvalContext {
   public:
     explicit TestContext(const FormatSettings& settings) {

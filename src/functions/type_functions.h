@@ -7,28 +7,29 @@
 
 namespace aerolith {
 
-/// A function that types, access methods or languages name in the catalog.
+/// The pg_proc entry of a support function that a type, access method or language refers to in the catalog.
 struct TypeFunction {
     Oid oid;
     std::string_view name;
     Oid result;
-    std::string_view arguments;  // as an oidvector
+    std::string_view arguments;  // argument types, as the text of an oidvector
     Volatility volatility;
     bool strict;
 };
 std::span<const TypeFunction> type_functions();
-/// Null: there is none.
+/// Returns the support function with this OID or name, or nullptr if there is none.
 const TypeFunction* find_type_function(Oid oid);
 const TypeFunction* find_type_function(std::string_view name);
 
-/// Which of them read, print and describe a type.
+/// The OIDs of a type's support functions, as listed in pg_type.
 struct TypeIo {
     Oid type, input, output, receive, send, modifiers_in, modifiers_out, analyze, subscript;
 };
-/// Null: no such type.
+/// Returns the support functions of `type`, or nullptr if the type is unknown.
 const TypeIo* find_type_io(Oid type);
 
-/// Of a conversion by way of text.
+/// Returns the volatility of an I/O conversion cast: immutable if the output function of `from` and the input function
+/// of `to` are both immutable, and stable otherwise.
 Volatility text_conversion_volatility(Oid from, Oid to);
 
 }  // namespace aerolith

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-// What an operator makes of a three-way order.
+// The six comparison operators as template arguments. To test a three-way result, call of(order, 0).
 struct IsEqual {
     static bool of(auto left, auto right) { return left == right; }
 };
@@ -25,10 +25,11 @@ struct IsGreaterEqual {
     static bool of(auto left, auto right) { return left >= right; }
 };
 
-/// How values of a type compare; 42883 where they do not. Of an array, what it is of is named.
+/// Returns the three-way comparison function of `type`. Fails with 42883 if the type has none; for an array, the error
+/// names the element type. `is_for_equality` only selects the error's wording.
 Result<int (*)(Datum, Datum)> comparison_of(const TypeInfo& type, bool is_for_equality);
 
-/// Compares two values of any ordered type by its TypeInfo.
+/// Kernel that applies the comparison `Is` to two values of any ordered type, using TypeInfo::compare.
 template <class Is>
 Status order_typed(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                    Vector& out) {
@@ -45,7 +46,7 @@ Status order_typed(EvalContext&, std::span<const Vector> arguments, std::size_t 
     return {};
 }
 
-/// btree's three-way comparison ("numeric_cmp"): what ORDER BY's support functions are called by.
+/// Kernel for the B-tree three-way comparison support functions, such as numeric_cmp.
 Status compare_typed(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                      Vector& out);
 

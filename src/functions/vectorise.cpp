@@ -7,7 +7,7 @@ namespace aerolith::detail {
 Status check_vector_memory(Vector& vector, std::size_t rows) {
     if (rows < 2 || vector.heap().bytes_reserved() <= kMostBytes) return {};
     return Error(SqlState::kOutOfMemory, "out of memory")
-        .detail(fmt::format("The values of {} rows at a time would take more than {} MB.", rows,
+        .detail(fmt::format("The function results for a batch of {} rows would exceed {} MB.", rows,
                             kMostBytes >> 20));
 }
 
@@ -29,7 +29,7 @@ bool propagate_nulls(std::span<const Vector> arguments, std::size_t count, Vecto
             any = true;
         }
     }
-    // Bits behind the last row may have come along from a longer argument.
+    // Clear the bits after the last row, which may have been copied from a longer argument.
     if (any && count % 64)
         out.writable_nulls()[count / 64] &= (std::uint64_t{1} << (count % 64)) - 1;
     return any;

@@ -8,8 +8,8 @@
 
 namespace aerolith {
 
-/// vectorise<&fn> makes a strict kernel from a plain function over C++ values (bool, std::int32_t,
-/// double, std::string_view, Uuid, Interval ...):
+/// vectorise<&fn> builds a strict ScalarKernel from a plain function over C++ values (bool, std::int32_t, double,
+/// std::string_view, Uuid, Interval and so on):
 ///   - a first parameter EvalContext& is filled in;
 ///   - a last parameter std::string& receives the result's bytes, and the function then returns
 ///     void, or bool where false means NULL; other functions return their value, or std::optional
@@ -59,14 +59,15 @@ struct Plain<R (*)(Args...)> {
     using Argument = std::remove_cvref_t<std::tuple_element_t<i + kWantsContext, Parameters>>;
 };
 
-/// Values from this size on may fill memory before a vector is full.
+/// After producing a value of at least this many bytes, a kernel calls check_vector_memory().
 inline constexpr std::size_t kLargeValue = 64 * 1024;
-/// 53200 when the texts of a vector take more than kMostBytes, and there are several: fewer rows
-/// at a time may do then.
+/// Limit on the variable-length data in a result vector of more than one row.
 inline constexpr std::size_t kMostBytes = 16u << 20;
+/// Fails with 53200 if `vector` holds more than kMostBytes of variable-length data and `rows` is at least 2. The caller
+/// may then retry with fewer rows per batch.
 Status check_vector_memory(Vector& vector, std::size_t rows);
 
-/// Marks in `out` every row where some argument is NULL. False when there is none.
+/// Sets to NULL every row of `out` in which any argument is NULL. Returns false if no argument contains a NULL.
 bool propagate_nulls(std::span<const Vector> arguments, std::size_t count, Vector& out);
 
 template <auto fn, std::size_t... i>
@@ -160,8 +161,9 @@ Status vectorise(EvalContext& context, std::span<const Vector> arguments, std::s
 
 namespace detail {
 
-/// One loop per shape of two operands, so that the compiler vectorises each. Inlined always: what
-/// `f` refers to must be seen not to alias the results.
+/// Computes slots[row] = f(left[row], right[row]). Each combination of flat and constant operands has its own loop so
+/// that the compiler can vectorize it. Always inlined, so that the compiler can prove that the captures of `f` do not
+/// alias the results.
 template <class L, class R, class Slot, class F>
 [[gnu::always_inline]] inline void for_two(const Vector& left, const Vector& right,
                                            std::size_t count, Slot* slots, F&& f) {
@@ -183,12 +185,13 @@ template <class L, class R, class Slot, class F>
 
 }  // namespace detail
 
-/// Behind a NULL there may be any bytes, which all are a number, but not a truth value.
+/// The type used to read a slot of type T. A NULL row may hold arbitrary bytes, which are a valid number but not a
+/// valid bool.
 template <class T>
 using StoredAs = std::conditional_t<std::is_same_v<T, bool>, std::uint8_t, T>;
 
-/// A kernel over two numbers that cannot fail; NULL rows are computed too, which costs less than
-/// skipping them.
+/// Kernel for a function of two numbers that cannot fail. NULL rows are computed too, which is cheaper than skipping
+/// them.
 template <auto fn>
 Status vectorise_pure(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                       Vector& out) {
@@ -202,10 +205,9 @@ Status vectorise_pure(EvalContext&, std::span<const Vector> arguments, std::size
     return {};
 }
 
-/// A kernel over two integers whose function reports failure through a sign bit: `R fn(L, R, R&
-/// failed)` ors a negative number into `failed`. The flags of a batch are gathered without a
-/// branch; only when one is set does a second pass find out whether a row that counts failed, and
-/// `fail()` says how.
+/// Kernel for a function of two integers that reports failure through a sign bit: `R fn(L, R, R& failed)` ORs a
+/// negative number into `failed`. The flag is accumulated over the batch without branching. Only if it is set does a
+/// second pass check whether a non-NULL row failed, in which case the kernel returns the error from `fail()`.
 template <auto fn, auto fail>
 Status vectorise_checked(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                          Vector& out) {

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t kKeptJobs = 100;
 constexpr std::chrono::seconds kPatience{3};
-/// It may be the job that ends its nodes.
+/// A job that is taken over this often without a new checkpoint is paused: it may be what crashes its nodes.
 constexpr std::uint32_t kMostIdleClaims = 3;
 
 }  // namespace
@@ -77,12 +77,12 @@ Status JobKeeper::take_over(const StoredJob& seen) {
     StoredJob claimed;
     const auto claim = [&](std::optional<StoredJob>& found) -> Status {
         if (!found || found->claim != seen.claim || found->record.state != seen.record.state)
-            return Error(SqlState::kObjectInUse, "the job has changed");
+            return Error(SqlState::kObjectInUse, "could not take over the job because it was changed concurrently");
         found->node = self_;
         ++found->claim;
         if (++found->idle_claims > kMostIdleClaims) {
             found->record.state = JobState::kPaused;
-            found->record.error = "it was taken over again and again without getting any further";
+            found->record.error = "the job was taken over repeatedly without making progress";
         }
         claimed = *found;
         return {};
@@ -95,7 +95,7 @@ Status JobKeeper::take_over(const StoredJob& seen) {
         host_.report(Severity::kWarning, fmt::format("{} is paused: {}", name, record.error));
         return {};
     }
-    host_.report(Severity::kLog, name + " is taken over");
+    host_.report(Severity::kLog, name + " is resuming on this node");
     start(std::make_unique<LastingJob>(host_.storage, claimed));
     return {};
 }

@@ -7,16 +7,17 @@
 
 namespace aerolith {
 
-/// Goes on with the jobs of this node that it does not run: those of an earlier process, and those that
-/// were resumed here. At the node that leads also with those of nodes that are gone, and it forgets the
-/// oldest that have ended.
+/// Background service that resumes the jobs that are assigned to this node but not running: jobs left by an earlier
+/// process, and jobs restarted here with RESUME JOB. On the leader it also takes over the jobs of unreachable nodes,
+/// starts recurring jobs, and deletes the oldest finished jobs.
 class JobKeeper {
   public:
-    /// Its functions are called on the keeper's threads.
+    /// The scheduler's dependencies. The callbacks run on the scheduler's threads.
     struct Host {
         NodeStorage& storage;
         std::function<bool()> is_ready, leads;
-        /// Until the job has run, on a thread of its own. REQUIRES: it has been told to end when the keeper does.
+        /// Runs the job on the calling thread, which is dedicated to it, and returns when the job ends.
+        /// REQUIRES: running jobs have been cancelled before the JobKeeper is destroyed.
         std::function<void(LastingJob&)> run;
         std::function<void(Severity, const std::string&)> report;
         /// Returns the recurring jobs to start now. Called only at the leader, with all stored jobs.
@@ -38,7 +39,8 @@ class JobKeeper {
     const JobTable table_;
     const std::uint64_t self_;
     CancelToken stop_;
-    std::map<std::uint64_t, Deadline> missed_;  // nodes, and until when they may come back
+    // Disconnected nodes, and their deadlines to reconnect
+    std::map<std::uint64_t, Deadline> missed_;
     std::list<std::future<void>> running_;
     std::unique_ptr<Service> service_;
 };

@@ -27,7 +27,7 @@ Result<StoredJob> decode_job(std::string_view row) {
     StoredJob job;
     reader(format, job);
     if (format == kFormat && reader.finish().ok()) return job;
-    return Error(SqlState::kDataCorrupted, "stored job is damaged");
+    return Error(SqlState::kDataCorrupted, "could not decode a stored job: the record is corrupt");
 }
 
 }  // namespace

@@ -6,12 +6,13 @@
 #include "runtime/jobs.h"
 #include "txn/transaction_manager.h"
 
-// Rows of the system, which all nodes have; they are in no backup. On disk: never change.
+// Jobs are stored as system rows, replicated to every node and excluded from backups. On-disk format; do not change:
 //
 //   index 6: number (u64 BE) -> 1 StoredJob
 namespace aerolith {
 
-/// Who has begun a job, and how: the session that goes on with it is like that one.
+/// The database, roles, settings and statement of the session that started a job. A session that resumes the job is set
+/// up with the same values.
 struct JobOrigin {
     struct Setting {
         std::string name, value;
@@ -26,36 +27,45 @@ struct JobOrigin {
     void fields(auto& archive) { archive(database, session_role, role, settings, statement); }
 };
 
+/// The persistent state of a job: one row of the job table.
 struct StoredJob {
     JobRecord record;
     JobOrigin origin;
-    std::uint64_t node = 0;  ///< that runs it, or is to
-    /// Grows whenever somebody else is to run it: who has an older one commits nothing.
+    std::uint64_t node = 0;  ///< the node that runs the job or is assigned to run it
+    /// A fencing token, incremented whenever the job is handed to a new runner. A runner with an older value cannot
+    /// commit.
     std::uint32_t claim = 0;
-    std::uint32_t idle_claims = 0;  ///< since the last checkpoint
-    Oid table = kInvalidOid;        ///< that it works on; a copy of its rows has to stay
-    std::string task;               ///< what is to be done; of its kind's making, as is the next
-    std::string progress;           ///< at the last checkpoint; empty: there was none
+    std::uint32_t idle_claims = 0;  ///< takeovers since the last checkpoint
+    /// The table that the job works on, if any. The job's working copy of the table's rows must be kept.
+    Oid table = kInvalidOid;
+    /// Serialized description of the work. The encoding depends on the job's kind.
+    std::string task;
+    /// Serialized state at the last checkpoint; empty if there was none. The encoding depends on the job's kind.
+    std::string progress;
 
     void fields(auto& archive) {
         archive(record, origin, node, claim, idle_claims, table, task, progress);
     }
 };
 
-/// Thread-safe.
+/// Reads and updates the stored jobs. Thread-safe.
 class JobTable {
   public:
     explicit JobTable(TransactionManager& transactions) : transactions_(transactions) {}
 
-    /// As this node has them, the oldest first. Asks nobody.
+    /// Returns all jobs, oldest first, from this node's local copy. Contacts no other node, so the result may be stale.
     Result<std::vector<StoredJob>> list() const;
 
-    /// Gets the newest there is of the job, or nothing, and leaves what there is to be. It may be called again.
+    /// An update callback. Receives the latest version of the job (nullopt if it does not exist) and modifies it in
+    /// place; leaving nullopt deletes the job. It is called again if the transaction is retried.
     using Change = std::function<Status(std::optional<StoredJob>& job)>;
-    /// In a transaction of its own; `cancel` ends its waits.
+    /// Applies `change` to job `number` in a new transaction and commits it, with a limited number of retries on
+    /// serialization failures. `cancel` interrupts waits.
     Status change(std::uint64_t number, const Change& change, CancelToken* cancel = nullptr) const;
+    /// Applies `change` to job `number` within `transaction`, after locking the job's row FOR UPDATE.
     static Status change(Transaction& transaction, std::uint64_t number, const Change& change);
-    /// Nobody changes it until the transaction ends.
+    /// Locks the job's row until the transaction ends and returns its latest version, or nullopt if there is no such
+    /// job.
     static Result<std::optional<StoredJob>> hold(Transaction& transaction, std::uint64_t number,
                                                  RowLockMode mode = RowLockMode::kShare);
 

@@ -24,11 +24,10 @@ Status LastingJob::check_claim(const std::optional<StoredJob>& found) const {
     const std::uint64_t number = stored_.record.number;
     if (!found && !is_stored_) return {};
     if (!found || found->claim != stored_.claim)
-        return error(SqlState::kQueryCanceled, "job {} goes on in the background", number)
-            .hint("aerolith.jobs shows how it ends.");
+        return error(SqlState::kQueryCanceled, "job {} was taken over and continues in the background", number).hint("Query aerolith.jobs for its progress and result.");
     if (found->record.state == JobState::kPaused)
         return error(SqlState::kQueryCanceled, "job {} was paused", number)
-            .hint(fmt::format("RESUME JOB {} lets it go on in the background.", number));
+            .hint(fmt::format("Run RESUME JOB {} to continue it in the background.", number));
     return {};
 }
 
@@ -96,7 +95,7 @@ Status LastingJob::run(CancelToken& cancel, const std::function<Status()>& work,
     return outcome;
 }
 
-/// If its end cannot be written, it is taken over like one whose node has ended.
+/// Records the job's outcome. If that write fails, the job is later taken over as if its node had failed.
 Status LastingJob::wind_up(Status outcome, const std::function<void()>& undo) {
     const std::uint64_t number = stored_.record.number;
     if (outcome.ok()) {
@@ -105,7 +104,7 @@ Status LastingJob::wind_up(Status outcome, const std::function<void()>& undo) {
     }
     if (is_stored_ && cancel_->reason() == CancelReason::kShutdown)
         return outcome.take_error().hint(
-            fmt::format("Job {} goes on at another node, or when this one is back.", number));
+            fmt::format("Job {} will resume on another node, or when this node restarts.", number));
     bool is_ours = true;
     const Status looked = table_.change(number, [&](std::optional<StoredJob>& found) -> Status {
         is_ours = check_claim(found).ok();
@@ -117,7 +116,7 @@ Status LastingJob::wind_up(Status outcome, const std::function<void()>& undo) {
     if (!is_ours) return outcome;
     if (is_stored_ && !looked.ok())
         return outcome.take_error().hint(
-            fmt::format("Job {} may go on by itself: see aerolith.jobs.", number));
+            fmt::format("Job {} may resume automatically. Query aerolith.jobs for its state.", number));
     undo();
     (void)table_.change(number, [&](std::optional<StoredJob>& found) {
         return found && found->record.has_ended() ? Status() : end(found, outcome);

@@ -6,47 +6,51 @@
 
 namespace aerolith {
 
-/// A job that another session goes on with, from its last checkpoint, when this one's node has ended or
-/// the job was paused. The two may overlap for a moment: what must not be done twice needs guard().
+/// A durable job: if its node fails or the job is paused, another session resumes it from the last checkpoint. The old
+/// and the new runner may overlap briefly, so transactions that must not take effect twice need guard().
 ///
-/// A task and a progress are structs with fields() (storage/fields.h), and on disk. One thread at a
-/// time, but for guard(). What says that the job is no longer this one's to run is 57014.
+/// The task and the progress are structs with fields() (storage/fields.h), and their encoding is an on-disk format. Not
+/// thread-safe, except for guard(). Methods fail with 57014 once the job has been paused, cancelled or taken over.
 class LastingJob {
   public:
+    /// Creates a new job. It is first stored by run().
     LastingJob(NodeStorage& storage, std::string kind, std::string target, JobOrigin origin,
                const auto& task, Oid copied_table = kInvalidOid)
         : LastingJob(storage, jobs().begin(std::move(kind), std::move(target)),
                      {.origin = std::move(origin), .table = copied_table, .task = encode(task)}) {}
-    /// One that has been claimed for this node.
+    /// Resumes a stored job that has been claimed for this node.
     LastingJob(NodeStorage& storage, const StoredJob& claimed)
         : LastingJob(storage, jobs().resume(claimed.record), claimed) {}
 
     const StoredJob& stored() const { return stored_; }
-    /// For its counts of what is done.
+    /// Returns the job's in-memory status, for updating its progress counters.
     Job& shown() { return job_; }
     bool is_resumed() const { return stored_.claim > 0; }
     Status read_task(auto& task) const { return decode(stored_.task, task); }
-    /// Unchanged if there has been no checkpoint.
+    /// Decodes the last checkpoint into `progress`. Leaves `progress` unchanged if there is no checkpoint.
     Status read_progress(auto& progress) const {
         return stored_.progress.empty() ? Status() : decode(stored_.progress, progress);
     }
 
-    /// Once. `undo` runs when the job has failed or is cancelled, not when it is to go on later. The work
-    /// ends when `cancel` does. REQUIRES: by then it has ended the transactions that it has guarded.
+    /// Runs `work` and records its outcome. Call it only once. `undo` runs if the job fails or is cancelled, but not if
+    /// it will be resumed later. Triggering `cancel` stops the work.
+    /// REQUIRES: when `work` returns, it has ended every transaction that it passed to guard().
     Status run(
         CancelToken& cancel, const std::function<Status()>& work,
         const std::function<void()>& undo = [] {});
     bool has_run() const { return cancel_ != nullptr; }
 
-    /// Stores it now and then; the more seldom the larger it is.
+    /// Stores `progress` if a checkpoint is due. The interval is at least 500 ms and grows with the encoded size.
     Status checkpoint(const auto& progress) {
         return next_checkpoint_.passed() ? store(encode(progress), true) : Status();
     }
-    /// Stores it now. Where nothing can be written the job goes on, as one that does not last.
+    /// Stores `progress` immediately. If the write fails, the job continues without durability; only cancellation or
+    /// loss of the job is reported as an error.
     Status save(const auto& progress) { return store(encode(progress), false); }
-    /// The transaction commits only while the job is this one's to run.
+    /// Checks that this runner still owns the job, and locks the job's row so that this stays true until `transaction`
+    /// ends.
     Status guard(Transaction& transaction) const;
-    /// The same, and with its commit the job is done.
+    /// Like guard(), and also marks the job as finished atomically with the commit of `transaction`.
     Status finish_with(Transaction& transaction);
 
   private:
@@ -61,7 +65,7 @@ class LastingJob {
         FieldReader reader(bytes);
         reader(value);
         if (reader.finish().ok()) return {};
-        return Error(SqlState::kDataCorrupted, "stored job is damaged, or of a newer version");
+        return Error(SqlState::kDataCorrupted, "could not decode a stored job: it is corrupt or was written by a newer server version");
     }
 
     Status store(std::string progress, bool has_advanced);
@@ -78,7 +82,7 @@ class LastingJob {
     Deadline next_checkpoint_ = Deadline::after(std::chrono::seconds(0));
 };
 
-/// Of this node in its cluster; 1: it is on its own.
+/// Returns this node's id in its cluster, or 1 in single-node mode.
 std::uint64_t node_of(NodeStorage& storage);
 
 }  // namespace aerolith

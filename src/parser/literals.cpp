@@ -18,7 +18,7 @@ bool is_octal(char c) {
     return c >= '0' && c <= '7';
 }
 
-/// Reads `digits` hexadecimal digits at `at`, or answers false.
+/// Reads `digits` hexadecimal digits at `at` into `value`. Returns false if there are not that many.
 bool read_hex(std::string_view text, std::size_t at, std::size_t digits, std::uint32_t& value) {
     if (at + digits > text.size()) return false;
     value = 0;
@@ -30,12 +30,12 @@ bool read_hex(std::string_view text, std::size_t at, std::size_t digits, std::ui
     return true;
 }
 
-/// Joins UTF-16 surrogate pairs on their way to UTF-8.
+/// Appends code points as UTF-8, combining UTF-16 surrogate pairs.
 class UnicodeWriter {
   public:
     explicit UnicodeWriter(std::string& out) : out_(out) {}
 
-    /// `near`: the escape as written where the message quotes it, else empty.
+    /// Appends one code point. `near` is the escape text to quote in an error message, or empty to quote nothing.
     Status add(std::uint32_t code, int position, std::string_view near) {
         bool low = code >= 0xDC00 && code <= 0xDFFF;
         if ((high_ != 0) != low) return failure("invalid Unicode surrogate pair", position, near);
@@ -52,7 +52,7 @@ class UnicodeWriter {
         }
         return {};
     }
-    /// Anything but an escape follows.
+    /// Called before input that is not a Unicode escape. Fails if a surrogate pair is incomplete.
     Status plain(int position, std::string_view near) const {
         return high_ == 0 ? Status() : failure("invalid Unicode surrogate pair", position, near);
     }
@@ -66,7 +66,7 @@ class UnicodeWriter {
     std::uint32_t high_ = 0;
 };
 
-/// From the quote that closed one part to the start of the next part's body.
+/// Given the closing quote of one segment of a continued string, returns where the next segment's body starts.
 std::size_t next_part(std::string_view quoted, std::size_t at) {
     for (++at; at < quoted.size() && quoted[at] != '\''; ++at) {
         if (quoted[at] == '-') at = quoted.find_first_of("\r\n", at);
@@ -74,7 +74,7 @@ std::size_t next_part(std::string_view quoted, std::size_t at) {
     return at + 1;
 }
 
-/// \ooo, \xhh or a single character at `at`, which is stepped over.
+/// Decodes the \ooo, \xhh or single-character escape at `at` and advances `at` past it.
 void byte_escape(std::string_view quoted, std::size_t& at, std::string& out) {
     char c = quoted[at];
     int value = 0;
@@ -115,7 +115,7 @@ bool is_utf8(std::string_view text) {
     return true;
 }
 
-/// As PostgreSQL's report: up to the character's length, hexadecimal.
+/// Returns PostgreSQL's encoding error, which lists the bytes of the first invalid character in hexadecimal.
 Error invalid_bytes(std::string_view text) {
     std::size_t at = 0;
     while (at < text.size() && is_utf8(text.substr(0, at + 1))) ++at;

@@ -8,24 +8,28 @@
 
 namespace aerolith {
 
+/// Appends the UTF-8 encoding of the code point `code` to `out`.
 void append_utf8(std::string& out, std::uint32_t code);
-/// What \n, \t and their kin stand for; any other character stands for itself.
+/// Returns the character that a backslash followed by `c` denotes. \b, \f, \n, \r, \t and \v are control characters;
+/// any other `c` is returned unchanged.
 char simple_escape(char c);
 
-/// Cuts a name to PostgreSQL's 63 bytes, never inside a character.
+/// Truncates `name` to PostgreSQL's limit of 63 bytes without splitting a UTF-8 character.
 std::string_view truncate_identifier(std::string_view name);
 
-/// Undoubles the quotes of a quoted body.
+/// Returns `body`, the text between two quotes, with each doubled `quote` replaced by a single one.
 std::string unquote(std::string_view body, char quote);
 
-/// '...' with '' for a quote, perhaps continued: 'a' <newline> 'b'.
+/// Returns the value of the plain string literal `quoted`, which includes its quotes. Replaces '' by ' and joins
+/// continued segments ('a' <newline> 'b').
 std::string joined_string(std::string_view quoted);
 
-/// The value of E'...' without the E. `offset` is where `quoted` begins in the statement, for
-/// errors.
+/// Returns the value of an E'...' literal. `quoted` includes the quotes but not the E. `offset` is its byte offset in
+/// the statement, used for error positions. Fails on an invalid Unicode escape or if the result is not valid UTF-8.
 Result<std::string> unescape(std::string_view quoted, int offset);
 
-/// \XXXX and \+XXXXXX of U&'...' and U&"...".
+/// Decodes the \XXXX and \+XXXXXX escapes in the body of U&'...' or U&"...". `escape` is the UESCAPE character and
+/// `offset` the byte offset of `body` in the statement. Fails with 42601 on an invalid escape.
 Result<std::string> unescape_unicode(std::string_view body, char escape, int offset);
 
 }  // namespace aerolith

@@ -24,7 +24,7 @@ inline LexerTables& lexer_tables() {
     return tables;
 }
 
-/// The generated parser with our simulator in the place of its own.
+/// The generated parser, with ANTLR's simulator replaced by one that uses PredictionTables.
 class SqlParserWithTables : public sql::SqlParser {
   public:
     explicit SqlParserWithTables(antlr4::TokenStream* input) : SqlParser(input) {
@@ -101,7 +101,8 @@ class Parser::Impl {
         }
     }
 
-    // Prediction without context first: it fails only on what is wrong or, rarely, truly ambiguous.
+    // Try the faster SLL prediction first. It fails only on invalid or, rarely, ambiguous input, which is then parsed
+    // again in full LL mode.
     template <class F>
     void run(F rule, StackGuard guard) {
         try {

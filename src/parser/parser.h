@@ -14,23 +14,23 @@
 
 namespace aerolith {
 
-/// One statement of a query string. The pointer owns the whole tree (an arena), so a copy of it
-/// keeps everything below alive; the tree does not refer to the parsed text.
+/// One parsed statement of a query string. `statement` owns the arena that holds the whole tree, so a copy of the
+/// pointer keeps every node alive. The tree does not refer to the parsed text.
 struct RawStatement {
     std::shared_ptr<const ast::Statement> statement;
     ast::StatementKind kind;
-    int begin = 0;   ///< Byte offset of the statement in the parsed text,
-    int length = 0;  ///< without the semicolon and the space around it.
+    int begin = 0;  ///< Byte offset of the statement in the parsed text.
+    int length = 0;  ///< Length in bytes, excluding the semicolon and surrounding whitespace.
     StatementShape shape = {};
-    /// The numbers and strings of the statement, as far as it has at most a few thousand.
+    /// The number and string literals of the statement. Only the first 4096 are recorded.
     std::span<const ParsedLiteral> literals = {};
 };
 
-/// SQL text to syntax trees. Reusable, and worth reusing: keep one per session. Not thread-safe;
-/// parsers of different threads do not wait for each other. The text has to be valid UTF-8.
+/// Parses SQL text into syntax trees. The text must be valid UTF-8. Keep one Parser per session, because reuse is
+/// cheaper than construction. Not thread-safe, but separate instances can run concurrently.
 ///
-/// Errors are PostgreSQL's: 42601 "syntax error at or near ..." and the scanner's own, with the
-/// byte offset as position; 54001 when nesting is too deep for the stack of a fiber.
+/// Errors match PostgreSQL's: 42601 for syntax and scanner errors, with the byte offset as position, and 54001 if
+/// nesting is too deep for a fiber's stack.
 class Parser {
   public:
     Parser();
@@ -38,9 +38,10 @@ class Parser {
     Parser(Parser&&) noexcept;
     Parser& operator=(Parser&&) noexcept;
 
-    /// All statements of `sql`; empty ones are dropped. `escapes`: backslashes mean something in plain
-    /// strings, as standard_conforming_strings = off has it; take_warnings() tells where.
+    /// Parses all statements in `sql`, skipping empty ones. If `escapes` is true, backslashes in plain string literals
+    /// start escapes, as with standard_conforming_strings = off.
     Result<std::vector<RawStatement>> parse(std::string_view sql, bool escapes = false);
+    /// Returns and clears the last parse's warnings about backslash escapes in plain string literals.
     std::vector<Error> take_warnings();
 
     /// Returns the pattern of `sql` without parsing it, or nullopt unless it is one SELECT, INSERT,
@@ -50,10 +51,10 @@ class Parser {
     /// Parses a text that consists of one expression.
     Result<std::shared_ptr<const ast::Expr>> parse_expression(std::string_view sql);
 
-    /// The text of a regtype or of a column's type, such as `numeric(10,2)[]`.
+    /// Parses a type name such as `numeric(10,2)[]`, as written in a regtype value or a column definition.
     Result<std::shared_ptr<const ast::TypeName>> parse_type_name(std::string_view sql);
 
-    /// Fills the tables that are shared by all parsers, so that the first statement is not slow.
+    /// Fills the lexer and prediction tables shared by all parsers, so that the first statement is not slow.
     static void warm_up();
 
   private:

@@ -11,8 +11,8 @@ namespace ast {
 struct Constant;
 }
 
-/// The tokens of one query with its literals set apart. Two texts with the same key have the same
-/// syntax tree, except for the values of their literals. Literals are numbers and plain strings.
+/// The tokens of one query, with its literals (numbers and plain strings) extracted. Two queries with the same `key`
+/// have the same syntax tree, except for the values of their literals.
 struct QueryPattern {
     struct Literal {
         enum class Kind : char { kInteger = 'i', kNumeric = 'n', kString = 's' };
@@ -23,7 +23,7 @@ struct QueryPattern {
     std::vector<Literal> literals;
 };
 
-/// The node that the parser made of a literal.
+/// Links a literal token to the ast::Constant that the parser built from it.
 struct ParsedLiteral {
     const ast::Constant* constant;
     std::uint32_t begin;  ///< the byte offset of the token in the parsed text

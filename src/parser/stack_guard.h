@@ -4,22 +4,21 @@
 
 namespace aerolith {
 
-/// Bounds the recursion of parser and tree builder by the stack they use, as PostgreSQL's
-/// max_stack_depth does: statements run on fibers of 4 MB, and ANTLR's prediction needs room
-/// below its caller.
+/// Limits the recursion of the parser and the tree builder by stack usage, like PostgreSQL's max_stack_depth. The limit
+/// is kBudget bytes, because statements run on 4 MB fiber stacks and ANTLR's prediction needs additional stack space.
 class StackGuard {
   public:
     static constexpr std::uintptr_t kBudget = 1024 * 1024;
 
     StackGuard() = default;
-    /// From the caller's frame on.
+    /// Returns a guard that measures stack usage from the caller's frame.
     static StackGuard here() {
         StackGuard guard;
         guard.limit_ = address() - kBudget;
         return guard;
     }
     bool exceeded() const { return address() < limit_; }
-    /// Throws ParseFailure: 54001, stack depth limit exceeded.
+    /// Throws a ParseFailure with 54001 (stack depth limit exceeded).
     [[noreturn]] static void fail();
 
   private:

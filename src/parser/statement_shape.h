@@ -7,23 +7,25 @@
 
 namespace aerolith {
 
-/// A statement without its constants: what pg_stat_statements counts by.
+/// Identifies a statement regardless of its constants. pg_stat_statements groups statements by this.
 struct StatementShape {
-    /// So much of a statement is shown.
+    /// Only this many leading bytes of a statement are displayed.
     static constexpr std::size_t kShownBytes = 4096;
 
-    /// In bytes from the statement's begin.
+    /// The byte range of a constant, relative to the start of the statement.
     struct Constant {
         std::uint32_t begin, end;
     };
 
-    /// Equal where only constants, parameters, space, comments and the case of words differ; the same
-    /// on all nodes of one version. Never 0, but of what was not parsed.
+    /// A hash that ignores constants, parameters, whitespace, comments and the case of unquoted words. It is the same
+    /// on all nodes that run the same version. 0 only if the statement was not parsed.
     std::uint64_t fingerprint = 0;
-    std::span<const Constant> constants;  ///< of what is shown; lives as long as the syntax tree
-    std::uint32_t parameters = 0;         ///< the highest number of one
+    /// The constants that start within kShownBytes. Stored in the syntax tree's arena.
+    std::span<const Constant> constants;
+    std::uint32_t parameters = 0;  ///< The highest parameter number ($n) in the statement.
 
-    /// The statement with $1, $2 ... for its constants. No string of it is in there, so no password.
+    /// Returns `statement`, truncated to kShownBytes, with each constant replaced by $n, numbered after the existing
+    /// parameters. The result contains no string literals and therefore no passwords.
     std::string normalize(std::string_view statement) const;
 };
 

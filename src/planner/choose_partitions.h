@@ -9,9 +9,9 @@ namespace aerolith {
 
 class EvalContext;
 
-/// Prepares `choice` for the second pass from the plan of the first. If `values` is not empty, the
-/// choice holds only for these parameter values. Evaluates immutable functions, so the caller must
-/// have checked the statement's privileges.
+/// Partition pruning between the two binding passes: records in `choice` the partitions that the second pass must bind,
+/// based on the plan from the first pass. If `values` is not empty, the choice is valid only for these parameter
+/// values. Evaluates immutable functions, so the caller must have checked the statement's privileges.
 void choose_partitions(LogicalPtr plan, std::span<const Value> values, const Catalog& catalog,
                        EvalContext& eval, PartitionChoice& choice);
 

@@ -7,9 +7,9 @@
 namespace aerolith {
 namespace {
 
-/// So many custom plans show what they cost on average.
+/// The number of custom plans from which their average cost is estimated.
 constexpr std::size_t kTrialPlans = 5;
-/// Planning adds little to a generic plan that costs more than this multiple of it.
+/// Replanning adds little overhead once the generic plan costs more than this multiple of the planning cost.
 constexpr double kMaxUnpreparedCost = 5;
 
 /// Returns whether a parameter can decide which rows are read, or how many.
@@ -101,7 +101,7 @@ PhysicalPlanPtr CustomPlans::choose(const PhysicalPlanPtr& generic, std::span<co
     substitute_parameters(*plan, values);
     PhysicalPlanPtr custom = plan_query(std::move(plan), tables_, eval, is_for_cursor_);
     ++custom_count_;
-    // The generic plan raises the error of a constant only if a row reaches it.
+    // The generic plan raises a constant expression's error only if a row reaches that expression.
     if (custom->constant_error && origin_ != ParameterOrigin::kLiterals) custom = generic;
     custom_cost_ += custom->cost;
     return custom;

@@ -9,11 +9,11 @@ namespace aerolith {
 
 class EvalContext;
 
-/// Says why a statement has parameters, and so how much its client expects a plan for their values.
+/// Why a statement has parameters. This determines how strongly its client expects a plan for the specific values.
 enum class ParameterOrigin : std::uint8_t {
     kPrepared,  ///< a named statement, or one in a function
     kUnnamed,   ///< the unnamed statement of the protocol
-    kLiterals,  ///< the server made them from literals
+    kLiterals,  ///< the server replaced literals by parameters
 };
 
 /// Chooses, for each execution of a statement with parameters, between its generic plan and a custom
@@ -43,7 +43,8 @@ class CustomPlans {
     const std::vector<TableUse> tables_;
     const bool is_for_cursor_;
     const ParameterOrigin origin_;
-    const bool must_fold_;  // an expression of literals can fail, even if no row reaches it
+    // Constant folding can raise an error, even if no row reaches the expression
+    const bool must_fold_;
     std::size_t custom_count_ = 0;
     double custom_cost_ = 0;  // the sum over the custom plans
 };

@@ -52,8 +52,7 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     methods.hides_rows = context.hides_rows;
     PhysicalPlan built = PhysicalBuilder(estimator, methods)
                              .build_plan(*plan, is_for_cursor ? cursor_fraction(eval) : 1);
-    // Joins may come out in another order than written: the result's columns stay as they were
-    // named.
+    // Join reordering can permute the output columns, so restore the order that the query specified.
     if (!wanted.empty()) built.root = project_columns(std::move(built.root), wanted);
     if (built.read_only) add_parallelism(built.root, parallel_settings(eval));
     built.in_turn = in_turn;

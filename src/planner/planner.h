@@ -5,10 +5,11 @@
 
 namespace aerolith {
 
-/// Rewrites a bound statement by the rules and chooses its physical plan. The statement's plan is
-/// consumed.
+/// Applies the rewrite rules to a bound statement and chooses its physical plan. Consumes `bound.plan`. Errors found
+/// while planning are stored in PhysicalPlan::constant_error.
 PhysicalPlanPtr plan_statement(BoundStatement& bound, EvalContext& eval);
-/// The same for a plan on its own (COPY's insert). `tables`: that it works with.
+/// Like plan_statement(), for a logical plan without a statement, such as the insert of COPY. `tables` lists the tables
+/// that the plan uses.
 PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, EvalContext& eval,
                            bool is_for_cursor = false);
 

@@ -2,16 +2,19 @@
 
 namespace aerolith {
 
-/// While it lives its thread offers its core to others many times a millisecond. Else a thread that a commit waits for
-/// may stand behind it for a whole slice of the kernel's, which is a dozen syncs of the log. A lower priority would do that
-/// too, but on a busy machine it starves a thread that holds locks; this one works for at least a quarter as long as it has waited.
+/// Marks the calling thread as doing background work for the lifetime of this object, so that give_way() yields the CPU
+/// many times per millisecond. Otherwise a thread that a commit depends on could wait for a whole kernel time slice,
+/// which is as long as a dozen log syncs.
+/// A lower thread priority would have the same effect, but on a busy machine it would starve a thread that holds locks.
+/// Here the thread runs for at least a quarter of the time that it has waited.
 class BackgroundWork {
   public:
     BackgroundWork() { is_under_way_ = true; }
     ~BackgroundWork() { is_under_way_ = false; }
     BackgroundWork(const BackgroundWork&) = delete;
 
-    /// For steps of about a microsecond or less, without a mutex held. It does nothing on other threads.
+    /// Yields the CPU if a yield is due. Call it between steps of about a microsecond or less, with no mutex held. Does
+    /// nothing on a thread without a BackgroundWork.
     static void give_way();
 
   private:

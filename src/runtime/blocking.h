@@ -7,9 +7,9 @@
 
 namespace aerolith {
 
-/// Runs a call that blocks its thread for long (a compaction, a flush) on a thread of its own, so
-/// that the io thread of the fiber that waits goes on; off a fiber it just runs. A cancelled token
-/// sets the flag: the call is to end soon, and is waited for.
+/// Runs a long blocking `call` (such as a compaction or flush) on a new thread and parks the calling fiber, so that its
+/// I/O thread stays available. Outside a fiber, runs `call` directly. If `cancel` is cancelled, sets the `cancelled`
+/// flag and still waits for `call`, which should then return soon.
 void run_blocking(CancelToken* cancel,
                   const std::function<void(std::atomic<bool>& cancelled)>& call);
 

@@ -17,7 +17,7 @@ std::int64_t read_clock(clockid_t id) {
 class SystemClock final : public Clock {
   public:
     std::int64_t wall_micros() override { return read_clock(CLOCK_REALTIME) / 1000; }
-    /// Goes on while the machine is suspended: a leader that wakes up has no lease any more.
+    /// CLOCK_BOOTTIME advances while the machine is suspended, so a resumed leader sees that its lease has expired.
     std::int64_t monotonic_nanos() override { return read_clock(CLOCK_BOOTTIME); }
 };
 

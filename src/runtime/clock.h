@@ -5,7 +5,8 @@
 
 namespace aerolith {
 
-/// Time as the node sees it. The simulator has its own; nothing else in src/ asks the system.
+/// The node's source of time. The simulator substitutes its own implementation, so no other code in src/ may read the
+/// system clock directly.
 class Clock {
   public:
     virtual ~Clock() = default;
@@ -17,10 +18,10 @@ class Clock {
 
 Clock& system_clock();
 
-/// The clock of the executor that runs the calling fiber; the system's off a fiber.
+/// Returns the clock of the calling fiber's executor, or the system clock outside a fiber.
 Clock& current_clock();
 
-/// A point of monotonic time, or never.
+/// A point in monotonic time. The default value never expires.
 struct Deadline {
     std::int64_t nanos = INT64_MAX;
 

@@ -74,7 +74,7 @@ class SystemFile final : public File {
     }
     Status fill_zero(std::uint64_t size) override {
         std::uint64_t at = TRY(this->size());
-        // The kernel caches a file in pieces as large as the writes that made it, and each sync walks a whole one.
+        // The page cache uses folios as large as the writes that created them, and each sync walks a whole folio.
         const std::string zeros(16u << 10, '\0');
         while (at < size) {
             std::size_t part = std::min<std::uint64_t>(zeros.size(), size - at);
@@ -84,7 +84,7 @@ class SystemFile final : public File {
         return sync_data();
     }
     Status reserve(std::uint64_t size) override {
-        // posix_fallocate() says what went wrong in its result.
+        // posix_fallocate() returns the error code instead of setting errno.
         errno = ::posix_fallocate(descriptor_, 0, static_cast<off_t>(size));
         if (errno != 0) return disk_error("extend", path_);
         return {};
@@ -93,7 +93,8 @@ class SystemFile final : public File {
   private:
     static constexpr std::size_t kStreamedBytes = 4u << 20;
 
-    /// The disk takes one piece while the next is copied, and the page cache holds only these two.
+    /// Writes in chunks, overlapping the writeback of one chunk with the copying of the next. At most two chunks stay
+    /// in the page cache.
     Status stream(std::string_view bytes, std::uint64_t offset) {
         constexpr auto kPiece = static_cast<off_t>(kStreamedBytes);
         for (std::size_t done = 0; done < bytes.size(); done += kStreamedBytes) {
@@ -101,7 +102,7 @@ class SystemFile final : public File {
             const auto at = static_cast<off_t>(offset + done);
             (void)::sync_file_range(descriptor_, at, kPiece, SYNC_FILE_RANGE_WRITE);
             if (done == 0) continue;
-            // A failure that is told here is not told by the next sync.
+            // A writeback error that is reported here is not reported again by the next sync.
             if (::sync_file_range(descriptor_, at - kPiece, kPiece, SYNC_FILE_RANGE_WAIT_BEFORE) !=
                     0 &&
                 errno != ENOSYS)
@@ -127,7 +128,7 @@ class SystemLock final : public DirectoryLock {
 class SystemDisk final : public Disk {
   public:
     Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override {
-        // Else the opening of a named pipe waits for a writer, and cannot be cancelled.
+        // Without O_NONBLOCK, opening a named pipe would wait for a writer and could not be cancelled.
         int flags = O_CLOEXEC | O_NONBLOCK | (mode == OpenMode::kRead ? O_RDONLY : O_RDWR);
         if (mode == OpenMode::kCreate) flags |= O_CREAT;
         int descriptor = ::open(path.c_str(), flags, 0600);

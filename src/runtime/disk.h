@@ -10,37 +10,36 @@
 
 namespace aerolith {
 
-/// An open file. pread and pwrite may be called from several threads at once.
-/// A full disk is kDiskFull, a missing file kUndefinedFile, anything else kIoError.
+/// An open file. pread and pwrite may be called concurrently. Operations fail with kDiskFull, kUndefinedFile (missing
+/// file), kInsufficientPrivilege, kWrongObjectType (directory instead of file, or the reverse), or otherwise kIoError.
 class File {
   public:
     virtual ~File() = default;
-    /// Bytes read; fewer than asked for only at the end of the file.
+    /// Returns the number of bytes read, which is less than `size` only at the end of the file.
     virtual Result<std::size_t> pread(char* to, std::size_t size, std::uint64_t offset) = 0;
-    /// Writes everything or fails.
+    /// Writes all of `bytes` at `offset`, or fails.
     virtual Status pwrite(std::string_view bytes, std::uint64_t offset) = 0;
-    /// What was written before is durable when this returns. After a failure the file's content is
-    /// unknown: never try again.
+    /// Makes all earlier writes durable. After a failure the file's content is unknown, so the caller must not retry.
     virtual Status sync_data() = 0;
-    /// Has the disk begin with what the next sync_data() will wait for. It promises nothing.
+    /// Starts asynchronous writeback to shorten the next sync_data(). Gives no durability guarantee.
     virtual void begin_sync() {}
     virtual Result<std::uint64_t> size() = 0;
     virtual Status truncate(std::uint64_t size) = 0;
-    /// Writes zeros up to `size`, so that later syncs journal no metadata, and syncs.
+    /// Extends the file to `size` by writing zeros, then syncs it. Later syncs then need not journal metadata.
     virtual Status fill_zero(std::uint64_t size) = 0;
-    /// Sets room aside up to `size`, which then is the file's size, without writing it.
+    /// Extends the file to `size` by allocating disk space without writing it (fallocate).
     virtual Status reserve(std::uint64_t size) = 0;
 };
 
 enum class OpenMode : std::uint8_t { kRead, kReadWrite, kCreate };
 
-/// Held until destroyed; the operating system drops it when the process dies.
+/// An exclusive lock that is held until this object is destroyed or the process exits.
 class DirectoryLock {
   public:
     virtual ~DirectoryLock() = default;
 };
 
-/// Files of one node. Paths are plain strings with '/'.
+/// The file system of one node. Paths are plain strings separated by '/'.
 class Disk {
   public:
     virtual ~Disk() = default;
@@ -48,16 +47,16 @@ class Disk {
     virtual Status rename(const std::string& from, const std::string& to) = 0;
     virtual Status remove(const std::string& path) = 0;
     virtual Result<bool> exists(const std::string& path) = 0;
-    /// Names (not paths) of the directory's entries, sorted.
+    /// Returns the sorted names (not paths) of the directory's entries.
     virtual Result<std::vector<std::string>> list(const std::string& directory) = 0;
     virtual Status create_directories(const std::string& path) = 0;
-    /// Creations, renames and removals in it are durable afterwards.
+    /// Makes earlier creations, renames and removals in the directory durable.
     virtual Status sync_directory(const std::string& path) = 0;
-    /// nullptr when another process holds it.
+    /// Creates and locks the file `path` without waiting. Returns nullptr if another process holds the lock.
     virtual Result<std::unique_ptr<DirectoryLock>> try_lock(const std::string& path) = 0;
 
     Result<std::string> read_file(const std::string& path);
-    /// Writes a temporary file, syncs it and renames it over `path`.
+    /// Atomically and durably replaces `path`: writes a temporary file, syncs it and renames it.
     Status replace_file(const std::string& path, std::string_view content);
 };
 

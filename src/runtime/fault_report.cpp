@@ -38,7 +38,7 @@ void write_statement() {
 
 constexpr int kMostFrames = 64;
 
-/// By frame pointers, which all our code has: the way of backtrace() ends at a call to nowhere.
+/// Walks the stack using frame pointers, which all our code keeps. backtrace() stops at a call to an invalid address.
 int frames_of(const ucontext_t& context, void** frames) {
 #if defined(__x86_64__)
     const auto registers = context.uc_mcontext.gregs;
@@ -52,7 +52,7 @@ int frames_of(const ucontext_t& context, void** frames) {
     std::uintptr_t frame = registers.regs[29];
     frames[0] = reinterpret_cast<void*>(registers.pc != 0 ? registers.pc : registers.regs[30]);
 #else
-#error "the registers of this processor are not known"
+#error "unsupported processor architecture"
 #endif
     int count = 1;
     std::uintptr_t below = stack - 1;
@@ -65,7 +65,7 @@ int frames_of(const ucontext_t& context, void** frames) {
     return count;
 }
 
-/// Calls only what a signal handler may.
+/// Calls only async-signal-safe functions.
 void on_fault(int signal, siginfo_t* info, void* context) {
     Fiber* fiber = Fiber::current();
     if (signal == SIGSEGV && fiber && StatementMeter::running_use() &&
@@ -81,12 +81,12 @@ void on_fault(int signal, siginfo_t* info, void* context) {
     write_text(sigdescr_np(signal));
     write_statement();
     write_text("\n");
-    constexpr int kHandler = 2;  // this function and what called it
+    constexpr int kHandler = 2;  // frames of the handler and its caller
     void* frames[kMostFrames];
     int count = backtrace(frames, kMostFrames);
     if (count <= kHandler) count = frames_of(*static_cast<ucontext_t*>(context), frames);
     backtrace_symbols_fd(frames, count, STDERR_FILENO);
-    // The instruction runs again, and leaves the core that it would have left.
+    // The instruction faults again and produces the usual core dump.
     ::signal(signal, SIG_DFL);
     if (signal == SIGABRT) raise(SIGABRT);
 }
@@ -114,7 +114,7 @@ class SignalStack {
 
 void report_faults() {
     void* frame = nullptr;
-    backtrace(&frame, 1);  // loads what it needs, which a handler must not
+    backtrace(&frame, 1);  // loads the unwinder now: a handler must not
     struct sigaction action {};
     action.sa_sigaction = on_fault;
     action.sa_flags = SA_SIGINFO | SA_ONSTACK;

@@ -2,12 +2,12 @@
 
 namespace aerolith {
 
-/// From now on what ends the process by a signal (a bad address, abort() ...) first tells standard
-/// error of the running statement and where it was; `./dev backtrace` names the functions. A stack
-/// that is used up ends its statement instead, if that is soon at a point where it can end.
+/// Installs handlers for fatal signals (SIGSEGV, SIGABRT and others) that print the running statement and a backtrace
+/// to standard error; `./dev backtrace` symbolizes it. A stack overflow aborts only the statement instead, provided
+/// that the statement reaches an abort point before the stack reserve runs out.
 void report_faults();
 
-/// The calling thread's handlers of signals get a stack of their own, since its own may be used up.
+/// Gives the calling thread an alternate signal stack, so that handlers can run after a stack overflow.
 void use_signal_stack();
 
 }  // namespace aerolith

@@ -23,8 +23,8 @@ namespace aerolith {
 
 namespace {
 
-/// Below a stack: first a reserve that is opened when the rest is used up, then what nobody may
-/// touch, wide enough for the largest frame.
+/// Below each stack is a reserve that is made accessible on overflow, and below that a guard region that is larger than
+/// any stack frame.
 constexpr std::size_t kReserveBytes = 256 * 1024, kForbiddenBytes = 1024 * 1024;
 constexpr std::size_t kGuardBytes = kForbiddenBytes + kReserveBytes;
 
@@ -71,15 +71,14 @@ thread_local LoopSeat* own_seat = nullptr;
 
 }  // namespace
 
-/// What the C++ runtime keeps of a thread's exceptions (Itanium C++ ABI, 2.2.2). Destructors wait
-/// while they unwind, so a fiber takes its own along.
+/// The C++ runtime's per-thread exception state (Itanium C++ ABI, 2.2.2). A destructor may park the fiber during
+/// unwinding, so each fiber has its own copy.
 struct ExceptionState {
     void* caught = nullptr;
     unsigned int uncaught = 0;
 };
 
-/// The two sides of the switch. Sanitizers keep a picture of the stack of their own and are told of
-/// each switch.
+/// The two sides of a context switch. Sanitizers track the current stack and must be notified of each switch.
 struct Fiber::Context {
     struct Allocator {
         Context* context;
@@ -194,8 +193,8 @@ void Fiber::start_here(FiberExecutor& executor, std::function<void()> body) {
     (new Fiber(executor, std::move(body)))->run();
 }
 
-// Not inlined: a fiber may change its thread between two calls, and a thread-local address must not
-// be kept.
+// Not inlined: a fiber may move to another thread between two calls, so the compiler must not cache the thread-local's
+// address.
 [[gnu::noinline]] Fiber* Fiber::current() {
     asm volatile("");
     return running_fiber;

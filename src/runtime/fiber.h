@@ -10,15 +10,15 @@
 
 namespace aerolith {
 
-/// A statement's stack of its own: plain code that may park in the middle and resumes where it was.
+/// A stackful coroutine. A statement runs on a fiber as ordinary code that can park and resume later.
 ///
-/// Lifetime: start() makes it, it destroys itself when the body returns.
-/// Threading: runs on its executor's thread(s), one at a time; unpark() may be called from any
-/// thread. On an executor with several threads a fiber may resume on another thread: hold nothing
-/// thread-local (and no mutex) across park() or move_to().
+/// Lifetime: start() creates the fiber, and it destroys itself when its body returns.
+/// Threading: a fiber runs on one thread of its executor at a time; unpark() may be called from any thread. On a
+/// multi-threaded executor a fiber may resume on another thread, so do not hold a mutex or a reference to a
+/// thread-local across park() or move_to().
 class Fiber {
   public:
-    /// Memory is taken for what is used of it only.
+    /// Virtual size of a stack. Only pages that are touched use physical memory.
     static constexpr std::size_t kStackBytes = 4 * 1024 * 1024;
     static constexpr std::chrono::nanoseconds kSlice = std::chrono::milliseconds(1);
 
@@ -27,40 +27,39 @@ class Fiber {
     /// Runs the new fiber at once on the calling thread, which must be one of the executor's, until
     /// it parks.
     static void start_here(FiberExecutor& executor, std::function<void()> body);
-    /// nullptr off a fiber.
+    /// Returns the running fiber, or nullptr outside a fiber.
     static Fiber* current();
 
     Fiber(const Fiber&) = delete;
     Fiber& operator=(const Fiber&) = delete;
 
-    /// Who asks is going to use what is the executor's: its loop is not taken from him any more.
+    /// Returns the fiber's executor for immediate use. Undoes leave_loop(): the event loop can no longer be handed to
+    /// another thread. If it already has been, returns the `refuge` executor.
     FiberExecutor& executor();
     Clock& clock() const { return executor_->clock(); }
-    /// The fiber computes from now on, and uses nothing of its executor before it asks for it: if
-    /// that takes long another thread goes on with the executor's loop, and the fiber belongs to
-    /// `refuge`.
+    /// Declares that the fiber starts CPU-bound work and will not use its executor until it calls executor(). If the
+    /// work takes long, another thread takes over the event loop and the fiber moves to `refuge`.
     void leave_loop(FiberExecutor& refuge);
-    /// Of the calling thread, which runs a loop.
+    /// Registers `seat` for the calling thread, which runs an event loop.
     static void sit_down(LoopSeat* seat);
 
-    /// Gives the thread back until unpark(). May return early: callers wait in a loop for what they
-    /// wait for. Use wait() (runtime/wait.h) unless you build a primitive.
+    /// Suspends the fiber until unpark(). May return spuriously, so callers must recheck their condition in a loop. Use
+    /// wait() (runtime/wait.h) unless you are implementing a synchronization primitive.
     void park();
     void unpark();
-    /// Continues on a thread of another executor (a long statement leaves its io thread).
+    /// Continues the fiber on a thread of `executor`. A long statement uses this to leave its I/O thread.
     void move_to(FiberExecutor& executor);
     /// Lets other tasks of the executor run.
     void yield();
-    /// Whether this fiber has had the thread for a time slice, counted from the first question
-    /// since it got it. Work that computes and never waits asks now and then, and then yields or
-    /// moves.
+    /// Returns whether the fiber has run for kSlice, measured from the first call since it was last resumed. CPU-bound
+    /// work calls this periodically, and then yields or moves to another executor.
     bool slice_used();
-    /// Bytes of stack left below the caller; the parser and the binder bound their recursion by it.
+    /// Returns the number of stack bytes left. The parser and the binder use it to limit their recursion.
     std::size_t stack_left() const;
-    /// Lets the fiber use what is kept below its stack, if that is what it has tried; once. For
-    /// signal handlers.
+    /// Makes the reserve area below the stack accessible if the faulting `address` is inside it. Returns false if it is
+    /// not, or if the reserve is already open. Called from signal handlers.
     bool open_reserve(const void* address);
-    /// Once what was above has returned.
+    /// Protects the reserve area again. Call it after the frames that overflowed the stack have been unwound.
     void close_reserve();
 
   private:
@@ -76,8 +75,7 @@ class Fiber {
     FiberExecutor* next_executor_ = nullptr;
     FiberExecutor* refuge_ = nullptr;
     std::atomic<State> state_{State::kRunning};
-    std::int64_t slice_start_ =
-        0;  // of the first look at the clock since it got the thread; 0: none yet
+    std::int64_t slice_start_ = 0;  // first slice_used() since resuming; 0 if none
 };
 
 }  // namespace aerolith

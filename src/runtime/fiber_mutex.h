@@ -7,14 +7,14 @@
 
 namespace aerolith {
 
-/// A lock that may be held across waits: who finds it taken parks its fiber. First come, first
-/// served.
+/// A mutex that may be held while the fiber waits. A caller that finds it locked parks its fiber instead of blocking
+/// the thread. Waiters acquire it in FIFO order.
 class FiberMutex {
   public:
     void lock();
     /// Returns the error of `cancel`, without the lock, if it is cancelled while the caller waits.
     Status lock(CancelToken& cancel);
-    /// false: somebody has it.
+    /// Acquires the lock without waiting. Returns false if it is already held.
     bool try_lock();
     void unlock();
     /// Returns whether any fiber or thread holds the lock. Intended for assertions.

@@ -10,7 +10,7 @@ namespace {
 
 IoCounts io_of_process;
 
-/// Mostly there are none, and nobody takes the mutex.
+/// The live StatementIo objects. Usually there are none, and `are_some` then avoids taking the mutex.
 struct CountedStatements {
     std::atomic<bool> are_some{false};
     std::mutex mutex;

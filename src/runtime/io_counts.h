@@ -8,12 +8,12 @@
 
 namespace aerolith {
 
-/// Who asks the kernel, and of which files.
+/// The component on whose behalf a file system call is made.
 enum class IoSource : std::uint8_t {
-    kRows,    ///< statements and the applying of commits, of RocksDB's
-    kUpkeep,  ///< its flushes and compactions
+    kRows,  ///< RocksDB, for statements and applying commits
+    kUpkeep,  ///< RocksDB flushes and compactions
     kLog,
-    kTemporary,  ///< sorts and hashes that do not fit
+    kTemporary,  ///< sorts and hash tables that spill to disk
 };
 enum class IoOperation : std::uint8_t { kRead, kWrite, kSync };
 
@@ -34,12 +34,12 @@ struct IoCounts {
     std::array<std::array<IoCount, 3>, 4> all;
 };
 
-/// Of this process, since it began.
+/// Returns the process-wide counters since startup.
 IoCount& io_count(IoSource source, IoOperation operation);
-/// A call that the calling thread has made: for the process, and for the statement that it works for.
+/// Records one system call in the process-wide counters and in any StatementIo of the calling thread's statement.
 void count_io(IoSource source, IoOperation operation, std::uint64_t bytes, std::int64_t nanos);
 
-/// Counts the calls of the statement that the calling thread works for, on all threads, while it lives.
+/// Counts, for its lifetime, the I/O that all threads perform for the statement that constructed it.
 class StatementIo {
   public:
     StatementIo();
@@ -50,7 +50,7 @@ class StatementIo {
     IoCounts counts;
 };
 
-/// Gives what `call` gives.
+/// Runs `call`, records it and its duration with count_io(), and returns its result.
 auto counted_io(IoSource source, IoOperation operation, std::uint64_t bytes, const auto& call) {
     const std::int64_t begin = system_clock().monotonic_nanos();
     auto result = call();

@@ -14,7 +14,7 @@ namespace aerolith {
 IoExecutor::IoExecutor(std::string name, std::chrono::microseconds poll)
     : keep_running_(io_.get_executor()),
       name_(std::move(name)),
-      // With one core, polling keeps those away who could make the work.
+      // On a single core, polling would delay the threads that produce the work.
       poll_(poll),
       alarm_(io_) {}
 
@@ -59,7 +59,7 @@ bool IoExecutor::look() {
 }
 
 void IoExecutor::run(Runner& runner) {
-    // A write to a socket that its peer has closed says so by its result.
+    // Block SIGPIPE: a write to a socket that the peer has closed reports the error in its result.
     sigset_t broken_pipe;
     sigemptyset(&broken_pipe);
     sigaddset(&broken_pipe, SIGPIPE);

@@ -14,17 +14,17 @@
 
 namespace aerolith {
 
-/// A loop with its io_context: waits for sockets, runs the fibers of their connections. One thread
-/// runs it; when a fiber computes for long (Fiber::leave_loop) another one goes on with it.
-/// Everything but post() is called by the loop itself. What starts or resumes a fiber in it does
-/// nothing of the loop's afterwards: the loop may be another thread's by then.
+/// An Asio event loop that waits for sockets and runs the fibers of their connections. One thread runs the loop at a
+/// time; if a fiber computes for long (Fiber::leave_loop), a new thread takes it over.
+/// Only post() is thread-safe; other operations must be called from the loop. A handler that starts or resumes a fiber
+/// must not access the loop's state afterwards, because another thread may own the loop by then.
 class IoExecutor : public FiberExecutor {
   public:
-    /// `poll`: how long to look for work after the last one before sleeping.
+    /// `poll` is how long the idle loop busy-polls for work before it sleeps.
     IoExecutor(std::string name, std::chrono::microseconds poll);
     ~IoExecutor() override;
     void start();
-    /// Runs nothing further and joins.
+    /// Stops the loop without running pending tasks, and joins its threads.
     void stop();
 
     void post(std::function<void()> task) override;
@@ -37,8 +37,8 @@ class IoExecutor : public FiberExecutor {
     /// See SpinPolicy::spin_until(). The event loop runs nothing else meanwhile.
     bool poll_for(const std::function<bool()>& has_come);
 
-    /// Replaces the thread that runs the loop if its fiber computes, and did at the last look. Gives
-    /// whether anything moves. For LoopWatch.
+    /// Hands the loop to a new thread if the same fiber has been computing since the previous call. Returns whether the
+    /// loop has been active. Called periodically by LoopWatch.
     bool look();
 
   private:
@@ -56,20 +56,21 @@ class IoExecutor : public FiberExecutor {
     void arm_timer();
     void run_due_timers();
 
-    // 1 would keep what a handler posts from other threads until it returns.
+    // With a concurrency hint of 1, tasks posted by a handler would be invisible to other threads until it returns.
     boost::asio::io_context io_{2};
     boost::asio::executor_work_guard<boost::asio::io_context::executor_type> keep_running_;
     std::string name_;
     std::chrono::nanoseconds poll_;
-    SpinPolicy direct_spin_{poll_};  // of poll_for()
-    // One timer of Asio's for all of ours: most are cancelled long before they are due.
+    SpinPolicy direct_spin_{poll_};  // used by poll_for()
+    // All timers share one Asio timer, because most are cancelled long before they expire.
     boost::asio::steady_timer alarm_;
     std::int64_t alarm_at_ = INT64_MAX;
     std::map<TimerKey, std::function<void()>> timers_;
     std::unordered_map<TimerId, std::int64_t> timer_due_;
     TimerId next_timer_ = 1;
 
-    std::list<Runner> runners_;  // the last has the loop; the watch's, once started
+    // The last one runs the loop. After start(), LoopWatch modifies this list.
+    std::list<Runner> runners_;
     std::uint64_t last_turn_ = 0;
     bool was_away_ = false;
 };

@@ -4,6 +4,7 @@
 
 namespace aerolith {
 
+/// Returns the name of `state` shown to users. An unknown state is shown as "failed".
 inline std::string_view name_of(JobState state) {
     constexpr std::string_view kNames[] = {"running", "done",       "failed",
                                            "paused",  "cancelling", "cancelled"};

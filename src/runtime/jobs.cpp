@@ -20,7 +20,7 @@ Jobs& jobs() {
 }
 
 Job::~Job() {
-    if (jobs_) finish(Error(SqlState::kInternalError, "it was given up"));
+    if (jobs_) finish(Error(SqlState::kInternalError, "job was abandoned before it finished"));
 }
 
 JobRecord Job::record() const {
@@ -63,7 +63,7 @@ Job Jobs::begin(std::string kind, std::string target, std::uint64_t total) {
     record.target = std::move(target);
     record.started = current_clock().wall_micros();
     record.total = total;
-    // Nobody is asked for it, and yet no other node has it, nor an earlier process of this one.
+    // The timestamp and node ID make the number unique across nodes and restarts without coordination.
     constexpr std::uint64_t kNodes = 1000;
     last_ = std::max(last_ + 1, record.started / 1000);
     const std::uint64_t number = static_cast<std::uint64_t>(last_) * kNodes + node_ % kNodes;

@@ -26,16 +26,18 @@ enum class JobState : std::uint8_t {
     kCancelled = 6
 };
 
-/// Work that takes a while, as operators see it. Times are microseconds of Unix, 0: none.
+/// The status of a long-running operation, as shown to operators. Times are microseconds since the Unix epoch, or 0 if
+/// not set.
 struct JobRecord {
-    std::uint64_t number = 0;  ///< of the cluster; later jobs have greater ones
+    std::uint64_t number = 0;  ///< Cluster-wide job ID. Later jobs have higher IDs.
     std::string kind, target;
     JobState state = JobState::kRunning;
     std::int64_t started = 0, finished = 0;
     std::uint64_t done = 0;
-    std::uint64_t total = 0;  ///< 0: nobody knows
+    std::uint64_t total = 0;  ///< 0 if unknown
     std::string error;
 
+    /// Sets the finish time, and sets the final state and error message from `outcome`.
     void end(const Status& outcome);
     bool has_ended() const {
         return state == JobState::kDone || state == JobState::kFailed ||
@@ -49,7 +51,7 @@ struct JobRecord {
 
 class Jobs;
 
-/// A job that runs; one that ends without finish() has failed. One thread at a time.
+/// A handle to a running job. Destroying it without finish() marks the job as failed. Not thread-safe.
 class Job {
   public:
     Job(Job&& other) noexcept
@@ -57,10 +59,13 @@ class Job {
     ~Job();
 
     JobRecord record() const;
-    /// What Jobs::cancel() cancels. REQUIRES: it outlives the job's finish.
+    /// Registers the token that Jobs::cancel() cancels.
+    /// REQUIRES: `cancel` stays valid until the job has finished.
     void stop_by(CancelToken& cancel);
-    /// Lets Jobs::steer() change its state, which it has to obey. `told` runs on any thread, and must not call here.
+    /// Registers the callback through which Jobs::steer() requests a new state, which the job must obey. `told` may run
+    /// on any thread and must not call Job or Jobs.
     void steer_by(std::function<void(JobState)> told);
+    /// Adds `by` to the units of work done, and raises a known total if necessary.
     void advance(std::uint64_t by = 1);
     void progress(std::uint64_t done, std::uint64_t total);
     void finish(const Status& outcome = {});
@@ -73,20 +78,23 @@ class Job {
     std::uint64_t number_;
 };
 
-/// Those that run and the last that have ended. Thread-safe.
+/// A registry of the running jobs and the most recently finished ones. Thread-safe.
 class Jobs {
   public:
+    /// Registers a new running job. `total` is the amount of work, or 0 if unknown.
     Job begin(std::string kind, std::string target, std::uint64_t total = 0);
-    /// One that has run before, here or elsewhere. REQUIRES: !is_running()
+    /// Registers a job that ran earlier, on this node or another, under its existing number.
+    /// REQUIRES: !is_running(record.number).
     Job resume(JobRecord record);
     bool is_running(std::uint64_t number) const;
-    /// False: it does not run here, or cannot be stopped.
+    /// Cancels the job's token. Returns false if the job is not running on this node or has no token.
     bool cancel(std::uint64_t number);
-    /// To kPaused, kRunning or kCancelling. False: it does not run here, or cannot be steered.
+    /// Requests that the job change to kPaused, kRunning or kCancelling. Returns false if the job is not running on
+    /// this node or has not called steer_by().
     bool steer(std::uint64_t number, JobState state);
-    /// Of this process in its cluster.
+    /// Sets this node's ID, which is part of every new job number.
     void set_node(std::uint64_t node);
-    /// The oldest first.
+    /// Returns the running and recently finished jobs, oldest first.
     std::vector<JobRecord> list() const;
 
   private:
@@ -103,15 +111,15 @@ class Jobs {
 
     mutable std::mutex mutex_;
     std::uint64_t node_ = 1;
-    std::int64_t last_ = 0;  // the millisecond in the last number
+    std::int64_t last_ = 0;  // timestamp in the last job number, in ms
     std::map<std::uint64_t, Running> running_;
     std::deque<JobRecord> ended_;
 };
 
-/// Of this process; they are forgotten with it. See jobs/lasting_job.h for those that are not.
+/// Returns the process-wide registry, which does not survive a restart. See jobs/lasting_job.h for durable jobs.
 Jobs& jobs();
 
-/// `work` as a job: it gets it, and its result says how the job ended.
+/// Runs `work(job)` as a new job and returns its result, which also determines the job's final state.
 template <class Work>
 auto run_as_job(std::string kind, std::string target, Work work)
     -> decltype(work(std::declval<Job&>())) {
@@ -121,7 +129,7 @@ auto run_as_job(std::string kind, std::string target, Work work)
     return result;
 }
 
-/// The same for work that ends when the token is cancelled, which CANCEL JOB then does.
+/// Like the overload above, and lets CANCEL JOB stop the work by cancelling `cancel`.
 template <class Work>
 auto run_as_job(std::string kind, std::string target, CancelToken& cancel, Work work) {
     return run_as_job(std::move(kind), std::move(target), [&](Job& job) {

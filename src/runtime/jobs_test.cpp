@@ -22,7 +22,7 @@ TEST_SUITE("jobs") {
         CHECK(all[0].total == 10);
         CHECK(all[0].finished == 0);
         CHECK(all[1].state == JobState::kFailed);
-        CHECK(all[1].error == "it was given up");
+        CHECK(all[1].error == "job was abandoned before it finished");
         CHECK(all[1].total == 2);
         one.finish();
         all = jobs.list();

@@ -5,14 +5,15 @@
 
 namespace aerolith {
 
-/// The seat of the thread that runs an executor's loop. A fiber that computes gets up, and another
-/// thread may take its place; whoever sits uses what is the loop's.
+/// Tracks whether a thread owns an executor's event loop. The thread releases the loop while its fiber computes, and
+/// another thread may then take over. Only the owner may access the loop's state. Thread-safe.
 class LoopSeat {
   public:
+    /// Releases the loop, allowing a takeover.
     void leave() { change(kSitting, kAway); }
-    /// false: the place was taken.
+    /// Reclaims the loop. Returns false if another thread has taken it over.
     bool return_to() { return change(kAway, kSitting) || state_.load() == kSitting; }
-    /// false: nobody is away.
+    /// Claims the loop for another thread. Returns false unless the owner has released it.
     bool take() { return change(kAway, kTaken); }
 
     bool is_away() const { return state_.load(std::memory_order_relaxed) == kAway; }

@@ -33,7 +33,7 @@ void LoopWatch::remove(IoExecutor& loop) {
 }
 
 void LoopWatch::run() {
-    // A thread that wakes up costs others some 10 us.
+    // Each wakeup costs other threads about 10 us, so check less often when the loops are idle.
     constexpr std::chrono::milliseconds kOften{10}, kSeldom{50};
     constexpr int kQuiet = 20;
     int quiet = 0;

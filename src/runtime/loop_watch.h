@@ -9,12 +9,12 @@ namespace aerolith {
 
 class IoExecutor;
 
-/// The one thread that looks now and then whether a loop waits for a fiber that computes, and has
-/// somebody else go on with it (IoExecutor::look()).
+/// A process-wide watchdog thread. It periodically calls IoExecutor::look(), which hands an event loop to a new thread
+/// if a CPU-bound fiber is blocking it.
 class LoopWatch {
   public:
     static void add(IoExecutor& loop);
-    /// When it returns nobody looks at the loop any more.
+    /// Unregisters `loop`. The watchdog does not access it after this returns.
     static void remove(IoExecutor& loop);
 
   private:

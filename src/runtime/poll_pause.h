@@ -5,13 +5,16 @@
 
 namespace aerolith {
 
-/// When a thread that looks for work had better sleep. One that sleeps gets a core as soon as work comes; one that polls has
-/// offered its own, and where cores are short it gets that back only after another's whole slice. Times are monotonic nanoseconds.
+/// Suspends busy-polling while the CPUs are oversubscribed. A sleeping thread is scheduled as soon as work arrives,
+/// whereas a polling thread that has yielded must wait for another thread's whole time slice. Times are monotonic
+/// nanoseconds.
 class PollPause {
   public:
+    /// Returns whether the thread should sleep instead of polling.
     bool holds(std::int64_t now) const { return now < until_; }
 
-    /// A single late return means little: virtual machines stand still now and then.
+    /// Records the duration of a yield. Only repeated slow yields suspend polling, because virtual machines stall
+    /// occasionally.
     void note_yield(std::int64_t began, std::int64_t ended) {
         const std::int64_t lost = ended - began;
         if (lost < kShortestSlice) return;

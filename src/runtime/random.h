@@ -9,14 +9,14 @@ class Random {
   public:
     virtual ~Random() = default;
     virtual std::uint64_t next() = 0;
-    /// Uniform in [0, bound); bound > 0.
+    /// Returns a uniformly distributed number in [0, bound). REQUIRES: bound > 0.
     std::uint64_t below(std::uint64_t bound);
 };
 
-/// Seeded by the operating system; fit for salts, not for keys of cryptography.
+/// Returns the generator backed by the operating system. Suitable for salts, but not for cryptographic keys.
 Random& system_random();
 
-/// The same words for the same seed. Not thread-safe.
+/// A deterministic generator (SplitMix64): equal seeds produce equal sequences. Not thread-safe.
 class SeededRandom final : public Random {
   public:
     explicit SeededRandom(std::uint64_t seed) : state_(seed) {}

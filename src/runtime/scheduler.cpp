@@ -32,7 +32,7 @@ class ThreadService final : public Service {
     void wake() override {
         has_work_.store(true);
         if (!asleep_.load()) return;
-        { std::lock_guard lock(mutex_); }  // it is not just about to wait
+        { std::lock_guard lock(mutex_); }  // avoids a lost wakeup
         signal_.notify_one();
     }
 

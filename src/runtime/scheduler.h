@@ -10,23 +10,23 @@
 
 namespace aerolith {
 
-using TimerId = std::uint64_t;  // 0 is never handed out
+using TimerId = std::uint64_t;  // 0 is never a valid ID
 
-/// Runs tasks, and with them fibers. The wire has one per io thread over its io_context, WorkerPool
-/// is one with several threads, the simulator has one for everything.
+/// Runs tasks and fibers. The wire protocol server has one executor per I/O thread, WorkerPool is a multi-threaded one,
+/// and the simulator uses a single one for everything.
 class FiberExecutor {
   public:
     virtual ~FiberExecutor() = default;
-    /// Thread-safe. Tasks posted by one thread run in order on executors with one thread.
+    /// Queues `task`. A single-threaded executor runs the tasks posted by one thread in order. Thread-safe.
     virtual void post(std::function<void()> task) = 0;
-    /// Called on a thread of this executor (that is, by a fiber or task that runs on it).
+    /// Runs `task` after `delay`. Must be called from a fiber or task that runs on this executor.
     virtual TimerId schedule_after(std::chrono::nanoseconds delay, std::function<void()> task) = 0;
-    /// Same rule. When it returns, the timer's task has run completely or never will. Unknown ids
-    /// are ignored.
+    /// Cancels a timer. On return, its task has either completed or will never run. Ignores unknown IDs. Must be called
+    /// from a fiber or task that runs on this executor.
     virtual void cancel_timer(TimerId id) = 0;
     virtual Clock& clock() = 0;
-    /// Whether it has lately worked for one client alone: to block it briefly should delay no other.
-    /// Thread-safe.
+    /// Returns whether the executor has recently served only one client, so that blocking it briefly should not delay
+    /// any other. Thread-safe.
     virtual bool has_one_client() const { return false; }
 };
 
@@ -35,23 +35,25 @@ class FiberExecutor {
 class Service {
   public:
     virtual ~Service() = default;
-    /// There is work: step() will be called. Thread-safe and cheap when the service is awake.
+    /// Signals that there is work, so that the service's `step` function is called. Thread-safe, and cheap if the
+    /// service is already awake.
     virtual void wake() = 0;
 };
 
 struct ServiceOptions {
     std::string name;
-    /// How long to look for work after the last one before sleeping.
+    /// How long the idle service busy-polls for work before it sleeps.
     std::chrono::microseconds poll{0};
-    /// step() is also called this long after the last call without a wake; 0 is never.
+    /// If nonzero, `step` is also called at this interval without a wake().
     std::chrono::milliseconds every{0};
 };
 
-/// Starts services: on threads of their own here, on the simulator's one thread there.
+/// Starts services. The server gives each its own thread; the simulator runs all of them on its single thread.
 class Scheduler {
   public:
     virtual ~Scheduler() = default;
-    /// `step` does the work at hand and returns whether it found any.
+    /// Starts a service. `step` performs the pending work and returns whether there was any; it is called until it
+    /// returns false.
     virtual std::unique_ptr<Service> start_service(ServiceOptions options,
                                                    std::function<bool()> step) = 0;
 };
@@ -61,7 +63,7 @@ Scheduler& thread_scheduler();
 class Disk;
 class Random;
 
-/// What a node needs of the world.
+/// A node's interfaces to its environment. The simulator replaces all of them.
 struct Runtime {
     Clock& clock;
     Random& random;

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Fails when half of the fiber's stack is used. The binder asks at every level of a query, so that
-/// what works on its tree later, with smaller frames, has room. Off a fiber there is no bound.
+/// Fails with 54001 if more than half of the fiber's stack is in use. The binder calls this at every nesting level,
+/// which leaves enough stack for later passes over the tree, whose frames are smaller. Always succeeds outside a fiber.
 Status check_stack_depth();
 
 }  // namespace aerolith

@@ -35,7 +35,7 @@ TempFile::~TempFile() {
     space_.written_bytes_ += static_cast<std::int64_t>(size_);
     ++space_.written_files_;
     file_.reset();
-    // A file that stays behind is removed at the next start.
+    // If this fails, the file is removed at the next server start.
     space_.directory_.disk_.remove(path_).ok();
 }
 

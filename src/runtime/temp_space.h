@@ -10,11 +10,11 @@
 
 namespace aerolith {
 
-/// The folder of a node's temporary files. Thread-safe.
+/// The directory for a node's temporary files. Thread-safe.
 class TempDirectory {
   public:
     TempDirectory(Disk& disk, std::string path) : disk_(disk), path_(std::move(path)) {}
-    /// Makes the folder and empties it of what a crash left.
+    /// Creates the directory and removes any files left by a crash.
     Status prepare();
 
   private:
@@ -27,23 +27,24 @@ class TempDirectory {
 
 class TempFile;
 
-/// The temporary files of one session, within its temp_file_limit. Thread-safe; outlives its files.
+/// Creates the temporary files of one session and enforces its temp_file_limit. Must outlive its files. Thread-safe.
 class TempSpace {
   public:
     explicit TempSpace(TempDirectory& directory) : directory_(directory) {}
 
     Result<std::shared_ptr<TempFile>> create();
-    /// In kB; negative: no limit.
+    /// Sets the limit on the total size of the files, in kB. A negative value means no limit.
     void set_limit(std::int64_t kilobytes) {
         limit_kilobytes_.store(kilobytes, std::memory_order_relaxed);
     }
     std::int64_t limit() const { return limit_kilobytes_.load(std::memory_order_relaxed); }
+    /// Returns the total size of the existing files, in bytes.
     std::uint64_t used() const { return used_.load(std::memory_order_relaxed); }
 
     struct Written {
         std::int64_t files = 0, bytes = 0;
     };
-    /// Since the last call.
+    /// Returns the number and size of the files deleted since the previous call, and resets both counters.
     Written take_written();
 
   private:
@@ -56,8 +57,7 @@ class TempSpace {
     std::atomic<std::int64_t> written_files_{0}, written_bytes_{0};
 };
 
-/// A file that is appended to and read back at will; it is gone when its last holder is. One thread
-/// appends.
+/// An append-only temporary file with random-access reads. The destructor deletes the file. Only one thread may append.
 class TempFile {
   public:
     TempFile(TempSpace& space, std::unique_ptr<File> file, std::string path)
@@ -66,8 +66,9 @@ class TempFile {
     TempFile(const TempFile&) = delete;
     TempFile& operator=(const TempFile&) = delete;
 
-    /// The place it got.
+    /// Appends `bytes` and returns their offset. Fails with 53400 if temp_file_limit would be exceeded.
     Result<std::uint64_t> append(std::string_view bytes);
+    /// Reads exactly `size` bytes at `offset` into `out`. Fails with kIoError on a short read.
     Status read(std::uint64_t offset, std::size_t size, std::string& out);
     std::uint64_t bytes() const { return size_; }
 

@@ -13,20 +13,22 @@
 
 namespace aerolith {
 
-/// Names a span of a trace (W3C Trace Context); all zeros: none.
+/// Identifies a span of a trace (W3C Trace Context). All zeros means that there is no span.
 struct TraceContext {
     std::uint64_t trace_high = 0, trace_low = 0, span = 0;
 
-    /// "00-<trace>-<span>-01". None: it is malformed, or its trace is not sampled.
+    /// Parses a traceparent value, "00-<trace>-<span>-01". Returns an empty context if the value is malformed or the
+    /// trace is not sampled.
     static TraceContext of_traceparent(std::string_view text);
-    /// Of a statement's comment as sqlcommenter writes it: /*traceparent='...'*/
+    /// Extracts the context from a sqlcommenter comment in `sql`: /*traceparent='...'*/. Returns an empty context if
+    /// there is none.
     static TraceContext in_comment(std::string_view sql);
 
     explicit operator bool() const { return span != 0; }
     void fields(auto& archive) { archive(trace_high, trace_low, span); }
 };
 
-/// As OpenTelemetry has it.
+/// The data of one span, following the OpenTelemetry data model.
 struct SpanRecord {
     enum class Kind : std::uint8_t { kInternal = 1, kServer = 2 };
     using Attribute = std::pair<const char*, std::variant<std::string, std::int64_t>>;
@@ -35,19 +37,21 @@ struct SpanRecord {
     std::uint64_t parent = 0;
     std::string name;
     Kind kind = Kind::kInternal;
-    std::int64_t begin = 0, end = 0;  ///< microseconds of Unix
+    std::int64_t begin = 0, end = 0;  ///< microseconds since the Unix epoch
     std::vector<Attribute> attributes;
     bool has_failed = false;
 };
 
-/// The spans that have ended and wait to be sent; bounded. Thread-safe.
+/// A bounded queue of finished spans that are waiting to be exported. Thread-safe.
 class SpanQueue {
   public:
-    /// It begins off: no span is recorded.
+    /// Enables or disables the recording of spans. Initially disabled.
     void turn(bool on);
     bool is_on() const { return is_on_.load(std::memory_order_relaxed); }
-    /// Allocates nothing: a statement that is being ended can call it.
+    /// Queues `span`, or counts it as lost if the queue is full. Does not allocate, so it is safe to call while a
+    /// statement is being aborted.
     void add(SpanRecord span);
+    /// Removes and returns all queued spans.
     std::vector<SpanRecord> take();
     void count_lost(std::size_t spans) { lost_ += spans; }
     std::uint64_t lost() const { return lost_; }
@@ -61,10 +65,10 @@ class SpanQueue {
     std::vector<SpanRecord> spans_;
 };
 
-/// Of this process.
+/// Returns the process-wide span queue.
 SpanQueue& spans();
 
-/// Lasts as long as it lives. Without a parent, or while the queue is off, it is nothing.
+/// Records a span that covers the lifetime of this object. Does nothing if `parent` is empty or tracing is disabled.
 class Span {
   public:
     Span(TraceContext parent, std::string_view name,
@@ -75,11 +79,12 @@ class Span {
         if (record_) end();
     }
 
-    /// Null: it is nothing.
+    /// Returns the span's data, or nullptr if the span is not being recorded.
     SpanRecord* record() { return record_.get(); }
-    /// For its children.
+    /// Returns the parent context for child spans, which is empty if the span is not being recorded.
     TraceContext context() const { return record_ ? record_->context : TraceContext(); }
-    /// Only the SQLSTATE is told: a message may quote data.
+    /// Marks the span as failed if `result` is an error. Records only the SQLSTATE, because the message may contain
+    /// user data.
     void note_outcome(const auto& result) {
         if (record_ && !result.ok()) fail(result.error().state());
     }

@@ -9,9 +9,9 @@
 
 namespace aerolith {
 
-/// One wait in progress, on the waiter's stack. It leaves only when no source can touch it any
-/// more: the token calls it under its lock, a timer on the waiter's own thread, and the event says
-/// when it has finished.
+/// A wait in progress, stored on the waiter's stack. run() returns only when no wakeup source can access the node any
+/// more: the token wakes it under the token's lock, a timer fires on the waiter's own executor, and the event sets
+/// `event_finished_` when it is done.
 class WaitNode {
   public:
     explicit WaitNode(CancelToken* cancel) : fiber_(Fiber::current()), cancel_(cancel) {}
@@ -107,7 +107,7 @@ class WaitNode {
     WaitNode* previous_ = nullptr;
     std::atomic<unsigned> causes_{0};
     std::atomic<bool> event_finished_{false};
-    std::mutex mutex_;  // off a fiber only
+    std::mutex mutex_;  // used only outside a fiber
     std::condition_variable signal_;
 };
 
@@ -161,7 +161,7 @@ Error CancelToken::error() const {
     }
     if (refuses_memory())
         return Error(SqlState::kOutOfMemory, "out of memory")
-            .detail("The server is short of memory, and this statement had most of it.");
+            .detail("The server is low on memory, and this statement was the largest consumer.");
     return Error(SqlState::kQueryCanceled, "canceling statement due to user request");
 }
 

@@ -13,8 +13,8 @@ namespace aerolith {
 
 class WaitNode;
 
-/// Something that happens once. set() from any thread; at most one waiter at a time.
-/// The waiter may destroy the event as soon as wait() has returned kReady.
+/// A one-shot notification. Any thread may call set(); there can be at most one waiter at a time. The waiter may
+/// destroy the event as soon as wait() has returned kReady.
 class Event {
   public:
     Event() = default;
@@ -23,7 +23,8 @@ class Event {
 
     void set();
     bool is_set() const { return state_.load(std::memory_order_acquire) == kSet; }
-    /// Back to unset, for reuse by its owner. REQUIRES: nobody waits and no set() is under way.
+    /// Clears the event so that its owner can reuse it.
+    /// REQUIRES: there is no waiter and no concurrent set().
     void reset() { state_.store(0, std::memory_order_relaxed); }
 
   private:
@@ -32,8 +33,8 @@ class Event {
     std::atomic<std::uintptr_t> state_{0};  // 0, kSet, or the WaitNode that waits
 };
 
-/// Why a statement has to stop. Later ones outrank earlier ones; from kIdleInTransactionTimeout on
-/// the session ends (severity FATAL).
+/// Why a statement is cancelled. A later enumerator takes precedence over an earlier one. kIdleInTransactionTimeout and
+/// later reasons also terminate the session (severity FATAL).
 enum class CancelReason : std::uint8_t {
     kNone,
     kUserRequest,
@@ -43,25 +44,27 @@ enum class CancelReason : std::uint8_t {
     kShutdown
 };
 
-/// One per session, set from any thread. Work checks it at batch boundaries, waits end at once.
+/// The cancellation state of a session. Any thread may cancel it. Running work checks it between batches, and waits are
+/// interrupted immediately.
 class CancelToken final : public StopRequest {
   public:
     CancelToken() = default;
     CancelToken(const CancelToken&) = delete;
     CancelToken& operator=(const CancelToken&) = delete;
 
+    /// Cancels the statement and wakes all waiters, unless an equal or higher reason is already set.
     void cancel(CancelReason reason);
-    /// As by a user, but the client hears that its statement had most of the memory that the server
-    /// is short of: 53200.
+    /// Cancels like kUserRequest, but with error 53200: the server is low on memory and this statement is the largest
+    /// consumer.
     void refuse_memory();
     bool refuses_memory() const { return refuses_memory_.load(std::memory_order_relaxed); }
-    /// A new statement starts: forgets what ended the last one, keeps what ends the session.
+    /// Resets the token for a new statement. Reasons that terminate the session are kept.
     void clear_statement();
     CancelReason reason() const { return reason_.load(std::memory_order_acquire); }
-    /// Called whenever the reason changes, by the thread that cancels and under the token's lock:
-    /// an idle connection hears of its end by it. nullptr takes it away.
+    /// Sets a callback that runs whenever cancel() changes the reason, on the cancelling thread and under the token's
+    /// lock. This is how an idle connection learns that it is terminated. nullptr removes the callback.
     void set_listener(std::function<void()> listener);
-    /// PostgreSQL's error for the reason.
+    /// Returns PostgreSQL's error for the cancellation reason, or OK if the token is not cancelled.
     Status check() const {
         if (!is_cancelled()) [[likely]]
             return {};
@@ -79,11 +82,12 @@ class CancelToken final : public StopRequest {
 
 enum class WaitResult : std::uint8_t { kReady, kTimeout, kCancelled };
 
-/// The one way to wait: parks the calling fiber, or blocks the thread when called off a fiber.
-/// A set event wins over a passed deadline, a deadline over a cancellation only when it came first.
+/// Waits until `event` is set, `deadline` passes or `cancel` is cancelled. Parks the calling fiber, or blocks the
+/// thread outside a fiber; all waiting should use this function. A set event takes precedence over both other results,
+/// and a timeout takes precedence over a cancellation only if it came first.
 WaitResult wait(Event& event, Deadline deadline = Deadline::never(), CancelToken* cancel = nullptr);
 
-/// Waits that nothing may interrupt (a commit that is already in the log).
+/// Waits for `event` without a timeout or cancellation, for example for a commit that is already in the log.
 void wait_uninterrupted(Event& event);
 
 }  // namespace aerolith

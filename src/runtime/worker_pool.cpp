@@ -85,8 +85,8 @@ void WorkerPool::cancel_timer(TimerId id) {
     timer_due_.erase(found);
 }
 
-// Tasks of timers run under the lock, so that cancel_timer() returns only after one under way: they
-// are short (they wake a fiber) and schedule nothing.
+// Timer tasks run under the lock, so that cancel_timer() waits for one that is running. This is safe because they are
+// short (they wake a fiber) and do not schedule timers.
 void WorkerPool::run_timers() {
     std::unique_lock lock(timer_mutex_);
     while (!timers_stopping_) {

@@ -12,12 +12,12 @@
 
 namespace aerolith {
 
-/// Threads for long or blocking work. Also a FiberExecutor: a fiber that has used its slice moves
-/// here.
+/// A thread pool for long-running or blocking work. It is also the FiberExecutor to which a fiber moves after it has
+/// used up its time slice.
 class WorkerPool final : public FiberExecutor {
   public:
     WorkerPool(const std::string& name, std::size_t threads);
-    /// Runs what is queued, then joins.
+    /// Runs the queued tasks, then joins the threads.
     ~WorkerPool() override;
 
     void post(std::function<void()> task) override;
@@ -25,11 +25,10 @@ class WorkerPool final : public FiberExecutor {
     void cancel_timer(TimerId id) override;
     Clock& clock() override { return system_clock(); }
 
-    /// One thread more when no task has been begun since the last call though some wait: the others
-    /// compute in code that does not look up.
+    /// Adds a thread if tasks are queued but none has started since the previous call, which means that all threads are
+    /// busy in code that does not yield.
     void relieve();
-    /// Runs the task on the pool and waits for it: for blocking calls made by a fiber of an io
-    /// thread.
+    /// Runs `task` on the pool and waits for it. Lets a fiber on an I/O thread make a blocking call.
     void run_and_wait(const std::function<void()>& task);
 
   private:
@@ -45,7 +44,8 @@ class WorkerPool final : public FiberExecutor {
     bool stopping_ = false;
     std::string name_;
     std::vector<std::thread> threads_;
-    std::uint64_t begun_ = 0, begun_before_ = 0;  // tasks, now and at the last relieve()
+    // Number of tasks started, now and at the last relieve().
+    std::uint64_t begun_ = 0, begun_before_ = 0;
 
     std::mutex timer_mutex_;
     std::condition_variable timer_wake_;

@@ -2,8 +2,8 @@
 
 namespace aerolith {
 
-/// Set while a fiber that has yielded is posted again, which is the last that its task does: the
-/// thread is about to be free for it. Waking another would move the fiber from core to core.
+/// True while a fiber that has yielded is being re-posted to its executor. The current thread is about to become free
+/// to run it, so the executor need not wake another thread, which would move the fiber between cores.
 inline thread_local bool is_yielding = false;
 
 }  // namespace aerolith

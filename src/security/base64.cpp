@@ -24,7 +24,7 @@ std::optional<std::string> base64_decode(std::string_view text) {
     while (padding < 2 && padding < text.size() && text[text.size() - 1 - padding] == '=')
         ++padding;
     bytes.resize(static_cast<std::size_t>(size) - padding);
-    // OpenSSL also takes spaces and loose padding bits.
+    // OpenSSL also accepts whitespace and nonzero padding bits, so check that the encoding is canonical.
     if (base64_encode(bytes) != text) return std::nullopt;
     return bytes;
 }

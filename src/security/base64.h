@@ -6,9 +6,9 @@
 
 namespace aerolith {
 
-/// Standard alphabet with padding, no line breaks.
+/// Returns `bytes` in base64 (RFC 4648) with the standard alphabet, with padding and without line breaks.
 std::string base64_encode(std::string_view bytes);
-/// nullopt unless `text` is exactly what base64_encode writes.
+/// Decodes base64. Returns nullopt unless `text` is exactly what base64_encode() would produce.
 std::optional<std::string> base64_decode(std::string_view text);
 
 }  // namespace aerolith

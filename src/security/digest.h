@@ -10,11 +10,13 @@ namespace aerolith {
 /// A SHA-256 hash.
 using Digest = std::array<std::uint8_t, 32>;
 
+/// Returns the SHA-256 hash of `bytes`.
 Digest digest_of(std::string_view bytes);
 
 inline std::string_view bytes_of(const Digest& digest) {
     return {reinterpret_cast<const char*>(digest.data()), digest.size()};
 }
+/// Returns `bytes` as lowercase hexadecimal digits.
 std::string to_hex(std::string_view bytes);
 
 }  // namespace aerolith

@@ -12,12 +12,12 @@ namespace aerolith {
 using PublicKey = std::array<std::uint8_t, 32>;
 using Ed25519Signature = std::array<std::uint8_t, 64>;
 
-/// A key that signs (RFC 8032). About 16 us per signature.
+/// An Ed25519 private key (RFC 8032). Signing takes about 16 microseconds. The destructor erases the key from memory.
 class SigningKey {
   public:
-    /// An Ed25519 private key in PEM form.
+    /// Parses an Ed25519 private key in PEM format. Fails with F0000 for any other input.
     static Result<SigningKey> from_pem(const std::string& pem);
-    /// For keys of tests.
+    /// Derives a key deterministically from `seed`. Tests use this to create keys.
     static SigningKey from_seed(const std::array<std::uint8_t, 32>& seed);
     ~SigningKey();
     SigningKey(const SigningKey&) = default;
@@ -32,10 +32,10 @@ class SigningKey {
     PublicKey public_key_{};
 };
 
-/// Of an Ed25519 key in PEM form, a public one or a private one.
+/// Returns the public key of a PEM-encoded Ed25519 key, which may be a public or a private key.
 Result<PublicKey> public_key_of(const std::string& pem);
 
-/// About 42 us.
+/// Returns true if `signature` is a valid signature of `bytes` under `key`. Takes about 42 microseconds.
 bool is_signed_by(const PublicKey& key, std::string_view bytes, const Ed25519Signature& signature);
 
 }  // namespace aerolith

@@ -7,11 +7,13 @@ namespace aerolith {
 
 inline constexpr std::size_t kSha256Bytes = 32;
 
+/// Returns the SHA-256 hash as 32 raw bytes.
 std::string sha256(std::string_view bytes);
+/// Returns the HMAC-SHA-256 of `bytes` as 32 raw bytes.
 std::string hmac_sha256(std::string_view key, std::string_view bytes);
-/// PBKDF2 with HMAC-SHA-256, one block.
+/// Derives a 32-byte key using PBKDF2 with HMAC-SHA-256.
 std::string pbkdf2_sha256(std::string_view password, std::string_view salt, int iterations);
-/// In time that does not depend on the content.
+/// Compares two strings in time that does not depend on their contents, to prevent timing attacks.
 bool equal_secrets(std::string_view left, std::string_view right);
 
 }  // namespace aerolith

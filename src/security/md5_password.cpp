@@ -25,7 +25,7 @@ std::string md5_password(std::string_view secret, std::string_view salt) {
 
 bool matches_password(std::string_view stored, std::string_view role, std::string_view password) {
     if (is_md5_password(stored)) return equal_secrets(stored, md5_password(password, role));
-    // Takes as long for a role without a password as for one with it.
+    // Verify against a mock if there is no password, so that timing does not reveal whether the role has one.
     const std::optional<ScramVerifier> verifier = ScramVerifier::parse(stored);
     return verify_password(verifier ? *verifier : ScramVerifier::mock(role, {}), password) &&
            verifier;

@@ -3,17 +3,17 @@
 #include <string>
 #include <string_view>
 
-/// Passwords in PostgreSQL's MD5 form, as dumps of older servers have them. The server never creates
-/// one. Thread-safe.
+/// Support for password hashes in PostgreSQL's MD5 format, which occur in dumps of older servers. The server never
+/// creates such a hash for a new password. Thread-safe.
 namespace aerolith {
 
 /// Returns whether the text is "md5" followed by 32 lowercase hexadecimal digits.
 bool is_md5_password(std::string_view text);
-/// Returns "md5" and the hash of both parts. For the stored form they are the password and the role's
-/// name; for a challenge, the digits of the stored form and the salt.
+/// Returns "md5" followed by the hexadecimal MD5 hash of `secret` + `salt`. For the stored form, pass the password and
+/// the role name. For an authentication challenge, pass the stored form's 32 digits and the challenge's salt.
 std::string md5_password(std::string_view secret, std::string_view salt);
-/// Returns whether a password in the clear matches a SCRAM verifier or an MD5 hash; false if
-/// `stored` is empty.
+/// Returns true if the cleartext `password` matches `stored`, which is a SCRAM verifier or an MD5 hash. Returns false
+/// if `stored` is empty.
 bool matches_password(std::string_view stored, std::string_view role, std::string_view password);
 
 }  // namespace aerolith

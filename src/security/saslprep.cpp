@@ -35,7 +35,7 @@ std::string saslprep(std::string_view password) {
     u_strFromUTF8(source.data(), static_cast<std::int32_t>(source.size()), &size, password.data(),
                   static_cast<std::int32_t>(password.size()), &code);
     if (U_FAILURE(code)) return unchanged;
-    // Compatibility forms may be up to 18 times as long.
+    // NFKC normalization can expand a string by a factor of up to 18.
     std::vector<UChar> prepared(static_cast<std::size_t>(size) * 18 + 1);
     std::int32_t length =
         usprep_prepare(profile.get(), source.data(), size, prepared.data(),

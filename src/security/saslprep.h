@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// The form of a password that SCRAM computes with (RFC 4013). What the profile refuses, invalid
-/// UTF-8 included, stays as it is, as PostgreSQL and its clients do.
+/// Normalizes a password for SCRAM using SASLprep (RFC 4013). Like PostgreSQL and its clients, returns the password
+/// unchanged if SASLprep rejects it or it is not valid UTF-8.
 std::string saslprep(std::string_view password);
 
 }  // namespace aerolith

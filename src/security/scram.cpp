@@ -26,7 +26,7 @@ std::string exclusive_or(std::string_view left, std::string_view right) {
     return out;
 }
 
-/// Takes "x=value" up to the next comma off the front.
+/// Removes the leading attribute "<name>=value" and its trailing comma from `text`, and returns the value.
 Result<std::string_view> take_attribute(std::string_view& text, char name) {
     if (text.size() < 2 || text[0] != name || text[1] != '=') {
         return malformed(fmt::format("Attribute \"{}\" expected.", name));
@@ -119,8 +119,8 @@ Status ScramServer::accept_binding_flag(std::string_view flag) {
     }
     if (flag == "n") return {};
     if (flag == "y") {
-        // The client supports binding and believes that we do not: someone in the middle hid our
-        // offer.
+        // The client supports channel binding but believes that the server does not. If the server did offer it, a man
+        // in the middle removed the offer.
         if (options_.channel_binding.empty()) return {};
         return Error(SqlState::kInvalidAuthorizationSpecification,
                      "SCRAM channel binding negotiation error")

@@ -10,8 +10,8 @@ namespace aerolith {
 
 inline constexpr int kScramIterations = 4096;
 
-/// What the server keeps instead of a password (RFC 5803):
-/// SCRAM-SHA-256$<iterations>:<salt>$<StoredKey>:<ServerKey>, binary parts in base64.
+/// The SCRAM secret that the server stores instead of a password (RFC 5803). The text format is
+/// SCRAM-SHA-256$<iterations>:<salt>$<StoredKey>:<ServerKey>, with the binary fields in base64.
 struct ScramVerifier {
     int iterations = kScramIterations;
     std::string salt;
@@ -19,37 +19,40 @@ struct ScramVerifier {
     std::string server_key;
 
     std::string print() const;
-    /// nullopt: not a verifier (CREATE ROLE then takes the text for a password in the clear).
+    /// Parses the text format. Returns nullopt if `text` is not a verifier; CREATE ROLE then treats it as a cleartext
+    /// password.
     static std::optional<ScramVerifier> parse(std::string_view text);
     static ScramVerifier from_password(std::string_view password, std::string salt,
                                        int iterations = kScramIterations);
-    /// With a random salt.
+    /// Derives a verifier from `password` using a random salt.
     static ScramVerifier from_password(std::string_view password);
-    /// For a user that does not exist: looks alike on every attempt, matches no password.
+    /// Returns a fake verifier for a user that does not exist. It matches no password, and its salt is the same on
+    /// every attempt, so a client cannot detect that the user is missing.
     static ScramVerifier mock(std::string_view user, std::string_view server_secret);
 };
 
-/// True when the password is the verifier's.
+/// Returns true if `verifier` was derived from `password`.
 bool verify_password(const ScramVerifier& verifier, std::string_view password);
 
-/// The server's side of one SCRAM-SHA-256(-PLUS) exchange (RFC 5802, 7677). Malformed messages fail
-/// with kProtocolViolation; a wrong proof is not an error but `false` of accept_final().
+/// The server side of one SCRAM-SHA-256 or SCRAM-SHA-256-PLUS exchange (RFC 5802, RFC 7677). Malformed messages fail
+/// with kProtocolViolation. A wrong proof is not an error: accept_final() returns false.
 class ScramServer {
   public:
     struct Options {
         /// tls-server-end-point data of the TLS connection; empty without TLS.
         std::string channel_binding;
-        /// The mechanism the client chose: SCRAM-SHA-256-PLUS.
+        /// True if the client chose the mechanism SCRAM-SHA-256-PLUS.
         bool plus = false;
-        /// Random when empty.
+        /// The server's part of the nonce. If empty, a random one is generated.
         std::string nonce;
     };
     ScramServer(ScramVerifier verifier, Options options)
         : verifier_(std::move(verifier)), options_(std::move(options)) {}
 
-    /// client-first-message in, server-first-message out.
+    /// Processes the client-first-message and returns the server-first-message.
     Result<std::string> accept_first(std::string_view message);
-    /// client-final-message in; true: the proof is right, and final_message() goes to the client.
+    /// Processes the client-final-message. Returns true if the client's proof is correct; the caller must then send
+    /// final_message() to the client.
     Result<bool> accept_final(std::string_view message);
     std::string final_message() const;
 

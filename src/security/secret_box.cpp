@@ -27,7 +27,7 @@ Result<SecretBox> SecretBox::derive(std::string_view passphrase, std::string_vie
     if (sodium_init() < 0 || salt.size() != kSaltBytes ||
         crypto_pwhash(output_of(key), key.size(), passphrase.data(), passphrase.size(),
                       input_of(salt), kPasses, kMemoryBytes, crypto_pwhash_ALG_ARGON2ID13) != 0)
-        return Error(SqlState::kSystemError, "could not make a key of the passphrase");
+        return Error(SqlState::kSystemError, "could not derive an encryption key from the passphrase");
     return SecretBox(std::move(key));
 }
 

@@ -8,18 +8,20 @@
 
 namespace aerolith {
 
-/// Authenticated encryption under a passphrase, by libsodium: Argon2id (RFC 9106; 3 passes over 64 MiB)
-/// makes the key, XChaCha20-Poly1305 with random nonces the rest. On disk: never change. Thread-safe.
+/// Authenticated encryption with a passphrase, using libsodium. The key is derived with Argon2id (RFC 9106; 3 passes
+/// over 64 MiB), and data is encrypted with XChaCha20-Poly1305 and random nonces. These parameters are part of the
+/// on-disk format and must never change. Thread-safe.
 class SecretBox {
   public:
     static constexpr std::size_t kSaltBytes = 16;
 
-    /// Takes a tenth of a second or more.
+    /// Derives the key from `passphrase` and a salt of kSaltBytes bytes. Deliberately slow: takes 100 ms or more.
     static Result<SecretBox> derive(std::string_view passphrase, std::string_view salt);
 
-    /// nonce, ciphertext, tag. `label`: what it is; it opens only under the same.
+    /// Encrypts `plain` and returns the nonce, ciphertext and tag, concatenated. `label` identifies the content and is
+    /// authenticated as associated data: open() must be given the same label.
     std::string seal(std::string_view plain, std::string_view label) const;
-    /// Nothing: it was sealed otherwise, or changed.
+    /// Decrypts the result of seal(). Returns nullopt if the key or label differs or the data was modified.
     std::optional<std::string> open(std::string_view sealed, std::string_view label) const;
 
   private:

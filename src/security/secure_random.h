@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Bytes fit for keys, salts and nonces.
+/// Returns `count` cryptographically secure random bytes, suitable for keys, salts and nonces.
 std::string secure_random_bytes(std::size_t count);
 
 }  // namespace aerolith

@@ -8,18 +8,20 @@
 
 namespace aerolith {
 
-/// A hash of a multiset of keys with values, whatever their order: LtHash16, the sum of the
-/// elements' hashes, each 1024 numbers of 16 bits (Bellare and Micciancio, Eurocrypt 1997; Lewi,
-/// Kim, Maykov and Weis, "Securing Update Propagation with Homomorphic Hashing", 2019). An
-/// element's numbers are the ChaCha20 key stream under its BLAKE2b hash. Hashes of disjoint sets
-/// add up to that of their union. About 1.5 us per element.
+/// An incremental, order-independent hash of a multiset of key-value pairs. The hashes of disjoint sets add up to the
+/// hash of their union. Adding an element takes about 1.5 microseconds.
+///
+/// Implements LtHash16 (Bellare and Micciancio, Eurocrypt 1997; Lewi, Kim, Maykov and Weis, "Securing Update
+/// Propagation with Homomorphic Hashing", 2019): each element is expanded to 1024 16-bit lanes, which are summed. The
+/// lanes are the ChaCha20 keystream keyed by the element's BLAKE2b hash.
 class SetHash {
   public:
     void add(std::string_view key, std::string_view value);
-    /// Undoes add().
+    /// Removes a pair that was previously added.
     void remove(std::string_view key, std::string_view value);
+    /// Adds all elements of `other`.
     void add(const SetHash& other);
-    /// SHA-256 of the sums, little-endian.
+    /// Returns the SHA-256 hash of the lane sums in little-endian byte order.
     Digest checksum() const;
     bool operator==(const SetHash&) const = default;
 

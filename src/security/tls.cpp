@@ -21,8 +21,8 @@ Error tls_error(std::string what) {
     return Error(SqlState::kConfigFileError, std::move(what)).detail(reason);
 }
 
-/// The hash the certificate was signed with, SHA-256 in place of weaker ones (RFC 5929,
-/// section 4.1).
+/// Hashes the certificate with the algorithm of its signature, using SHA-256 instead of MD5 or SHA-1 (RFC 5929, section
+/// 4.1).
 std::string end_point_hash(X509* certificate) {
     int digest_id = NID_undef;
     X509_get_signature_info(certificate, &digest_id, nullptr, nullptr, nullptr);
@@ -34,7 +34,7 @@ std::string end_point_hash(X509* certificate) {
     return {reinterpret_cast<char*>(hash), size};
 }
 
-/// Empty unless there is exactly one.
+/// Returns the value of attribute `id`, or an empty string unless `name` contains it exactly once.
 std::string name_entry(X509_NAME* name, int id) {
     int at = X509_NAME_get_index_by_NID(name, id, -1);
     if (at < 0 || X509_NAME_get_index_by_NID(name, id, at) >= 0) return "";
@@ -66,7 +66,7 @@ Result<std::shared_ptr<TlsContext>> TlsContext::create(const std::string& certif
     SSL_CTX_set_options(
         context, SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE | SSL_OP_NO_TICKET);
     SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-    // Buffers of idle connections go back; a write may be repeated from a buffer that has moved.
+    // Free the buffers of idle connections, and allow a write to be retried from a buffer that has moved.
     SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ENABLE_PARTIAL_WRITE |
                                   SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
     if (SSL_CTX_use_certificate_chain_file(context, certificate_file.c_str()) != 1) {
@@ -77,8 +77,7 @@ Result<std::shared_ptr<TlsContext>> TlsContext::create(const std::string& certif
         return tls_error(fmt::format("could not load private key file \"{}\"", key_file));
     }
     if (SSL_CTX_check_private_key(context) != 1) {
-        return tls_error(fmt::format("private key \"{}\" does not belong to certificate \"{}\"",
-                                     key_file, certificate_file));
+        return tls_error(fmt::format("private key \"{}\" does not match certificate \"{}\"", key_file, certificate_file));
     }
     return loaded;
 }
@@ -100,7 +99,8 @@ Result<std::shared_ptr<TlsContext>> TlsContext::load_mutual(const std::string& a
     std::shared_ptr<TlsContext> loaded = TRY(create(certificate_file, key_file));
     SSL_CTX_set_min_proto_version(loaded->context_, TLS1_3_VERSION);
     SSL_CTX_set_num_tickets(loaded->context_, 0);
-    SSL_CTX_set_read_ahead(loaded->context_, 1);  // nodes read until nothing is left
+    // Safe because node connections always read until no data is left
+    SSL_CTX_set_read_ahead(loaded->context_, 1);
     TRY(verify_peers(loaded->context_, authority_file,
                      SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT));
     return loaded;

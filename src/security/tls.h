@@ -15,21 +15,24 @@ typedef struct ssl_ctx_st SSL_CTX;
 
 namespace aerolith {
 
-/// What came of an attempt to move bytes without waiting.
+/// The outcome of a non-blocking read or write. kWantRead and kWantWrite mean that the call must be repeated when the
+/// socket is readable or writable.
 enum class IoStatus : std::uint8_t { kDone, kWantRead, kWantWrite, kClosed };
 struct IoResult {
     IoStatus status = IoStatus::kDone;
     std::size_t bytes = 0;
 };
 
-/// A certificate and its key. Immutable after load(); shared by all connections.
+/// A TLS configuration with a certificate and its private key. Immutable after loading, and shared by all connections.
 class TlsContext {
   public:
-    /// For clients: TLS 1.2 and 1.3. With an authority they may show a certificate of it, and no other.
+    /// Creates a context for accepting client connections over TLS 1.2 or 1.3. If `authority_file` is given, clients
+    /// may present a certificate, which must then be signed by that CA.
     static Result<std::shared_ptr<TlsContext>> load(const std::string& certificate_file,
                                                     const std::string& key_file,
                                                     const std::string& authority_file = {});
-    /// For both sides of connections on which each shows a certificate of this authority: TLS 1.3.
+    /// Creates a context for either side of a mutual TLS 1.3 connection. Both peers must present a certificate signed
+    /// by the CA in `authority_file`.
     static Result<std::shared_ptr<TlsContext>> load_mutual(const std::string& authority_file,
                                                            const std::string& certificate_file,
                                                            const std::string& key_file);
@@ -37,7 +40,8 @@ class TlsContext {
     TlsContext(const TlsContext&) = delete;
     TlsContext& operator=(const TlsContext&) = delete;
 
-    /// tls-server-end-point (RFC 5929): the hash of the certificate, for SCRAM-SHA-256-PLUS.
+    /// Returns the tls-server-end-point channel binding data (RFC 5929), a hash of the certificate, for
+    /// SCRAM-SHA-256-PLUS. Empty for a context created by load_mutual().
     const std::string& channel_binding() const { return channel_binding_; }
 
   private:
@@ -52,15 +56,16 @@ class TlsContext {
 
 enum class TlsSide : std::uint8_t { kServer, kClient };
 
-/// Whom a verified certificate names.
+/// The identity in a peer's verified certificate.
 struct TlsSubject {
     std::string common_name;
     std::string organization;
-    std::optional<PublicKey> public_key;  ///< when it is Ed25519
-    std::string certificate_pem;          ///< then
+    std::optional<PublicKey> public_key;  ///< Set only if the key is Ed25519.
+    std::string certificate_pem;  ///< Set only if `public_key` is set.
 };
 
-/// One side of TLS over one non-blocking socket. The handshake happens within the first reads.
+/// One side of a TLS connection over a non-blocking socket. The handshake is performed during the first reads. Does not
+/// own the socket.
 class TlsSession {
   public:
     TlsSession(std::shared_ptr<TlsContext> context, int socket, TlsSide side = TlsSide::kServer);
@@ -69,21 +74,22 @@ class TlsSession {
     TlsSession& operator=(const TlsSession&) = delete;
 
     IoResult read(std::span<char> into);
-    /// After kWantWrite call again with the same bytes or more.
+    /// Writes some of `bytes`. After kWantWrite, the caller must retry with the same bytes, optionally followed by
+    /// more.
     IoResult write(std::string_view bytes);
     void shut_down();
 
     bool handshake_done() const;
-    /// Whether the other side has shown a certificate of the authority. REQUIRES: handshake_done().
+    /// Returns true if the peer presented a certificate signed by the context's CA. REQUIRES: handshake_done().
     bool is_peer_verified() const;
-    /// Empty without a certificate. REQUIRES: handshake_done().
+    /// Returns the peer's identity, which is empty if the peer has no verified certificate. REQUIRES: handshake_done().
     TlsSubject peer() const;
-    /// Why the last kClosed, as far as TLS knows; empty when the other side just went.
+    /// Returns OpenSSL's reason for the last kClosed result, or an empty string if the peer simply disconnected.
     const std::string& failure() const { return failure_; }
-    /// "TLSv1.3"
+    /// Returns the negotiated protocol version, such as "TLSv1.3".
     std::string version() const;
     std::string cipher() const;
-    /// Of the cipher's key.
+    /// Returns the key length of the negotiated cipher in bits.
     int bits() const;
     const TlsContext& context() const { return *context_; }
 

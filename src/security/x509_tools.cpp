@@ -27,7 +27,7 @@ std::string content(BIO* memory) {
 }  // namespace
 
 Error certificate_failed() {
-    return Error(SqlState::kInternalError, "could not make the certificate");
+    return Error(SqlState::kInternalError, "could not generate certificate");
 }
 
 bool is_internet_address(const std::string& name) {
@@ -37,7 +37,7 @@ bool is_internet_address(const std::string& name) {
 }
 
 bool begin_certificate(X509* certificate, EVP_PKEY* key, int days) {
-    // A little in the past: clocks of clients differ.
+    // Backdate the certificate by one hour to tolerate clock skew on clients.
     return X509_set_version(certificate, X509_VERSION_3) == 1 &&
            X509_gmtime_adj(X509_getm_notBefore(certificate), -3600) != nullptr &&
            X509_gmtime_adj(X509_getm_notAfter(certificate), 86400L * days) != nullptr &&
@@ -89,8 +89,7 @@ Result<CertificatePair> pem_pair(X509* certificate, EVP_PKEY* key) {
 Status write_new_file(const std::string& path, const std::string& text, int mode) {
     int file = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
     if (file < 0 && errno == EEXIST) {
-        return error(SqlState::kDuplicateObject, "file \"{}\" already exists", path)
-            .hint("Remove it first, or name another file.");
+        return error(SqlState::kDuplicateObject, "file \"{}\" already exists", path).hint("Remove the file first, or specify a different path.");
     }
     if (file < 0)
         return error(SqlState::kIoError, "could not create file \"{}\": {}", path,

@@ -12,7 +12,7 @@
 
 namespace aerolith {
 
-// What the makers of certificates share. Inside this folder only.
+// OpenSSL helpers for generating certificates. Internal to src/security.
 
 template <auto release>
 struct OpensslRelease {
@@ -26,10 +26,13 @@ using OpensslCertificate = std::unique_ptr<X509, OpensslRelease<X509_free>>;
 using OpensslRequest = std::unique_ptr<X509_REQ, OpensslRelease<X509_REQ_free>>;
 using OpensslMemory = std::unique_ptr<BIO, OpensslRelease<BIO_free_all>>;
 
+/// Returns the generic error for an OpenSSL failure during certificate generation.
 Error certificate_failed();
+/// Returns true if `name` is an IPv4 or IPv6 address.
 bool is_internet_address(const std::string& name);
 
-/// Version, a random serial number, validity, public key.
+/// Sets the certificate's version, a random serial number, the public key and a validity period of `days` days. Returns
+/// false on failure.
 bool begin_certificate(X509* certificate, EVP_PKEY* key, int days);
 bool add_name_entry(X509_NAME* name, const char* field, const std::string& value);
 bool add_extension(X509* certificate, X509* issuer, int id, const std::string& value);
@@ -39,7 +42,7 @@ Result<std::string> certificate_pem(X509* certificate);
 Result<std::string> key_pem(EVP_PKEY* key);
 Result<CertificatePair> pem_pair(X509* certificate, EVP_PKEY* key);
 
-/// Refuses to overwrite.
+/// Creates the file `path` with permissions `mode` and writes `text` to it. Fails if the file already exists.
 Status write_new_file(const std::string& path, const std::string& text, int mode);
 
 }  // namespace aerolith

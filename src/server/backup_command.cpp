@@ -11,13 +11,7 @@ namespace aerolith {
 namespace {
 
 constexpr const char* kBackupFooter =
-    R"(The node does the work: paths are of its machine, and credentials for S3 in its environment.
-
-Examples:
-  aerolith backup file:///srv/backups --keep 14       only what has changed is written
-  aerolith backup s3://bucket/db --passphrase-file /etc/aerolith/passphrase
-  aerolith backup file:///srv/backups --list
-  aerolith restore file:///srv/backups --port 6000    at a node on a new data directory)";
+    "The server does the work: paths refer to its machine, and S3 credentials come from its environment.\n" "Backups are incremental unless --full is given. Restore into a node with a new data directory.\n" "\n" "Examples:\n" "  aerolith backup file:///srv/backups --keep 14\n" "  aerolith backup s3://bucket/db --passphrase-file /etc/aerolith/passphrase\n" "  aerolith backup file:///srv/backups --list\n" "  aerolith restore file:///srv/backups --port 6000";
 
 struct BackupRequest {
     NodeClientOptions client;
@@ -54,7 +48,7 @@ std::string statement_of(const BackupRequest& request) {
                        options.empty() ? "" : fmt::format(" WITH ({})", fmt::join(options, ", ")));
 }
 
-/// On a terminal, until the work is done.
+/// Draws a progress bar until `work` is ready, if standard error is a terminal.
 void show_progress(const BackupRequest& request, const auto& work) {
     constexpr std::size_t kBarWidth = 40;
     if (!isatty(STDERR_FILENO)) return;
@@ -80,7 +74,7 @@ Status run_backup_request(const BackupRequest& request) {
     const NodeClient::Rows backups = TRY(work.get());
     const auto megabytes = [](const std::string& bytes) { return std::stod(bytes) / (1 << 20); };
     for (const std::vector<std::string>& row : backups)
-        fmt::print("{}{}: {} entries in {:.1f} MB, {:.1f} MB of them its own; until {}\n",
+        fmt::print("{}{}: {} entries in {:.1f} MB, {:.1f} MB of them new in this backup; covers commits until {}\n",
                    request.restores   ? "restored "
                    : request.verifies ? "verified "
                                       : "",
@@ -92,22 +86,21 @@ CLI::App* add_repository_command(CLI::App& app, const char* name, const char* su
                                  const std::shared_ptr<BackupRequest>& request, int& exit_code) {
     CLI::App* command = app.add_subcommand(name, summary);
     command->footer(kBackupFooter);
-    command->add_option("repository", request->repository, "file:///path or s3://bucket/prefix")
+    command->add_option("repository", request->repository, "Backup location: file:///path or s3://bucket/prefix")
         ->required();
     command->add_option("--passphrase-file", request->passphrase_file,
-                        "File at the node whose first line encrypts the backups");
+                        "File on the server whose first line is the encryption passphrase");
     command->add_option(
         "--key-file", request->key_file,
-        "File at the node with the Ed25519 key that signs them; to read, the public one");
+        "File on the server with the Ed25519 key that signs the backups; the public key is enough to restore or verify");
     command
         ->add_option("--only-database", request->databases,
-                     "These and the roles, not the whole cluster")
+                     "Include only these databases (comma-separated) and the roles, not the whole cluster")
         ->delimiter(',')
         ->allow_extra_args(false);
-    command->add_option("--backup", request->backup, "Which one is read (default: the newest)");
+    command->add_option("--backup", request->backup, "Name of the backup to restore or verify (default: the newest)");
     command->add_option("--until", request->until,
-                        "The moment that is restored or verified, such as '2026-12-27 03:15:00+01' "
-                        "(default: the last that the archive has)");
+                        "Target time for point-in-time recovery or verification, such as '2026-12-27 03:15:00+01' (default: the end of the commit archive)");
     add_client_options(*command, request->client);
     command->callback([request, &exit_code] {
         Status done = run_backup_request(*request);
@@ -123,13 +116,13 @@ CLI::App* add_repository_command(CLI::App& app, const char* name, const char* su
 void add_backup_commands(CLI::App& app, int& exit_code) {
     auto request = std::make_shared<BackupRequest>();
     CLI::App* backup = add_repository_command(
-        app, "backup", "Take a backup of a running cluster, or list or verify some", request,
+        app, "backup", "Back up a running cluster, or list or verify its backups", request,
         exit_code);
-    backup->add_flag("--full", request->is_full, "Build on no earlier backup");
-    backup->add_option("--keep", request->kept, "Afterwards remove all but so many")
+    backup->add_flag("--full", request->is_full, "Take a full backup instead of an incremental one");
+    backup->add_option("--keep", request->kept, "Number of backups to keep; older ones are deleted after this backup")
         ->check(CLI::PositiveNumber);
-    auto* list = backup->add_flag("--list", request->lists, "Take none: show those that are there");
-    backup->add_flag("--verify", request->verifies, "Take none: read one and check all of it")
+    auto* list = backup->add_flag("--list", request->lists, "List the existing backups instead of taking one");
+    backup->add_flag("--verify", request->verifies, "Read and check an existing backup instead of taking one")
         ->excludes(list)
         ->excludes("--only-database");
     list->excludes("--only-database");

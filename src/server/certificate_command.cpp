@@ -31,7 +31,7 @@ struct NodeCertificateOptions {
     int days = 3650;
 };
 
-/// Those that are there stay until the new ones are whole.
+/// Keeps the existing files until the new ones are completely written.
 Status renew_certificate(const CertificatePair& pair, const std::string& certificate,
                          const std::string& key) {
     for (const std::string& file : {certificate, key}) (void)system_disk().remove(file + ".new");
@@ -63,7 +63,7 @@ Status make_authority(const AuthorityOptions& options) {
     TRY(write_certificate(pair, certificate, key));
     fmt::print(
         "certificate  {}\nkey          {}\nSHA-256      {}\n\n"
-        "Who has the key can make nodes of the cluster: keep it away from them.\n"
+        "Anyone who has ca.key can add nodes to the cluster. Do not store it on the nodes.\n" "Next, create a certificate for each node:\n"
         "  aerolith cert node --ca {} --node 1 --out DATA/cluster\n",
         certificate, key, pair.fingerprint, options.directory);
     return {};
@@ -97,7 +97,7 @@ void run_with(CLI::App& command, const std::shared_ptr<Options>& options, int& e
 }
 
 void add_days_option(CLI::App& command, int& days) {
-    command.add_option("--days", days, "How long it is good for")
+    command.add_option("--days", days, "Validity period of the certificate in days")
         ->check(CLI::Range(1, 3650))
         ->capture_default_str();
 }
@@ -105,8 +105,8 @@ void add_days_option(CLI::App& command, int& days) {
 void add_authority_command(CLI::App& parent, int& exit_code) {
     auto options = std::make_shared<AuthorityOptions>();
     CLI::App* command = parent.add_subcommand(
-        "ca", "Make a cluster's authority, which says who is one of its nodes");
-    command->add_option("--out", options->directory, "Directory for ca.crt and ca.key")
+        "ca", "Create the certificate authority (CA) that authenticates a cluster's nodes");
+    command->add_option("--out", options->directory, "Output directory for ca.crt and ca.key")
         ->capture_default_str();
     command->add_option("--cluster", options->cluster, "Name of the cluster")->required();
     add_days_option(*command, options->days);
@@ -116,17 +116,17 @@ void add_authority_command(CLI::App& parent, int& exit_code) {
 void add_node_command(CLI::App& parent, int& exit_code) {
     auto options = std::make_shared<NodeCertificateOptions>();
     CLI::App* command =
-        parent.add_subcommand("node", "Make a node's key and its certificate for other nodes");
+        parent.add_subcommand("node", "Create the key and certificate with which a node authenticates to other nodes");
     command
         ->add_option("--ca", options->authority_directory,
-                     "Directory with ca.crt and ca.key of the cluster")
+                     "Directory that contains the cluster's ca.crt and ca.key")
         ->required();
-    command->add_option("--node", options->node, "Number of the node, from 1")
+    command->add_option("--node", options->node, "Node number, starting at 1")
         ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1} << 32, "number"))
         ->required();
     command
         ->add_option("--out", options->directory,
-                     "Directory for ca.crt, node.crt and node.key: DATA/cluster")
+                     "Output directory for ca.crt, node.crt and node.key; the node reads them from DATA/cluster")
         ->capture_default_str();
     add_days_option(*command, options->days);
     run_with(*command, options, exit_code, make_node);
@@ -137,17 +137,17 @@ void add_node_command(CLI::App& parent, int& exit_code) {
 void add_certificate_command(CLI::App& app, int& exit_code) {
     auto options = std::make_shared<CertificateOptions>();
     CLI::App* command = app.add_subcommand(
-        "cert", "Make a self-signed certificate and its key for TLS, or those of a cluster");
-    command->add_option("--out", options->directory, "Directory for server.crt and server.key")
+        "cert", "Create a self-signed TLS certificate, or the certificates of a cluster");
+    command->add_option("--out", options->directory, "Output directory for server.crt and server.key")
         ->capture_default_str();
     command
         ->add_option("--name", options->request.names,
-                     "DNS name or IP address clients connect to; may be given several times")
+                     "DNS name or IP address that clients connect to; may be repeated")
         ->capture_default_str();
     add_days_option(*command, options->request.days);
     command
         ->add_flag("--renew", options->renews,
-                   "Replace the files that are there; a reload has the server take them")
+                   "Replace existing files; a running server loads the new ones on SIGHUP")
         ->needs("--name");
     add_authority_command(*command, exit_code);
     add_node_command(*command, exit_code);

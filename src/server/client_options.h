@@ -6,17 +6,17 @@
 
 namespace aerolith {
 
-/// Of a command that asks a running node.
+/// Adds --host, --port and --user to a command that connects to a running node.
 inline void add_client_options(CLI::App& command, NodeClientOptions& options) {
     command
         .add_option("--host", options.host,
-                    "Address of any node for clients, or the directory of its Unix socket")
+                    "Client address of any node, or the directory of its Unix socket")
         ->capture_default_str();
-    command.add_option("--port", options.port, "Its port for clients")
+    command.add_option("--port", options.port, "Client port of that node")
         ->check(CLI::Range(1, 65535))
         ->capture_default_str();
     command
-        .add_option("--user", options.user, "Role, a superuser; PGPASSWORD may hold its password")
+        .add_option("--user", options.user, "Superuser role to connect as; set PGPASSWORD if it needs a password")
         ->capture_default_str();
 }
 

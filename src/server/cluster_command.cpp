@@ -16,49 +16,26 @@ namespace aerolith {
 namespace {
 
 constexpr const char* kInitFooter =
-    R"(The directory is new, or that of a stopped database that stood alone: its data become the cluster's.
-
-Example:
-  aerolith cluster init --data-dir /srv/db --cluster prod --listen 10.0.0.1:7433
-  aerolith start --data-dir /srv/db)";
+    "The data directory must be new or belong to a stopped standalone server, whose data is kept.\n" "\n" "Example:\n" "  aerolith cluster init --data-dir /srv/db --cluster prod --listen 10.0.0.1:7433\n" "  aerolith start --data-dir /srv/db";
 
 constexpr const char* kJoinFooter =
-    R"(Where the authority's key should not go to the node's machine, run this beside the authority and copy the
-directory over.
-
-Example:
-  aerolith cluster join --data-dir /srv/db2 --ca /srv/prod-ca --node 2 --listen 10.0.0.2:7433 --peer 1=10.0.0.1:7433
-  aerolith start --data-dir /srv/db2)";
+    "To keep the CA's private key off the new node's machine, run this command where the CA is stored\n" "and copy the data directory to that machine.\n" "\n" "Example:\n" "  aerolith cluster join --data-dir /srv/db2 --ca /srv/prod-ca --node 2 \\\n" "      --listen 10.0.0.2:7433 --peer 1=10.0.0.1:7433\n" "  aerolith start --data-dir /srv/db2";
 
 constexpr const char* kStatusFooter = R"(Examples:
   aerolith cluster status --host /srv/db --port 5433
   PGPASSWORD=... aerolith cluster status --host 10.0.0.1)";
 
 constexpr const char* kRecoverFooter =
-    R"(The last resort, when a majority of the nodes is gone for good. Stop the survivor first; its directory stays
-as it is. Of several survivors take the one whose log goes furthest: this tells how far that is.
-
-Example:
-  aerolith cluster recover --data-dir /srv/db --into /srv/recovered)";
+    "Use this only as a last resort, when a majority of the nodes is permanently lost. Stop the\n" "surviving node first; its data directory is not modified. If several nodes survive, choose the\n" "one with the most recent log. The command prints the last log entry that it found.\n" "\n" "Example:\n" "  aerolith cluster recover --data-dir /srv/db --into /srv/recovered";
 
 constexpr const char* kDecommissionFooter =
-    R"(Any node may be asked. A cluster of three keeps three: add the node that takes the other's place first.
-
-Example:
-  aerolith cluster decommission --node 2 --host /srv/db --port 5433)";
+    "Connect to any node to run this command. A three-node cluster cannot shrink: add the\n" "replacement node first.\n" "\n" "Example:\n" "  aerolith cluster decommission --node 2 --host /srv/db --port 5433";
 
 constexpr const char* kDrainFooter =
-    R"(It hands over all that it leads and refuses new clients but superusers; a restart changes nothing about
-that. For maintenance: drain, stop, start, resume.
-
-Example:
-  aerolith cluster drain --node 2 --host /srv/db --port 5433)";
+    "The node transfers all its leaderships and rejects new connections, except from superusers.\n" "It stays drained across restarts. For maintenance: drain, stop, start, resume.\n" "\n" "Example:\n" "  aerolith cluster drain --node 2 --host /srv/db --port 5433";
 
 constexpr const char* kQuarantineFooter =
-    R"(It keeps its number, its vote and its data. Refused when too few others would be left to agree.
-
-Example:
-  aerolith cluster quarantine --node 2 --host /srv/db --port 5433)";
+    "The node keeps its number, its voter status and its data. The command fails if the remaining\n" "nodes could not form a quorum.\n" "\n" "Example:\n" "  aerolith cluster quarantine --node 2 --host /srv/db --port 5433";
 
 struct SetupOptions {
     NodeSetup setup;
@@ -86,7 +63,7 @@ Status read_setup(SetupOptions& options) {
         RaftNode node = 0;
         const char* end = peer.data() + std::min(equals, peer.size());
         if (equals == peer.npos || std::from_chars(peer.data(), end, node).ptr != end || node == 0)
-            return error(SqlState::kInvalidParameterValue, "peer \"{}\" is not N=HOST:PORT", peer);
+            return error(SqlState::kInvalidParameterValue, "invalid --peer \"{}\": expected N=HOST:PORT", peer);
         setup.peers[node] = TRY(parse_node_address(peer.substr(equals + 1)));
     }
     return {};
@@ -102,17 +79,11 @@ Status run_init(SetupOptions& options) {
     setup.authority_directory = absolute_directory(setup.authority_directory);
     TRY(set_up_founder(setup));
     fmt::print(
-        "node 1 of cluster \"{0}\"   {1}\nauthority                {2}\n\n"
-        "Who has ca.key can make nodes: keep it off machines that need it not. Start the node:\n"
-        "  aerolith start --data-dir {1}\n"
-        "Then make two more, each with a directory, a number and an address of its own:\n"
-        "  aerolith cluster join --data-dir DATA2 --ca {2} --node 2 --listen HOST:PORT "
-        "--peer 1={3}\n",
+        "node 1 of cluster \"{0}\"   {1}\ncertificate authority    {2}\n\n" "Anyone who has ca.key can add nodes: store it only where it is needed. Start the node:\n" "  aerolith start --data-dir {1}\n" "Then add two more nodes, each with its own data directory, number and address:\n" "  aerolith cluster join --data-dir DATA2 --ca {2} --node 2 --listen HOST:PORT " "--peer 1={3}\n",
         setup.cluster, setup.data_directory, setup.authority_directory, to_string(setup.listen));
     if (setup.replication == ReplicationMode::kByzantine)
         fmt::print(
-            "\nIn byzantine mode four nodes endure one that lies, seven two. With fewer than four "
-            "nobody may lie:\nsay --replication byzantine at every node, and make three more.\n");
+            "\nIn byzantine mode, four nodes tolerate one Byzantine node and seven tolerate two.\n" "Fewer than four tolerate none: add three nodes, each with --replication byzantine.\n");
     return {};
 }
 
@@ -123,9 +94,9 @@ Status run_join(SetupOptions& options) {
     TRY(set_up_joining_node(setup));
     fmt::print(
         "node {0} of cluster \"{1}\"   {2}\n\n"
-        "Start it while the cluster runs; it fetches the data and becomes a voter:\n"
+        "Start the node while the cluster is running; it copies the data and becomes a voter:\n"
         "  aerolith start --data-dir {2}\n"
-        "See it join:\n"
+        "Check its progress:\n"
         "  aerolith cluster status --host HOST --port PORT\n",
         setup.node, setup.cluster, setup.data_directory);
     return {};
@@ -136,19 +107,17 @@ Status run_recover(RecoveryOptions options) {
     options.target = absolute_directory(options.target);
     const Recovery recovery = TRY(recover_node(options));
     const SalvagedLog& log = recovery.log;
-    fmt::print("Node {} had the log up to entry {} of term {}; its last commit is of {}.\n",
+    fmt::print("The log of node {} ends at entry {} of term {}; its last commit was at {}.\n",
                recovery.node, log.index, log.term, moment_text(log.commit.wall_micros()));
     fmt::print(
-        "What the others have committed since is missing. Its last transactions may be ones that "
-        "were\n"
-        "never acknowledged.\n");
+        "Anything that the other nodes committed after that is lost. The last recovered\n" "transactions may never have been acknowledged to their clients.\n");
     if (log.entries_left > 0)
-        fmt::print("{} later entries are left out: they need rows that had not come here.\n",
+        fmt::print("{} later log entries were skipped: they depend on rows that this node had not received.\n",
                    log.entries_left);
     for (const std::string& table : recovery.incomplete_tables)
-        fmt::print("INCOMPLETE, to be truncated or dropped before anything reads it: {}\n", table);
+        fmt::print("INCOMPLETE table, truncate or drop it before use: {}\n", table);
     fmt::print(
-        "\n{0} is a database on its own. See that no old node is started again. Then\n"
+        "\n{0} is now a standalone database.\n" "Make sure that no node of the old cluster is started again. Then run\n"
         "  aerolith start --data-dir {0}\n"
         "or make it the first node of a new cluster, under a new name:\n"
         "  aerolith cluster init --data-dir {0} --cluster NAME --listen HOST:PORT\n",
@@ -167,15 +136,14 @@ void run_command(CLI::App& command, int& exit_code, const Run& run) {
 }
 
 void add_setup_options(CLI::App& command, SetupOptions& options) {
-    command.add_option("--data-dir", options.setup.data_directory, "The node's data directory")
+    command.add_option("--data-dir", options.setup.data_directory, "Data directory of the node")
         ->required();
     command
         .add_option("--listen", options.listen,
-                    "HOST:PORT where the node listens for other nodes, as they reach it")
+                    "HOST:PORT to listen on for other nodes; they must be able to reach this address")
         ->required();
     command.add_option("--label", options.labels,
-                       "NAME=VALUE: where the node is, and the like (region=eu, zone=a); may be "
-                       "given several times");
+                       "Node label NAME=VALUE, such as region=eu or zone=a; may be repeated");
     add_replication_option(command, options.setup.replication);
 }
 
@@ -187,36 +155,35 @@ CLI::Option* add_number_option(CLI::App& command, std::uint64_t& node, const cha
 
 void add_init_command(CLI::App& parent, int& exit_code) {
     auto options = std::make_shared<SetupOptions>();
-    CLI::App* command = parent.add_subcommand("init", "Make the first node of a new cluster");
+    CLI::App* command = parent.add_subcommand("init", "Set up the first node of a new cluster");
     command->footer(kInitFooter);
     add_setup_options(*command, *options);
     command->add_option("--cluster", options->setup.cluster, "Name of the cluster")->required();
     command->add_option("--ca", options->setup.authority_directory,
-                        "Directory of the cluster's authority, made where it is missing (default: "
-                        "NAME-ca beside the data directory)");
+                        "Directory of the cluster's certificate authority, created if missing (default: NAME-ca next to the data directory)");
     run_command(*command, exit_code, [options] { return run_init(*options); });
 }
 
 void add_join_command(CLI::App& parent, int& exit_code) {
     auto options = std::make_shared<SetupOptions>();
-    CLI::App* command = parent.add_subcommand("join", "Make one more node of a cluster");
+    CLI::App* command = parent.add_subcommand("join", "Set up a new node to join an existing cluster");
     command->footer(kJoinFooter);
     add_setup_options(*command, *options);
     command
         ->add_option("--ca", options->setup.authority_directory,
-                     "Directory with ca.crt and ca.key of the cluster")
+                     "Directory that contains the cluster's ca.crt and ca.key")
         ->required();
-    add_number_option(*command, options->setup.node, "Number of the node, never given before");
+    add_number_option(*command, options->setup.node, "Number of the new node; must never have been used in this cluster");
     command
         ->add_option("--peer", options->peers,
-                     "N=HOST:PORT: a node that the cluster has; may be given several times")
+                     "Number and address of an existing node as N=HOST:PORT; may be repeated")
         ->required();
     run_command(*command, exit_code, [options] { return run_join(*options); });
 }
 
 void add_status_command(CLI::App& parent, int& exit_code) {
     auto options = std::make_shared<NodeClientOptions>(NodeClientOptions{.reads_locally = true});
-    CLI::App* command = parent.add_subcommand("status", "Show a running cluster's nodes");
+    CLI::App* command = parent.add_subcommand("status", "Show the nodes and the health of a running cluster");
     command->footer(kStatusFooter);
     add_client_options(*command, *options);
     run_command(*command, exit_code, [options] { return print_cluster_status(*options); });
@@ -225,14 +192,14 @@ void add_status_command(CLI::App& parent, int& exit_code) {
 void add_recover_command(CLI::App& parent, int& exit_code) {
     auto options = std::make_shared<RecoveryOptions>();
     CLI::App* command =
-        parent.add_subcommand("recover", "Make a new database of what one node has");
+        parent.add_subcommand("recover", "Recover a standalone database from one surviving node");
     command->footer(kRecoverFooter);
-    command->add_option("--data-dir", options->survivor, "The survivor's data directory")
+    command->add_option("--data-dir", options->survivor, "Data directory of the surviving node")
         ->required();
-    command->add_option("--into", options->target, "A directory that is yet to be made")
+    command->add_option("--into", options->target, "Data directory to create for the recovered database; must not exist")
         ->required();
     command->add_flag("--accept-incomplete-tables", options->accepts_incomplete_tables,
-                      "Go on though some tables had rows at other nodes only");
+                      "Continue even if some tables had rows stored only on other nodes");
     run_command(*command, exit_code, [options] { return run_recover(*options); });
 }
 
@@ -247,14 +214,14 @@ Status run_change(const NodeClientOptions& options, std::uint64_t node) {
 }
 
 constexpr NodeCommand kNodeCommands[] = {
-    {"decommission", "Take a node out of a running cluster for good", kDecommissionFooter,
+    {"decommission", "Permanently remove a node from a running cluster", kDecommissionFooter,
      decommission_node},
-    {"drain", "Have a node lead nothing and take no new clients", kDrainFooter,
+    {"drain", "Move leadership off a node and stop it from accepting new clients", kDrainFooter,
      run_change<NodeChange::kDrain>},
-    {"resume", "Have a drained node take part as before", "", run_change<NodeChange::kResume>},
-    {"quarantine", "Have the other nodes not listen to a node any more", kQuarantineFooter,
+    {"resume", "Return a drained node to normal service", "", run_change<NodeChange::kResume>},
+    {"quarantine", "Make the other nodes ignore all messages from a node", kQuarantineFooter,
      run_change<NodeChange::kQuarantine>},
-    {"end-quarantine", "Have them listen to it again", "", run_change<NodeChange::kEndQuarantine>},
+    {"end-quarantine", "Release a node from quarantine", "", run_change<NodeChange::kEndQuarantine>},
 };
 
 void add_node_command(CLI::App& parent, int& exit_code, const NodeCommand& words) {
@@ -262,7 +229,7 @@ void add_node_command(CLI::App& parent, int& exit_code, const NodeCommand& words
     auto node = std::make_shared<std::uint64_t>(0);
     CLI::App* command = parent.add_subcommand(words.name, words.summary);
     command->footer(words.footer);
-    add_number_option(*command, *node, "Number of the node");
+    add_number_option(*command, *node, "Number of the node to act on");
     add_client_options(*command, *options);
     run_command(*command, exit_code,
                 [options, node, run = words.run] { return run(*options, *node); });
@@ -271,7 +238,7 @@ void add_node_command(CLI::App& parent, int& exit_code, const NodeCommand& words
 }  // namespace
 
 void add_cluster_command(CLI::App& app, int& exit_code) {
-    CLI::App* command = app.add_subcommand("cluster", "Set up, look at and change a cluster");
+    CLI::App* command = app.add_subcommand("cluster", "Set up, inspect and manage a cluster");
     command->require_subcommand(1);
     add_init_command(*command, exit_code);
     add_join_command(*command, exit_code);

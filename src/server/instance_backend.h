@@ -9,10 +9,10 @@
 
 namespace aerolith {
 
-/// The instance as the wire sees it.
+/// Implements the protocol server's WireBackend interface on top of an Instance.
 class InstanceBackend final : public WireBackend {
   public:
-    /// `defaults`: settings every session starts with, below those its client asks for.
+    /// `defaults` are the initial settings of every session. Settings that the client sends override them.
     InstanceBackend(Instance& instance, std::vector<std::pair<std::string, std::string>> defaults)
         : instance_(instance), defaults_(std::move(defaults)) {}
 

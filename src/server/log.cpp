@@ -13,7 +13,7 @@
 namespace aerolith {
 namespace {
 
-/// Beside the one that is written.
+/// The number of rotated files to keep in addition to the current one.
 constexpr std::size_t kOlderLogFiles = 9;
 
 struct LogFile {
@@ -82,9 +82,9 @@ void configure_log(const SettingFiles& settings, const std::string& data_directo
             target.logger = open_logger(file);
             target.file = file;
             write_log(Severity::kLog,
-                      "the log goes on in " + (file.path.empty() ? "standard error" : file.path));
+                      "redirecting log output to " + (file.path.empty() ? "standard error" : file.path));
         } catch (const spdlog::spdlog_ex& failure) {
-            write_log(Severity::kError, fmt::format("the log stays here: {}", failure.what()));
+            write_log(Severity::kError, fmt::format("could not open the log file, keeping the current log destination: {}", failure.what()));
         }
     }
     const std::lock_guard lock(server_log().mutex);

@@ -8,14 +8,15 @@ namespace aerolith {
 
 class SettingFiles;
 
-/// The log has the form of PostgreSQL's, and goes to standard error until its settings say otherwise.
-/// `level`: of what the server says of itself: debug, info, warning or error.
+/// Starts the server log, which uses PostgreSQL's format and goes to standard error until configure_log() redirects it.
+/// `level` is the minimum severity for write_log(): "debug", "info", "warning" or "error".
 void start_log(const std::string& level);
-/// Follows log_line_prefix, log_destination, logging_collector, log_directory and log_rotation_size.
+/// Applies the settings log_line_prefix, log_destination, logging_collector, log_directory and log_rotation_size.
 void configure_log(const SettingFiles& settings, const std::string& data_directory);
 
-// Thread-safe.
+// Logs a message of the server itself, unless it is below the level given to start_log(). Thread-safe.
 void write_log(Severity severity, const std::string& text);
+/// Logs `record` regardless of that level. Thread-safe.
 void write_log_message(const LogMessage& record);
 
 }  // namespace aerolith

@@ -25,7 +25,7 @@ std::string_view backend_type(const LogMessage& record) {
     return record.session ? "client backend" : "postmaster";
 }
 
-/// Of a name that a client has chosen.
+/// Replaces control characters in a client-supplied name.
 std::string on_one_line(std::string_view name) {
     std::string shown(name.empty() ? "[unknown]" : name);
     std::ranges::replace_if(
@@ -101,7 +101,7 @@ std::string expand_prefix(std::string_view pattern, const LogMessage& record, st
     return prefix;
 }
 
-/// In characters, from 1; 0: there is none.
+/// Returns the 1-based error position in characters, or 0 if there is none.
 std::int64_t character_position(const LogMessage& record) {
     const int position = record.diagnostic.position;
     if (position < 0 || record.statement.empty()) return 0;

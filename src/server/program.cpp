@@ -10,21 +10,12 @@ namespace aerolith {
 
 namespace {
 
-constexpr const char* kExamples = R"(Examples:
-  aerolith start                                  data in ~/.aerolith, port 5433 on the loopback
-  aerolith start --data-dir /srv/db --port 6000   another place, another port
-  aerolith demo --nodes 3                         a cluster of three nodes on this machine
-  aerolith cluster init --data-dir /srv/db --cluster prod --listen 10.0.0.1:7433    the first node of a cluster
-  aerolith backup file:///srv/backups             a backup of all that a running node's cluster has
-  aerolith cert --out /srv/tls                    a self-signed certificate and its key
-  aerolith start --listen '*' --certificate /srv/tls/server.crt --key /srv/tls/server.key
-
-Then connect with psql, or any driver for PostgreSQL. `aerolith start --help` lists all options.)";
+constexpr const char* kExamples = "Examples:\n" "  aerolith start                                  use ~/.aerolith and 127.0.0.1:5433\n" "  aerolith start --data-dir /srv/db --port 6000   use another data directory and port\n" "  aerolith demo --nodes 3                         run a three-node cluster locally\n" "  aerolith backup file:///srv/backups             back up a running server or cluster\n" "  aerolith cert --out /srv/tls                    create a self-signed TLS certificate\n" "  aerolith start --listen '*' --certificate /srv/tls/server.crt --key /srv/tls/server.key\n" "  aerolith cluster init --data-dir /srv/db --cluster prod --listen 10.0.0.1:7433\n" "\n" "Connect with psql or any PostgreSQL driver. `aerolith start --help` lists all options.";
 
 }  // namespace
 
 int run_program(int argc, char** argv) {
-    CLI::App app("AerolithDB: a SQL and JSON database that speaks PostgreSQL's protocol",
+    CLI::App app("AerolithDB: a PostgreSQL-compatible distributed SQL and JSON database",
                  "aerolith");
     app.footer(kExamples);
     app.require_subcommand(1);

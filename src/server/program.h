@@ -2,7 +2,7 @@
 
 namespace aerolith {
 
-/// The program `aerolith`: picks the subcommand and runs it. Returns the exit code.
+/// The entry point of the `aerolith` binary: parses the command line and runs the subcommand. Returns the exit code.
 int run_program(int argc, char** argv);
 
 }  // namespace aerolith

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// --replication MODE; `mode` is any type that a mode can be assigned to.
+/// Adds --replication MODE, which stores into `mode`. `Mode` is any type to which a ReplicationMode can be assigned.
 template <class Mode>
 void add_replication_option(CLI::App& command, Mode& mode) {
     command
@@ -14,9 +14,7 @@ void add_replication_option(CLI::App& command, Mode& mode) {
             "--replication",
             // NOLINTNEXTLINE(bugprone-optional-value-conversion): Mode need not be an optional
             [&mode](const std::string& name) { mode = *replication_mode_of(name); },
-            "What nodes expect of each other, the same at all: crash (what they say is signed, and "
-            "who lies is proven to have lied), byzantine (and lies of less than a third of them do "
-            "no harm) or unsigned (default: crash)")
+            "Replication mode, the same on all nodes: crash (tolerates crashes; messages are signed, so a Byzantine node can be proven faulty), byzantine (also tolerates fewer than a third of the nodes being Byzantine) or unsigned (tolerates crashes; no signatures) (default: crash)")
         ->check(CLI::IsMember({"crash", "byzantine", "unsigned"}));
 }
 

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// Tells the user on standard error why a command failed: message, detail, hint.
+/// Prints the message, detail, context and hint of a failed command to standard error.
 void report_failure(const Error& error);
 
 }  // namespace aerolith

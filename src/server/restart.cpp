@@ -25,7 +25,7 @@ std::vector<std::string> own_arguments() {
     return arguments;
 }
 
-/// Where the program lies; what has taken its place when it was replaced meanwhile.
+/// Returns the path of the running binary, or of its replacement if the file has been replaced since the start.
 std::string own_program() {
     constexpr std::string_view kReplaced = " (deleted)";
     std::error_code failure;
@@ -47,7 +47,7 @@ void close_files_on_exec() {
 
 void request_restart(const std::string& why) {
     if (requested.exchange(true)) return;
-    write_log(Severity::kLog, "beginning anew: " + why);
+    write_log(Severity::kLog, "restarting the server: " + why);
     kill(getpid(), SIGUSR1);
 }
 
@@ -63,7 +63,7 @@ Error restart_process() {
     pointers.push_back(nullptr);
     close_files_on_exec();
     execv(own_program().c_str(), pointers.data());
-    return error(SqlState::kSystemError, "could not begin anew: {}",
+    return error(SqlState::kSystemError, "could not restart the server: {}",
                  std::generic_category().message(errno));
 }
 

@@ -6,12 +6,12 @@
 
 namespace aerolith {
 
-/// Has the server stop as with SIGTERM and begin anew. Any thread, any number of times.
+/// Makes the server stop as on SIGTERM and then restart. `why` is logged. Thread-safe; repeated calls have no effect.
 void request_restart(const std::string& why);
 bool restart_requested();
 
-/// The process begins anew with its arguments, under the same number; whatever still runs in it
-/// ends. Returns only when that fails.
+/// Re-executes the binary with the same arguments and process ID, which ends all running threads. Returns only on
+/// failure.
 Error restart_process();
 
 }  // namespace aerolith

@@ -29,10 +29,11 @@ namespace {
 constexpr std::size_t kLongestSocketPath = 107;
 constexpr std::chrono::seconds kStopLimit{10};
 constexpr std::chrono::seconds kRestartLimit{1};
-/// Clients are better refused by the kernel, and try another node, than told to wait.
+/// How long to wait for a quorum before listening. A client whose connection is refused can try another node instead of
+/// waiting.
 constexpr std::chrono::seconds kQuietJoin{5};
 
-/// Blocked in every thread, so that only the main one hears of them.
+/// These are blocked in every thread, so that only the main thread receives them, with sigwait().
 sigset_t watched_signals() {
     sigset_t signals;
     sigemptyset(&signals);
@@ -40,7 +41,7 @@ sigset_t watched_signals() {
     return signals;
 }
 
-/// Before anybody waits for them.
+/// Checks for a pending stop signal during startup, before wait_for_stop() runs.
 bool stop_requested() {
     sigset_t pending;
     sigpending(&pending);
@@ -55,7 +56,8 @@ std::string choose_socket_directory(const ServerOptions& options) {
     return path_size + sizeof(".lock") <= kLongestSocketPath ? options.data_directory : "/tmp";
 }
 
-/// The owner of the data directory, whom the Unix socket trusts. Must be who runs the server.
+/// Returns the owner of the data directory, who is trusted on the Unix socket. Fails unless the server runs as that
+/// user.
 Result<uid_t> owner_of(const std::string& directory) {
     struct stat status {};
     if (stat(directory.c_str(), &status) != 0) {
@@ -148,7 +150,7 @@ InstanceOptions instance_options(const ServerOptions& options) {
     return instance;
 }
 
-/// Null: there is none. A port that nobody has asked for keeps no server from starting.
+/// Returns nullptr if HTTP is disabled. Failing to bind the default port is only a warning.
 Result<std::unique_ptr<HttpServer>> start_http(const ServerOptions& options,
                                                const std::atomic<Instance*>& instance) {
     const int port = options.http_port.value_or(kDefaultHttpPort);
@@ -157,7 +159,7 @@ Result<std::unique_ptr<HttpServer>> start_http(const ServerOptions& options,
         HttpServer::start(options.http_listen, port, http_routes(instance, !options.no_console));
     if (started.ok()) {
         write_log(Severity::kLog,
-                  fmt::format("{}/metrics, /health and /ready on {} port {}",
+                  fmt::format("serving {}/metrics, /health and /ready on {} port {}",
                               options.no_console ? "" : "console, ", options.http_listen, port));
     } else if (!options.http_port) {
         write_log(Severity::kWarning, started.error().message() + "; see --http-port");
@@ -176,9 +178,9 @@ void announce(const ServerOptions& options, const WireServer& wire, double secon
 
 void reload_certificate(WireServer& wire) {
     if (const Status read = wire.reload_certificate(); read.ok())
-        write_log(Severity::kLog, "read the certificate again");
+        write_log(Severity::kLog, "reloaded the TLS certificate");
     else
-        write_log(Severity::kError, "kept the old certificate: " + read.error().message());
+        write_log(Severity::kError, "could not reload the TLS certificate, keeping the old one: " + read.error().message());
 }
 
 void wait_for_stop(const ServerOptions& options, WireServer& wire, Instance& instance) {
@@ -193,26 +195,26 @@ void wait_for_stop(const ServerOptions& options, WireServer& wire, Instance& ins
         if (signal != SIGHUP) {
             write_log(Severity::kLog, fmt::format("stopping: received {}",
                                                   signal == SIGINT ? "SIGINT" : "SIGTERM"));
-            // A second one ends the process at once; the log makes that safe.
+            // Let a second signal end the process immediately. The write-ahead log makes that safe.
             pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
             return;
         }
         if (Status read = instance.reload_settings(); !read.ok())
-            write_log(Severity::kError, "kept the old settings: " + read.error().message());
+            write_log(Severity::kError, "could not reload the configuration, keeping the old settings: " + read.error().message());
         if (!options.certificate_file.empty()) reload_certificate(wire);
         Status reloaded = wire.reload();
         if (reloaded.ok()) {
-            write_log(Severity::kLog, "read pg_hba.conf again");
+            write_log(Severity::kLog, "reloaded pg_hba.conf");
         } else {
             write_log(Severity::kError,
-                      fmt::format("kept the old rules: {} ({})", reloaded.error().message(),
+                      fmt::format("could not reload pg_hba.conf, keeping the old rules: {} ({})", reloaded.error().message(),
                                   reloaded.error().diagnostic().context));
         }
     }
 }
 
-/// Clients hear of it. What waits for nodes that begin anew, too, would wait in vain, and the log
-/// has what was acknowledged.
+/// Notifies the clients but skips the clean shutdown, which could wait forever for other nodes that are also
+/// restarting. All acknowledged commits are in the log.
 Error begin_anew(WireServer& wire, Instance& instance) {
     wire.stop_accepting();
     instance.terminate_sessions();
@@ -233,12 +235,12 @@ Status run_server(ServerOptions options) {
 
     report_faults();
     process_memory::set_limit(static_cast<std::int64_t>(memory_limit(options)));
-    // Beside the opening of the data, so that the first statement is as quick as the second.
+    // Build the parser tables while the storage opens, so that the first statement is not slower than later ones.
     const std::jthread parser_tables(Parser::warm_up);
     install_system_views();
     std::unique_ptr<Instance> instance;
     std::atomic<Instance*> open_instance = nullptr;
-    // First, since recovery and the wait for other nodes may take long.
+    // Start HTTP first, because recovery and waiting for other nodes can take a long time.
     std::unique_ptr<HttpServer> http = TRY(start_http(options, open_instance));
     Result<std::unique_ptr<Instance>> opened = Instance::open(instance_options(options));
     if (restart_requested()) return restart_process();
@@ -257,7 +259,7 @@ Status run_server(ServerOptions options) {
     notify_service_manager();
     if (!has_joined && !stop_requested())
         write_log(Severity::kWarning,
-                  "waiting for a majority of the nodes; `aerolith cluster status` tells more");
+                  "waiting for a majority of the nodes; run `aerolith cluster status` for details");
     while (!has_joined && !stop_requested())
         has_joined = instance->join([] { return !stop_requested(); }).ok();
     double seconds = static_cast<double>(system_clock().monotonic_nanos() - begin) / 1e9;
@@ -266,14 +268,13 @@ Status run_server(ServerOptions options) {
     wait_for_stop(options, *wire, *instance);
     if (restart_requested()) return begin_anew(*wire, *instance);
     if (const std::uint64_t next = instance->step_down(); next != 0)
-        write_log(Severity::kLog, fmt::format("node {} leads from here on", next));
+        write_log(Severity::kLog, fmt::format("transferred leadership to node {}", next));
     wire->stop_accepting();
     instance->terminate_sessions();
     if (!wire->wait_until_idle(kStopLimit)) {
-        // Statements still use the storage: it cannot be closed under them, and the log has what
-        // was acknowledged.
+        // Statements are still using the storage, so it cannot be closed. All acknowledged commits are in the log.
         write_log(Severity::kWarning,
-                  fmt::format("{} connections did not end in time", wire->connection_count()));
+                  fmt::format("{} connections did not end in time; exiting without a clean shutdown", wire->connection_count()));
         std::_Exit(0);
     }
     http.reset();

@@ -2,7 +2,8 @@
 
 namespace aerolith {
 
-/// Tells systemd, if it has started the process, that the start is over: the protocol of sd_notify(3).
+/// Notifies systemd that startup is complete, using the sd_notify(3) protocol. Does nothing if NOTIFY_SOCKET is not
+/// set.
 void notify_service_manager();
 
 }  // namespace aerolith

@@ -13,16 +13,7 @@ namespace aerolith {
 namespace {
 
 constexpr const char* kFooter =
-    R"(Who may connect is said in pg_hba.conf in the data directory (read again on SIGHUP). At first:
-  the user who owns the data directory, through the Unix socket, without a password (as role postgres or as
-  the role of his own name); everybody else on this machine through TCP with a password (SCRAM-SHA-256).
-
-Examples:
-  aerolith start
-  aerolith start --data-dir /srv/db --port 6000 --cache-size 4GB
-  aerolith start --listen 192.168.1.5,127.0.0.1 --certificate server.crt --key server.key
-
-SIGTERM or Ctrl-C stops cleanly; kill -9 loses nothing that was acknowledged.)";
+    "Client authentication is configured in pg_hba.conf in the data directory (reloaded on SIGHUP).\n" "By default, the user who owns the data directory can connect through the Unix socket without a\n" "password, as role postgres or as the role with the same name as that user. Other users on this\n" "machine connect over TCP with a password (SCRAM-SHA-256).\n" "\n" "Examples:\n" "  aerolith start\n" "  aerolith start --data-dir /srv/db --port 6000 --cache-size 4GB\n" "  aerolith start --listen 192.168.1.5,127.0.0.1 --certificate server.crt --key server.key\n" "\n" "SIGTERM or Ctrl-C shuts down cleanly. Even kill -9 loses no acknowledged commit.";
 
 std::string default_data_directory() {
     // NOLINTNEXTLINE(concurrency-mt-unsafe): the server never modifies its environment
@@ -35,7 +26,7 @@ std::string absolute(const std::string& path) {
 }
 
 void add_network_options(CLI::App& command, ServerOptions& options) {
-    command.add_option("--port", options.port, "TCP port, and the number in the socket's name")
+    command.add_option("--port", options.port, "TCP port for clients; also part of the Unix socket's name")
         ->check(CLI::Range(1, 65535))
         ->capture_default_str();
     command
@@ -44,52 +35,48 @@ void add_network_options(CLI::App& command, ServerOptions& options) {
         ->capture_default_str();
     command.add_option(
         "--socket-dir", options.socket_directory,
-        "Directory of the Unix socket (default: the data directory, /tmp if its path is too long)");
+        "Directory of the Unix socket (default: the data directory, or /tmp if that path is too long)");
     command
         .add_option("--http-port", options.http_port,
-                    fmt::format("Port of the console, /metrics, /health and /ready; 0: none "
-                                "(default: {}, if it is free)",
+                    fmt::format("HTTP port for the web console, /metrics, /health and /ready; 0 disables HTTP (default: {}, if it is free)",
                                 kDefaultHttpPort))
         ->envname("AEROLITH_HTTP_PORT")
         ->check(CLI::Range(0, 65535));
     command
         .add_option("--http-listen", options.http_listen,
-                    "IP address of the HTTP port, which has no TLS")
+                    "IP address to listen on for HTTP, which is served without TLS")
         ->capture_default_str();
     command.add_flag("--no-console", options.no_console,
                      "Serve only /metrics, /health and /ready on the HTTP port");
     auto* certificate = command.add_option(
         "--certificate", options.certificate_file,
-        "Certificate in PEM form: turns TLS on (`aerolith cert` makes one); read again on SIGHUP");
-    auto* key = command.add_option("--key", options.key_file, "Its private key in PEM form");
+        "Server certificate in PEM format; enables TLS and is reloaded on SIGHUP (create one with `aerolith cert`)");
+    auto* key = command.add_option("--key", options.key_file, "Private key of the server certificate in PEM format");
     certificate->needs(key)->check(CLI::ExistingFile);
     key->needs(certificate)->check(CLI::ExistingFile);
     command
         .add_option("--client-ca", options.client_authority_file,
-                    "Authorities in PEM form whose certificates clients may show: for `cert` and "
-                    "`clientcert` in pg_hba.conf")
+                    "CA certificates in PEM format for verifying client certificates (`cert` and `clientcert` in pg_hba.conf)")
         ->needs(certificate)
         ->check(CLI::ExistingFile);
 }
 
 void add_resource_options(CLI::App& command, ServerOptions& options) {
-    command.add_option("--max-connections", options.max_connections, "Sessions at the same time")
+    command.add_option("--max-connections", options.max_connections, "Maximum number of concurrent client connections")
         ->check(CLI::Range(1, 100000))
         ->capture_default_str();
     command
         .add_option("--io-threads", options.io_threads,
-                    "Threads for connections (default: one per core)")
+                    "Number of threads that serve client connections (default: one per core)")
         ->check(CLI::Range(1, 256));
     command
         .add_option(
             "--cache-size", options.cache_bytes,
-            "Memory for cached data, for example 512MB (default: a quarter of the memory limit)")
+            "Size of the block cache, for example 512MB (default: a quarter of the memory limit)")
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option("--memory-limit", options.memory_bytes,
-                    "Memory of the whole server, for example 4GB; the statement that has most is "
-                    "ended when it is reached (default: four fifths of the machine's, or of what "
-                    "its control group has)")
+                    "Memory limit of the server, for example 4GB; when it is reached, the statement that uses the most memory is canceled (default: 80% of the machine's memory or cgroup limit)")
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option(
@@ -100,39 +87,33 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
         ->check(CLI::Range(std::uint64_t{8} << 10, std::uint64_t{1} << 30));
     command
         .add_option("--segment-memory", options.segment_bytes,
-                    "Memory for the column segments of tables that are scanned, for example 2GB; "
-                    "0: none (default: a quarter of the memory limit)")
+                    "Memory for the columnar segments that speed up table scans, for example 2GB; 0 disables them (default: a quarter of the memory limit)")
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option("--segment-disk", options.segment_disk_bytes,
-                    "Room in the data directory for the column segments beyond that; 0: none "
-                    "(default: four times their memory, at most a tenth of what is free)")
+                    "Disk space in the data directory for columnar segments that do not fit in memory; 0 keeps them in memory only (default: four times --segment-memory, at most a tenth of the free space)")
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option("--work-mem", options.work_mem_bytes,
-                    "Memory of one sort or hash before it spills, for example 16MB (default: 4MB)")
+                    "Memory for one sort or hash operation before it spills to disk, for example 16MB (default: 4MB)")
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option("--shard-size", options.shard_bytes,
-                    "In a cluster, shards are split when they grow beyond it; 0: never "
-                    "(default: 512MB)")
+                    "Size above which a shard is split in a cluster; 0 disables splitting by size (default: 512MB)")
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option("--shard-writes", options.shard_writes,
-                    "In a cluster, shards are split when more rows and index entries per second "
-                    "are written to them; 0: never (default: 0)")
+                    "Rows and index entries written per second above which a shard is split in a cluster; 0 disables splitting by load (default: 0)")
         ->check(CLI::NonNegativeNumber);
     command
         .add_option("--digest-interval", options.digest_seconds,
-                    "Seconds between digests of all rows, in which the nodes of a cluster compare "
-                    "what they have; 0: never by itself (default: 300)")
+                    "Seconds between consistency checks, in which the nodes of a cluster compare digests of all rows; 0 disables automatic checks (default: 300)")
         ->check(CLI::Range(0, 365 * 24 * 3600));
     command
         .add_option("--scrub-interval", options.scrub_seconds,
-                    "Seconds between scrubs, in which a node looks whether its disk still has what "
-                    "was stored; 0: never by itself (default: 604800, a week)")
+                    "Seconds between scrubs, which check a node's stored data for corruption; 0 disables automatic scrubs (default: 604800, one week)")
         ->check(CLI::Range(0, 365 * 24 * 3600));
-    // For tests; not in the help.
+    // Test-only options, hidden from the help.
     command.add_flag("--failpoints")->group("");
     command.add_option("--timeout-scale", failure_timeout_scale)
         ->envname("AEROLITH_TIMEOUT_SCALE")
@@ -154,21 +135,21 @@ void add_start_command(CLI::App& app, int& exit_code) {
     command->footer(kFooter);
     command
         ->add_option("--data-dir", options->data_directory,
-                     "Where the data lives; made on the first start")
+                     "Data directory; created on the first start")
         ->capture_default_str();
     add_network_options(*command, *options);
     add_resource_options(*command, *options);
     command
         ->add_option("-c,--set", options->settings,
-                     "A setting as name=value, whatever postgresql.conf says; may be repeated")
+                     "Set a configuration parameter as name=value, overriding postgresql.conf; may be repeated")
         ->envname("AEROLITH_SET")
         ->allow_extra_args(false)
         ->check([](const std::string& setting) {
-            return setting.find('=') == setting.npos ? "write it as name=value" : "";
+            return setting.find('=') == setting.npos ? "expected name=value" : "";
         });
     command
         ->add_option("--log-level", options->log_level,
-                     "Of what the server says of itself: debug, info, warning or error")
+                     "Minimum severity of the server's own log messages: debug, info, warning or error")
         ->check(CLI::IsMember({"debug", "info", "warning", "error"}))
         ->capture_default_str();
     command->callback([command, options, &exit_code] {

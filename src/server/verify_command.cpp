@@ -12,16 +12,11 @@ namespace aerolith {
 namespace {
 
 constexpr const char* kVerifyFooter =
-    R"text(Needs no cluster and asks nobody: what it trusts is the authority's certificate, ca.crt. Exit code 1: the receipt
-does not hold.
-
-Example, with a receipt taken in psql after a COMMIT:
-  psql ... -Atc "BEGIN; INSERT ...; COMMIT; SELECT aerolith.receipt()" > receipt.json
-  aerolith verify receipt.json --ca /srv/prod-ca/ca.crt)text";
+    "Works offline and trusts only the cluster's CA certificate, ca.crt. Exits with code 1 if the\n" "receipt is not valid.\n" "\n" "Example, with a receipt obtained in psql after a COMMIT:\n" "  psql ... -Atc \"BEGIN; INSERT ...; COMMIT; SELECT aerolith.receipt()\" > receipt.json\n" "  aerolith verify receipt.json --ca /srv/prod-ca/ca.crt";
 
 void print_row(const RowProof& proof, const RowWrite& written) {
     fmt::print(
-        "row         \\x{}, by the node's word of table {}\n"
+        "row         \\x{}, in table {} (table name not verified)\n"
         "{}     \\x{}\n"
         "committed   {}\n",
         to_hex(proof.key), proof.table, written.deleted ? "deleted" : "written",
@@ -37,7 +32,7 @@ Status run_verify(const std::string& receipt_file, const std::string& authority_
     for (const RaftNode signer : signers)
         names += (names.empty() ? "" : ", ") + std::to_string(signer);
     fmt::print(
-        "The receipt holds.\n"
+        "The receipt is valid.\n"
         "cluster     {}, group {}\n"
         "entry       {} of the log, term {}{}\n"
         "sha256      {}\n"
@@ -57,10 +52,10 @@ void add_verify_command(CLI::App& app, int& exit_code) {
     };
     auto options = std::make_shared<Options>();
     CLI::App* command =
-        app.add_subcommand("verify", "Check a receipt of a transaction, without the cluster");
+        app.add_subcommand("verify", "Verify a transaction receipt without contacting the cluster");
     command->footer(kVerifyFooter);
-    command->add_option("receipt", options->receipt, "File with the receipt")->required();
-    command->add_option("--ca", options->authority, "The authority's certificate, ca.crt")
+    command->add_option("receipt", options->receipt, "JSON file that contains the receipt")->required();
+    command->add_option("--ca", options->authority, "CA certificate of the cluster (ca.crt)")
         ->required();
     command->callback([options, &exit_code] {
         Status verified = run_verify(options->receipt, options->authority);

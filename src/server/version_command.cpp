@@ -11,7 +11,7 @@ void add_version_command(CLI::App& app, int&) {
     static const std::string kVersion = fmt::format(
         "AerolithDB " AEROLITH_VERSION " ({}), compatible with PostgreSQL 15", build_description());
     app.set_version_flag("--version", kVersion);
-    app.add_subcommand("version", "Print the version and stop")->callback([] {
+    app.add_subcommand("version", "Print the version and exit")->callback([] {
         fmt::print("{}\n", kVersion);
     });
 }

@@ -9,7 +9,8 @@
 
 namespace aerolith {
 
-/// What one session does, written by itself under the mutex.
+/// The current state of one session, for pg_stat_activity. Only the session itself writes it. `mutex` protects every
+/// field except `fingerprint`.
 struct Activity {
     std::mutex mutex;
     SessionOptions options;
@@ -21,12 +22,12 @@ struct Activity {
     std::int64_t state_change = 0;
     std::string state = "idle";
     std::string query;
-    std::set<std::string> exported_snapshots;   ///< of the open transaction
-    std::atomic<std::uint64_t> fingerprint{0};  ///< of the statement that runs; needs no mutex
+    std::set<std::string> exported_snapshots;  ///< exported by the open transaction
+    std::atomic<std::uint64_t> fingerprint{0};  ///< of the running statement; needs no mutex
 };
 
-/// One line of pg_stat_activity, as nodes tell it each other. Times are microseconds of Unix, 0:
-/// none.
+/// One row of pg_stat_activity, in the form that nodes exchange. Times are microseconds since the Unix epoch, or 0 if
+/// not set.
 struct ActivityRecord {
     std::int32_t process_id = 0;
     Oid database = kInvalidOid;
@@ -36,6 +37,7 @@ struct ActivityRecord {
     std::int64_t backend_start = 0, transaction_start = 0, query_start = 0, state_change = 0;
     std::string state, query;
 
+    /// Returns a copy of `activity`. Locks its mutex.
     static ActivityRecord of(std::int32_t process_id, Activity& activity);
 
     template <class Archive>
@@ -46,7 +48,7 @@ struct ActivityRecord {
     }
 };
 
-/// A session whose connection is encrypted, as nodes tell it each other.
+/// The TLS details of a session with an encrypted connection, in the form that nodes exchange.
 struct EncryptedSession {
     std::int32_t process_id = 0;
     std::string version, cipher;

@@ -5,11 +5,11 @@
 
 namespace aerolith {
 
-/// While it lives: cancels what a token stands for, as statement_timeout does, when the time is up.
-/// Made and destroyed on the executor.
+/// A scoped timer that cancels a token with CancelReason::kStatementTimeout when it expires. Must be created and
+/// destroyed on the executor's thread.
 class CancelTimer {
   public:
-    /// `after`: zero is never.
+    /// Starts the timer. If `after` is zero, the timer never expires.
     CancelTimer(FiberExecutor& executor, CancelToken& token, std::chrono::milliseconds after)
         : executor_(executor), token_(token) {
         restart(after);
@@ -18,6 +18,7 @@ class CancelTimer {
     CancelTimer(const CancelTimer&) = delete;
     CancelTimer& operator=(const CancelTimer&) = delete;
 
+    /// Makes the timer expire `after` from now. Zero stops it.
     void restart(std::chrono::milliseconds after) {
         if (timer_) executor_.cancel_timer(std::exchange(timer_, 0));
         if (after.count() == 0) return;

@@ -6,7 +6,7 @@ namespace aerolith {
 
 CatalogPtr CatalogCache::find(Oid database, std::uint64_t& generation) const {
     std::lock_guard lock(mutex_);
-    // While a change commits nothing that is read now may be kept: 0 is no generation.
+    // A catalog read while DDL commits must not be cached. Generation 0 never matches in store().
     generation = changing_ > 0 ? 0 : generation_.load(std::memory_order_relaxed);
     const auto found = catalogs_.find(database);
     if (found == catalogs_.end() || found->second.commits_behind > 0) return nullptr;
@@ -28,7 +28,7 @@ void CatalogCache::store(Oid database, CatalogPtr catalog, std::uint64_t generat
 }
 
 void CatalogCache::begin_change(const std::vector<std::string>* keys) {
-    // That of a database which nobody uses, or which is gone, is not kept for ever.
+    // Evict after this many commits, so that catalogs of unused or dropped databases do not stay.
     constexpr std::size_t kMostBehind = 1000;
     std::lock_guard lock(mutex_);
     ++changing_;

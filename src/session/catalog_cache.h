@@ -9,24 +9,29 @@
 
 namespace aerolith {
 
-/// Picture of the catalog that all sessions share while nobody changes it, and what has changed of
-/// it afterwards. Thread-safe.
+/// Caches the committed catalog of each database for all sessions of a node. After DDL commits, it keeps the outdated
+/// catalog and the keys of the changed rows, so that the catalog can be reloaded incrementally. Thread-safe.
 class CatalogCache {
   public:
-    /// Null when it has to be read; `generation` then goes back with store().
+    /// Returns the current catalog of `database`, or nullptr if the caller must load it. Sets `generation`, which the
+    /// caller passes to store() with the loaded catalog.
     CatalogPtr find(Oid database, std::uint64_t& generation) const;
+    /// A cached catalog that may be out of date, and the keys needed to update it.
     struct Older {
-        CatalogPtr catalog;  // null: there is none
-        /// Of its rows that commits have changed which are visible by now, or are about to be.
+        CatalogPtr catalog;  // nullptr if none is cached
+        /// Keys of the catalog rows changed since by commits that are visible or about to become visible.
         std::vector<std::string> changed;
     };
+    /// Returns the most recently cached catalog of `database`, even if it is out of date.
     Older older(Oid database) const;
-    /// Kept only if no change came in between.
+    /// Caches `catalog`, unless a catalog change has begun or ended since find() set `generation`.
     void store(Oid database, CatalogPtr catalog, std::uint64_t generation);
-    /// Brackets the commit of a transaction that changed the catalog: nothing is cached in between.
-    /// `keys`: of the rows that it writes; null: any may change.
+    /// Must be called before a transaction that changed the catalog commits, and end_change() after it. Nothing is
+    /// cached between the two calls. `keys` lists the catalog rows that the transaction writes; nullptr means that any
+    /// row may change.
     void begin_change(const std::vector<std::string>* keys = nullptr);
     void end_change();
+    /// Returns a counter that begin_change() and end_change() increment.
     std::uint64_t generation() const { return generation_.load(std::memory_order_acquire); }
 
   private:

@@ -21,7 +21,7 @@ Status check_encoding(const SettingSpec& spec, std::string_view value) {
         fmt::format("Conversion between {} and UTF8 is not supported.", encoding->name));
 }
 
-/// Words of a list, in any case, spaces around them.
+/// Checks a list of key words. Case and surrounding spaces are ignored.
 Status check_relation_kinds(const SettingSpec& spec, std::string_view value) {
     for (const std::string_view word : split_names(value)) {
         if (same_setting_word(word, "view") || same_setting_word(word, "foreign-table")) continue;
@@ -41,7 +41,7 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
     if (spec.name == "restrict_nonsystem_relation_kind") return check_relation_kinds(spec, value);
     if (spec.name == "log_destination" && value != "stderr" && value != "jsonlog")
         return not_supported(fmt::format("log_destination = '{}'", value))
-            .hint("There are stderr, for text, and jsonlog: one of them at a time.");
+            .hint("Set log_destination to either stderr (plain text) or jsonlog.");
     if (spec.name == "aerolith.backup_to" && !value.empty()) return check_place(value);
     if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));
     if (spec.name == "aerolith.disabled_fast_paths") TRY(parse_fast_paths(value));

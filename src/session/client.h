@@ -12,24 +12,25 @@ namespace aerolith {
 
 enum class ValueFormat : std::int16_t { kText = 0, kBinary = 1 };
 
-/// Where a session's answers go; the wire implements it over a connection, tests over memory.
-/// Called on the statement's fiber. Data calls park the fiber while the peer is slow; a failure
-/// means that the peer is gone.
+/// The receiver of a session's responses. The wire protocol implements it over a connection, and tests implement it in
+/// memory. Methods are called on the statement's fiber. Those that transfer data suspend the fiber while the peer is
+/// slow. An error means that the peer has disconnected.
 class Client {
   public:
     virtual ~Client() = default;
 
-    /// One format per field; none: all text.
+    /// Sends RowDescription. `formats` has one entry per field, or is empty if all fields are text.
     virtual Status describe_rows(std::span<const ResultField> fields,
                                  std::span<const ValueFormat> formats) = 0;
     virtual Status send_rows(const Chunk& rows, std::span<const ValueFormat> formats) = 0;
+    /// Sends CommandComplete with the command tag, such as "INSERT 0 1".
     virtual Status complete(std::string_view tag) = 0;
     virtual Status empty_query() = 0;
     virtual void notice(const Diagnostic& diagnostic) = 0;
     virtual void parameter_status(std::string_view name, std::string_view value) = 0;
 
     virtual Status begin_copy_in(bool binary, std::size_t columns) = 0;
-    /// The next piece of the stream, of any size; nullopt at its end. The view is valid until the
+    /// Returns the next chunk of COPY data, of any size, or nullopt at the end of the data. The view is valid until the
     /// next call.
     virtual Result<std::optional<std::string_view>> read_copy_data() = 0;
     virtual Status begin_copy_out(bool binary, std::size_t columns) = 0;

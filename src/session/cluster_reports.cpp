@@ -1,4 +1,4 @@
-// What all nodes say of themselves.
+// The methods of ClusterSessions that collect monitoring data from all nodes.
 #include "jobs/job_table.h"
 #include "runtime/statement_cancel.h"
 #include "session/cluster_sessions.h"
@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// Nodes of other versions may know more counts, or fewer.
+/// The counters of one object. Nodes of other versions may send more or fewer values.
 struct CountRecord {
     CountedObject object;
     std::vector<std::int64_t> values;
@@ -205,7 +205,7 @@ Result<std::string> ClusterSessions::answer_report(SessionRequest what, std::str
         case SessionRequest::kMetrics:
         case SessionRequest::kTransactions: {
             const std::lock_guard lock(parts_.open_mutex);
-            if (!parts_.is_open) return Error(SqlState::kCannotConnectNow, "the node is not open");
+            if (!parts_.is_open) return Error(SqlState::kCannotConnectNow, "the node is starting up or shutting down");
             if (what == SessionRequest::kMetrics)
                 answer(node_metrics(parts_));
             else
@@ -246,7 +246,7 @@ Result<std::string> ClusterSessions::answer_report(SessionRequest what, std::str
             break;
         }
         default:
-            return Error(SqlState::kProtocolViolation, "unknown request between nodes");
+            return Error(SqlState::kProtocolViolation, "received an unknown session request from another node");
     }
     return answer.take();
 }

@@ -20,8 +20,8 @@ namespace aerolith {
 //                       | StatementRecord::Key of kResetStatements | number(u64) of kCancelJob
 //                       | number(u64) JobState(u8) of kSteerJob
 //                       | database(u32) name of kHasExported]
-//   answer  = kCancel, kTerminate, kHasExported, of jobs: there was such a one(u8) | of resets: nothing
-//           | of the others: count(u32) and so many of their records
+// Answer: found(u8) for kCancel, kTerminate, kHasExported, kCancelJob and kSteerJob; empty for the resets;
+// count(u32) and that many records for all other kinds.
 enum class SessionRequest : std::uint8_t {
     kList = 1,
     kCancel = 2,
@@ -49,31 +49,34 @@ struct TransactionRecord : TransactionInfo {
     }
 };
 
-/// The sessions of all nodes, as those of this node see and stop them; what other nodes ask about
-/// this one's is answered too. A node that does not answer in time has no sessions. On a node that
-/// stands alone its own are all. Thread-safe.
+/// Lists, cancels and terminates the sessions of all nodes, collects their monitoring data, and serves the same
+/// requests from other nodes. A node that does not respond in time is left out of the results. In single-node mode only
+/// local sessions exist. Thread-safe.
 class ClusterSessions final : public SessionRequests {
   public:
     explicit ClusterSessions(Instance::Parts& parts) : parts_(parts) {}
-    /// REQUIRES: before the first session; nullptr: the node stands alone.
+    /// Sets the cluster node, or nullptr in single-node mode.
+    /// REQUIRES: no session has started yet.
     void set_node(ClusterNode* node) { node_ = node; }
 
-    /// In the order of process ids. Waits for the other nodes.
+    /// Returns the sessions of all nodes, ordered by process id. Waits for the other nodes.
     std::vector<ActivityRecord> list(CancelToken& cancel);
+    /// Returns the session with `process_id`, on any node, or nullopt if there is none.
     std::optional<ActivityRecord> find(std::int32_t process_id, CancelToken& cancel);
-    /// False: there is no such session.
+    /// Cancels the statement of a session on any node (kUserRequest) or terminates the session. Returns false if there
+    /// is no such session.
     bool stop(std::int32_t process_id, CancelReason reason, CancelToken& cancel);
     /// Returns whether an open transaction in the database has exported the snapshot of that name.
     bool has_exported(Oid database, const std::string& snapshot, CancelToken& cancel);
 
-    // What all nodes do and count, by node (cluster_reports.cpp).
+    // The all_*() methods return monitoring records grouped by node (see cluster_reports.cpp).
     template <class Record>
     using FromNodes = std::map<RaftNode, std::vector<Record>>;
-    /// With those that last, also of nodes that are gone.
+    /// Returns the jobs of all nodes, including durable jobs whose node is unreachable.
     FromNodes<JobRecord> all_jobs(CancelToken& cancel);
-    /// See Jobs::cancel().
+    /// Calls Jobs::cancel() on each node until it returns true. Returns false if it never does.
     bool cancel_job(std::uint64_t number, CancelToken& cancel);
-    /// See Jobs::steer().
+    /// Calls Jobs::steer() on each node until it returns true. Returns false if it never does.
     bool steer_job(std::uint64_t number, JobState state, CancelToken& cancel);
     FromNodes<NodeMetric> all_metrics(CancelToken& cancel);
     FromNodes<TransactionRecord> all_transactions(CancelToken& cancel);
@@ -82,9 +85,12 @@ class ClusterSessions final : public SessionRequests {
     FromNodes<SessionSample> all_samples(CancelToken& cancel);
     FromNodes<SessionSample> all_history(CancelToken& cancel);
     FromNodes<StatementRecord> all_statements(CancelToken& cancel);
-    /// A database has the kRowCounts of its relations, too.
+    /// Returns the statistics counters summed over all nodes. The entry of a database includes the kRowCounts of its
+    /// relations.
     CountsByObject summed_counts(CancelToken& cancel);
+    /// Applies `resets` on all other nodes. Ignores nodes that do not respond.
     void reset_counts_elsewhere(const std::vector<CountReset>& resets);
+    /// Resets the pg_stat_statements entries that match `pattern` on all nodes.
     void reset_statements(const StatementRecord::Key& pattern);
 
   private:
@@ -100,7 +106,7 @@ class ClusterSessions final : public SessionRequests {
     bool stop_own(std::int32_t process_id, CancelReason reason);
     std::vector<ActivityRecord> ask_for_list(RaftNode node, CancelToken& cancel);
     std::vector<RaftNode> other_nodes() const;
-    /// Those that may have the session, this one left out.
+    /// Returns the other nodes that may own the session with `process_id`.
     std::vector<RaftNode> nodes_of(std::int32_t process_id) const;
 
     Instance::Parts& parts_;

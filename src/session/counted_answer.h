@@ -8,7 +8,8 @@
 
 namespace aerolith {
 
-/// Takes the time of a statement from its making on, and the rows that its tag tells of.
+/// A Client wrapper that measures a statement for pg_stat_statements: the time since construction, and the row count in
+/// the command tag.
 class CountedAnswer final : public ForwardingClient {
   public:
     using ForwardingClient::ForwardingClient;

@@ -2,7 +2,7 @@
 
 namespace aerolith {
 
-// Half of the memory for the first rows, half for what is read back.
+// Half of the memory holds the first rows, and the other half caches pages read back from disk.
 Status CursorRows::add(const Chunk& rows) {
     if (!spool_) {
         std::vector<Type> types;

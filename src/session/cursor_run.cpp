@@ -59,7 +59,7 @@ Status CursorRun::resume() {
             shared.produced.set();
             wait_uninterrupted(shared.wanted);
             shared.wanted.reset();
-            // An error ends the plan at once, so that none of its code runs for whoever closes it.
+            // An error ends the plan at once, so that no plan code runs on behalf of the closing statement.
             if (shared.stop) return Error(SqlState::kQueryCanceled, "the cursor was closed");
             return true;
         }

@@ -11,24 +11,24 @@
 
 namespace aerolith {
 
-/// Pulls rows out of a plan that pushes: the plan runs on a fiber of its own, which waits whenever
-/// the rows asked for are there. Used for portals with row limits and for cursors. Only one side
-/// runs at a time.
+/// Adapts a push-based plan to a pull interface, for cursors and for portals with row limits. The plan runs on its own
+/// fiber, which is suspended after each chunk until more rows are fetched. The plan and the caller never run at the
+/// same time.
 class CursorRun {
   public:
-    /// `body` runs the plan into the target it is given, for the statement of `use`. Whenever it
-    /// goes on, `frame` has its snapshot.
+    /// `body` runs the plan and pushes its rows to the given target. Its resource usage is charged to `use`.
+    /// `frame.snapshot` is set to `snapshot` whenever the plan runs.
     CursorRun(FiberExecutor& executor, StatementUse& use, std::string name, StatementFrame& frame,
               const Snapshot& snapshot, std::function<Status(PushTarget&)> body);
-    /// Ends the plan: its next push is told to stop.
+    /// Stops an unfinished plan by failing its pending push, and waits for its fiber to end.
     ~CursorRun();
     CursorRun(const CursorRun&) = delete;
     CursorRun& operator=(const CursorRun&) = delete;
 
-    /// Up to max_rows rows; an empty chunk is the end. Fails with 55000 once the plan has
-    /// failed, and if the plan itself calls it.
+    /// Returns up to `max_rows` rows, or an empty chunk at the end. Fails with 55000 if the plan has failed earlier or
+    /// if the plan itself calls fetch(), and with 53000 if the node runs too many cursors.
     Result<Chunk> fetch(std::uint64_t max_rows);
-    /// Returns whether a fetch() is under way, in which case the caller is a part of the plan.
+    /// Returns true while a fetch() is in progress, which means that the caller is inside the plan.
     bool is_running() const { return is_running_; }
 
   private:

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// The memory for deferred events; older ones are on disk.
+/// Memory limit for deferred events. Older events spill to disk.
 static constexpr std::size_t kDeferredEventBytes = 4u << 20;
 
 bool DeferredChecks::is_deferred(Oid constraint, bool initially) const {

@@ -8,15 +8,17 @@
 
 namespace aerolith {
 
-/// What waits for the end of a transaction (foreign keys, unique keys, constraint triggers), and what
-/// SET CONSTRAINTS has said. All of it goes back with a savepoint: what was noted since is gone, and
-/// what was settled since waits again.
+/// The deferred events of a transaction (foreign key checks, uniqueness checks and constraint triggers) and its SET
+/// CONSTRAINTS modes. An event is "settled" once it has been processed. Rolling back to a savepoint discards the events
+/// added since, and makes the events settled since pending again.
 class DeferredChecks {
   public:
+    /// The modes chosen by SET CONSTRAINTS. True means DEFERRED.
     struct Modes {
         std::map<Oid, bool> deferred;  // by constraint
         std::optional<bool> all;
     };
+    /// The state at a savepoint. See mark() and roll_back_to().
     struct Mark {
         std::size_t events = 0, settled = 0;
         Modes modes;
@@ -25,17 +27,20 @@ class DeferredChecks {
     /// `temp` takes the events that do not fit in memory, and must outlive this object.
     explicit DeferredChecks(TempSpace& temp) : temp_(temp) {}
 
+    /// Returns whether `constraint` is deferred now. `initially` applies if no SET CONSTRAINTS covers it.
     bool is_deferred(Oid constraint, bool initially) const;
     Modes& modes() { return modes_; }
 
     Status add(ForeignKeyEvent event);
     Status add(EventQueue events);
-    /// Calls `settle` for those that are due, in their order; also for those that it adds itself.
+    /// Calls `settle` in order for each unsettled event that `is_due` accepts, including events that `settle` itself
+    /// adds. Stops at the first error.
     Status settle_due(const std::function<bool(const ForeignKeyEvent&)>& is_due,
                       const std::function<Status(const ForeignKeyEvent&)>& settle);
-    /// Also returns true if the events cannot be read.
+    /// Returns true if an unsettled event satisfies `matches`, or if the events cannot be read.
     bool has_unsettled(const std::function<bool(const ForeignKeyEvent&)>& matches) const;
-    /// REQUIRES: no mark will be gone back to.
+    /// Discards the settled events. Does nothing when called from within settle_due().
+    /// REQUIRES: roll_back_to() will not be called with any existing mark.
     Status forget_settled();
 
     Mark mark() const { return {events_.size(), settled_count_, modes_}; }
@@ -58,7 +63,7 @@ class DeferredChecks {
     std::vector<SettledRun> settled_;  // in the order of settling
     std::size_t settled_count_ = 0;
     Modes modes_;
-    int settling_ = 0;  // one within the other
+    int settling_ = 0;  // nesting depth of settle_due()
 };
 
 }  // namespace aerolith

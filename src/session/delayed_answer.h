@@ -8,25 +8,27 @@
 
 namespace aerolith {
 
-/// Holds back what a client need not hear yet: of the columns until there are rows, or there will
-/// be none, and of success until the transaction is committed. A statement that fails before has
-/// said nothing, and can run anew.
+/// A Client wrapper that delays responses so that a failed statement can be retried unnoticed. RowDescription is held
+/// back until the next message or the end of the statement. CommandComplete is held back until release(), which follows
+/// the commit.
 class DelayedAnswer final : public ForwardingClient {
   public:
     using ForwardingClient::ForwardingClient;
 
+    /// Returns true if anything has been sent to the client, which rules out a retry.
     bool has_spoken() const { return has_spoken_; }
+    /// Sends the delayed CommandComplete, if any.
     Status release() {
         return tag_ ? client_.complete(*std::exchange(tag_, std::nullopt)) : Status();
     }
-    /// Before an error that the client is to hear of.
+    /// Sends the delayed RowDescription, if any. Call it before reporting an error to the client.
     Status tell_columns() {
         if (!columns_) return {};
         const Columns columns = *std::exchange(columns_, std::nullopt);
         has_spoken_ = true;
         return client_.describe_rows(columns.fields, columns.formats);
     }
-    /// Nothing that was held back is said any more.
+    /// Discards the delayed messages.
     void forget() {
         columns_.reset();
         tag_.reset();
@@ -43,13 +45,13 @@ class DelayedAnswer final : public ForwardingClient {
     }
 
   private:
-    /// Copies: the statement may be planned again before they are told.
+    /// Holds copies, because the statement may be replanned before the description is sent.
     struct Columns {
         std::vector<ResultField> fields;
         std::vector<ValueFormat> formats;
     };
 
-    /// Who is gone is noticed by what follows.
+    /// Ignores a send error: the forwarded call detects a disconnected client.
     Client& to() override {
         (void)tell_columns();
         has_spoken_ = true;

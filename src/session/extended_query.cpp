@@ -14,7 +14,7 @@ namespace aerolith {
 
 namespace {
 
-/// The value's bytes with the texts in them as UTF-8.
+/// Returns the parameter's bytes with all strings in them converted to UTF-8.
 Result<std::string> decode_texts(const Session::ParameterValue& parameter, const TypeInfo& type,
                                  const Encoding& encoding) {
     std::string bytes;
@@ -59,7 +59,7 @@ Result<Value> decode_parameter(const Session::ParameterValue& given, Oid type, s
         info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : *datum);
 }
 
-/// A driver may know types that are not there.
+/// A driver may send OIDs of types that do not exist on this server.
 Status check_types_exist(std::span<const Oid> types) {
     for (Oid type : types) {
         if (type != kInvalidOid && !find_type(type))
@@ -68,8 +68,8 @@ Status check_types_exist(std::span<const Oid> types) {
     return {};
 }
 
-/// What a statement that answers on its own sends for Execute: its columns have been told by
-/// Describe, its values go in the portal's formats, or wait there.
+/// Adapts the responses of a utility statement to Execute. Drops RowDescription, which Describe has sent. Sends rows in
+/// the portal's formats, or buffers them in the portal.
 class PortalClient final : public ForwardingClient {
   public:
     PortalClient(Client& client, Portal& portal) : ForwardingClient(client), portal_(portal) {}
@@ -94,7 +94,7 @@ Error cannot_run(const Portal& portal) {
                  portal.name);
 }
 
-/// "FETCH 3" as "FETCH 2"; words without a number stay.
+/// Replaces the row count in a tag such as "FETCH 3". Returns a tag without a count unchanged.
 std::string with_count(std::string_view tag, std::uint64_t rows) {
     const std::size_t space = tag.rfind(' ');
     if (space == tag.npos || !std::isdigit(static_cast<unsigned char>(tag.back())))
@@ -109,7 +109,7 @@ Session::StatementDescription shape_of(const Prepared& prepared, Backend& backen
     return shape;
 }
 
-/// Rows that it answers may be asked for in parts; true: there may be more of them.
+/// Runs a utility statement or continues sending its rows. Returns true if the portal is suspended.
 Result<bool> run_utility_portal(Portal& portal, std::uint64_t max_rows, Client& client,
                                 Backend& backend) {
     const Prepared& prepared = *portal.statement;
@@ -212,7 +212,7 @@ Status SessionImpl::decode_parameters(std::span<const ParameterValue> parameters
 Result<PortalPtr> SessionImpl::make_portal(const PreparedPtr& prepared,
                                            std::span<const ParameterValue> parameters,
                                            std::span<const ValueFormat> result_formats) {
-    // What it returns is told before it runs.
+    // The result columns are described before execution, so replan now if the catalog may have changed.
     SessionCatalog& catalog = backend_.catalog_state();
     const bool may_differ = catalog.has_own_changes() || !catalog.current() ||
                             !catalog.is_newest() ||
@@ -304,7 +304,7 @@ Result<bool> SessionImpl::run_any_portal(Portal& portal, std::uint64_t max_rows,
     return false;
 }
 
-/// One whose rows are fetched in parts counts once, when it has given its last.
+/// A statement whose rows are fetched in several batches is counted once, after its last row.
 Result<bool> SessionImpl::run_counted(Portal& portal, std::uint64_t max_rows, Client& client) {
     const Prepared& prepared = *portal.statement;
     if (!prepared.raw || portal.done) return run_any_portal(portal, max_rows, client);
@@ -324,7 +324,7 @@ Result<bool> SessionImpl::run_to_end(Portal& portal, std::uint64_t max_rows, boo
                                      Client& client) {
     const bool is_suspended = TRY(run_counted(portal, max_rows, client));
     TRY(check_end());
-    // COPY takes a Sync that comes before its data for none.
+    // Only queries commit early: COPY ignores a Sync that arrives before its data.
     if (ends && portal.statement->is_query && !is_suspended &&
         transaction_.state() == TransactionState::kImplicit)
         TRY(transaction_.commit());
@@ -346,7 +346,7 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
         TracedRequest::describe(*at_hand_->raw, at_hand_->text, backend_);
     }
     const bool is_first = executed_in_ != transaction_.count();
-    // Nothing else is known to follow: no other portal waits.
+    // The statement can be retried only if it is alone in its transaction and no other portal is open.
     const bool is_alone = is_first && transaction_.state() == TransactionState::kImplicit &&
                           portal->statement->is_query && backend_.portals().all().size() == 1 &&
                           !portal->run && !portal->done &&
@@ -366,7 +366,7 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
         backend_.portals().add(portal);
         suspended = run_to_end(*portal, max_rows, ends, answer);
     }
-    // Of a statement that did what it was to do, too, when only its transaction fails.
+    // Send the command tag even if the statement succeeded and only the commit failed.
     Status told = answer.release();
     if (suspended.ok() && !told.ok()) suspended = told.take_error();
     if (suspended.ok())
@@ -380,7 +380,7 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
 
 Status SessionImpl::sync(bool failed, Client& client) {
     if (transaction_.state() != TransactionState::kImplicit) return {};
-    const ScopedValue hears(process_.client, &client);  // settings go back to what they were
+    const ScopedValue hears(process_.client, &client);  // to report reverted settings
     if (!failed) return transaction_.commit();
     transaction_.rollback();
     return {};

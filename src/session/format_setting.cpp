@@ -51,7 +51,7 @@ Status apply_date_style(const SettingSpec& spec, std::string_view value, FormatS
     return {};
 }
 
-/// SET TIME ZONE 5.5 or INTERVAL '05:30', in seconds; nothing: it is no number.
+/// Parses SET TIME ZONE 5.5 or INTERVAL '05:30' into seconds. Returns nullopt for any other form.
 Result<std::optional<std::int32_t>> zone_offset(const SettingSpec& spec, const std::string& value) {
     constexpr std::string_view kInterval = "interval '";
     std::int64_t seconds = 0;

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// Passes everything on; what lies over it changes a part.
+/// A Client that forwards every call to another Client. Subclasses override the calls that they change.
 class ForwardingClient : public Client {
   public:
     explicit ForwardingClient(Client& to) : client_(to) {}
@@ -35,7 +35,7 @@ class ForwardingClient : public Client {
     Status end_copy_out() override { return to().end_copy_out(); }
 
   protected:
-    /// For whatever is passed on.
+    /// Returns the target. Called once for each forwarded call, so subclasses can use it as a hook.
     virtual Client& to() { return client_; }
     Client& client_;
 };

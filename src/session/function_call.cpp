@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// Keeps the one value that a query gives.
+/// Captures the single value that a query returns.
 class ResultKeeper final : public ForwardingClient {
   public:
     using ForwardingClient::ForwardingClient;
@@ -20,7 +20,7 @@ class ResultKeeper final : public ForwardingClient {
     Value result;
 };
 
-/// Why it is not one that gives a value for its arguments.
+/// Returns the error for an OID that is not a built-in scalar function.
 Error not_scalar(Oid oid) {
     const Registry& registry = Registry::instance();
     std::string_view name;

@@ -37,7 +37,7 @@ Result<std::shared_ptr<Catalog>> Instance::Parts::read_catalog(Oid database, Tim
 Result<CatalogPtr> Instance::Parts::catalog(Oid database) {
     std::uint64_t generation = 0;
     if (CatalogPtr cached = catalogs.find(database, generation)) return cached;
-    // In this order: what is visible by now has been noted as changed before.
+    // Read the timestamp first: every commit visible at `now` has already recorded its changed keys.
     const Timestamp now = storage->transactions().visible();
     const CatalogCache::Older older = catalogs.older(database);
     std::shared_ptr<Catalog> loaded;
@@ -57,7 +57,7 @@ Result<CatalogPtr> Instance::Parts::catalog(Oid database) {
     return CatalogPtr(loaded);
 }
 
-/// The first node makes the first catalog, the others wait for it.
+/// The founding node creates the initial catalog, and the other nodes wait for it.
 Status Instance::Parts::await_first_catalog() {
     const ClusterNode* cluster = storage->cluster();
     const bool founds = !cluster || cluster->configuration().founder;
@@ -72,7 +72,7 @@ Status Instance::Parts::await_first_catalog() {
         if (!found->databases().empty()) return {};
         if (founds) break;
         if (!options.keep_waiting())
-            return Error(SqlState::kCannotConnectNow, "stopped while waiting for the cluster");
+            return Error(SqlState::kCannotConnectNow, "startup was interrupted while waiting for the cluster");
         std::this_thread::sleep_for(std::chrono::milliseconds(50));
     }
     catalogs.begin_change();
@@ -81,7 +81,7 @@ Status Instance::Parts::await_first_catalog() {
     return made;
 }
 
-/// The first catalog: what PostgreSQL's initdb leaves.
+/// Creates the initial catalog, like PostgreSQL's initdb.
 Status Instance::Parts::bootstrap() {
     std::unique_ptr<SessionSlot> slot = storage->transactions().attach_session(0);
     std::unique_ptr<Transaction> transaction = storage->transactions().begin(*slot);
@@ -190,8 +190,7 @@ static void send_traces(Instance::Parts& parts) {
                                           cluster ? cluster->configuration().node : 1);
     if (sent.ok() || !parts.options.storage.report) return;
     const Diagnostic& failure = sent.error().diagnostic();
-    parts.options.storage.report(Severity::kWarning, fmt::format("traces are lost: {}. {}",
-                                                                 failure.message, failure.detail));
+    parts.options.storage.report(Severity::kWarning, fmt::format("could not export traces, spans were dropped: {}. {}", failure.message, failure.detail));
 }
 
 static BackupPlan backup_plan(const SettingFiles& settings) {
@@ -216,13 +215,13 @@ Instance::~Instance() {
 }
 
 Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
-    Registry::instance();  // brings type jsonpath its language
+    Registry::instance();  // registers the jsonpath parser with its type
     auto parts = std::make_unique<Parts>();
     options.storage.catalog = {
         [catalogs = &parts->catalogs](const auto* keys) { catalogs->begin_change(keys); },
         [catalogs = &parts->catalogs] { catalogs->end_change(); }};
-    // Rows go from here on. A statement that may have missed some does not say that it succeeded:
-    // see SessionImpl::check_end().
+    // Installing a snapshot removes rows. A statement that may have missed rows must not report success: see
+    // SessionImpl::check_end().
     options.storage.before_install = [parts = parts.get()] {
         parts->end_sessions(CancelReason::kAdministrator);
         parts->fragments.end_all();
@@ -343,7 +342,7 @@ void Instance::Parts::watch_memory() {
     for (const auto& [id, entry] : sessions) {
         const std::int64_t bytes = entry.use->bytes.load(std::memory_order_relaxed);
         if (bytes <= most) continue;
-        // One at a time: it needs a moment to give back what it has.
+        // Fail one statement at a time: it needs some time to release its memory.
         if (entry.cancel->refuses_memory()) return;
         most = bytes;
         chosen = &entry;
@@ -379,12 +378,10 @@ Result<bool> Instance::Parts::await_roles(const SessionOptions& asked) {
     CancelToken never;
     Status waited = is_joined ? storage->transactions().catch_up(never) : no_leader_error();
     if (waited.ok()) return false;
-    // It had not noticed yet that the leader is gone.
+    // The leader may have failed before this node noticed.
     if (TRY(does_without_leader())) return true;
     TRY(check_member());
-    return waited.take_error().hint(
-        "A majority of its nodes must be running and connected. Superusers can read what this node "
-        "has with PGOPTIONS='-c read_from=local'; see also: aerolith cluster status");
+    return waited.take_error().hint("A majority of the cluster's nodes must be running and connected. Check them with \"aerolith cluster status\". Superusers can read this node's local data with PGOPTIONS='-c read_from=local'.");
 }
 
 /// Returns an empty string once VALID UNTIL has passed.
@@ -454,7 +451,7 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
                                                  role->oid, executor, parts_->new_process_id());
     TRY(session->backend().settings().start(*database, *role));
     parts_->enter(session->backend().process(), session->cancel_key());
-    // It counts itself, so that of two that come at once not both get in.
+    // Register before counting, so that two concurrent connections cannot both take the last slot.
     if (Status counted = parts_->within_limits(*role, *database); !counted.ok()) {
         NodeCounters::count(parts_->counters.sessions_refused);
         return fatal(counted.take_error());
@@ -503,16 +500,14 @@ Status Instance::Parts::within_limits(const RoleDescriptor& role,
     return {};
 }
 
-/// Superusers get in: they have to see to it.
+/// Superusers are always admitted, so that they can administer the node.
 Status Instance::Parts::takes_clients(const RoleDescriptor& role) const {
     const ClusterNode* cluster = storage->cluster();
     if (!cluster || role.superuser) return {};
     const RaftNode self = cluster->configuration().node;
     const NodeStanding standing = cluster->membership().standing(self);
     if (standing == NodeStanding()) return {};
-    return error(SqlState::kCannotConnectNow, "node {} {}", self,
-                 standing.quarantined ? "is in quarantine"
-                                      : "is being drained and takes no new clients")
+    return error(SqlState::kCannotConnectNow, "node {} {}", self, standing.quarantined ? "is in quarantine" : "is being drained and does not accept new connections")
         .hint("Connect to another node of the cluster.");
 }
 
@@ -551,7 +546,7 @@ Status Instance::check_ready() {
     TRY(parts_->check_member());
     const ClusterNode* cluster = parts_->storage->cluster();
     if (cluster && (!parts_->has_joined.load() || cluster->replica().leadership().leader == 0))
-        return Error(SqlState::kCannotConnectNow, "this node knows of no leader");
+        return Error(SqlState::kCannotConnectNow, "this node has no known leader");
     if (parts_->storage->disk_space().is_full())
         return Error(SqlState::kDiskFull, "the disk of the data directory is full");
     return parts_->takes_clients(RoleDescriptor());

@@ -12,7 +12,8 @@
 
 namespace aerolith {
 
-/// A line of the file that says who may connect; `error`: it says nothing else.
+/// One line of the client authentication file (pg_hba.conf). If `error` is set, the line is invalid and the rule's
+/// other contents are empty.
 struct AccessRule {
     int line = 0;
     std::string type;
@@ -24,6 +25,7 @@ struct AccessRule {
 
 class SettingFiles;
 
+/// The configuration and callbacks that the server passes to Instance::open().
 struct InstanceOptions {
     std::string data_directory;
     NodeStorageOptions storage;
@@ -31,59 +33,62 @@ struct InstanceOptions {
     std::string listen_address = "127.0.0.1";
     std::string socket_directory;
     int max_connections = 1000;
-    /// Asked now and then while a node of a cluster waits for the others at its start.
+    /// Polled while a starting node waits for the rest of the cluster. Returning false ends the wait.
     std::function<bool()> keep_waiting = [] { return true; };
-    /// Has the server read its files again; null: it has none.
+    /// Makes the server reload its configuration files. Empty if the server has none.
     std::function<void()> reload;
-    /// Name and value; they outrank those of the files.
+    /// Setting values by name. They override the values in the configuration files.
     std::map<std::string, std::string> settings;
-    /// What SHOW says of the server's other options, by PostgreSQL's names.
+    /// The values that SHOW reports for the server's other options, by PostgreSQL parameter name.
     std::map<std::string, std::string> shown_options;
-    /// Hears of the node's settings at its start and after each reload.
+    /// Called with the node's settings at startup and after each reload.
     std::function<void(const SettingFiles&)> settings_loaded = [](const SettingFiles&) {};
-    /// What sessions have to tell. Thread-safe.
+    /// Receives the log messages of sessions. Must be thread-safe.
     std::function<void(const LogMessage&)> log = [](const LogMessage&) {};
-    /// Reads that file; null: there is none.
+    /// Reads the client authentication file. Empty if the server has no such file.
     std::function<Result<std::vector<AccessRule>>()> access_rules;
 };
 
-/// The database of one node: storage, catalog, sessions. Thread-safe.
+/// The database server of one node. Owns the storage, the catalog cache and the session registry. Thread-safe.
 class Instance {
   public:
-    /// Opens the data directory; a new one gets its first catalog (databases postgres and
-    /// template1, schema public, superuser postgres). In a cluster it waits for a leader only if it has no
+    /// Opens the data directory. A new directory gets the initial catalog: the databases postgres, template0 and
+    /// template1, the schema public and the superuser postgres. A cluster node waits for a leader only if it has no
     /// catalog yet.
     static Result<std::unique_ptr<Instance>> open(InstanceOptions options);
     ~Instance();
 
-    /// Waits for a leader, and clears up what the last process has left; before that only superusers
-    /// get in, with read_from = local. 57P03 when `keep_waiting` says no more, or no leader answers.
+    /// Waits for a leader, then cleans up after the previous server process. Until then, only superusers with read_from
+    /// = local can connect. Fails with 57P03 if `keep_waiting` returns false or no leader responds.
     Status join(const std::function<bool()>& keep_waiting);
 
-    /// What authentication needs of a role; nullopt: there is none.
+    /// The attributes of a role that authentication needs.
     struct Credentials {
         std::string password_verifier;  // SCRAM-SHA-256$... or md5...; empty: none, or expired
         bool can_login = false;
         bool superuser = false;
     };
+    /// Returns the credentials of the role `asked.user`, or nullopt if the role does not exist. Waits until this node
+    /// has applied all committed role changes.
     Result<std::optional<Credentials>> credentials(const SessionOptions& asked);
     /// Returns whether the password is that of a role with LOGIN that is a superuser or has the
     /// privileges of pg_monitor. Uses this node's catalog, so it also answers without a leader.
     Result<bool> may_monitor(std::string_view user, std::string_view password);
 
-    /// After authentication. Fails as PostgreSQL does: 3D000 database "x" does not exist, 28000
-    /// role is not permitted to log in, 53300 too many connections.
+    /// Starts a session for an authenticated client. Fails as PostgreSQL does: 3D000 if the database does not exist,
+    /// 28000 if the role may not log in, 53300 if there are too many connections.
     Result<std::unique_ptr<Session>> start_session(SessionOptions options, FiberExecutor& executor);
-    /// CancelRequest: ignored when the key does not match.
+    /// Handles a CancelRequest. Does nothing if `cancel_key` does not match the session's key.
     void cancel(std::int32_t process_id, std::int32_t cancel_key);
-    /// Before the rest of the stop: another node of the cluster shall lead, if this one does. Which;
-    /// 0: none.
+    /// Transfers leadership to another node if this node is the leader. Call it first during shutdown. Returns the id
+    /// of the new leader, or 0 if there was no transfer.
     std::uint64_t step_down();
-    /// Ends all sessions: each cancels with 57P01.
+    /// Terminates all sessions with 57P01 and rejects new ones.
     void terminate_sessions();
-    /// See SettingFiles::reload().
+    /// Reloads the configuration files. See SettingFiles::reload().
     Status reload_settings();
-    /// 57P03 with the reason why a client had better go to another node. Asks nobody.
+    /// Checks whether this node can serve clients, using only local state. Fails with 57P03 and the reason, or with
+    /// 53100 if the disk is full.
     Status check_ready();
     int session_count() const;
     const InstanceOptions& options() const;

@@ -27,7 +27,8 @@
 
 namespace aerolith {
 
-/// Row ids for tables without a primary key: blocks of a logged sequence, handed out in order.
+/// Allocates row ids for tables without a primary key. Reserves blocks from a durable sequence and hands out the ids of
+/// a block in order. Thread-safe.
 class RowIdAllocator final : public RowIdSource {
   public:
     explicit RowIdAllocator(SequenceManager& sequences) : sequences_(sequences) {}
@@ -47,6 +48,7 @@ class RowIdAllocator final : public RowIdSource {
 struct BackendProcess;
 class JobKeeper;
 
+/// A session's entry in the node's registry. The pointers are valid while the session is registered.
 struct SessionEntry {
     std::int32_t process_id = 0;
     std::int32_t cancel_key = 0;
@@ -55,6 +57,7 @@ struct SessionEntry {
     std::shared_ptr<Activity> activity;
 };
 
+/// The components of an Instance, shared by all sessions of the node.
 struct Instance::Parts {
     InstanceOptions options;
 
@@ -69,7 +72,8 @@ struct Instance::Parts {
     CountTable counts;
     StatementTable statements;
     SessionHistory history;
-    /// Other nodes ask while this one starts and stops: they may look at what follows only under it.
+    /// Requests from other nodes also arrive during startup and shutdown. Their handlers may access the members below
+    /// only while holding this mutex, and only if `is_open` is true.
     std::mutex open_mutex;
     bool is_open = false;
 
@@ -78,13 +82,13 @@ struct Instance::Parts {
     std::unique_ptr<RowIdAllocator> row_ids;
     std::unique_ptr<TableSizes> table_sizes;
     std::unique_ptr<TempDirectory> temp;
-    std::unique_ptr<WorkerPool> workers;  // of parallel plans
-    /// Other nodes' plans run as long as there is what they need.
+    std::unique_ptr<WorkerPool> workers;  // run parallel plans
+    /// Stops the plan fragments of other nodes before the members that they use are destroyed.
     struct FragmentsEnd {
         void operator()(FragmentService* fragments) const { fragments->stop(); }
     };
     std::unique_ptr<FragmentService, FragmentsEnd> running_fragments;
-    std::unique_ptr<Service> watch;  // over what statements take
+    std::unique_ptr<Service> watch;  // monitors memory and the worker pool
     std::unique_ptr<TempSpace> folder_temp;
     std::unique_ptr<PendingFolder> folder;
     std::int64_t start_time = 0;
@@ -93,41 +97,44 @@ struct Instance::Parts {
     std::atomic<bool> has_joined{false};  // see Instance::join()
     DiskWatch disk;
     TraceExporter traces;
-    std::unique_ptr<Service> sampler;  // for the history, of the disk, and for traces
+    std::unique_ptr<Service> sampler;  // samples sessions, checks the disk, sends traces
     std::unique_ptr<AutoAnalyzer> analyzer;
     std::unique_ptr<BackupKeeper> backups;
     std::shared_ptr<JobKeeper> job_keeper;
 
-    /// The catalog as committed now, read through a transaction of its own when it is not cached.
+    /// Returns the latest committed catalog of `database`. On a cache miss, loads it in a separate transaction.
     Result<CatalogPtr> catalog(Oid database);
-    /// As it was, without what transactions have not committed. REQUIRES: somebody protects the
-    /// moment's row versions.
+    /// Loads the committed catalog of `database` as of `moment`, bypassing the cache.
+    /// REQUIRES: the row versions at `moment` are protected from garbage collection.
     Result<std::shared_ptr<Catalog>> read_catalog(Oid database, Timestamp moment);
+    /// Waits until the initial catalog exists, and creates it on the founding node.
     Status await_first_catalog();
-    /// Whether this node leads the cluster, or is on its own.
+    /// Returns true if this node is the cluster leader or runs in single-node mode.
     bool leads() const;
-    /// Of its sessions that run a statement now.
+    /// Returns one sample for each local session that is executing a statement.
     std::vector<SessionSample> sample_sessions();
-    /// Until this node knows of all changes of roles. True: it cannot, and a superuser has asked to get in
-    /// all the same.
+    /// Waits until this node has applied all committed role changes, and returns false. If no leader is available,
+    /// returns true for a superuser who requested read_from = local, and fails for other clients.
     Result<bool> await_roles(const SessionOptions& asked);
-    /// 57P03: it has been removed from its cluster.
+    /// Fails with 57P03 if this node has been removed from its cluster.
     Status check_member() const;
-    /// 57P03: operators have said that this node takes none.
+    /// Fails with 57P03 if this node is draining or quarantined and `role` is not a superuser.
     Status takes_clients(const RoleDescriptor& role) const;
-    /// 53300: there are more sessions than the role or the database may have.
+    /// Fails with 53300 if a connection limit is exceeded: that of the role, that of the database, or the slots
+    /// reserved for superusers. The new session must already be registered.
     Status within_limits(const RoleDescriptor& role, const DatabaseDescriptor& database);
     Status bootstrap();
-    /// Copies of tables that no ALTER TABLE goes on with.
+    /// Drops the table copies left by interrupted ALTER TABLE statements that will not be resumed.
     Status drop_left_copies();
-    /// That, and pending lists that were open. What cannot be done now VACUUM does.
+    /// Calls drop_left_copies() and closes the index pending lists that were left open. Ignores errors: VACUUM does the
+    /// remaining work.
     void clear_up_after_crash();
     std::int32_t new_process_id();
-    /// Among the sessions, until its Backend ends.
+    /// Registers a session. It stays registered until its Backend is destroyed.
     void enter(BackendProcess& process, std::int32_t cancel_key);
     void end_sessions(CancelReason reason);
-    /// As the process comes to the limit of its memory, operators spill, then segments go, and at last the
-    /// statement that has most is ended.
+    /// Responds to memory pressure in stages: operators spill to disk, then cached columnar segments are evicted, and
+    /// finally the statement that uses the most memory fails.
     void watch_memory();
 };
 

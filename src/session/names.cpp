@@ -22,7 +22,7 @@ namespace {
 
 constexpr Oid kRegoperator = 2204;
 
-/// `types`: those in the text's brackets, if it has some.
+/// Finds a built-in function. `types` holds the argument types, if `text` lists them in parentheses.
 Result<Oid> find_function(std::string_view text, const std::string& name,
                           const std::optional<std::vector<Oid>>& types) {
     if (const TypeFunction* known = find_type_function(name)) return known->oid;
@@ -137,7 +137,7 @@ class SessionNames final : public ObjectNames {
     std::string quoted(std::string_view name) const {
         return quoted_name(name, session_.format().quotes_all_names);
     }
-    /// Of "f(integer, text)"; NONE is an invalid one.
+    /// Returns the argument types in text such as "f(integer, text)". NONE yields kInvalidOid.
     Result<std::vector<Oid>> types_in_brackets(std::string_view text) {
         const std::size_t open = text.find('(');
         std::vector<Oid> types;
@@ -172,7 +172,7 @@ class SessionNames final : public ObjectNames {
         return found[0]->oid;
     }
 
-    /// Of the functions that somebody has made; nothing: none is called so.
+    /// Finds a user-defined routine. Returns nullopt if none matches.
     Result<std::optional<Oid>> find_routine(std::string_view text) {
         const std::size_t open = text.find('(');
         const std::vector<std::string> parts = TRY(split(text.substr(0, open)));

@@ -12,13 +12,16 @@ namespace aerolith {
 class Backend;
 struct Signature;
 
-/// Names in the session's catalog, for regclass and its kin.
+/// Returns the name resolver for regclass, regtype and the other reg* types. It uses the catalog and search path of
+/// `session`, which must outlive it.
 std::unique_ptr<ObjectNames> make_object_names(Backend& session);
 
-/// Null: no such function.
+/// Returns the signature of a built-in function, or nullptr if there is none with this OID.
 const Signature* function_signature_of(Oid oid);
-/// "abs" and "abs(integer)"; empty: no such function.
+/// Returns the name of a built-in function, such as "abs", or an empty string if there is none.
 std::string function_name(Oid oid);
+/// Returns the name and argument types of a built-in function, such as "abs(integer)", or an empty string if there is
+/// none.
 std::string function_signature(Oid oid);
 
 }  // namespace aerolith

@@ -7,9 +7,9 @@
 
 namespace aerolith {
 
-/// What the node's sessions have done since it started.
+/// Counters of session activity on this node since it started. Thread-safe.
 struct NodeCounters {
-    /// The upper bounds of the buckets of `durations`, but for the last, which has none.
+    /// Upper bounds of the `durations` histogram buckets, in microseconds. The last bucket is unbounded.
     static constexpr std::array<std::int64_t, 11> kDurationMicros{
         100, 300, 1'000, 3'000, 10'000, 30'000, 100'000, 300'000, 1'000'000, 3'000'000, 10'000'000};
 
@@ -17,11 +17,11 @@ struct NodeCounters {
     std::atomic<std::uint64_t> sessions_refused{0};
     std::atomic<std::uint64_t> statements{0};
     std::atomic<std::uint64_t> reused_queries{
-        0};  ///< that the QueryCache spared parsing and binding
+        0};  ///< queries that skipped parsing and binding thanks to the QueryCache
     std::atomic<std::uint64_t> errors{0};
     std::atomic<std::uint64_t> commits{0};
     std::atomic<std::uint64_t> rollbacks{0};
-    std::atomic<std::uint64_t> duration_nanos{0};  ///< of the statements that have ended
+    std::atomic<std::uint64_t> duration_nanos{0};  ///< total time of finished statements
     std::array<std::atomic<std::uint64_t>, kDurationMicros.size() + 1> durations{};
 
     static void count(std::atomic<std::uint64_t>& counter) {

@@ -5,13 +5,14 @@
 
 namespace aerolith {
 
-/// A number that a node counts or measures, as nodes tell it each other.
+/// One metric of a node, in the form that nodes exchange.
 struct NodeMetric {
     std::string name;
-    std::string label;  ///< which of several, "node 2"; empty: there is one
+    std::string label;  ///< label name and value, such as "node 2"; empty if unlabeled
     std::int64_t value = 0;
     std::string unit, help;
-    /// Known only at the node itself. The buckets of a histogram have labels "le 0.001", in seconds.
+    /// The Prometheus metric type. It is not sent to other nodes. Histogram buckets have labels such as "le 0.001", in
+    /// seconds.
     enum class Kind : std::uint8_t { kGauge, kCounter, kBucket } kind = Kind::kGauge;
 
     template <class Archive>
@@ -20,7 +21,7 @@ struct NodeMetric {
     }
 };
 
-/// Of this node, now.
+/// Returns the current values of all metrics of this node.
 std::vector<NodeMetric> node_metrics(Instance::Parts& parts);
 
 }  // namespace aerolith

@@ -116,8 +116,8 @@ std::string PendingNotifications::begin_commit(NotificationHub& hub, Oid databas
     return writer.take();
 }
 
-/// A LISTEN counts against every UNLISTEN before it. What came over the channel until now is not
-/// told any more, not even what this transaction sent.
+/// A LISTEN overrides every earlier UNLISTEN. Queued notifications of an unsubscribed channel are discarded, even those
+/// that this transaction sent.
 void PendingNotifications::unlisten(NotificationHub& hub, Oid database, Mailbox& mailbox) const {
     std::set<std::string> kept;
     for (std::size_t i = actions_.size(); i-- > 0;) {

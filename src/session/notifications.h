@@ -14,27 +14,30 @@
 
 namespace aerolith {
 
-/// What NOTIFY sends to those who LISTEN.
+/// One message sent by NOTIFY to the sessions that LISTEN on its channel.
 struct Notification {
-    std::int32_t process_id = 0;  ///< of the session that sent it
+    std::int32_t process_id = 0;  ///< of the sending session
     std::string channel;
     std::string payload;
 };
 
-/// Notifications of one session that its client has not been told yet. Thread-safe.
+/// The queue of notifications that have not been sent to one session's client yet. Thread-safe.
 class Mailbox {
   public:
     ~Mailbox() { take(); }
-    /// What those of all sessions hold, as a share of what they may.
+    /// Returns the total size of all mailboxes in the process, as a fraction of 1 GiB.
     static double usage() { return static_cast<double>(all_bytes_.load()) / kMostBytes; }
 
     void add(const Notification& notification);
+    /// Removes and returns all queued notifications.
     std::vector<Notification> take();
-    /// What has come over the channel, or over any, is not wanted any more.
+    /// Discards the queued notifications of `channel`.
     void forget(const std::string& channel);
+    /// Discards the queued notifications of all channels except `channels`.
     void forget_all_but(const std::set<std::string>& channels);
     bool is_empty() const { return !filled_.load(std::memory_order_acquire); }
-    /// Called by the thread that sends, under the mailbox's lock; nullptr takes it away.
+    /// Sets the callback that add() invokes for the first notification after a take(). It runs on the sender's thread
+    /// with the mailbox's mutex held. nullptr removes it.
     void set_listener(std::function<void()> listener);
 
   private:
@@ -49,7 +52,7 @@ class Mailbox {
     std::function<void()> listener_;
 };
 
-/// What a transaction sends, as the log has it: on disk, never change.
+/// The notifications of one transaction, as stored in the log. This is an on-disk format: do not change it.
 struct NotificationBatch {
     Oid database = kInvalidOid;
     std::int32_t process_id = 0;
@@ -69,14 +72,15 @@ struct NotificationBatch {
     }
 };
 
-/// Who listens to which channel, of all databases of the node. Thread-safe.
+/// Maps the channels of all databases to the listening sessions of this node. Thread-safe.
 class NotificationHub {
   public:
-    /// False: the mailbox listened to it already.
+    /// Subscribes `mailbox` to `channel`. Returns false if it was already subscribed.
     bool listen(Oid database, const std::string& channel, std::shared_ptr<Mailbox> mailbox);
     void unlisten(Oid database, const std::string& channel, const Mailbox& mailbox);
+    /// Unsubscribes `mailbox` from all channels except those in `but`.
     void unlisten_all(const Mailbox& mailbox, const std::set<std::string>& but = {});
-    /// A NotificationBatch, of a transaction of any node. Damaged ones go nowhere.
+    /// Delivers a serialized NotificationBatch, committed on any node, to the local listeners. Ignores a corrupt batch.
     void publish(std::string_view batch);
 
   private:
@@ -85,21 +89,23 @@ class NotificationHub {
     std::map<Channel, std::vector<std::shared_ptr<Mailbox>>> channels_;
 };
 
-/// LISTEN, UNLISTEN and NOTIFY of the running transaction: all take effect when it commits.
+/// The LISTEN, UNLISTEN and NOTIFY commands of the current transaction. They take effect when it commits.
 class PendingNotifications {
   public:
     enum class Kind : std::uint8_t { kListen, kUnlisten, kUnlistenAll, kNotify };
 
     void add(Kind kind, std::string channel = {}, std::string payload = {});
-    /// Position to hand to drop_after().
+    /// Returns the current position, to pass to drop_after() when rolling back to a savepoint.
     std::size_t position() const { return actions_.size(); }
     void drop_after(std::size_t position);
 
-    /// Before the commit: listens, for what the transaction itself sends arrives with its commit.
-    /// What it sends is returned, a NotificationBatch; empty: nothing.
+    /// Must be called before the commit. Applies the LISTEN commands early, because the transaction's own notifications
+    /// are delivered during its commit. Returns the serialized NotificationBatch, or an empty string if there is
+    /// nothing to send.
     std::string begin_commit(NotificationHub& hub, Oid database, std::int32_t process_id,
                              const std::shared_ptr<Mailbox>& mailbox);
-    /// After it, or after a rollback.
+    /// Must be called after a commit or rollback. Applies the UNLISTEN commands if `committed`, and otherwise undoes
+    /// begin_commit().
     void finish(bool committed, NotificationHub& hub, Oid database, Mailbox& mailbox);
 
   private:
@@ -110,8 +116,8 @@ class PendingNotifications {
     void unlisten(NotificationHub& hub, Oid database, Mailbox& mailbox) const;
 
     std::vector<Action> actions_;
-    std::set<std::pair<std::string, std::string>> sent_;  // the same is sent once
-    std::vector<std::string> listened_;                   // new with the commit under way
+    std::set<std::pair<std::string, std::string>> sent_;  // suppresses duplicates
+    std::vector<std::string> listened_;  // added by the commit in progress
 };
 
 }  // namespace aerolith

@@ -8,27 +8,29 @@
 
 namespace aerolith {
 
-/// The large objects that a session has open: numbers, as of files, that hold until the transaction
-/// ends or goes back to before lo_open().
+/// The large object descriptors of a session. Like file descriptors they are small integers. Each is valid until the
+/// transaction ends or rolls back to a savepoint before its lo_open().
 class OpenLargeObjects {
   public:
     struct Descriptor {
         Oid object = kInvalidOid;
         std::int64_t position = 0;
-        /// What a descriptor that only reads sees; nothing: the object as it is now, for writing.
+        /// The snapshot of a read-only descriptor. A writable descriptor has nullopt and sees the current contents.
         std::optional<Snapshot> snapshot;
-        std::size_t savepoints = 0;  ///< around lo_open()
+        std::size_t savepoints = 0;  ///< savepoint depth at lo_open()
     };
 
+    /// Pins the descriptor's snapshot, if any, and returns the lowest unused descriptor number.
     std::int32_t open(Descriptor descriptor, Transaction& transaction);
-    /// 42704: there is none of that number.
+    /// Returns the descriptor. Fails with 42704 if `number` is not open.
     Result<Descriptor*> find(std::int32_t number);
     void close(std::int32_t number, Transaction& transaction);
     void close_object(Oid object, Transaction& transaction);
-    /// More than so many savepoints are gone, with what was done after them or without.
+    /// Handles ROLLBACK TO: closes the descriptors opened at a savepoint depth above `savepoints`.
     void roll_back(std::size_t savepoints, Transaction& transaction);
+    /// Handles RELEASE: moves the descriptors of deeper savepoints to depth `savepoints`.
     void release(std::size_t savepoints);
-    /// The transaction has ended.
+    /// Discards all descriptors. Called when the transaction has ended.
     void clear() { descriptors_.clear(); }
 
   private:

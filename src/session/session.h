@@ -20,103 +20,103 @@ namespace aerolith {
 
 class Instance;
 
-/// How a connection is encrypted.
+/// The TLS version, cipher and key size of a connection.
 struct SessionEncryption {
     std::string version, cipher;
     std::int32_t bits = 0;
 };
 
+/// The connection properties and startup parameters of a client.
 struct SessionOptions {
     std::string user;
     std::string database;
     std::string application_name;
-    /// Settings of the start-up packet (options, client_encoding, DateStyle ...), by name.
+    /// Settings from the startup packet (options, client_encoding, DateStyle and so on), as name and value.
     std::vector<std::pair<std::string, std::string>> settings;
     /// "[local]" or the peer's address, for pg_stat_activity.
     std::string client_address;
-    int client_port = -1;  ///< -1: it is no connection of TCP
+    int client_port = -1;  ///< -1 if the connection is not TCP
     std::string server_address;
     int server_port = -1;
     std::optional<SessionEncryption> encryption;
 };
 
-/// ReadyForQuery's byte.
+/// The transaction status byte of ReadyForQuery.
 enum class TransactionStatus : char { kIdle = 'I', kInTransaction = 'T', kFailed = 'E' };
 
-/// One client's conversation: prepared statements, portals, settings, the transaction. All calls
-/// but cancel() come from one fiber at a time (statements park on it). A call that fails has
-/// already done what PostgreSQL does to the transaction (rolled back or marked failed); the caller
-/// reports the error to the client. Destroyed on a fiber too, since an open cursor ends there.
+/// One client's session: its prepared statements, portals, settings and transaction. Except for cancellation, it must
+/// be used by one fiber at a time, and statements may suspend that fiber. When a call fails, the transaction has
+/// already been rolled back or marked as failed, as in PostgreSQL, and the caller reports the error to the client. Must
+/// be destroyed on a fiber, because open cursors are stopped then.
 class Session {
   public:
     virtual ~Session() = default;
 
-    /// Simple query protocol: every statement of the text, one implicit transaction around them
-    /// unless they begin their own.
+    /// Handles a Query message. Runs all statements in `sql`, in one implicit transaction unless they begin their own.
     virtual Status simple_query(std::string_view sql, Client& client) = 0;
 
-    /// Extended query protocol. Names may be empty (unnamed).
+    /// Handles Parse, the first step of the extended query protocol. Here and below, an empty name means the unnamed
+    /// statement or portal.
     virtual Status parse(std::string_view statement, std::string_view sql,
                          std::span<const Oid> parameter_types) = 0;
     struct ParameterValue {
         std::optional<std::string_view> bytes;  // nullopt: NULL
         ValueFormat format = ValueFormat::kText;
     };
-    /// `result_formats`: none (all text), one (for all) or one per column.
+    /// Handles Bind. `result_formats` is empty (all text), has one entry for all columns, or has one per column.
     virtual Status bind(std::string_view portal, std::string_view statement,
                         std::span<const ParameterValue> parameters,
                         std::span<const ValueFormat> result_formats) = 0;
     struct StatementDescription {
         std::vector<Oid> parameters;
-        std::vector<ResultField> fields;   // empty with returns_rows false: NoData
-        std::vector<ValueFormat> formats;  // of a portal
+        std::vector<ResultField> fields;  // empty for NoData (`returns_rows` is false)
+        std::vector<ValueFormat> formats;  // only for a portal
         bool returns_rows = false;
     };
     virtual Result<StatementDescription> describe_statement(std::string_view statement) = 0;
     virtual Result<StatementDescription> describe_portal(std::string_view portal) = 0;
-    /// Up to max_rows (0: all); true when the portal is suspended with rows left. Sends rows and,
-    /// unless suspended, CommandComplete (or EmptyQueryResponse). `ends`: Sync follows, so that a
-    /// query's implicit transaction is committed here already, before the client hears of success.
+    /// Handles Execute. Sends up to `max_rows` rows (0 means all), and then CommandComplete or EmptyQueryResponse
+    /// unless the portal is suspended. Returns true if it is suspended. `ends` means that Sync follows: a query's
+    /// implicit transaction then commits here, before success is reported to the client.
     virtual Result<bool> execute(std::string_view portal, std::uint64_t max_rows, bool ends,
                                  Client& client) = 0;
-    /// FunctionCall: the function by its OID, in place of a statement that selects its result. The
-    /// implicit transaction around it has ended when this returns.
+    /// Handles FunctionCall: calls a function by OID, as if by SELECT, and returns its result. The implicit transaction
+    /// around the call has ended when this returns.
     virtual Result<Value> call_function(Oid function, std::span<const ParameterValue> arguments,
                                         Client& client) = 0;
     virtual void close_statement(std::string_view statement) = 0;
     virtual void close_portal(std::string_view portal) = 0;
-    /// Sync: ends the implicit transaction, committing it, or rolling it back when `failed` (a
-    /// message since the last Sync failed). An error of the commit is returned.
+    /// Handles Sync. Commits the implicit transaction, or rolls it back if `failed`, which means that a message has
+    /// failed since the last Sync. Returns the error of a failed commit.
     virtual Status sync(bool failed, Client& client) = 0;
 
-    /// Counts what the calls above allocate.
+    /// Returns the meter that accounts for the memory allocated by the calls above.
     virtual StatementMeter& meter() = 0;
-    /// One of them was left in its middle by `failure`: a failed assertion, an exception, a limit.
-    /// What it had begun is undone, as by an error that it returns; gives what the client is to
-    /// hear.
+    /// Cleans up after a call was unwound by `failure`: a failed assertion, an exception or a resource limit. Undoes
+    /// the call's work as a returned error would. Returns the error to send to the client.
     virtual Error recover(Error failure) noexcept = 0;
 
-    /// The client is told of it: for the log. `statement`: of the message that has failed, if it had
-    /// one.
+    /// Logs and counts an error that is being sent to the client. `statement` is the SQL text of the failed message, or
+    /// empty if it had none.
     virtual void report(const Error&, std::string_view /*statement*/) {}
 
     virtual TransactionStatus transaction_status() const = 0;
     virtual CancelToken& cancel_token() = 0;
     virtual std::int32_t process_id() const = 0;
     virtual std::int32_t cancel_key() const = 0;
-    /// How values print, and integer settings the connection acts on.
+    /// Returns the settings that control how values are formatted.
     virtual const FormatSettings& format() const = 0;
-    /// The character set of all texts that the client sends and gets.
+    /// Returns the encoding of all strings that the client sends and receives.
     virtual const Encoding& client_encoding() const = 0;
-    /// Zero: none. While idle in a transaction (or outside one) this long the connection is ended
-    /// (57P05, 25P03 "terminating connection due to idle-in-transaction timeout").
+    /// Returns how long the session may stay idle in its current state, or zero for no limit. After that time the
+    /// caller closes the connection with 57P05, or with 25P03 inside a transaction block.
     virtual std::chrono::milliseconds idle_timeout() const = 0;
-    /// What has come for LISTEN; nothing while a transaction runs.
+    /// Removes and returns the pending LISTEN notifications. Returns none inside a transaction block.
     virtual std::vector<Notification> take_notifications() { return {}; }
-    /// Called from any thread when something comes in; nullptr takes it away.
+    /// Sets a callback that is invoked from any thread when a notification arrives. nullptr removes it.
     // NOLINTNEXTLINE(performance-unnecessary-value-param): overrides take ownership
     virtual void set_notification_listener(std::function<void()>) {}
-    /// ParameterStatus messages of the start-up.
+    /// Returns the names and values for the ParameterStatus messages at startup.
     virtual std::vector<std::pair<std::string, std::string>> reported_settings() const = 0;
 };
 

@@ -83,7 +83,7 @@ SessionEval::Away::~Away() {
 Status SessionEval::check_interrupts() {
     if (Fiber* fiber = Fiber::current()) {
         if (!fiber->slice_used()) {
-            // It may have waited, or told its client something, since the last time.
+            // A wait or a message to the client may have moved the fiber back to its I/O thread.
             if (pool_) fiber->leave_loop(*pool_);
         } else if (pool_) {
             fiber->move_to(*pool_);
@@ -137,7 +137,7 @@ std::int32_t SessionEval::backend_pid() {
 }
 
 std::size_t SessionEval::other_nodes() {
-    // Fragments do not take these along.
+    // These settings are not sent with plan fragments, so the query must run locally.
     if (!format_->array_nulls || format_->quotes_all_names) return 0;
     const ClusterNode* cluster = session_.storage().cluster();
     return cluster ? cluster->scan_helpers().size() : 0;

@@ -12,7 +12,7 @@ namespace aerolith {
 
 class Backend;
 
-/// What functions see of their session.
+/// The EvalContext through which SQL functions access their session.
 class SessionEval final : public EvalContext {
   public:
     explicit SessionEval(Backend& session);
@@ -20,8 +20,9 @@ class SessionEval final : public EvalContext {
     void set_format(const FormatSettings* format);
     void set_statement_time(std::int64_t time) { statement_time_ = time; }
 
-    /// While it lives the statement may leave its io thread for a pool's when it has used its time
-    /// slice; whatever talks to the client returns first. Ends on the io thread.
+    /// A scope in which the statement's fiber may move from its I/O thread to a thread of `pool` after using up its
+    /// time slice. Code that talks to the client must call return_home() first. The outermost scope moves the fiber
+    /// back to the I/O thread when it ends.
     class Away {
       public:
         Away(SessionEval& eval, FiberExecutor& pool);
@@ -33,6 +34,7 @@ class SessionEval final : public EvalContext {
         SessionEval& eval_;
         FiberExecutor* const outer_;
     };
+    /// Moves the fiber back to the session's I/O thread if it is running on the worker pool.
     void return_home();
 
     std::int64_t clock_time() override;
@@ -40,6 +42,7 @@ class SessionEval final : public EvalContext {
     Status sleep(double seconds) override;
     std::string current_user() override;
     std::string role_name(Oid oid);
+    /// Fails with 42501 unless the current role has one of the privileges in `any` on `sequence`.
     Status require(const RelationDescriptor& sequence, Privileges any);
     std::string session_user() override;
     std::string current_database() override;
@@ -76,15 +79,15 @@ class SessionEval final : public EvalContext {
 
   private:
     Result<RelationPtr> sequence(Oid oid);
-    /// One whose values are going to be drawn or set: ALTER SEQUENCE has to wait, and is waited
-    /// for.
+    /// Locks a sequence for nextval() or setval() and returns its latest descriptor. The lock conflicts with ALTER
+    /// SEQUENCE.
     Result<RelationPtr> locked_sequence(Oid oid);
     Backend& session_;
     std::mt19937_64 generator_{std::random_device{}()};
     std::unique_ptr<ObjectNames> names_;
     FiberExecutor* pool_ = nullptr;
-    Oid last_sequence_ = kInvalidOid;  // of lastval()
-    std::size_t sequence_calls_ = 1;   // that are certain to come, including the next one
+    Oid last_sequence_ = kInvalidOid;  // for lastval()
+    std::size_t sequence_calls_ = 1;  // calls certain to follow, including the next
 };
 
 }  // namespace aerolith

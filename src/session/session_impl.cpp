@@ -92,8 +92,8 @@ Status SessionImpl::check_end() {
     return transaction_.is_open() ? cancel_token().check() : Status();
 }
 
-/// Nobody has to know that a transaction came into another's way, or lost its locks with a node,
-/// while the client has heard nothing of it.
+/// A conflict, or the loss of locks with a failed node, can be hidden by a retry as long as nothing has been sent to
+/// the client.
 bool SessionImpl::can_run_anew(const Error& error, const DelayedAnswer& answer, int runs) {
     constexpr int kMostRuns = 50;
     return error.state() == SqlState::kSerializationFailure && !answer.has_spoken() &&
@@ -111,7 +111,7 @@ void SessionImpl::set_notification_listener(std::function<void()> listener) {
     backend_.notifications().mailbox().set_listener(std::move(listener));
 }
 
-/// What belongs to the statement that ran is as unwinding has left it.
+/// Stack unwinding may have left the statement's state inconsistent, so discard it.
 Error SessionImpl::recover(Error failure) noexcept {
     if (Fiber* fiber = Fiber::current()) fiber->close_reserve();
     backend_.constraints().forget_statements();

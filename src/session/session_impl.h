@@ -11,8 +11,7 @@ namespace aerolith {
 
 class DelayedAnswer;
 
-/// The Session behind the interface: what the messages of the protocol mean for a Backend, and when
-/// its implicit transactions begin and end.
+/// Implements Session. Translates protocol messages into calls on a Backend, and begins and ends implicit transactions.
 class SessionImpl final : public Session {
   public:
     SessionImpl(Instance& instance, SessionOptions options, Oid database, Oid role,
@@ -54,21 +53,22 @@ class SessionImpl final : public Session {
 
   private:
     // session_impl.cpp
-    /// Tells pg_stat_activity; statement_timeout counts while the result lives.
+    /// Updates pg_stat_activity and starts statement_timeout, which runs until the result is destroyed.
     CancelTimer begin_message(std::string_view state, std::string_view query);
     void show_idle();
-    /// Of a Query or an Execute that has begun at this monotonic time.
+    /// Logs and counts a Query or Execute message that started at monotonic time `begin`, in nanoseconds.
     void end_request(const SessionLog::Request& request, std::int64_t begin, bool has_succeeded);
-    /// Does to the transaction what an error does.
+    /// Aborts the statement, which rolls back or fails the transaction, and returns `error`.
     Error fail(Error error);
     Result<std::vector<RawStatement>> parse_text(std::string_view sql);
+    /// Fails with 25P02 if the transaction block is aborted.
     Status check_block_lives() const;
-    /// The same, but that the statement may end the block.
+    /// Like check_block_lives(), but allows statements that end the block or roll back to a savepoint.
     Status check_failed_block(const ast::Statement& statement) const;
-    /// Behind what a statement has read and written, before anybody hears of success: whose session
-    /// is to end may have read rows that were about to be replaced.
+    /// Checks for cancellation after a statement's reads and writes, before success is reported. A session that is
+    /// being terminated may have read rows that a snapshot installation was replacing.
     Status check_end();
-    /// Whether a statement that is all of its transaction may, after so many runs.
+    /// Returns whether a statement that is a whole transaction may be retried after `runs` attempts.
     bool can_run_anew(const Error& error, const DelayedAnswer& answer, int runs);
 
     // simple_query.cpp
@@ -92,7 +92,7 @@ class SessionImpl final : public Session {
                                   std::span<const ParameterValue> parameters,
                                   std::span<const ValueFormat> result_formats);
     Status decode_parameters(std::span<const ParameterValue> parameters, Portal& portal);
-    /// These give whether there may be more rows.
+    /// The next three methods return true if the portal is suspended and may have more rows.
     Result<bool> run_to_end(Portal& portal, std::uint64_t max_rows, bool ends, Client& client);
     Result<bool> run_counted(Portal& portal, std::uint64_t max_rows, Client& client);
     Result<bool> run_any_portal(Portal& portal, std::uint64_t max_rows, Client& client);
@@ -103,8 +103,8 @@ class SessionImpl final : public Session {
     SessionTransaction& transaction_ = backend_.transaction_state();
     Parser parser_;
     std::int32_t cancel_key_ = 0;
-    std::optional<std::uint64_t> executed_in_;  // the last transaction, by count, that ran a portal
-    PreparedPtr at_hand_;  // of the Bind or Execute that runs, or has just failed
+    std::optional<std::uint64_t> executed_in_;  // count() of the last transaction that ran a portal
+    PreparedPtr at_hand_;  // statement of the running or just failed Bind or Execute
 };
 
 }  // namespace aerolith

@@ -12,51 +12,57 @@
 
 namespace aerolith {
 
-/// A line of a file of settings that says something.
+/// A line of a configuration file that is neither blank nor a comment.
 struct FileSetting {
     std::string file;
     int line = 0;
-    std::string name, value;  // both empty: it could not be read
-    bool applied = false;     // it is right, and no later one is about the same
+    std::string name, value;  // both empty if the line has a syntax error
+    bool applied = false;  // valid, and not overridden by a later line
     std::string error;
 };
 
-/// name = value, as the PostgreSQL 15 manual has it (20.1.2); names and values are not looked at.
+/// Parses lines of the form name = value (PostgreSQL 15 manual, 20.1.2). Does not validate the names or values.
 std::vector<FileSetting> parse_setting_file(const std::string& file, std::string_view text);
-/// Fails for those that say how the server was started, and for those that it does not follow.
+/// Fails with 0A000 if `name` cannot be set in a configuration file, because it is a startup option or the server
+/// ignores it.
 Status check_may_be_in_files(std::string_view name);
-/// try_setting() for the files, which may also have what no session can set.
+/// Like try_setting(), but for configuration files, which may also contain server-wide settings.
 Result<std::string> try_file_setting(std::string_view name, std::optional<std::string_view> value);
 
-/// postgresql.conf in a node's data directory, and postgresql.auto.conf, which ALTER SYSTEM writes
-/// and which has the last word. Thread-safe.
+/// The configuration files in a node's data directory: postgresql.conf, and postgresql.auto.conf, which ALTER SYSTEM
+/// writes and which takes precedence. Thread-safe.
 class SettingFiles {
   public:
     using Values = std::map<std::string, std::string>;
 
-    /// `given`: on the command line; they outrank both files. `loaded` hears of each reload.
+    /// `given` holds the command-line settings, which override both files. `loaded` is called after each successful
+    /// reload.
     SettingFiles(Disk& disk, const std::string& directory, Values given = {},
                  std::function<void(const SettingFiles&)> loaded = {});
 
-    /// Writes the first of them if it is not there, and reloads.
+    /// Creates postgresql.conf if it is missing, and loads the files.
     Status open();
-    /// As they are now.
+    /// Parses and validates the current contents of both files without applying them.
     Result<std::vector<FileSetting>> read() const;
-    /// Makes them what sessions go by. F0000 with the first line that is wrong, and nothing changes.
+    /// Reads the files and publishes their values to sessions. If a line is invalid, fails with F0000 for the first
+    /// such line and changes nothing.
     Status reload();
-    /// No value: its line goes. It takes effect with the next reload.
+    /// Sets `name` in postgresql.auto.conf, or removes it if `value` is nullopt. The change takes effect at the next
+    /// reload.
     Status alter(const std::string& name, const std::optional<std::string>& value);
+    /// Removes all settings from postgresql.auto.conf.
     Status reset_all();
 
     const std::string& main_file() const { return main_file_; }
-    /// Another one with each reload.
+    /// Returns a counter that each successful reload increments.
     std::uint64_t generation() const { return generation_.load(std::memory_order_acquire); }
     Values values() const;
-    /// The line by which it was last given a value; nothing: by none, or by the command line.
+    /// Returns the line that set `name` at the last reload, or nullopt if no line did or the command line overrides it.
     std::optional<FileSetting> source_of(std::string_view name) const;
-    /// Of the last reload, in microseconds of Unix.
+    /// Returns the time of the last reload, in microseconds since the Unix epoch.
     std::int64_t loaded_at() const { return loaded_at_.load(); }
-    /// As Settings has them, for what the server does beside its sessions. REQUIRES: it is known.
+    /// Returns the server-wide value of `name` in canonical form, or its default. For use outside sessions.
+    /// REQUIRES: `name` is a built-in setting.
     std::string value(std::string_view name) const;
     std::int64_t integer(std::string_view name) const { return std::stoll(value(name)); }
 
@@ -68,8 +74,8 @@ class SettingFiles {
     const std::string main_file_, altered_file_;
     const Values given_;
     const std::function<void(const SettingFiles&)> loaded_;
-    std::mutex files_mutex_;    // of who writes or reloads; taken first
-    mutable std::mutex mutex_;  // of the values
+    std::mutex files_mutex_;  // serializes writes and reloads; lock it before mutex_
+    mutable std::mutex mutex_;  // protects values_ and lines_
     Values values_;
     std::vector<FileSetting> lines_;
     std::atomic<std::int64_t> loaded_at_{0};

@@ -31,7 +31,7 @@ const Unit* find_unit(const SettingSpec& spec, std::string_view name) {
     }
     return nullptr;
 }
-/// What a plain number counts.
+/// Returns the size of the setting's own unit, in bytes or microseconds.
 double base_of(const SettingSpec& spec) {
     return spec.unit == "8kB" ? 8192 : find_unit(spec, spec.unit)->size;
 }
@@ -54,7 +54,7 @@ Result<std::string> parse_bool(const SettingSpec& spec, std::string_view text) {
                  spec.name);
 }
 
-/// A number with its unit, as one of the setting's own.
+/// Parses a number with an optional unit and converts it to the setting's own unit.
 Result<double> parse_number(const SettingSpec& spec, std::string_view text) {
     std::string digits(trim(text));
     char* end = nullptr;

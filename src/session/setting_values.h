@@ -4,9 +4,10 @@
 
 namespace aerolith {
 
-/// The text in the form in which the setting is kept: "yes" as on, "1GB" as a number of its unit.
+/// Converts `text` to the canonical form in which the setting is stored: "yes" becomes "on", and "1GB" a number of the
+/// setting's units. Fails with 22023 if the value is invalid.
 Result<std::string> canonical_setting(const SettingSpec& spec, std::string_view text);
-/// As SHOW prints a kept value: with the largest unit that leaves a whole number.
+/// Formats a canonical value as SHOW does, with the largest unit that yields a whole number.
 std::string shown_setting_value(const SettingSpec& spec, const std::string& value);
 
 }  // namespace aerolith

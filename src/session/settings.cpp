@@ -32,7 +32,7 @@ template <class T>
 using ByName = boost::unordered_flat_map<std::string_view, T, std::hash<std::string_view>>;
 using Values = ByName<std::string>;
 
-/// What every session begins with.
+/// Returns the canonical default values of all built-in settings.
 const Values& default_values() {
     static const Values values = [] {
         Values made;
@@ -62,7 +62,7 @@ std::span<const SettingSpec> all_settings() {
 }
 
 const SettingSpec* find_setting(std::string_view name) {
-    // Each plan asks for a dozen, as they are spelled here.
+    // Fast path for the exact spelling: planning one query looks up about a dozen settings.
     static const auto spelled = [] {
         ByName<const SettingSpec*> all;
         for (const SettingSpec& spec : kSettings) all[spec.name] = &spec;
@@ -111,7 +111,7 @@ const SettingSpec* Settings::find(std::string_view name) const {
 
 namespace {
 
-/// Identifiers with a dot between them.
+/// Returns true if `name` is two or more identifiers separated by dots.
 bool is_custom_name(std::string_view name) {
     bool starts = true, dotted = false;
     for (char c : name) {
@@ -133,7 +133,7 @@ bool is_custom_name(std::string_view name) {
 
 const SettingSpec* Settings::find_or_declare(std::string_view name) {
     if (const SettingSpec* spec = find(name)) return spec;
-    // One of ours that is misspelt would do nothing, and nobody would know.
+    // Reject unknown aerolith.* names, because a misspelled one would silently have no effect.
     constexpr std::string_view kOurs = "aerolith.";
     if (!is_custom_name(name) || same_setting_word(name.substr(0, kOurs.size()), kOurs))
         return nullptr;
@@ -243,7 +243,7 @@ void Settings::reset_all() {
 Status Settings::set_initial(std::string_view name, std::string_view value, SettingSource source) {
     const SettingSpec* spec = find_or_declare(name);
     if (!spec) return no_such_setting(name);
-    // The others were asked when they stored it.
+    // Values from other sources were checked for privileges when they were stored.
     if (source == SettingSource::kClient) TRY(check_may_set(*spec));
     const auto known = initial_.find(spec->name);
     if (known != initial_.end() && known->second.source > source) return {};
@@ -285,7 +285,7 @@ Result<std::string> try_setting(std::string_view name, std::optional<std::string
     const SettingSpec* spec = trial.find_or_declare(name);
     if (!spec) return no_such_setting(name);
     if (!is_of_session(*spec) && spec->name != "role")
-        return not_supported("this setting for other sessions");
+        return not_supported("changing the default of this setting for other sessions");
     TRY(value ? trial.set(*spec, *value, false) : trial.reset(*spec));
     return std::string(spec->name);
 }
@@ -297,7 +297,7 @@ void Settings::begin_transaction() {
 
 void Settings::end_transaction(bool committed) {
     if (!committed) rollback_to(0);
-    // What SET LOCAL covered comes back, unless a later plain SET of the transaction replaced it.
+    // Restore the values hidden by SET LOCAL, unless a later plain SET has replaced them.
     std::map<const SettingSpec*, std::string> restore;
     for (const Change& change : history_) {
         if (!change.is_local)

@@ -16,6 +16,7 @@
 namespace aerolith {
 
 enum class SettingType : std::uint8_t { kBool, kInteger, kMode, kReal, kString, kEnum };
+/// Determines who may change a setting, and when. A "fixed" setting accepts only its current value.
 enum class SettingContext : std::uint8_t {
     kUser,
     kSuperuser,
@@ -27,7 +28,7 @@ enum class SettingContext : std::uint8_t {
     kInternal
 };
 
-/// One line of common/tables/settings.def.
+/// The definition of a setting: one line of common/tables/settings.def.
 struct SettingSpec {
     std::string_view name;
     SettingType type;
@@ -41,21 +42,22 @@ struct SettingSpec {
 };
 
 std::span<const SettingSpec> all_settings();
-/// By name in any case; null: there is none.
+/// Returns the built-in setting `name`, ignoring case, or nullptr if there is none.
 const SettingSpec* find_setting(std::string_view name);
-/// Names and words of settings have no case.
+/// Compares two setting names or key words, ignoring ASCII case.
 bool same_setting_word(std::string_view a, std::string_view b);
 
-/// False of those that say what the role or the transaction is.
+/// Returns false for role, session_authorization and the transaction_* settings, and true for all others.
 bool is_of_session(const SettingSpec& spec);
-/// Those that say something of the machine: superusers and members of pg_read_all_settings see them.
+/// Returns true if only superusers and members of pg_read_all_settings may read the setting, because it reveals details
+/// of the host.
 bool is_restricted(const SettingSpec& spec);
-/// False of those that SHOW ALL and pg_settings leave out.
+/// Returns false for the settings that SHOW ALL and pg_settings omit.
 bool is_listed(const SettingSpec& spec);
-/// Whether the value makes sense, for settings that are more than a number or a word.
+/// Validates the value of a setting that has its own syntax or restrictions. Accepts any value for other settings.
 Status check_setting(const SettingSpec& spec, std::string_view value);
 
-/// Who has said what a setting is, the weakest first.
+/// The origin of a setting's value, in order of increasing priority.
 enum class SettingSource : std::uint8_t {
     kDefault,
     kFile,
@@ -66,54 +68,58 @@ enum class SettingSource : std::uint8_t {
     kSession
 };
 
-/// Values of one session in canonical text ("on", "4MB" as kilobytes "4096"), with what a rollback
-/// restores.
+/// The setting values of one session, and the undo log that restores them on rollback. Values are stored in canonical
+/// form: "on" for true, and "4096" (kilobytes) for "4MB".
 class Settings {
   public:
-    /// As SHOW prints it: "4MB", "1s".
+    /// Returns the value as SHOW prints it, such as "4MB" or "1s".
     std::string show(const SettingSpec& spec) const;
+    /// Returns the canonical value.
+    /// REQUIRES: the setting exists, and `name` has its exact spelling.
     const std::string& value(std::string_view name) const;
     std::int64_t integer(std::string_view name) const;
     bool boolean(std::string_view name) const { return value(name) == "on"; }
-    /// A setting by name in any case, those the session made up ("my.own") included; null: there is
-    /// none.
+    /// Returns the setting `name`, ignoring case, or nullptr if there is none. Includes the session's custom settings,
+    /// such as "my.own".
     const SettingSpec* find(std::string_view name) const;
-    /// The same, for setting it: a name with a dot comes into being.
+    /// Like find(), but creates a custom setting if `name` contains a dot and does not start with "aerolith.".
     const SettingSpec* find_or_declare(std::string_view name);
     const std::string& initial_value(const SettingSpec& spec) const;
 
-    /// Checks and sets. `is_local`: until the end of the transaction.
+    /// Checks the privilege and the value, and sets it. If `is_local`, the value lasts until the end of the
+    /// transaction.
     Status set(const SettingSpec& spec, std::string_view value, bool is_local);
     Status reset(const SettingSpec& spec);
     void reset_all();
-    /// What RESET goes back to, and the value unless the session has set another. Nothing happens
-    /// where a stronger source has spoken. A name with a dot comes into being.
+    /// Sets the value that RESET restores. It also becomes the current value unless the session has set another. Does
+    /// nothing if a source of higher priority has set it. Creates a custom setting if needed.
     Status set_initial(std::string_view name, std::string_view value,
                        SettingSource source = SettingSource::kClient);
-    /// Those of the server's files, in the place of what they had before.
+    /// Replaces the values that came from the configuration files with `values`.
     void take_from_files(const std::map<std::string, std::string>& values);
     SettingSource source(const SettingSpec& spec) const;
-    /// Those that somebody has given a value.
+    /// Returns the settings that have been assigned a value from any source.
     std::vector<const SettingSpec*> chosen() const;
     void set_internal(std::string_view name, std::string value) {
         values_[std::string(name)] = std::move(value);
     }
 
-    /// Transaction boundaries: local values end; a rollback undoes all changes since begin.
+    /// Starts recording changes, so that end_transaction() can undo them.
     void begin_transaction();
+    /// Reverts SET LOCAL values. Unless `committed`, undoes all changes since begin_transaction().
     void end_transaction(bool committed);
-    /// Savepoints nest the same way.
+    /// Returns the current position in the undo log, to pass to rollback_to().
     std::size_t savepoint_depth() const { return history_.size(); }
     void rollback_to(std::size_t depth);
-    /// Otherwise than for the transaction only.
+    /// Returns true if `spec` was changed after position `depth` by anything other than SET LOCAL.
     bool was_set_since(std::size_t depth, const SettingSpec& spec) const;
 
-    /// Raised when a value changes, for settings the session acts on; it may put the value in
-    /// canonical form.
+    /// Called before a value changes, so that the session can act on it. May rewrite the value into canonical form, or
+    /// reject it with an error.
     std::function<Status(const SettingSpec&, std::string&)> on_change;
-    /// Returns whether `on_change` is called for an earlier value, which it must not reject.
+    /// Returns true while `on_change` is being called to restore an earlier value, which it must not reject.
     bool is_restoring() const { return is_restoring_; }
-    /// Decides whether the settings of superusers may be changed.
+    /// Returns whether the session may change superuser-only settings.
     std::function<bool()> is_superuser = [] { return false; };
 
   private:
@@ -123,7 +129,7 @@ class Settings {
     Status assign(const SettingSpec& spec, std::string value);
     void assign_earlier(const SettingSpec& spec, std::string value);
 
-    /// Those that are not what every session begins with.
+    /// The assigned values. Settings that are missing here have their defaults.
     std::map<std::string, std::string, std::less<>> values_;
     std::map<std::string, std::unique_ptr<SettingSpec>, std::less<>> custom_;
     struct Initial {
@@ -143,13 +149,15 @@ class Settings {
     bool is_restoring_ = false;
 };
 
-/// Fails as SET would in a new session. The name as it is spelt.
+/// Validates a setting and its value as SET would in a new session (RESET, if `value` is nullopt). Returns the
+/// canonical spelling of the name.
 Result<std::string> try_setting(std::string_view name, std::optional<std::string_view> value,
                                 bool is_superuser);
 
-/// DateStyle, TimeZone and their kin as formatting needs them.
-/// "ISO, MDY"
+/// Returns the canonical value of DateStyle, such as "ISO, MDY".
 std::string date_style_text(const FormatSettings& format);
+/// Updates `format` if `spec` affects formatting (DateStyle, TimeZone and related settings). Fails with 22023 if the
+/// value is invalid.
 Status apply_format_setting(const SettingSpec& spec, std::string_view value,
                             FormatSettings& format);
 

@@ -98,8 +98,8 @@ Status SessionImpl::run_counted(StringPart& part, Client& client) {
     return {};
 }
 
-/// The last statement of a string, and the end of the implicit transaction around it. A COMMIT
-/// inside the string has ended what came before it.
+/// Runs the last statement of a query string and commits the implicit transaction. Statements before a COMMIT in the
+/// string have already been committed.
 Status SessionImpl::run_last(StringPart& part, Client& client) {
     TRY(run_counted(part, client));
     TRY(check_end());

@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// What the store's timestamps cannot tell is their first or their last.
+/// Converts a time to an MVCC timestamp, clamping it to the representable range.
 Timestamp moment_at(__int128 unix_micros) {
     constexpr __int128 kLast = (__int128{1} << (63 - Timestamp::kCounterBits)) * 1000;
     return Timestamp::end_of_millisecond(

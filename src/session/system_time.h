@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// '2026-01-01 12:00', '-10s', or a decimal timestamp of the store: a moment as AS OF SYSTEM TIME
-/// and RESTORE name it.
+/// Parses the point in time of AS OF SYSTEM TIME or RESTORE: a timestamp ('2026-01-01 12:00'), a negative interval from
+/// now ('-10s'), or a raw MVCC timestamp in decimal.
 Result<Timestamp> parse_system_time(std::string_view text, const FormatSettings& format);
 
 }  // namespace aerolith

@@ -6,7 +6,7 @@ namespace aerolith {
 
 class Backend;
 
-/// What the row source of a system view may read.
+/// The session state that is available to the row source of a system view.
 struct SystemViewContext {
     CatalogView& session;
     /// For views of the session's own objects and of the node.

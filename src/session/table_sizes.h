@@ -10,14 +10,14 @@
 
 namespace aerolith {
 
-/// What tables and indexes take in the store: plans of tables without statistics go by it. The store
-/// is asked at most once a second for each, and after many rows were written. Thread-safe.
+/// Caches the approximate stored sizes of tables and indexes, which the planner uses for tables without statistics. A
+/// size is refreshed at most once per second, and after a large write. Thread-safe.
 class TableSizes {
   public:
     TableSizes(NodeStorage& storage, Clock& clock) : storage_(storage), clock_(clock) {}
 
     std::uint64_t bytes(IndexId index);
-    /// A transaction has committed so many rows, of whatever tables.
+    /// Reports that a transaction has committed `rows` rows in any tables. A large count clears the cache.
     void rows_written(std::int64_t rows);
 
   private:

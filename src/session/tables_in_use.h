@@ -8,17 +8,17 @@
 
 namespace aerolith {
 
-/// What the session's unfinished statements work with: the plans that run or wait as cursors, the
-/// tables that are being reshaped, and those whose triggers run.
+/// Tracks the tables that the session's unfinished statements use, so that nested DDL cannot change them: the tables of
+/// running plans and open cursors, tables being altered, and tables whose triggers are running.
 class TablesInUse {
   public:
-    /// As long as the context lives.
+    /// Marks the tables of `plan` as in use until `context` is destroyed.
     void add(ExecContext& context, PhysicalPlanPtr plan) {
         context.running.plan = std::move(plan);
         plans_.push_back(context.running);
     }
 
-    /// A table in use without a plan; ended in the reverse order.
+    /// Marks a table as in use without a plan. Holds must be destroyed in reverse order of creation.
     class Hold {
       public:
         Hold(TablesInUse& tables, Oid table) : tables_(tables) { tables_.held_.push_back(table); }
@@ -30,8 +30,8 @@ class TablesInUse {
         TablesInUse& tables_;
     };
 
-    /// While a statement reshapes tables: what it takes is in use for those that run within it, not
-    /// for itself.
+    /// The scope of a DDL statement. Tables that it passes to take() are in use for nested statements, but not for the
+    /// statement itself.
     class Reshaping {
       public:
         explicit Reshaping(TablesInUse& tables)
@@ -51,7 +51,9 @@ class TablesInUse {
         const std::size_t size_;
     };
 
-    /// False: another statement works with it. REQUIRES: a Reshaping.
+    /// Marks `table` as in use by the current DDL statement. Returns false if another statement of this session uses
+    /// it.
+    /// REQUIRES: a Reshaping scope is active.
     bool take(Oid table) {
         const auto own = held_.begin() + static_cast<std::ptrdiff_t>(own_);
         if (std::find(held_.begin(), own, table) != own) return false;
@@ -65,7 +67,7 @@ class TablesInUse {
   private:
     RunningPlans plans_;
     std::vector<Oid> held_;
-    std::size_t own_ = 0;  // where the innermost statement's begin
+    std::size_t own_ = 0;  // index in held_ of the innermost statement's first table
 };
 
 }  // namespace aerolith

@@ -6,8 +6,9 @@
 
 namespace aerolith {
 
-/// Has RocksDB give each long row a block of its own: who looks for one of its neighbours would
-/// otherwise decompress it too, every time, for what is so large is not cached.
+/// Returns a RocksDB flush policy that ends a block after `bytes`, and puts each row of that size in its own block.
+/// Otherwise every lookup of a neighbouring row would decompress the long row too, because blocks that large are not
+/// cached.
 std::shared_ptr<rocksdb::FlushBlockPolicyFactory> cut_blocks_at(std::size_t bytes);
 
 }  // namespace aerolith

@@ -13,7 +13,7 @@ void ChangeWatch::add(std::string_view key, Timestamp commit) {
         found = ranges_.emplace(index, Range{std::string(key), std::string(key), commit}).first;
     Range& range = found->second;
     if (key < range.first) range.first = key;
-    // A key stands for all that begin with it.
+    // Each key also represents all keys that have it as a prefix.
     if (range.last.starts_with(key) || (key > range.last && !key.starts_with(range.last)))
         range.last = key;
     range.newest = commit;

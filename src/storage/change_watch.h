@@ -12,7 +12,7 @@
 
 namespace aerolith {
 
-/// A value that a state has got, behind the commit `after` and before the next.
+/// A write to the state family that happened between the commit `after` and the next commit.
 struct StateChange {
     Timestamp after;
     std::string name, value;
@@ -20,36 +20,41 @@ struct StateChange {
     void fields(auto& archive) { archive(after, name, value); }
 };
 
-/// Where commits have written lately, so that who wants their versions need not read all rows. In
-/// memory, and bounded: of too many keys it keeps the first and the last of each index. One thread
-/// notes, in the order of the commits and before they are visible; the rest is thread-safe.
+/// Tracks the keys written by recent commits, so that the commit archive can find their versions without scanning all
+/// rows. Memory is bounded: beyond the key limit, only the smallest and largest key of each index are kept.
+/// A single thread calls note_row() and note_state(), in commit order and before the commit becomes visible. All other
+/// methods are thread-safe.
 class ChangeWatch {
   public:
     explicit ChangeWatch(std::size_t most_keys = 256 << 10) : most_keys_(most_keys) {}
 
-    /// `key`: or what the keys of many rows begin with.
+    /// Records that `commit` wrote `key`, which may also be the common prefix of many keys.
     void note_row(std::string_view key, Timestamp commit) {
         if (is_on_.load(std::memory_order_relaxed))
             add(key, commit);
         else
             missed_.store(commit.value, std::memory_order_relaxed);
     }
+    /// Records a StateChange.
     void note_state(std::string_view name, std::string_view value, Timestamp after);
 
-    /// It begins off. Of what was stored before it was made it knows nothing: forget() that.
+    /// Enables or disables tracking; it is initially disabled. The watch is unaware of commits stored before it was
+    /// constructed, so the caller must forget() those.
     void turn(bool on);
-    /// Whether it has noted all rows and states of the commits behind that one.
+    /// Returns whether all row and state changes after the commit `from` have been recorded.
     bool knows_since(Timestamp from) const;
-    /// Where within a span the commits in (from, to] have written, and perhaps more: ascending, apart; all of it if
-    /// it does not know. REQUIRES: `to` is visible.
+    /// Returns sorted, disjoint spans that cover all keys in `within` written by commits in (from, to], and possibly
+    /// other keys. Returns all of `within` unless knows_since(from).
+    /// REQUIRES: the commit `to` is visible.
     std::vector<KeySpan> spans(const KeySpan& within, Timestamp from, Timestamp to) const;
-    /// Those that it has noted of that time, in their order.
+    /// Returns, in order, the recorded state changes whose `after` is in [from, to).
     std::vector<StateChange> states(Timestamp from, Timestamp to) const;
-    /// The commits at or below it.
+    /// Discards the records of commits at or below `last`.
     void forget(Timestamp last);
-    /// Commits above it may have yet to be archived, by whichever node; none while it is off.
+    /// Returns the timestamp above which commits may still have to be archived, by this node or another. Returns the
+    /// maximum timestamp while tracking is disabled.
     Timestamp wanted_from() const;
-    /// Half of its room is taken.
+    /// Returns whether at least half of the capacity is used.
     bool is_filling() const;
 
   private:
@@ -66,11 +71,11 @@ class ChangeWatch {
 
     const std::size_t most_keys_;
     std::atomic<bool> is_on_{false};
-    std::atomic<std::uint64_t> missed_{0};  // the newest commit of which something was not noted
+    std::atomic<std::uint64_t> missed_{0};  // Newest commit that was not fully recorded.
     mutable std::mutex mutex_;
     Timestamp forgotten_;
     std::deque<Key> keys_;
-    std::map<std::string, Range, std::less<>> ranges_;  // by the prefix of the index
+    std::map<std::string, Range, std::less<>> ranges_;  // keyed by index ID prefix
     std::deque<StateChange> states_;
 };
 

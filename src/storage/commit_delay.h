@@ -5,23 +5,25 @@
 
 namespace aerolith {
 
-/// Whether the log should wait a moment for more commits. Clients that commit one transaction after the other do best in
-/// two groups of equal size, of which one works while the other is synced; left alone they fall into a large group and
-/// several small ones, and each takes a sync. Times are monotonic nanoseconds.
+/// The group commit policy: decides how long the log writer waits for more commits before it syncs. Clients that commit
+/// in a loop reach the highest throughput in two groups of equal size, where one works while the other is synced.
+/// Without a delay they split into one large and several small groups, each of which costs a sync. Times are monotonic
+/// nanoseconds.
 class CommitDelay {
   public:
-    /// `longest` 0: it never waits.
+    /// `longest` is the maximum delay; 0 disables waiting.
     explicit CommitDelay(std::int64_t longest) : longest_(longest) {}
 
-    /// So many have been answered that waited for the disk.
+    /// Records a log write from `began` to `ended` that acknowledged `commits` synchronous commits.
     void note_batch(std::size_t commits, std::int64_t began, std::int64_t ended) {
         answered_ = commits;
         deadline_ = ended < paused_until_ ? ended : ended + std::min(longest_, ended - began);
     }
-    /// How many to wait for, until deadline(), when so many are there.
+    /// Returns the batch size to wait for, at most until deadline(), when `queued` commits are already queued.
     std::size_t wanted(std::size_t queued) const { return (queued + answered_ + 1) / 2; }
     std::int64_t deadline() const { return deadline_; }
-    /// Where cores are short, who waits loses its own for long: that is to cost a twentieth of the time at most.
+    /// Records that a wait ended at `ended`. On an overloaded machine a waiting thread can be descheduled far past the
+    /// deadline. Waiting is then suspended, so that such overruns cost at most 5% of the time.
     void note_wait(std::int64_t ended) {
         constexpr std::int64_t kPausePerOverrun = 20;
         if (const std::int64_t overrun = ended - deadline_; overrun > 4 * longest_)

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// CRC-32C of the bytes, continued from `seed`.
+/// Returns the CRC-32C of `bytes`. `seed` is the CRC of the preceding bytes, or 0.
 std::uint32_t crc32c(std::uint32_t seed, std::string_view bytes);
 
 }  // namespace aerolith

@@ -154,7 +154,7 @@ void DeletedRanges::written(std::span<const RowChange> changes) {
         const std::lock_guard lock(shard.mutex);
         const auto range = first_ending_after(shard, change->key);
         if (range == shard.ranges.end() || change->key < range->first) continue;
-        // One cut for a run of ascending keys: a reload would else leave a range between each two rows.
+        // Cut once per run of ascending keys. Otherwise reloading a table would leave a range between every two rows.
         const std::string_view first = change->key;
         while (change + 1 != changes.end() && change[1].key > change->key &&
                change[1].key < range->second.end)

@@ -24,20 +24,20 @@ class DeletedRanges {
     explicit DeletedRanges(OrderedStore& engine, std::size_t max_ranges = 1u << 16)
         : engine_(engine), max_ranges_(max_ranges) {}
 
-    /// Returns the range without rows at `at` that a scan enters at `position`, or nullopt. Forward,
-    /// `position` is the next key to read; in reverse, all keys still to read are before it.
+    /// Returns the range that a scan enters at `position` if it has no rows at snapshot `at`, and otherwise nullopt. In
+    /// a forward scan, `position` is the next key to read; in a reverse scan, the remaining keys are before it.
     std::optional<KeySpan> find(std::string_view position, Direction direction, Timestamp at);
-    /// Records the first part of `span` that is not known yet, if all its rows are deleted.
-    /// REQUIRES: the span is within one index.
+    /// Records the first subrange of `span` that is not yet recorded, if all its rows are deleted.
+    /// REQUIRES: `span` is within one index.
     Status record(KeySpan span);
 
     /// Writers must call this after they have written to the store and before the commit is visible.
     void written(std::span<const RowChange> changes);
-    /// The same for a span in which any row may have changed. An empty end is no bound.
+    /// Like written(), for a span in which any row may have changed. An empty `span.end` means no upper bound.
     void invalidate(const KeySpan& span);
 
     std::size_t size() const { return size_.load(); }
-    /// Statistics: the tombstones that scans have stepped over one by one.
+    /// Returns the number of tombstones that scans have stepped over individually.
     std::uint64_t tombstones_read() const { return tombstones_read_.load(); }
     void count_tombstones(std::uint64_t count) {
         tombstones_read_.fetch_add(count, std::memory_order_relaxed);
@@ -46,8 +46,9 @@ class DeletedRanges {
   private:
     struct Range {
         std::string end;
-        Timestamp deleted_at;      // of its newest tombstone
-        std::uint64_t ticket = 0;  // of the record() that is still checking it; 0: it is confirmed
+        Timestamp deleted_at;  // timestamp of the newest tombstone
+        // ID of the record() call still verifying the range; 0 once verified
+        std::uint64_t ticket = 0;
         bool was_used = true;      // for CLOCK eviction
     };
     using Ranges = std::map<std::string, Range, std::less<>>;

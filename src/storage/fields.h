@@ -13,7 +13,8 @@
 
 namespace aerolith {
 
-/// Messages and records name their fields once, `fields(archive)`, for writing and for reading.
+/// Serializes messages and records. Each type lists its fields once, in a `fields(archive)` method that serves both
+/// FieldWriter and FieldReader.
 class FieldWriter {
   public:
     template <class... T>
@@ -54,8 +55,8 @@ class FieldWriter {
     ByteWriter writer_;
 };
 
-/// After hostile bytes status() is an error and what was read means nothing. Views point into the
-/// bytes.
+/// Deserializes the output of FieldWriter. On malformed input, status() returns an error and the values read are
+/// meaningless. String views point into the input.
 class FieldReader {
   public:
     explicit FieldReader(std::string_view bytes) : reader_(bytes) {}
@@ -65,10 +66,10 @@ class FieldReader {
         (read(values), ...);
     }
     Status status() const { return failed_ ? Status(damaged()) : Status(); }
-    /// The same, and nothing may be left.
+    /// Like status(), but also fails if unread bytes remain.
     Status finish() const { return failed_ || !reader_.at_end() ? Status(damaged()) : Status(); }
     static Error damaged() {
-        return Error(SqlState::kProtocolViolation, "message from another node is damaged");
+        return Error(SqlState::kProtocolViolation, "message from another node is malformed");
     }
 
   private:
@@ -102,7 +103,7 @@ class FieldReader {
     template <class T>
     void read(std::vector<T>& values) {
         const auto count = number<std::uint32_t>();
-        if (count > reader_.rest().size()) failed_ = true;  // each takes a byte at least
+        if (count > reader_.rest().size()) failed_ = true;  // each element takes at least one byte
         values.clear();
         for (std::uint32_t i = 0; i < count && !failed_; ++i) read(values.emplace_back());
     }

@@ -6,22 +6,22 @@
 
 namespace aerolith {
 
-/// What one table file contains, as recorded when it was written. Garbage is what a compaction can remove
-/// once the horizon has passed it: every entry of the history, and the tombstones among the rows.
+/// A summary of one table (SST) file, recorded when the file was written. Garbage means entries that a compaction can
+/// remove once the GC horizon has passed them: all history entries, and the tombstones in the rows family.
 struct FileSummary {
     struct Index {
         std::uint32_t index = 0;
         std::uint64_t entries = 0;
-        std::uint64_t bytes = 0;  ///< its share of the file
+        std::uint64_t bytes = 0;  ///< this index's share of the file size
         KeySpan keys;
-        std::uint64_t garbage = 0;         ///< entries
-        std::uint64_t newest_garbage = 0;  ///< the greatest stamp among them
-        KeySpan garbage_keys;              ///< meaningless without garbage
+        std::uint64_t garbage = 0;  ///< number of garbage entries
+        std::uint64_t newest_garbage = 0;  ///< highest timestamp of a garbage entry
+        KeySpan garbage_keys;  ///< valid only if garbage > 0
     };
 
     std::uint64_t bytes = 0;
     std::vector<Index> indexes;
-    /// Ranges that StoreBatch::erase_range() has erased, and that older files may still have data for.
+    /// Range tombstones written by StoreBatch::erase_range(). Older files may still contain data in these ranges.
     std::vector<KeySpan> erased;
 };
 

@@ -17,8 +17,8 @@ Result<std::vector<GarbageRange>> GarbageCollector::plan(std::span<const std::st
         std::ranges::move(
             plan_garbage_collection(family, TRY(engine_.summarize_files(family)), horizon_of_),
             std::back_inserter(ranges));
-    // The large values of the state are parts of commits, kept in blob files that only a compaction of
-    // their tombstones removes. It is cheap, because it does not rewrite blobs.
+    // Large values in the state family are chunks of large commits. They are stored in blob files, which are only
+    // removed when their tombstones are compacted. That is cheap, because blobs are not rewritten.
     if (const std::uint64_t blob_bytes = engine_.statistics().blob_file_bytes; blob_bytes > 0) {
         const auto has_tombstones = [](const FileSummary& file) {
             return !file.erased.empty() ||

@@ -18,8 +18,8 @@ class GarbageCollector {
     /// node would never flush it otherwise.
     void note_unflushed(Timestamp expiry);
 
-    /// Compacts at most `max_ranges` ranges that overlap one of the prefixes, or any ranges if there are
-    /// no prefixes, and returns how many. Blocks the thread. Setting `cancelled` ends it early.
+    /// Compacts up to `max_ranges` ranges that overlap one of `prefixes` (any ranges if `prefixes` is empty) and
+    /// returns their number. Blocks the calling thread. Returns early if `cancelled` is set.
     Result<std::size_t> collect(std::span<const std::string> prefixes, std::size_t max_ranges,
                                 std::atomic<bool>* cancelled);
 

@@ -10,7 +10,7 @@ namespace {
 
 /// A compaction may rewrite this many times the bytes that it frees.
 constexpr std::uint64_t kMaxRewritePerFreed = 10;
-/// So many tombstones slow scans down, however little space they take.
+/// This many tombstones slow down scans, however little space they take.
 constexpr std::uint64_t kManyTombstones = 1000, kManyErasedRanges = 100;
 
 struct IndexInFile {
@@ -54,7 +54,7 @@ std::optional<GarbageCandidate> expired_versions(Family family, std::span<const 
         rewritten += file->bytes;
     }
     if (family == Family::kRows) {
-        // A tombstone takes the row below it along.
+        // Compacting a tombstone also removes the row that it shadows.
         const double share =
             std::min(1.0, 2.0 * static_cast<double>(garbage) / static_cast<double>(entries + 1));
         freed = static_cast<std::uint64_t>(share * static_cast<double>(bytes));
@@ -100,7 +100,7 @@ std::vector<GarbageRange> plan_garbage_collection(Family family,
         if (auto candidate = expired_versions(family, in_files, horizon_of(index)))
             candidates.push_back(std::move(*candidate));
 
-    // Small tables share their files. None of them may pay for a compaction, but all together do.
+    // Small tables share files. Compaction may be worthwhile for all of them together even if it is for none alone.
     std::uint64_t freed = 0;
     for (const GarbageCandidate& candidate : candidates) freed += candidate.range.freed_bytes;
     const bool pay_together = freed * kMaxRewritePerFreed >= total;

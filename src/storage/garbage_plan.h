@@ -17,9 +17,9 @@ struct GarbageRange {
 /// Returns the timestamp up to which the versions of an index may be removed.
 using HorizonOf = std::function<Timestamp(std::uint32_t index)>;
 
-/// Returns the ranges of the rows or the history whose compaction would free a good part of what it
-/// rewrites, the most rewarding first. The work that follows is thus proportional to the garbage, and not
-/// to the size of the table. Reads no table data.
+/// Returns the ranges of the rows or history family whose compaction would free a significant fraction of the bytes
+/// that it rewrites, largest gain first. Compaction work is thus proportional to the garbage and not to the table size.
+/// Reads no table data.
 std::vector<GarbageRange> plan_garbage_collection(Family family,
                                                   const std::vector<FileSummary>& files,
                                                   const HorizonOf& horizon_of);

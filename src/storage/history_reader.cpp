@@ -25,8 +25,7 @@ Result<bool> HistoryReader::get_version(std::string_view key, Timestamp at, std:
 Result<bool> HistoryReader::find(std::string_view key, Timestamp at) {
     target_.assign(key);
     append_history_suffix(target_, at);
-    // A scan asks in key order and the wanted version is often a step or two ahead: a step costs a
-    // fifth of a seek.
+    // A scan looks up keys in order, so the target is often a step or two ahead. A step costs a fifth of a seek.
     constexpr int kSteps = 4;
     if (positioned_ && iterator_->valid() && iterator_->key() <= target_) {
         for (int step = 0; step < kSteps && iterator_->valid() && iterator_->key() < target_;
@@ -42,7 +41,7 @@ Result<bool> HistoryReader::find(std::string_view key, Timestamp at) {
     std::string_view found = iterator_->key();
     if (found.size() != target_.size() || !found.starts_with(key)) return false;
     VersionHead head = TRY(read_version_head(iterator_->value()));
-    // Superseded by a deletion at or before `at`, otherwise.
+    // If the version was superseded at or before `at`, the row was deleted at that timestamp.
     return !head.deleted && head.timestamp > at;
 }
 

@@ -10,8 +10,8 @@
 
 namespace aerolith {
 
-/// Finds superseded versions. Made after the rows it complements were read: what a reader of `rows`
-/// found too new had been moved to history in the same write.
+/// Looks up superseded row versions in the history family. Construct it after reading from the rows family: if a
+/// version found there is too new, the same write that stored it moved its predecessor to the history.
 class HistoryReader {
   public:
     explicit HistoryReader(OrderedStore& engine)
@@ -19,10 +19,10 @@ class HistoryReader {
     explicit HistoryReader(std::unique_ptr<StoreIterator> history)
         : iterator_(std::move(history)) {}
 
-    /// The row visible at the timestamp; false when there was none. The view lasts until the next
-    /// call.
+    /// Sets `row` to the version of `key` visible at `at`, or returns false if there is none. `row` is valid until the
+    /// next call.
     Result<bool> get(std::string_view key, Timestamp at, std::string_view& row);
-    /// The same, as `rows` had it: with its commit timestamp and its flags.
+    /// Like get(), but returns the version in the format of the rows family, with its commit timestamp and flags.
     Result<bool> get_version(std::string_view key, Timestamp at, std::string& version);
 
   private:

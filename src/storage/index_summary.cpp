@@ -19,7 +19,7 @@ KeySpan index_span_of(std::string_view key) {
     return KeySpan::of_prefix(key.substr(0, kIndexIdBytes));
 }
 
-/// Never back to "not asked": a read may be under way.
+/// The miss count is reset to 1 and not 0, because a concurrent read relies on was_asked() staying true.
 std::uint64_t IndexSummary::forget() {
     ++epoch_;
     return was_asked() ? misses_.exchange(1) : 0;
@@ -35,7 +35,7 @@ void IndexSummary::note_written(std::string_view key) {
     }
 }
 
-/// A key that the iterator does not have comes with note_written(), or with another epoch.
+/// A key written after the iterator was created is covered by note_written() or by a new epoch.
 void IndexSummary::note_absent(std::string_view key, OrderedStore& engine) {
     constexpr std::uint32_t kAbsencesPerSeek = 64;
     const std::uint64_t now = index_and_epoch(key);

@@ -7,31 +7,34 @@
 
 namespace aerolith {
 
-/// The id that the key begins with; 0 of one that is too short.
+/// Returns the index ID at the start of `key`, or 0 if the key is too short.
 inline std::uint32_t index_of_key(std::string_view key) {
     return key.size() < sizeof(std::uint32_t) ? 0 : load_big<std::uint32_t>(key.data());
 }
-/// All keys with that id.
+/// Returns the span of all keys in the same index as `key`.
 KeySpan index_span_of(std::string_view key);
 
-/// What a RowCache knows of an index as a whole. Several indexes may share one, which costs time and never an
-/// answer. Thread-safe.
+/// The per-index state of a RowCache: an invalidation epoch, a miss count and an upper bound on the keys. Several
+/// indexes may share one summary, which affects performance but not correctness. Thread-safe.
 class IndexSummary {
   public:
-    /// What was read in another one is outdated.
+    /// Returns the current epoch. Rows cached in an earlier epoch are invalid.
     std::uint32_t epoch() const { return epoch_.load(); }
-    /// Gives the misses of the epoch that ends.
+    /// Invalidates all cached rows by starting a new epoch. Returns the miss count of the old epoch.
     std::uint64_t forget();
 
-    /// Before the engine is asked for a row. Gives how often it has been in this epoch.
+    /// Counts a cache miss and returns the total for this epoch. Must be called before the row is read from the engine.
     std::uint64_t note_miss() { return ++misses_; }
-    /// false: no row that is cached, or is about to be, has been read before now.
+    /// Returns whether note_miss() has ever been called. If not, no row of the index is cached or being read for
+    /// caching.
     bool was_asked() const { return misses_.load() > 0; }
 
-    /// Whether the key is known to be above all that its index has, as one that comes from a sequence is.
+    /// Returns true if `key` is known to be greater than every key in its index, as is typical of keys from a sequence.
     bool is_beyond_last(std::string_view key) const;
+    /// Raises the upper bound to cover `key`.
     void note_written(std::string_view key);
-    /// The engine does not have it. After many of these the last key of the index is looked up.
+    /// Records that the engine does not contain `key`. After many such lookups, reads the last key of the index to
+    /// establish the upper bound.
     void note_absent(std::string_view key, OrderedStore& engine);
 
   private:
@@ -41,7 +44,8 @@ class IndexSummary {
 
     std::atomic<std::uint32_t> epoch_{1}, absences_{0};
     std::atomic<std::uint64_t> misses_{0};
-    /// The greatest eight bytes behind an id that it has seen, and the index_and_epoch() of which it has seen all.
+    /// `ceiling_` is the maximum of the eight bytes after the index ID over all keys seen. `complete_` is the
+    /// index_and_epoch() for which it is known to cover every key.
     std::atomic<std::uint64_t> ceiling_{0}, complete_{0};
 };
 

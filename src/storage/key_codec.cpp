@@ -14,7 +14,7 @@ constexpr char kNullLast = '\xF0';
 constexpr int kExponentBias = 0x8000;
 
 Error bad_key() {
-    return Error(SqlState::kDataCorrupted, "stored key is damaged");
+    return Error(SqlState::kDataCorrupted, "stored key is corrupt");
 }
 
 template <class Bits>

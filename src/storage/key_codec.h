@@ -10,26 +10,24 @@
 
 namespace aerolith {
 
-// Keys whose byte order is the SQL order of their columns. On disk: never change.
+// Order-preserving key encoding: keys sort bytewise in the SQL order of their columns. This on-disk format must never
+// change.
 //
-//   key       = index id (u32 big endian) column* [primary key column* of a non-unique index's
-//   entry] column    = [marker] value                  marker only for nullable columns, never
-//   inverted marker    = 05 NULL sorting first | 10 a value follows | F0 NULL sorting last value =
-//   as below; every byte inverted for a DESC column
-//     int2/4/8, date, time, timestamp    big endian, sign bit flipped
-//     bool, uuid                         its bytes
-//     float4/8                           IEEE big endian; positive: sign bit flipped, negative: all
-//     bits flipped;
-//                                        -0 is written as 0, NaN is FF..FF and sorts highest
-//     text, C collation                  bytes 00          (PostgreSQL text holds no NUL)
-//     text, other collations             sort key without NUL 00, then bytes 00 as tie-break
-//     bytea                              each 00 as 00 FF, end 00 01
-//     numeric                            class: 20 -Infinity, 40 negative, 80 zero, C0 positive, E0
-//     Infinity, F0 NaN;
-//                                        negative and positive go on: exponent (u16 big endian, +
-//                                        8000), base-100 digits + 1, end 00; after a 40 these bytes
-//                                        are inverted. |x| = 0.d1 d2 d3.. * 100^exponent, no
-//                                        leading or trailing zero digits.
+//   key    = index id (u32 big endian) column* [primary key column* of a non-unique index's entry]
+//   column = [marker] value            marker only for nullable columns, never inverted
+//   marker = 05 NULL sorting first | 10 a value follows | F0 NULL sorting last
+//   value  = as below; every byte inverted for a DESC column
+//     int2/4/8, date, time, timestamp  big endian, sign bit flipped
+//     bool, uuid                       the raw bytes
+//     float4/8                         IEEE big endian; positive: sign bit flipped, negative: all bits flipped;
+//                                      -0 is written as 0, NaN is FF..FF and sorts highest
+//     text, C collation                bytes 00          (PostgreSQL text contains no NUL)
+//     text, other collations           sort key without NUL 00, then bytes 00 as tie-break
+//     bytea                            each 00 as 00 FF, end 00 01
+//     numeric                          class: 20 -Infinity, 40 negative, 80 zero, C0 positive, E0 Infinity, F0 NaN;
+//                                      negative and positive continue with: exponent (u16 big endian, + 8000),
+//                                      base-100 digits + 1, end 00; after a 40 these bytes are inverted.
+//                                      |x| = 0.d1 d2 d3.. * 100^exponent, no leading or trailing zero digits.
 
 /// Where NULLs of a key column sort; kNotNull columns have no marker.
 enum class KeyNulls : std::uint8_t { kNotNull, kFirst, kLast };
@@ -48,16 +46,18 @@ enum class NumericKeyClass : std::uint8_t {
     kNaN = 0xF0
 };
 
-/// Before a value in columns that may be NULL.
+/// The marker byte that precedes a non-NULL value in a nullable column.
 inline constexpr char kKeyValueMarker = '\x10';
 
-/// Appends columns to a key. begin(), then for a value exactly one of the writers, then end().
+/// Appends columns to a key. For each column call begin() and, unless it is NULL, exactly one value method and then
+/// end().
 class KeyWriter {
   public:
     explicit KeyWriter(std::string& out) : out_(out) {}
 
     void index_id(std::uint32_t id);
-    /// false: the column is NULL and thereby complete (no writer, no end()).
+    /// Starts a column. Returns false if it is NULL; the column is then complete, and the caller must not write a value
+    /// or call end().
     bool begin(bool is_null, KeyColumnFormat format);
     void end();
 
@@ -67,11 +67,11 @@ class KeyWriter {
     void int64(std::int64_t value);
     void float32(float value);
     void float64(double value);
-    /// uuid and other values of a fixed size whose bytes sort as they are.
+    /// Appends a fixed-size value, such as a uuid, whose bytes already sort in the right order.
     void fixed_bytes(std::string_view bytes) { out_.append(bytes); }
     void text(std::string_view value);
     void bytea(std::string_view value);
-    /// digits (0..99) only for kNegative and kPositive.
+    /// Appends a numeric. `exponent` and `digits` (each 0..99) are used only for kNegative and kPositive.
     void numeric(NumericKeyClass key_class, int exponent, std::span<const std::uint8_t> digits);
 
   private:
@@ -80,8 +80,8 @@ class KeyWriter {
     bool descending_ = false;
 };
 
-/// What begin() and int16() to int64() append for an ascending column with a marker, stored at
-/// `to`; returns the place behind.
+/// Stores a nullable, ascending integer column at `to`, encoded as KeyWriter would. Returns the address after the last
+/// byte written.
 template <class T>
 char* store_integer_column(T value, char* to) {
     using U = std::make_unsigned_t<T>;
@@ -91,14 +91,14 @@ char* store_integer_column(T value, char* to) {
     return to + 1 + sizeof(T);
 }
 
-/// Reads columns back, in order. Every reader undoes what the writer of the same name wrote;
-/// truncated or foreign bytes give kDataCorrupted.
+/// Decodes the columns of a key in order. Each method is the inverse of the KeyWriter method of the same name, and
+/// fails with kDataCorrupted on truncated or invalid input.
 class KeyReader {
   public:
     explicit KeyReader(std::string_view key) : rest_(key) {}
 
     Result<std::uint32_t> index_id();
-    /// false: the column is NULL and thereby read.
+    /// Starts a column. Returns false if it is NULL, in which case there is no value to read.
     Result<bool> begin(KeyColumnFormat format);
 
     Result<bool> boolean();

@@ -5,20 +5,19 @@
 
 namespace aerolith {
 
-// Where rows lie by hash. On disk: never change.
+// Key format of hash-sharded tables. This on-disk format must never change.
 //
 //   key  = index id (u32 big endian) slot (u16 big endian) column*
-//   slot = the upper 16 bits of h, where h is FNV-1a (64 bit) of the columns' bytes, mixed once
-//   more:
+//   slot = the upper 16 bits of h, where h is FNV-1a (64 bit) of the columns' bytes, finalized with:
 //          h ^= h >> 33; h *= FF51AFD7ED558CCD; h ^= h >> 33; h *= C4CEB9FE1A85EC53; h ^= h >> 33
 //
-// Columns that SQL takes for equal have the same bytes in a key, hence the same slot.
+// Values that are equal in SQL have the same key encoding, and therefore the same slot.
 
 inline constexpr std::uint32_t kSlotCount = 1u << 16;
-/// Names this way of placing rows, in descriptors of tables.
+/// Identifies this hash function in table descriptors.
 inline constexpr std::uint8_t kSlotHash = 1;
 
-/// `columns`: the key without index id and slot.
+/// Returns the hash slot of a key. `columns` is the encoded key without the index ID and slot.
 std::uint16_t key_slot(std::string_view columns);
 
 }  // namespace aerolith

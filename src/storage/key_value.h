@@ -11,28 +11,28 @@
 
 namespace aerolith {
 
-/// Keys k with start <= k < end.
+/// The half-open key range [start, end).
 struct KeySpan {
     std::string start;
     std::string end;
 
     bool contains(std::string_view key) const { return key >= start && key < end; }
-    /// Every key that begins with the prefix.
+    /// Returns the span of all keys that begin with `prefix`.
     static KeySpan of_prefix(std::string_view prefix);
-    /// Just this key.
+    /// Returns the span that contains only `key`.
     static KeySpan of_key(std::string_view key);
 };
 
-/// The smallest string above every string with this prefix; "" when there is none.
+/// Returns the smallest string greater than every string that begins with `prefix`, or "" if there is none.
 std::string prefix_end(std::string_view prefix);
 
 enum class Direction : std::uint8_t { kForward, kReverse };
 
-/// A row read by key; reuse it, its memory stays.
+/// Holds the row returned by a point lookup. Reuse it across lookups to avoid allocations.
 class RowBuffer {
   public:
     std::string_view view() const { return view_; }
-    /// The row lies in bytes() from `offset` on.
+    /// Makes view() refer to bytes() from `offset` to the end.
     void set_from_bytes(std::size_t offset) { view_ = std::string_view(bytes_).substr(offset); }
     void assign(std::string_view row) {
         bytes_.assign(row);
@@ -45,7 +45,7 @@ class RowBuffer {
     std::string_view view_;
 };
 
-/// Up to n rows of a scan; keys and values stay valid until the batch is filled again. Reuse it.
+/// A batch of rows from a scan. Keys and values stay valid until the batch is refilled. Reuse it to avoid allocations.
 class KeyValueBatch {
   public:
     std::size_t size() const { return keys_.size(); }
@@ -56,7 +56,7 @@ class KeyValueBatch {
     const std::string_view* values() const { return values_.data(); }
 
     void clear();
-    /// Copies both; the views are ready after finish().
+    /// Appends a copy of `key` and `value`. They are accessible after finish().
     void add(std::string_view key, std::string_view value) {
         std::size_t middle = used_ + key.size(), end = middle + value.size();
         if (end > bytes_.size()) make_room(end);
@@ -65,32 +65,36 @@ class KeyValueBatch {
         places_.push_back({used_, middle, end});
         used_ = end;
     }
-    /// Copies the key only: loan() keeps the value.
+    /// Like add(), but copies only the key. `value` must be kept alive by loan().
     void add_lent(std::string_view key, std::string_view value) {
         DEBUG_ASSERT(loan_ && values_.size() == places_.size());
         add(key, {});
         values_.push_back(value);
     }
     void finish();
+    /// Returns the number of rows added since clear(), including those not yet finished.
     std::size_t pending() const { return places_.size(); }
-    /// Holds so many rows, or rows so long, that no more should go in.
+    /// Returns whether the batch has reached `max_rows` rows or kVectorBytes bytes.
     bool full(std::size_t max_rows) const {
         return places_.size() >= max_rows || used_ >= kVectorBytes;
     }
-    /// From the next cursor on values may be left where the store has them: for long rows.
+    /// Allows cursors started later to return values that point into the store's pinned blocks instead of copies.
+    /// Intended for long rows.
     void take_loans() { takes_loans_ = true; }
     bool takes_loans() const { return takes_loans_; }
-    /// From the next cursor on what is read pushes nothing out of the store's cache.
+    /// Makes cursors started later read without filling the block cache, so that they evict nothing from it.
     void read_once() { reads_once_ = true; }
     bool reads_once() const { return reads_once_; }
-    /// Who holds it keeps all values, beyond the life of batch and cursor. Null: they are copies.
+    /// Returns the handle that pins all values. Holding it keeps them valid even after the batch and cursor are
+    /// destroyed. Returns nullptr if the values are copies.
     const std::shared_ptr<const void>& loan() const { return loan_; }
-    /// REQUIRES: empty; all rows then come by add_lent().
+    /// Sets the handle that pins the values. If it is not null, all rows must be added with add_lent().
+    /// REQUIRES: the batch is empty.
     void set_loan(std::shared_ptr<const void> loan) {
         DEBUG_ASSERT(places_.empty());
         loan_ = std::move(loan);
     }
-    /// Drops all but the first `count` rows. REQUIRES: finished.
+    /// Drops all but the first `count` rows. REQUIRES: finish() has been called.
     void shrink(std::size_t count) {
         DEBUG_ASSERT(count <= keys_.size());
         keys_.resize(count);
@@ -112,12 +116,11 @@ class KeyValueBatch {
     std::shared_ptr<const void> loan_;
 };
 
-/// Rows of a span in order.
+/// Returns the rows of a key span in order, in batches.
 class ScanCursor {
   public:
     virtual ~ScanCursor() = default;
-    /// Fills the batch with up to max_rows rows, fewer when they are long; an empty batch is the
-    /// end.
+    /// Fills `batch` with up to `max_rows` rows, or fewer if they are long. An empty batch marks the end of the scan.
     virtual Status next(KeyValueBatch& batch, std::size_t max_rows) = 0;
 };
 

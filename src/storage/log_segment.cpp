@@ -26,7 +26,7 @@ std::string_view padding_of(std::string_view data) {
 }
 
 Error damaged_log(const std::string& name) {
-    return error(SqlState::kDataCorrupted, "log segment \"{}\" is damaged", name);
+    return error(SqlState::kDataCorrupted, "log segment \"{}\" is corrupt", name);
 }
 
 }  // namespace
@@ -107,7 +107,8 @@ Status LogSegment::write(std::string& batch, std::string_view rest) {
     constexpr std::uint64_t kPageBytes = 4096;
     std::uint64_t at = end_;
     const std::uint64_t end = at + batch.size() + padded(rest.size());
-    // A page is begun by writing all of it: else the system first reads it, if it has left the cache.
+    // Pad the first write to a page to the full page. Otherwise the kernel would first read the page if it is not
+    // cached.
     const std::uint64_t last_page = (end - 1) / kPageBytes * kPageBytes;
     if (rest.empty() && last_page >= at && last_page + kPageBytes <= size_)
         batch.resize(last_page + kPageBytes - at);

@@ -13,9 +13,9 @@
 
 namespace aerolith {
 
-/// kEntry, kBarrier and kConfiguration are a group's entries. kVote carries a group's term and vote
-/// (index unused), so that one sync covers them too. kSnapshot: the group's log begins anew behind
-/// this index, whose state the store has.
+/// kEntry, kBarrier and kConfiguration are entries of a Raft group's log. kVote stores a group's term and vote (index
+/// unused), so that the same sync covers them. kSnapshot restarts the group's log after its index; the state up to that
+/// index is in the store.
 enum class LogRecordKind : std::uint32_t {
     kEntry = 1,
     kVote = 2,
@@ -38,30 +38,31 @@ struct LogRecord {
 
 struct LogStatistics {
     std::uint64_t segments = 0;
-    std::uint64_t bytes = 0;           ///< in the segments that are kept
+    std::uint64_t bytes = 0;  ///< total size of the retained segments
     std::uint64_t appended_bytes = 0;  ///< since the log was opened
     std::uint64_t syncs = 0;
 };
 
-/// The node's one log for all its groups. Thread-safe; one sync serves all who wait for theirs.
+/// The node's write-ahead log, shared by all its Raft groups. Concurrent callers share one sync (group commit).
+/// Thread-safe.
 class LogStore {
   public:
     virtual ~LogStore() = default;
-    /// One write and, if asked, one sync for all records; a record supersedes all of its group with
-    /// an index at or above its own. kDiskFull leaves the log as it was. Other failures stop the
-    /// node: what is on disk is then unknown.
+    /// Appends `records` with one write and, if `sync` is set, one sync. A record supersedes all earlier records of its
+    /// group with the same or a higher index. Fails with kDiskFull without changing the log. Any other failure stops
+    /// the node, because the on-disk state is then unknown.
     virtual Status append(std::span<const LogRecord> records, bool sync) = 0;
-    /// Everything appended is durable afterwards.
+    /// Makes all appended records durable.
     virtual Status sync() = 0;
-    /// Has the disk begin with what the next sync() will wait for.
+    /// Starts asynchronous writeback to shorten the next sync().
     virtual void begin_sync() = 0;
-    /// Every record in order of appending. REQUIRES: once, before the first append.
+    /// Calls `each` for every record in append order. REQUIRES: called once, before the first append().
     virtual Status replay(const std::function<Status(const LogRecord&)>& each) = 0;
-    /// Nobody needs a group's entries at or below its index any more: whole segments of such
-    /// entries are recycled, up to that with a group's last vote.
+    /// Declares that each group's entries at or below the given index are no longer needed. Recycles the oldest
+    /// segments that contain only such entries, stopping at one that holds a group's latest vote.
     virtual Status drop_below(const std::map<std::uint64_t, std::uint64_t>& index_by_group) = 0;
-    /// Makes the next segment ready, so that append() need not; called now and then by a thread
-    /// that may wait.
+    /// Preallocates the next segment so that append() does not have to. Call it periodically from a thread that may
+    /// block.
     virtual Status prepare() = 0;
     virtual LogStatistics statistics() = 0;
 };
@@ -72,11 +73,11 @@ struct SegmentLogOptions {
     std::function<void(const Error&)> on_fatal;
 };
 
-/// Opens or creates the log of segment files in the directory (formats: log_segment.h).
+/// Opens or creates a log made of segment files in `directory`. See log_segment.h for the format.
 Result<std::unique_ptr<LogStore>> open_segment_log(const std::string& directory,
                                                    SegmentLogOptions options, Runtime& runtime);
 
-/// Prints "PANIC: ..." and ends the process.
+/// Prints "PANIC: ..." with the error and terminates the process.
 [[noreturn]] void stop_node(const Error& error);
 
 }  // namespace aerolith

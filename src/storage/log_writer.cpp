@@ -37,7 +37,7 @@ void LogWriter::enqueue(LogItem item) {
 void LogWriter::write_here() {
     const Unmetered unmetered;
     std::unique_lock lock(mutex_);
-    if (is_writing_) return;  // who does looks at the queue afterwards
+    if (is_writing_) return;  // the current writer rechecks the queue
     if (slow_writes_ < kSlowWrites && queued_bytes_ <= kQuickBytes) {
         count_hit(FastPath::kInlineCommit);
         if (!write_queued(lock)) return;
@@ -54,7 +54,7 @@ bool LogWriter::step() {
     return write_queued(lock) || has_work;
 }
 
-/// Shorter than any sleep.
+/// Spins, because the delay is shorter than any sleep.
 void LogWriter::await_more(std::unique_lock<std::mutex>& lock) {
     const std::size_t queued = queue_.size(), wanted = delay_.wanted(queued);
     is_writing_ = true;
@@ -101,7 +101,7 @@ void LogWriter::sync_if_due() {
         std::chrono::nanoseconds(kAsynchronousDelay).count())
         return;
     unsynced_since_ = 0;
-    (void)log_.sync();  // its failure has stopped the node
+    (void)log_.sync();  // a failure stops the node
 }
 
 void LogWriter::write(std::span<LogItem> items) {

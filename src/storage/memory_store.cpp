@@ -69,7 +69,7 @@ class MemoryLoad final : public StoreLoad {
     LoadOrder order_;
 };
 
-/// Over a copy of the span: a view as of its making, whatever is written later.
+/// Iterates over a copy of the span, so later writes are not visible.
 class CopyIterator final : public StoreIterator {
   public:
     explicit CopyIterator(std::vector<std::pair<std::string, std::string>> entries)
@@ -79,7 +79,7 @@ class CopyIterator final : public StoreIterator {
     void seek(std::string_view target) override { at_ = lower_bound(target); }
     void seek_before(std::string_view target) override { at_ = lower_bound(target) - 1; }
     void next() override { ++at_; }
-    void previous() override { --at_; }  // wraps below the first entry, which is not valid
+    void previous() override { --at_; }  // wraps around to an invalid position
     std::string_view key() const override { return entries_[at_].first; }
     std::string_view value() const override { return entries_[at_].second; }
     Status status() const override { return {}; }

@@ -12,15 +12,15 @@ namespace aerolith {
 
 using FamilyMaps = std::array<std::map<std::string, std::string, std::less<>>, kFamilyCount>;
 
-/// What of a MemoryStore a crash leaves: the content at its last flush.
+/// The part of a MemoryStore that survives a simulated crash: its content at the last flush.
 struct MemoryStoreImage {
     FamilyMaps families;
     std::map<StagingId, FamilyMaps> stagings;  ///< finished, and neither ingested nor discarded
     StagingId last_staging = 0;
 };
 
-/// An OrderedStore of ordered maps, for the simulator and for tests. Opened again over the same
-/// image it shows what the last flush saved.
+/// An in-memory OrderedStore for the simulator and tests. Reopening it with the same image restores the content of the
+/// last flush.
 class MemoryStore final : public OrderedStore {
   public:
     explicit MemoryStore(std::shared_ptr<MemoryStoreImage> image)

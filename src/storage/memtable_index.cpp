@@ -35,7 +35,7 @@ std::string_view MemtableIndex::internal_key(const char* entry) {
 }
 
 void MemtableIndex::add(const char* entry) {
-    // A reader is not to wait for more than a fraction of a millisecond.
+    // Limits the time that a reader spends in settle() to a fraction of a millisecond.
     constexpr std::size_t kMostWaiting = 1024;
     const Unmetered unmetered;
     std::unique_lock lock(waiting_mutex_);

@@ -13,44 +13,46 @@
 
 namespace aerolith {
 
-/// The entries of one of RocksDB's memtables in their order: keys ascend by their bytes, the tags of one key descend.
-/// New ones wait in a list until somebody reads or they are many, and go into a B-tree together; one by one each
-/// would find none of its way there in the processor's cache. Thread-safe.
+/// A B-tree index over the entries of one RocksDB memtable, ordered by ascending key and then by descending tag. New
+/// entries are buffered until a read needs them or the buffer is full, and are then inserted as a sorted batch, because
+/// inserting them one at a time would miss the CPU cache at every tree level. Thread-safe.
 ///   entry        = size of the internal key (varint) internal key ...
 ///   internal key = key tag (u64 LE: sequence number and type)
 class MemtableIndex {
   public:
     static std::string_view internal_key(const char* entry);
 
-    /// REQUIRES: it stays where it is, and no other has its internal key.
+    /// Adds `entry` without copying it.
+    /// REQUIRES: `entry` stays at its address, and its internal key is unique.
     void add(const char* entry);
 
     enum class Bound : bool { kExcluded, kIncluded };
-    /// Fills `out` with the entries from an internal key on (empty: from the first in that direction), and gives
-    /// how many they are. All that were added before the last call of settle() are among them.
+    /// Fills `out` with the entries starting at the internal key `from` (if empty, at the first entry in `direction`)
+    /// and returns their number. Sees at least all entries added before the last settle().
     std::size_t read(std::string_view from, Bound bound, Direction direction,
                      std::span<const char*> out) const;
+    /// Inserts the buffered entries into the tree.
     void settle();
-    /// Its own, about.
+    /// Returns the approximate memory usage of the index, excluding the entries.
     std::size_t bytes() const { return added_.load() * sizeof(Item) * 4 / 3; }
 
   private:
-    /// Is told from most others without a look at its entry.
+    /// A tree element. It stores a key prefix inline, so most comparisons need not access the entry.
     struct Item {
         static constexpr std::size_t kHeadBytes = 24;
 
         Item(std::string_view internal_key, const char* entry);
         bool operator<(const Item& other) const;
 
-        std::array<std::uint64_t, kHeadBytes / 8> head;  // of the key, filled up with zeros
+        std::array<std::uint64_t, kHeadBytes / 8> head;  // key prefix, zero-padded
         std::uint64_t tag;
         const char* key;
-        std::uint32_t key_bytes, key_offset;  // in the entry
+        std::uint32_t key_bytes, key_offset;  // key_offset is relative to the entry
     };
 
     std::mutex waiting_mutex_;
     std::vector<Item> waiting_;
-    mutable std::shared_mutex tree_mutex_;  // taken before the other
+    mutable std::shared_mutex tree_mutex_;  // acquired before waiting_mutex_
     std::vector<Item> taken_;
     absl::btree_set<Item> tree_;
     std::atomic<std::size_t> added_{0}, settled_{0};

@@ -9,22 +9,24 @@
 
 namespace aerolith {
 
-/// Where in the key space the bytes lie that no table file holds yet: a key for each 64 kB written.
-/// The engine's own estimate for its memory is off by several times.
+/// Estimates how unflushed data is distributed over the key space by sampling one key per 64 kB written. RocksDB's own
+/// memtable estimate can be off by a large factor.
 class MemtableSample {
   public:
     static constexpr std::uint64_t kBytesPerKey = 64 << 10;
 
-    /// Of an entry about to be written; true: its key is to be added. One thread at a time.
+    /// Accounts for an entry of `bytes` that is about to be written, and returns whether its key should be sampled.
+    /// Must not be called concurrently.
     bool chooses(std::size_t bytes) {
         std::uint64_t before = written_.load(std::memory_order_relaxed);
         written_.store(before + bytes, std::memory_order_relaxed);
         return before / kBytesPerKey != (before + bytes) / kBytesPerKey;
     }
-    /// Chosen keys, written with sequence numbers up to this one.
+    /// Adds sampled keys, which were written with sequence numbers up to `sequence`.
     void add(std::vector<std::string> keys, std::uint64_t sequence);
-    /// What was written up to a sequence number lies in files now.
+    /// Removes the samples with sequence numbers up to `flushed`, whose data is now in table files.
     void drop(std::uint64_t flushed);
+    /// Returns the estimated unflushed bytes in [lower, upper).
     std::uint64_t bytes(std::string_view lower, std::string_view upper);
 
   private:
@@ -34,7 +36,7 @@ class MemtableSample {
     };
     std::atomic<std::uint64_t> written_{0};
     std::mutex mutex_;
-    std::vector<Entry> entries_;  // by key
+    std::vector<Entry> entries_;  // sorted by key
 };
 
 }  // namespace aerolith

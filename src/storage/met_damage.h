@@ -7,15 +7,16 @@
 
 namespace aerolith {
 
-/// What this process has last failed to read of its store's files, whoever was reading: the error that a
-/// statement gets may as well be of another node, or be raised by a user. Thread-safe.
+/// Remembers the most recent corruption that any reader in this process found in the local store's files. The error
+/// that a statement receives cannot serve this purpose, because it may come from another node or from a user's RAISE.
+/// Thread-safe.
 class MetDamage {
   public:
     static void note(const Error& damage) {
         const std::lock_guard lock(mutex_);
         last_ = damage.clone();
     }
-    /// Since the last call.
+    /// Returns and clears the recorded error. Returns nullopt if there has been none since the previous call.
     static std::optional<Error> take() {
         const std::lock_guard lock(mutex_);
         return std::exchange(last_, std::nullopt);

@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-/// The head of every stored version: a timestamp and flags (mvcc_store.h has the format).
+/// The header of every stored row version: a timestamp and flags. See mvcc_store.h for the format.
 struct VersionHead {
     static constexpr std::size_t kBytes = 9;
     static constexpr std::uint8_t kDeleted = 1;
@@ -24,6 +24,7 @@ struct VersionHead {
     }
 };
 
+/// Decodes the header of a stored version. Fails with kDataCorrupted if `value` is too short.
 inline Result<VersionHead> read_version_head(std::string_view value) {
     if (value.size() < VersionHead::kBytes)
         return Error(SqlState::kDataCorrupted, "stored row version is truncated");
@@ -33,13 +34,14 @@ inline Result<VersionHead> read_version_head(std::string_view value) {
                        (flags & VersionHead::kKeepsKeys) != 0};
 }
 
-/// The same for a value from StoreIterator::stamped_value(), whose timestamp comes separately.
+/// Decodes the header of a value from StoreIterator::stamped_value(), whose timestamp is passed separately.
 inline Result<VersionHead> read_version_head(std::string_view value, Timestamp timestamp) {
     VersionHead head = TRY(read_version_head(value));
     head.timestamp = timestamp;
     return head;
 }
 
+/// Turns a row key into a history key. The timestamp is inverted so that newer versions sort first.
 inline void append_history_suffix(std::string& key, Timestamp timestamp) {
     append_big(key, ~timestamp.value);
 }

@@ -11,8 +11,8 @@ namespace aerolith {
 
 namespace {
 
-/// Each long row begins in a cache line that nobody has read. Rows of a table are about as long as
-/// each other, which tells where the next ones will.
+/// Prefetches the start of the next few rows, since each long row begins in a cold cache line. Rows of a table have
+/// similar lengths, which predicts their addresses.
 void prefetch_rows_behind(std::string_view row) {
     constexpr std::size_t kLine = 64, kKeyBytes = 16;
     const auto start = reinterpret_cast<std::uintptr_t>(row.data()) - kKeyBytes;
@@ -57,10 +57,10 @@ class MvccCursor final : public ScanCursor {
   private:
     struct Loan {
         std::shared_ptr<const void> blocks;
-        std::size_t bytes = 0;  // of all that was passed, visible or not
+        std::size_t bytes = 0;  // all rows scanned, visible or not
         Arena older;            // rows from the history
     };
-    /// What is lent at once stays in the processor's cache until it is used.
+    /// Limits the bytes pinned per batch, so that they stay in the CPU cache until they are used.
     static constexpr std::size_t kMostLent = 1u << 20;
 
     Status fill(KeyValueBatch& batch, std::size_t max_rows) {
@@ -87,7 +87,8 @@ class MvccCursor final : public ScanCursor {
         return {};
     }
 
-    /// As a search of an inverted index begins. False: it takes an iterator.
+    /// Reads the first row with a point lookup if RegionCache knows its key, as is typical for inverted index searches.
+    /// Returns false if an iterator is needed.
     Result<bool> look_up_first(KeyValueBatch& batch) {
         const std::optional<std::string> key =
             direction_ == Direction::kForward ? regions_.first_key(span_) : std::nullopt;

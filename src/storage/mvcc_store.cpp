@@ -70,7 +70,7 @@ std::atomic<std::uint64_t>& MvccStore::collected_of(std::string_view key) {
 
 Result<bool> MvccStore::scan_written(const KeySpan& span, Timestamp since, Timestamp at,
                                      const ChangeVisitor& each) {
-    // In this order: what is collected from here on the iterator still has.
+    // Create the iterator before the check: it still sees any tombstone that is collected afterwards.
     const auto rows = engine_->iterate_newer(span.start, span.end, since.value);
     if (collected_of(span.start).load() > since.value) return false;
     RowBuffer older;
@@ -201,8 +201,8 @@ ApplyBatch::ApplyBatch(MvccStore& store, bool several)
 
 ApplyBatch::~ApplyBatch() = default;
 
-// The log must be durable first, because the rows are. So must all earlier writes, which ingest() flushes:
-// a replay would otherwise write them over the new rows.
+// Ingested rows are durable immediately, so the log must be durable first. So must all earlier writes, which ingest()
+// flushes; otherwise log replay would write them over the new rows.
 Status ApplyBatch::ingest(const StagedCommit& staged, Timestamp commit) {
     DEBUG_ASSERT(!several_);
     if (store_.sync_log_) store_.sync_log_();
@@ -244,7 +244,7 @@ Status ApplyBatch::supersede(std::string_view key, Timestamp commit) {
     }
     if (!TRY(store_.rows_->get(key, old_value_, Caching::kSpare))) return {};
     VersionHead head = TRY(read_version_head(old_value_));
-    // The same transaction, of which a crash has left a part behind.
+    // The version is from this same transaction, which was partly persisted before a crash.
     if (head.timestamp == commit) return {};
     if (!head.deleted) {
         std::string_view row = std::string_view(old_value_).substr(VersionHead::kBytes);
@@ -316,7 +316,7 @@ Status ApplyBatch::commit() {
     TRY(store_.engine_->write(*batch_));
     store_.segments_->note(changes_);
     store_.deleted_->written(changes_);
-    // Until then snapshots want the versions that the cache still has.
+    // Until the log is durable, snapshots need the older versions that are still in the cache.
     store_.await_log();
     tell_cache(*store_.rows_, changes_);
     for (const KeySpan& span : dropped_) store_.forget(span);

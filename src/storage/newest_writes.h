@@ -8,8 +8,8 @@
 
 namespace aerolith {
 
-/// An upper bound for the newest commit to each index. It spares a writer the lookup of each row that it
-/// locks when only other tables have changed since its snapshot. Indexes may share a slot. Thread-safe.
+/// Tracks an upper bound on the newest commit timestamp of each index. It lets a writer skip looking up each row that
+/// it locks if only other tables have changed since its snapshot. Indexes may share a slot. Thread-safe.
 class NewestWrites {
   public:
     /// Returns false only if no commit after `snapshot` has written to the key's index.
@@ -25,7 +25,8 @@ class NewestWrites {
         std::atomic<std::uint64_t>& newest = newest_[slot_of(key)];
         if (newest.load(std::memory_order_relaxed) < commit.value) newest.store(commit.value);
     }
-    /// Must be called when rows arrive otherwise than by commits. Nothing is known before the next commit.
+    /// Must be called when rows are added other than by a commit. may_have_changed() then returns true for every
+    /// snapshot older than the next commit.
     void invalidate() { known_since_.store(kUnknown); }
 
   private:

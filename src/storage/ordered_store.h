@@ -15,15 +15,15 @@
 
 namespace aerolith {
 
-/// The fixed set of key spaces of a node. A flush covers all of them at one moment.
+/// The column families of a node's store. A flush covers all of them atomically.
 enum class Family : std::uint8_t { kRows, kHistory, kIntents, kState };
 inline constexpr std::size_t kFamilyCount = 4;
 
-/// Writes that become visible, and durable, together.
+/// A set of writes that become visible, and later durable, atomically.
 class StoreBatch {
   public:
     virtual ~StoreBatch() = default;
-    /// The value is the concatenation of the two parts.
+    /// Stores the concatenation of `value` and `more` under `key`.
     virtual void put(Family family, std::string_view key, std::string_view value,
                      std::string_view more = {}) = 0;
     virtual void erase(Family family, std::string_view key) = 0;
@@ -31,15 +31,16 @@ class StoreBatch {
     virtual void clear() = 0;
 };
 
-/// Keys that are put into the store all at once, past its memory and its compactions: for more than
-/// is worth keeping there.
+/// A bulk load. Its entries are added to the store all at once as table files, bypassing the memtable and its
+/// compactions. Intended for large amounts of data.
 class StoreLoad {
   public:
     virtual ~StoreLoad() = default;
-    /// The value is the concatenation of the two parts. REQUIRES: the keys of a family ascend.
+    /// Adds the concatenation of `value` and `more` under `key`.
+    /// REQUIRES: the keys of each family are added in ascending order.
     virtual Status put(Family family, std::string_view key, std::string_view value,
                        std::string_view more = {}) = 0;
-    /// Makes the entries durable. Without this call none of them ever is.
+    /// Makes the entries durable. If it is never called, all entries are discarded.
     virtual Status finish() = 0;
 };
 
@@ -53,22 +54,22 @@ struct StoreStaging {
     std::unique_ptr<StoreLoad> load;
 };
 
-/// Whether what is read stays in memory for the next reader.
+/// Whether the blocks that a read loads are kept in the cache (kKeep) or not (kSpare).
 enum class Caching : std::uint8_t {
     kKeep,
     kSpare,
-    kLend,  // as kKeep, and StoreIterator::lend() works
+    kLend,  // like kKeep, and enables StoreIterator::lend()
 };
 
-/// Walks one family as it was when the iterator was made. key() and value() last until the next
-/// move.
+/// Iterates over a snapshot of one family, taken when the iterator was created. key() and value() are valid until the
+/// iterator moves.
 class StoreIterator {
   public:
     virtual ~StoreIterator() = default;
     virtual bool valid() const = 0;
-    /// First key >= target.
+    /// Moves to the first key >= `target`.
     virtual void seek(std::string_view target) = 0;
-    /// Last key < target.
+    /// Moves to the last key < `target`.
     virtual void seek_before(std::string_view target) = 0;
     virtual void next() = 0;
     virtual void previous() = 0;
@@ -78,16 +79,18 @@ class StoreIterator {
         std::uint64_t stamp;     ///< the first eight bytes of value() (u64 LE); 0 if it is shorter
         std::string_view value;  ///< as value(), but its first eight bytes are unspecified
     };
-    /// Returns value() without the copy that a value from a staged load needs.
+    /// Returns the value and its timestamp separately, which avoids the copy that value() makes for entries of a staged
+    /// load.
     virtual Stamped stamped_value() const {
         const std::string_view bytes = value();
         return {bytes.size() < sizeof(std::uint64_t) ? 0 : load_little<std::uint64_t>(bytes.data()),
                 bytes};
     }
-    /// The stamped_value() of this entry and of those that next() comes to, up to the next call, stay where they are for as
-    /// long as the result is held. Null: they do not. REQUIRES: valid().
+    /// Pins the stamped_value() of the current entry, and of the entries that next() reaches before the next lend(),
+    /// for as long as the returned handle is held. Returns nullptr if the iterator cannot pin values.
+    /// REQUIRES: valid().
     virtual std::shared_ptr<const void> lend() { return nullptr; }
-    /// Why valid() is false, when that is not the end.
+    /// Returns the error that made valid() false, or OK if the iterator simply reached the end.
     virtual Status status() const = 0;
 };
 
@@ -100,67 +103,67 @@ struct StoreStatistics {
     std::uint64_t memtable_bytes = 0;
     std::uint64_t block_cache_bytes = 0;
     std::uint64_t table_file_bytes = 0;
-    std::uint64_t blob_file_bytes = 0;  ///< of large values of the state
+    std::uint64_t blob_file_bytes = 0;  ///< large values of the state family
 };
 
 struct StoreHooks {
-    /// Whether compaction may drop an entry for good. Called from compaction threads.
+    /// Returns whether a compaction may permanently drop an entry. Called from compaction threads.
     std::function<bool(Family, std::string_view key, std::string_view value)> is_garbage;
-    /// Called before written data becomes durable, on the thread that will write it: the log goes
-    /// first.
+    /// Called on the flushing thread before data becomes durable, so that the log can be synced first.
     std::function<void()> before_flush;
 };
 
-/// An ordered key-value engine without a log of its own: a crash loses what was written since the
-/// last flush, of all families together. Thread-safe.
+/// An ordered key-value engine without its own write-ahead log. A crash rolls all families back to the last flush.
+/// Thread-safe.
 class OrderedStore {
   public:
     virtual ~OrderedStore() = default;
-    /// REQUIRES: before the first read or write.
+    /// Installs the callbacks. Must be called before the first read or write.
     virtual void set_hooks(StoreHooks hooks) = 0;
 
     virtual std::unique_ptr<StoreBatch> new_batch() = 0;
     virtual Status write(StoreBatch& batch) = 0;
-    /// Several at a time have other keys each.
+    /// Starts a bulk load. Concurrent loads must have disjoint keys.
     virtual std::unique_ptr<StoreLoad> new_load() = 0;
 
     // --- Staged loads, for rows and history
     virtual StoreStaging new_staging() = 0;
-    /// Flushes, and then adds the entries of a finished staging with the stamp: atomically, durably, and
-    /// in a time that depends on the number of files only. Repeating the call, also after a crash, changes
-    /// nothing as long as nothing else has been flushed since.
+    /// Flushes the store, then adds the entries of a finished staging with the timestamp `stamp`. This is atomic and
+    /// durable, and its duration depends only on the number of files. It is idempotent, also across a crash, as long as
+    /// nothing else has been flushed in between.
     virtual Status ingest(StagingId id, std::uint64_t stamp) = 0;
     virtual void discard_staging(StagingId id) = 0;
-    /// Removes the stagings that an earlier process has left. REQUIRES: none is in progress.
+    /// Removes the stagings left by an earlier process. REQUIRES: no staging is in progress.
     virtual void discard_all_stagings() = 0;
 
+    /// Reads the value of `key` into `value`. Returns false if the key does not exist.
     virtual Result<bool> get(Family family, std::string_view key, std::string& value) = 0;
-    /// As a crash now would leave it.
+    /// Like get(), but sees only flushed data, which is what would survive a crash.
     virtual Result<bool> get_durable(Family family, std::string_view key, std::string& value) = 0;
-    /// `lower` <= keys < `upper`; empty strings are no bounds. Bounds are copied.
+    /// Returns an iterator over the keys in [lower, upper). An empty bound means unbounded. The bounds are copied.
     virtual std::unique_ptr<StoreIterator> iterate(Family family, std::string_view lower,
                                                    std::string_view upper,
                                                    Caching caching = Caching::kKeep) = 0;
-    /// The same of the rows, whose values begin with a stamp (u64 LE). It may leave out those whose stamp
-    /// is not above this one, and show an older value in their place.
+    /// Like iterate() on the rows family, whose values begin with a timestamp (u64 LE). As an optimization it may omit
+    /// entries whose timestamp is not above `stamp`, or return an older value in their place.
     virtual std::unique_ptr<StoreIterator> iterate_newer(std::string_view lower,
                                                          std::string_view upper,
                                                          std::uint64_t /*stamp*/) {
         return iterate(Family::kRows, lower, upper, Caching::kSpare);
     }
-    /// The files of everything that a flush has made durable, with their bytes.
+    /// Returns the paths and sizes of the table files, which contain all flushed data.
     virtual std::vector<StoreFile> files() = 0;
-    /// Reads a file from the disk, whatever is in memory of it, and compares its checksums; nothing
-    /// when it is gone by now. 'XX001': it is damaged.
+    /// Reads `file` from disk, bypassing the block cache, and verifies its checksums. Fails with XX001 if it is
+    /// corrupt. Succeeds if the file no longer exists.
     virtual Status verify(const StoreFile& file) = 0;
-    /// Everything written so far is durable afterwards.
+    /// Makes all earlier writes durable.
     virtual Status flush() = 0;
-    /// Drops the garbage of a family between two keys; empty strings are no bounds. The flag, set
-    /// meanwhile by another thread, ends it early.
+    /// Compacts the keys of `family` between `lower` and `upper`, dropping garbage. An empty bound means unbounded.
+    /// Returns early if another thread sets `cancelled`.
     virtual Status compact(Family family, std::string_view lower, std::string_view upper,
                            std::atomic<bool>* cancelled) = 0;
-    /// Removes the files that have only keys between the two, without reading them.
-    /// REQUIRES: the range has been erased, and is never written again.
+    /// Deletes the files whose keys are all in [lower, upper), without reading them.
+    /// REQUIRES: the range has been erased and is never written again.
     virtual Status drop_files(Family, std::string_view /*lower*/, std::string_view /*upper*/) {
         return {};
     }
@@ -168,16 +171,15 @@ class OrderedStore {
     virtual Result<std::vector<FileSummary>> summarize_files(Family) {
         return std::vector<FileSummary>();
     }
-    /// An error while the engine cannot take writes (its disk is full).
+    /// Returns an error while the engine cannot accept writes, for example because the disk is full.
     virtual Status health() = 0;
     virtual StoreStatistics statistics() = 0;
-    /// Of the keys and values between two keys, files and memory together: an estimate, in
-    /// microseconds of work whatever the size.
+    /// Returns the estimated size of the keys and values in [lower, upper), in files and memory together. Takes
+    /// microseconds regardless of the size.
     virtual std::uint64_t approximate_bytes(Family family, std::string_view lower,
                                             std::string_view upper) = 0;
-    /// Keys that cut what lies between two keys into about `parts` ranges of about equal bytes,
-    /// ascending and within the bounds; fewer when there is little to cut. Some microseconds per
-    /// part, whatever the size.
+    /// Returns ascending keys within the bounds that split [lower, upper) into about `parts` ranges of similar size, or
+    /// fewer if there is little data. Takes a few microseconds per range regardless of the size.
     virtual Result<std::vector<std::string>> split_keys(Family family, std::string_view lower,
                                                         std::string_view upper,
                                                         std::size_t parts) = 0;

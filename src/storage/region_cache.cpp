@@ -113,7 +113,7 @@ std::optional<std::string> RegionCache::first_key(const KeySpan& span) {
     return key;
 }
 
-/// By a clock's hand, so that what a dropped index has left goes too.
+/// Evicts round-robin, so that the entries of dropped indexes are eventually removed too.
 void RegionCache::make_room(const Slot& needy) {
     Slot& slot = slots_[hand_++ % slots_.size()];
     const std::lock_guard lock(slot.mutex);
@@ -121,7 +121,7 @@ void RegionCache::make_room(const Slot& needy) {
 }
 
 std::shared_ptr<const RegionCache::Entries> RegionCache::find(const KeySpan& region) {
-    // One that was too large may have lost its deletions since.
+    // Retry periodically: a region that was too large may have shrunk after its tombstones were compacted.
     constexpr std::uint32_t kScansBeforeReading = 16, kScansBetweenTries = 4096;
     Slot& slot = slot_of(region.start);
     std::unique_lock lock(slot.mutex);

@@ -10,19 +10,23 @@
 
 namespace aerolith {
 
-/// A region is the keys of an index that begin with the same byte. Of those that are nearly empty, and scanned
-/// much more often than written, this has all that the family `rows` has: the list of an inverted
-/// index's runs, its empty tail. An iterator of the engine costs a seek in each of its levels, however little it
-/// finds. Of larger ones it knows where seeks have ended. Thread-safe, and told of changes as a RowCache is.
+/// Speeds up short scans, for which an engine iterator costs a seek in every LSM level however little it finds. A
+/// region is the set of keys in one index that begin with the same byte. The cache holds the complete `rows` content of
+/// regions that are nearly empty and scanned much more often than written, such as an inverted index's list of runs or
+/// its empty tail. For larger regions it remembers the results of seeks.
+/// Writers must report changes as for RowCache. Thread-safe.
 class RegionCache {
   public:
     explicit RegionCache(OrderedStore& engine) : engine_(engine) {}
 
-    /// As OrderedStore::iterate().
+    /// Like OrderedStore::iterate() on the rows family, but served from the cache if possible.
     std::unique_ptr<StoreIterator> iterate(const KeySpan& span, Caching caching);
-    /// The first key of the span, if it has one and its region is that quiet.
+    /// Returns the first key in `span`. Returns nullopt if there is none, or if seeks in its region are not being
+    /// cached.
     std::optional<std::string> first_key(const KeySpan& span);
+    /// Invalidates the region of `key`.
     void written(std::string_view key);
+    /// Invalidates all regions.
     void forget();
 
   private:
@@ -30,26 +34,27 @@ class RegionCache {
     class Iterator;
 
     struct Slot {
-        std::atomic<std::uint64_t> changes{0};  // of any region that falls here
+        std::atomic<std::uint64_t> changes{0};  // writes to any region that maps to this slot
         std::mutex mutex;
         std::string region;
         std::uint64_t known_changes = 0;
-        std::uint32_t scans = 0;  // since either of these two was another
+        std::uint32_t scans = 0;  // since `region` or `known_changes` last changed
         std::shared_ptr<const Entries> entries;
-        std::map<std::string, std::string> gaps;  // a key, and from where on it is the first
+        std::map<std::string, std::string> gaps;  // key -> seek target known to lead to that key
     };
 
     Slot& slot_of(std::string_view key);
-    /// Drops what the slot has of another region, or of before a change. REQUIRES: it is locked.
+    /// Clears the slot if it holds another region or is stale. REQUIRES: the slot's mutex is held.
     void catch_up(Slot& slot, const KeySpan& region);
     void make_room(const Slot& needy);
-    /// Null, of both: the engine has to be asked.
+    /// Returns the cached entries of `region`, or nullptr if the caller must read from the engine.
     std::shared_ptr<const Entries> find(const KeySpan& region);
+    /// Reads all entries of `region` from the engine. Returns nullptr if they are too large to cache or the read fails.
     std::shared_ptr<const Entries> read(const KeySpan& region);
 
     OrderedStore& engine_;
     std::array<Slot, 509> slots_;
-    std::atomic<std::size_t> gaps_{0};  // of all slots
+    std::atomic<std::size_t> gaps_{0};  // total over all slots
     std::atomic<std::size_t> hand_{0};
 };
 

@@ -10,7 +10,7 @@
 
 namespace aerolith {
 
-/// Bytes of rows are sampled as they go in.
+/// A StoreBatch backed by a RocksDB WriteBatch. It samples the keys of rows for MemtableSample.
 class RocksBatch final : public StoreBatch {
   public:
     RocksBatch(const std::vector<rocksdb::ColumnFamilyHandle*>& families, MemtableSample& sample)
@@ -50,9 +50,11 @@ class RocksBatch final : public StoreBatch {
     MemtableSample& sample_;
 };
 
+/// A StoreIterator backed by a RocksDB iterator. It resolves the placeholder timestamps of staged loads.
 class RocksIterator final : public StoreIterator {
   public:
-    /// `stamps`: null for a family whose values have none.
+    /// `stamps` is nullptr for a family whose values have no timestamp. `reads_file`, if set, selects the table files
+    /// to read.
     RocksIterator(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family, const StagedStamps* stamps,
                   std::string_view lower, std::string_view upper, Caching caching = Caching::kKeep,
                   std::function<bool(const rocksdb::TableProperties&)> reads_file = {})
@@ -71,7 +73,7 @@ class RocksIterator final : public StoreIterator {
         if (!upper.empty()) options_.iterate_upper_bound = &upper_slice_;
         iterator_.reset(db.NewIterator(options_, family));
     }
-    /// An iterator lets go of its blocks only when it ends: each loan has one of its own.
+    /// A RocksDB iterator releases its pinned blocks only when it is destroyed, so each loan gets a new iterator.
     std::shared_ptr<const void> lend() override {
         DEBUG_ASSERT(valid());
         if (!options_.pin_data) return nullptr;

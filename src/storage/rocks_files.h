@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-// See OrderedStore::files() and verify().
+// The RocksDB implementations of OrderedStore::files() and OrderedStore::verify().
 std::vector<StoreFile> rocks_files(rocksdb::DB& db);
 Status verify_rocks_file(const StoreFile& file);
 

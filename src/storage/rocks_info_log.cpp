@@ -50,7 +50,7 @@ class InfoLog final : public rocksdb::Logger {
 }  // namespace
 
 std::shared_ptr<rocksdb::Logger> open_rocks_info_log(const std::string& directory) {
-    std::error_code ignored;  // the opening of the store says what is wrong
+    std::error_code ignored;  // opening the store reports the same problem
     std::filesystem::create_directory(directory, ignored);
     return std::make_shared<InfoLog>(directory + "/LOG");
 }

@@ -4,8 +4,9 @@
 
 namespace aerolith {
 
-/// LOG in the store's directory, and LOG.old for what came before. Lines that the disk does not take
-/// are lost: with RocksDB's own logger the next one fails an assertion, which Debian's build has.
+/// Returns a RocksDB logger that writes to LOG in `directory` and rotates it to LOG.old. It drops lines that cannot be
+/// written. RocksDB's own logger instead fails an assertion on the next line, and Debian's build has assertions
+/// enabled.
 std::shared_ptr<rocksdb::Logger> open_rocks_info_log(const std::string& directory);
 
 }  // namespace aerolith

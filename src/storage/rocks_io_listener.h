@@ -7,11 +7,11 @@
 
 namespace aerolith {
 
-/// Counts what RocksDB asks of the kernel, and marks the threads of its upkeep.
+/// Counts RocksDB's file I/O, and marks its flush and compaction threads as BackgroundWork.
 class RocksIoListener final : public rocksdb::EventListener {
   public:
     bool ShouldBeNotifiedOnFileIO() override { return true; }
-    // The threads that do these do nothing else.
+    // These threads run only flushes and compactions, so the mark is never removed.
     void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { upkeep_.emplace(); }
     void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
         upkeep_.emplace();

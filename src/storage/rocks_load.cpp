@@ -26,8 +26,8 @@ void read_chunk(std::string_view chunk, const auto& visit) {
     }
 }
 
-/// Short values belong to an index, which is scanned and needs no hash table in its blocks. If they are
-/// also equal, the index is not unique and is never asked for a missing key, so it needs no filter.
+/// Short values indicate a secondary index, which is scanned and needs no hash index in its blocks. If they are also
+/// equal, the index is not unique and is never probed for a missing key, so it needs no Bloom filter.
 rocksdb::Options options_for(std::string_view chunk, rocksdb::Options options) {
     constexpr std::size_t kShortValue = 16, kSampled = 64;
     std::string first;

@@ -19,7 +19,7 @@ class RocksLoad final : public StoreLoad {
   public:
     enum class Ending : std::uint8_t {
         kIngest,  ///< finish() adds the files to the database
-        kKeep,    ///< finish() leaves them, durably, for ingest_table_files()
+        kKeep,  ///< finish() syncs them and leaves them for ingest_table_files()
     };
     /// `directory` is created, and must be on the database's file system.
     RocksLoad(rocksdb::DB& db, const FamilyHandles& families, std::string directory, Ending ending);
@@ -38,9 +38,8 @@ class RocksLoad final : public StoreLoad {
     struct Output {
         std::shared_ptr<TableFile> file;
         Task last_task;
-        std::string
-            chunk;  // entries that no task has yet: sizes of key and value (u32), key, value
-        std::uint32_t index = 0;  // of the last key
+        std::string chunk;  // entries not yet passed to a task: key and value sizes (u32), key, value
+        std::uint32_t index = 0;  // index ID of the last key
         std::size_t file_bytes = 0, file_entries = 0, total_bytes = 0;
     };
 

@@ -10,9 +10,9 @@ namespace aerolith {
 namespace {
 
 static_assert(ROCKSDB_MAJOR == 7,
-              "see who frees iterators now: findings/rocksdb-memtable-iterators-are-not-freed.sh");
+              "check how this RocksDB version frees iterators: findings/rocksdb-memtable-iterators-are-not-freed.sh");
 
-/// Takes entries from the index some at a time, and holds no lock in between.
+/// Fetches entries from the index in batches, and holds no lock between batches.
 class MemtableCursor : public rocksdb::MemTableRep::Iterator {
   public:
     explicit MemtableCursor(MemtableIndex& index) : index_(index) {}
@@ -56,8 +56,8 @@ class MemtableCursor : public rocksdb::MemTableRep::Iterator {
     std::array<const char*, 64> entries_;
 };
 
-/// RocksDB takes it for a part of an arena, whose header is not public, and only calls its destructor. So each
-/// frees the one that its thread destroyed before.
+/// RocksDB assumes that the iterator was allocated in an arena, whose header is not public, and only calls its
+/// destructor. Each destructor therefore frees the cursor that its thread destroyed previously.
 struct ArenaCursor final : MemtableCursor {
     using MemtableCursor::MemtableCursor;
     ~ArenaCursor() override {
@@ -82,7 +82,7 @@ class BtreeMemtable final : public rocksdb::MemTableRep {
         return cursor.Valid() &&
                MemtableIndex::internal_key(cursor.key()) == MemtableIndex::internal_key(entry);
     }
-    /// Only the base class can read the key. It asks for an iterator that it never destroys.
+    /// Only the base class can decode a LookupKey. It calls GetIterator() and never destroys the result.
     void Get(const rocksdb::LookupKey& key, void* argument,
              bool (*wants_more)(void*, const char*)) override {
         MemtableCursor cursor(index_);

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Memtables over a MemtableIndex in the place of a skip list. REQUIRES: keys are in the order of their bytes, and
-/// allow_concurrent_memtable_write is off.
+/// Returns a factory for memtables that use a MemtableIndex instead of a skip list.
+/// REQUIRES: the bytewise comparator is used, and allow_concurrent_memtable_write is off.
 std::shared_ptr<rocksdb::MemTableRepFactory> btree_memtables();
 
 }  // namespace aerolith

@@ -28,8 +28,7 @@ rocksdb::DBOptions rocks_database_options(const RocksStoreOptions& options,
     rocksdb::DBOptions result;
     result.create_if_missing = true;
     result.create_missing_column_families = true;
-    result.atomic_flush =
-        true;  // all families or none: rows and applied index never disagree after a crash
+    result.atomic_flush = true;  // keeps rows and the applied index consistent after a crash
     // One flush and two compactions: a long compaction after a large commit must not hold up the others.
     result.max_background_jobs = 3;
     result.allow_concurrent_memtable_write = false;
@@ -52,7 +51,7 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
     table.cache_index_and_filter_blocks = true;
     table.pin_l0_filter_and_index_blocks_in_cache = true;
     if (family != Family::kHistory) {
-        // A row that is asked for by its key costs one look into the cache, and few into its block.
+        // A point lookup then costs one block cache lookup and few comparisons within the block.
         table.metadata_cache_options.unpartitioned_pinning = rocksdb::PinningTier::kAll;
         table.data_block_index_type = rocksdb::BlockBasedTableOptions::kDataBlockBinaryAndHash;
         table.block_restart_interval = 4;
@@ -70,23 +69,23 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
     result.memtable_factory = btree_memtables();
     result.write_buffer_size = options.memtable_bytes;
     if (family == Family::kRows) {
-        // Most keys that are asked for are not in the memtable.
+        // Most keys that are looked up are not in the memtable.
         result.memtable_prefix_bloom_size_ratio = 0.01;
         result.memtable_whole_key_filtering = true;
     }
     result.level_compaction_dynamic_level_bytes = true;
-    // Flushes come every few megabytes of log and span all tables. The level that they are merged
-    // into is written anew each time, so it is kept about as small as they are.
+    // Flushes happen every few megabytes of log and span all tables. Each one rewrites the base level, so that level is
+    // kept about as small as a flush.
     result.max_bytes_for_level_base = 32u << 20;
     result.target_file_size_base = 8u << 20;
     result.target_file_size_multiplier = 2;
-    // Each merge of history rewrites what is soon to go anyway, and few read it.
+    // History is rarely read and soon expires, so compacting it often would be wasted work.
     if (family == Family::kHistory) result.level0_file_num_compaction_trigger = 10;
     // A large commit adds a few dozen files to level 0 at once. That must not stall other writers.
     result.level0_slowdown_writes_trigger = 120;
     result.level0_stop_writes_trigger = 200;
     if (family == Family::kState) {
-        // The parts of large commits are written once and read once. Compactions do not rewrite blobs.
+        // The chunks of large commits are written once and read once. Compactions do not rewrite blobs.
         result.enable_blob_files = true;
         result.min_blob_size = 64u << 10;
         result.blob_compression_type = rocksdb::kLZ4Compression;

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// The measured choices for one node (see README.md).
+/// Returns the RocksDB options for a node. The values were chosen by measurement (see README.md).
 rocksdb::DBOptions rocks_database_options(const RocksStoreOptions& options,
                                           const std::shared_ptr<rocksdb::Cache>& cache);
 rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStoreOptions& options,

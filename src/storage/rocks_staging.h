@@ -16,7 +16,7 @@ class RocksStaging {
     RocksStaging(rocksdb::DB& db, const FamilyHandles& families, StagedStamps& stamps)
         : db_(db), families_(families), stamps_(stamps) {}
 
-    /// Reads the stamps. REQUIRES: before any other use of the database.
+    /// Loads the timestamps of ingested loads. Must be called before any other use of the database.
     Status open();
     StoreStaging begin();
     Status ingest(StagingId id, std::uint64_t stamp);

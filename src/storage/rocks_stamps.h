@@ -10,10 +10,10 @@
 
 namespace aerolith {
 
-/// The stamps of staged loads (OrderedStore::new_staging). A table file is written before its stamp is
-/// known, so its values begin with a placeholder that names the load. Readers replace the placeholder,
-/// and compactions rewrite it. Takes eight bytes for each load in the life of the store. Thread-safe;
-/// resolving takes no lock.
+/// Maps staged loads (OrderedStore::new_staging) to their commit timestamps. A table file is written before its
+/// timestamp is known, so its values begin with a placeholder that identifies the load. Readers substitute the
+/// timestamp, and compactions rewrite the placeholder. Uses eight bytes per load for the lifetime of the store.
+/// Thread-safe; resolve() takes no lock.
 class StagedStamps {
   public:
     /// No timestamp before the year 4000 has these upper 16 bits.
@@ -26,7 +26,7 @@ class StagedStamps {
                is_placeholder(load_little<std::uint64_t>(value.data()));
     }
 
-    /// Returns the stamp that `stamp` stands for: itself, unless it names an ingested load.
+    /// Returns the load's timestamp if `stamp` is the placeholder of an ingested load, and otherwise `stamp` itself.
     std::uint64_t resolve(std::uint64_t stamp) const {
         if (!is_placeholder(stamp)) [[likely]]
             return stamp;
@@ -55,7 +55,8 @@ class StagedStamps {
   private:
     using Table = std::vector<std::atomic<std::uint64_t>>;
     std::mutex mutex_;
-    std::vector<std::unique_ptr<Table>> tables_;  // readers may still be in an older one
+    // Old tables are kept because readers may still use them.
+    std::vector<std::unique_ptr<Table>> tables_;
     std::atomic<const Table*> current_{nullptr};
 };
 

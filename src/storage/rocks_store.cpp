@@ -127,8 +127,7 @@ class RocksStore final : public OrderedStore {
     std::vector<StoreFile> files() override { return rocks_files(*db_); }
     Status verify(const StoreFile& file) override { return verify_rocks_file(file); }
 
-    // The whole list: a flush of one family alone would let rows and applied index disagree after a
-    // crash.
+    // Flushes all families together. Otherwise the rows and the applied index could disagree after a crash.
     Status flush() override {
         TRY(resume_if_failed());
         rocksdb::FlushOptions options;
@@ -199,7 +198,7 @@ class RocksStore final : public OrderedStore {
     }
 
   private:
-    /// Whether files of rows between two keys may have some; empty strings are no bounds.
+    /// Returns whether the row files between the bounds may contain tombstones. An empty bound means unbounded.
     Result<bool> has_deletions(std::string_view lower, std::string_view upper) {
         rocksdb::ColumnFamilyHandle* rows = families_[number(Family::kRows)];
         const rocksdb::Range range(slice(lower), slice(upper));
@@ -216,7 +215,7 @@ class RocksStore final : public OrderedStore {
     const StagedStamps* stamps_of(Family family) const {
         return family == Family::kRows || family == Family::kHistory ? &watcher_->stamps : nullptr;
     }
-    /// Few are counted, many are sampled.
+    /// Counts exactly if the range has few keys, and otherwise uses the sample.
     std::uint64_t bytes_in_memory(Family family, std::string_view lower, std::string_view upper) {
         constexpr std::size_t kCountedKeys = 64;
         const rocksdb::Slice end = slice(upper);
@@ -231,12 +230,12 @@ class RocksStore final : public OrderedStore {
         for (std::size_t i = 0; i < kCountedKeys && keys->Valid(); ++i, keys->Next())
             counted += keys->key().size() + keys->value().size();
         if (family != Family::kRows || (!keys->Valid() && keys->status().ok())) return counted;
-        // One key of the sample may fall on however few bytes.
+        // A single sampled key may represent arbitrarily few bytes.
         const std::uint64_t sampled = watcher_->sample.bytes(lower, upper);
         return sampled > MemtableSample::kBytesPerKey ? std::max(counted, sampled) : counted;
     }
     std::uint64_t bytes_in_files(Family family, std::string_view lower, std::string_view upper) {
-        if (upper <= lower) return 0;  // RocksDB asserts
+        if (upper <= lower) return 0;  // RocksDB would assert
         rocksdb::Range range(slice(lower), slice(upper));
         const rocksdb::SizeApproximationOptions options;
         std::uint64_t bytes = 0;
@@ -247,7 +246,7 @@ class RocksStore final : public OrderedStore {
     Status resume_if_failed() {
         if (!watcher_->failed()) return {};
         const rocksdb::Status resumed = db_->Resume();
-        // After a full disk RocksDB tries by itself, and meanwhile lets nobody else.
+        // After a full disk, RocksDB recovers automatically and rejects Resume() meanwhile.
         if (resumed.IsBusy()) return watcher_->health();
         TRY(from_rocks(resumed));
         watcher_->recovered();

@@ -9,15 +9,16 @@ namespace aerolith {
 
 struct RocksStoreOptions {
     std::size_t memtable_bytes = 32u << 20;
-    /// Over all families; bounds memory and replay.
+    /// Total memtable budget of all families. It bounds memory usage and the length of log replay.
     std::size_t write_buffer_bytes = 128u << 20;
-    /// 0: a quarter of the machine's memory. Memory is taken only as it is used.
+    /// 0 selects a quarter of the machine's memory. The cache allocates memory only as it fills.
     std::size_t block_cache_bytes = 0;
 };
 
-/// What that option comes to.
+/// Returns the effective cache size when RocksStoreOptions::block_cache_bytes is `asked`.
 std::size_t block_cache_bytes(std::size_t asked);
 
+/// Opens the RocksDB database in `directory`, creating it if necessary.
 Result<std::unique_ptr<OrderedStore>> open_rocks_store(const std::string& directory,
                                                        RocksStoreOptions options);
 

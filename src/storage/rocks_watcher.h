@@ -29,6 +29,7 @@ inline std::size_t number(Family family) {
     return static_cast<std::size_t>(family);
 }
 
+/// Converts a RocksDB status to kDiskFull, kDataCorrupted or kIoError. Also records corruption in MetDamage.
 inline Status from_rocks(const rocksdb::Status& status) {
     if (status.ok()) return {};
     SqlState state = SqlState::kIoError;
@@ -39,6 +40,7 @@ inline Status from_rocks(const rocksdb::Status& status) {
     return failure;
 }
 
+/// A compaction filter that drops the entries selected by StoreHooks::is_garbage and resolves placeholder timestamps.
 class GarbageFilter final : public rocksdb::CompactionFilter {
   public:
     GarbageFilter(Family family, const std::atomic<const StoreHooks*>& hooks,
@@ -64,7 +66,8 @@ class GarbageFilter final : public rocksdb::CompactionFilter {
     const StagedStamps& stamps_;
 };
 
-/// Hooks and health, alive as long as RocksDB may call them.
+/// A RocksDB event listener that runs the StoreHooks and tracks background errors. It lives as long as RocksDB may call
+/// it.
 class Watcher final : public rocksdb::EventListener {
   public:
     void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override {
@@ -92,9 +95,9 @@ class Watcher final : public rocksdb::EventListener {
     }
     void recovered() { failed_.store(false); }
 
-    /// RocksDB's threads run from its opening on, the hooks come later.
+    /// Atomic because RocksDB's threads are already running when the hooks are installed.
     std::atomic<const StoreHooks*> hooks{nullptr};
-    MemtableSample sample;  // of the rows
+    MemtableSample sample;  // samples the rows family
     StagedStamps stamps;
 
   private:

@@ -61,7 +61,7 @@ void RowCache::sweep() {
     }
 }
 
-/// CLOCK, whose hand passes an eighth of the hashes at a time.
+/// CLOCK eviction. Each step of the hand covers an eighth of the hash space.
 void RowCache::make_room(Shard& shard, std::size_t bytes) const {
     constexpr std::size_t kSectors = 8;
     while (shard.bytes > 0 && shard.bytes + bytes > shard_bytes_ - shard_bytes_ / (2 * kSectors)) {
@@ -75,7 +75,7 @@ void RowCache::make_room(Shard& shard, std::size_t bytes) const {
     }
 }
 
-/// REQUIRES: the shard does not have it.
+/// REQUIRES: the shard does not contain `key`.
 bool RowCache::keep(Shard& shard, Key key, std::uint32_t epoch, std::string_view value,
                     std::string_view more) const {
     DEBUG_ASSERT(is_held(shard.mutex));
@@ -135,7 +135,8 @@ bool RowCache::read_ahead() {
     return !missed.empty();
 }
 
-/// On both sides, or each miss would leave a part of its gap for the next. A failure is for who asks for these rows to meet.
+/// Reads in both directions; otherwise each miss would leave part of its gap for the next one. Errors are ignored,
+/// because a statement that needs these rows will encounter them itself.
 std::string RowCache::read_rows_around(std::string_view key) {
     constexpr std::size_t kMostBytes = 128 << 10, kMostRefusedInARow = 8;
     const Moment moment = now(key);

@@ -13,45 +13,47 @@
 
 namespace aerolith {
 
-/// The newest versions of rows that were asked for by their keys, as the family `rows` has them: found
-/// with three reads of memory where the engine takes a dozen. Thread-safe. Who writes tells it after
-/// the engine and before anybody is to see the change.
+/// Caches the newest versions of rows read by point lookups, in the format of the `rows` family. A hit takes three
+/// memory accesses, compared with a dozen in the engine. Writers must call written() after writing to the storage
+/// engine and before the commit becomes visible. Thread-safe.
 class RowCache {
   public:
-    /// `most_bytes` 0: it keeps nothing.
+    /// `most_bytes` is the capacity; 0 disables the cache.
     RowCache(OrderedStore& engine, std::size_t most_bytes)
         : engine_(engine), shard_bytes_(most_bytes / kShards) {}
 
-    /// As OrderedStore::get(). `caching`: whether a row that was not there may be afterwards.
+    /// Like OrderedStore::get() on the rows family. With Caching::kSpare, a miss does not add the row to the cache.
     Result<bool> get(std::string_view key, std::string& value, Caching caching = Caching::kKeep);
-    /// The value is the concatenation of the two parts.
+    /// Reports that `key` now has the concatenation of `value` and `more` as its value.
     void written(std::string_view key, std::string_view value, std::string_view more);
-    /// Any rows of the span may be others now. An empty end is none.
+    /// Invalidates all cached rows in `span`, and possibly others. An empty `span.end` means no upper bound.
     void forget(const KeySpan& span);
-    /// false: to forget the key's index would lose nothing.
+    /// Returns false only if no row of the key's index is cached, so that invalidating the index loses nothing.
     bool may_have_index_of(std::string_view key) const {
         return indexes_[slot_of(key)].was_asked();
     }
 
-    /// Before any get(). `wake`: read_ahead() has work.
+    /// Enables read-ahead. `wake` is called when read_ahead() has work. Must be called before any get().
     void enable_read_ahead(std::function<void()> wake) { wake_ = std::move(wake); }
-    /// Takes in the rows around those that were missed lately, of indexes that are missed often and seem to fit: a row
-    /// costs less that way. Whether there were any. For a thread that nobody waits for, as is the next.
+    /// Caches the rows adjacent to recent misses, which is cheaper per row than point lookups. Applies only to indexes
+    /// that miss often and appear to fit in the cache. Returns whether any misses were pending. Call it from a
+    /// background thread.
     bool read_ahead();
-    /// Frees what has been forgotten, once that is worth a look at all rows.
+    /// Frees invalidated rows, if there are enough to justify scanning the whole cache. Call it from a background
+    /// thread.
     void sweep();
 
-    /// For scans; it hears of the same changes.
+    /// Returns the cache for short scans. written() and forget() update it too.
     RegionCache& regions() { return regions_; }
     std::size_t bytes() const;
 
   private:
     static constexpr std::size_t kShards = 64, kSlots = 1021, kLongestRow = 8192;
-    /// Once it is full. A row that is asked for often gets in all the same, and where more rows are asked
-    /// for than fit, not each costs a copy and another one's place.
+    /// Once the cache is full, only one in this many misses is admitted. Hot rows still get in, and a working set
+    /// larger than the cache does not cause a copy and an eviction on every miss.
     static constexpr std::size_t kMissesPerKept = 8;
 
-    /// Growing a table needs no look at the keys' bytes.
+    /// Stores the hash so that rehashing need not access the key's bytes.
     struct Key {
         explicit Key(std::string_view bytes);
         bool operator==(const Key&) const = default;
@@ -62,21 +64,21 @@ class RowCache {
     };
     struct Entry {
         std::unique_ptr<char[]> bytes;  // key and value
-        std::uint32_t epoch;            // of indexes_[slot]
+        std::uint32_t epoch;  // epoch of indexes_[slot] when read
         std::uint16_t slot;
         std::uint16_t value_bytes : 15;
-        bool was_used : 1;  // since the hand has passed
+        bool was_used : 1;  // CLOCK reference bit
     };
     using Entries = boost::unordered_flat_map<Key, Entry>;
     struct alignas(64) Shard {
         mutable std::mutex mutex;
         Entries entries;
         std::size_t bytes = 0;
-        std::size_t hand = 0;  // 0: it has not been full
+        std::size_t hand = 0;  // CLOCK hand; 0 until the shard is full
         std::uint64_t misses = 0;
         std::uint64_t last_write = 0;
     };
-    /// Taken before the engine is read: what it gives is outdated by any change since.
+    /// Captured before reading from the engine, to detect changes that make the result stale.
     struct Moment {
         std::uint32_t epoch;
         std::uint64_t writes;
@@ -87,7 +89,7 @@ class RowCache {
     bool is_forgotten(const Entry& entry) const {
         return entry.epoch != indexes_[entry.slot].epoch();
     }
-    /// Not one that is forgotten: that goes.
+    /// Looks up `key`. An invalidated entry is removed and reported as not found.
     Entries::iterator find(Shard& shard, const Key& key) const;
     static void drop(Shard& shard, Entries::iterator entry);
     static void drop_if(Shard& shard, const auto& goes);
@@ -97,11 +99,11 @@ class RowCache {
     Moment now(std::string_view key) const {
         return {indexes_[slot_of(key)].epoch(), writes_.load()};
     }
-    /// What was read of the engine; false: it had the row, or does not keep it.
+    /// Tries to cache a row read from the engine. Returns false if it is already cached, may be stale or is too large.
     bool offer(const Key& key, std::string_view value, Moment read_at);
     Result<bool> read_through(IndexSummary& index, std::string_view key, std::string& value);
     void want_rows_around(std::string_view key);
-    /// Gives the last key that it has read.
+    /// Caches the rows on both sides of `key` and returns the last key read.
     std::string read_rows_around(std::string_view key);
 
     OrderedStore& engine_;

@@ -8,7 +8,7 @@ namespace aerolith {
 namespace {
 
 Error bad_row() {
-    return Error(SqlState::kDataCorrupted, "stored row is damaged");
+    return Error(SqlState::kDataCorrupted, "stored row is corrupt");
 }
 
 template <std::size_t kSize>
@@ -93,7 +93,7 @@ Status RowLayout::check(std::string_view row) const {
     return whole ? Status() : bad_row();
 }
 
-/// Whether the ends ascend and the last is the row's.
+/// Returns whether the end offsets ascend and the last one matches the end of the row.
 template <class End>
 bool RowLayout::has_ends(std::string_view row) const {
     const std::size_t data_at = ends_at_ + sizeof(End) * variable_count_;

@@ -10,28 +10,28 @@
 
 namespace aerolith {
 
-// Row values. On disk: never change. Little endian.
+// Row format, little endian. This on-disk format must never change.
 //
-//   row      = version(u16) flags(u8) null bitmap fixed section ends bytes
-//   version  = the table's layout version the row was written with; columns added later are absent
-//   flags    = bit 0: some column is NULL; bit 1: ends are u32 instead of u16 (rows past 64 kB)
-//   bitmap   = bit c (byte c / 8, bit c % 8) set: column c is NULL; one bit per column of the
-//   layout fixed    = columns of a fixed size, in column order; NULL ones keep their place as zeros
-//   ends     = per variable column, in column order: end of its bytes, counted from the start of
-//   `bytes`
+//   row      = version(u16) flags(u8) bitmap fixed ends bytes
+//   version  = the table's layout version when the row was written; columns added later are absent
+//   flags    = bit 0: some column is NULL; bit 1: ends are u32 instead of u16 (rows over 64 kB)
+//   bitmap   = bit c (byte c / 8, bit c % 8) set: column c is NULL; one bit per column of the layout
+//   fixed    = the fixed-size columns in column order; a NULL is stored as zeros
+//   ends     = per variable-size column, in column order: its end offset from the start of `bytes`
 
-/// How a column lies in a row.
+/// The storage class of a column in a row: a fixed number of bytes, or variable size.
 enum class PhysicalKind : std::uint8_t { kFixed1, kFixed2, kFixed4, kFixed8, kFixed16, kVariable };
 
+/// Returns the size in bytes, or 0 for kVariable.
 std::size_t fixed_size(PhysicalKind kind);
 
-/// A value to encode: the bytes of a fixed-size value (exactly its size) or of a variable one.
+/// A column value to encode. For a fixed-size column, `bytes` must have exactly that size.
 struct RowValue {
     bool is_null = false;
     std::string_view bytes;
 };
 
-/// The columns of one layout version. Immutable; compiled once per table version.
+/// Encodes and decodes the rows of one layout version of a table. Immutable, and built once per table version.
 class RowLayout {
   public:
     RowLayout() = default;
@@ -41,11 +41,11 @@ class RowLayout {
     std::size_t column_count() const { return kinds_.size(); }
     PhysicalKind kind(std::size_t column) const { return kinds_[column]; }
 
-    /// Replaces `out`. REQUIRES: one value per column.
+    /// Encodes a row into `out`, replacing its content. REQUIRES: `values` has one element per column.
     void encode(std::span<const RowValue> values, std::string& out) const;
 
-    /// Whether the bytes are a whole row of this layout: sizes and ends. The accessors below
-    /// REQUIRE it.
+    /// Validates the version, size and offsets of `row`, and fails with kDataCorrupted if they are wrong. The accessors
+    /// below require a row that passes this check.
     Status check(std::string_view row) const;
     bool is_null(std::string_view row, std::size_t column) const {
         return (row[2] & kHasNulls) &&
@@ -56,12 +56,12 @@ class RowLayout {
     }
     std::string_view variable_at(std::string_view row, std::size_t column) const;
 
-    // Column at a time over checked rows. `nulls[r]` becomes 1 for a NULL.
+    // Sets `nulls[r]` to 1 if `column` is NULL in `rows[r]`, and to 0 otherwise.
     void decode_nulls(std::span<const std::string_view> rows, std::size_t column,
                       std::uint8_t* nulls) const;
-    /// `out` gets rows.size() values of the column's fixed size, NULLs as zeros.
+    /// Copies the fixed-size `column` of each row into the array `out`. NULLs are copied as zeros.
     void decode_fixed(std::span<const std::string_view> rows, std::size_t column, void* out) const;
-    /// Views into the rows; empty for NULLs.
+    /// Sets `out[r]` to a view of the variable-size `column` inside `rows[r]`. NULLs yield empty views.
     void decode_variable(std::span<const std::string_view> rows, std::size_t column,
                          std::string_view* out) const;
 
@@ -83,7 +83,7 @@ class RowLayout {
     std::uint32_t ends_at_ = 0;
 };
 
-/// The layout version a row was written with, to choose the RowLayout.
+/// Returns the layout version that `row` was written with, which selects the RowLayout to decode it.
 Result<std::uint16_t> row_version(std::string_view row);
 
 }  // namespace aerolith

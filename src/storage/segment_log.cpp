@@ -43,13 +43,13 @@ class SegmentLog final : public LogStore {
     static std::string segment_name(std::uint64_t number) {
         return fmt::format("{}{:016x}", kSegmentPrefix, number);
     }
-    /// The sequence of the batch.
+    /// Writes one batch and returns its sequence number.
     Result<std::uint64_t> write_batch(std::span<const LogRecord> records);
-    /// Everything up to the sequence is durable afterwards. Who comes while another syncs waits for
-    /// it, and then syncs for all who wait.
+    /// Makes all batches up to `sequence` durable. A caller that arrives during another sync waits for it, and then
+    /// syncs on behalf of all waiters.
     Status sync_up_to(std::uint64_t sequence);
-    /// The record is the segment's; what others have of its group from its index on is not needed
-    /// any more.
+    /// Records that `target` contains `record`. Entries of the same group at or above its index in other segments are
+    /// superseded and need not be retained.
     void note(const LogRecord& record, LogSegment& target);
     Result<SegmentPointer> new_segment(std::uint64_t bytes_needed);
     Status make_spare();
@@ -61,19 +61,20 @@ class SegmentLog final : public LogStore {
     SegmentLogOptions options_;
     Runtime& runtime_;
 
-    std::mutex append_mutex_;  // taken before the others
-    std::mutex sync_mutex_;    // taken before mutex_
-    std::mutex mutex_;         // the list and the counters
-    std::mutex spare_mutex_;   // the spare file; taken before mutex_
+    std::mutex append_mutex_;  // acquired before the others
+    std::mutex sync_mutex_;  // acquired before mutex_
+    std::mutex mutex_;  // guards the list and the counters
+    std::mutex spare_mutex_;  // guards the spare; acquired before mutex_
     std::deque<SegmentPointer> segments_;
-    std::map<std::uint64_t, std::uint64_t> last_vote_;   // by group, the number of its segment
+    // Group -> number of the segment with its latest vote.
+    std::map<std::uint64_t, std::uint64_t> last_vote_;
     std::map<std::uint64_t, std::uint64_t> last_index_;  // by group
     std::uint64_t next_number_ = 1;
     std::uint64_t next_sequence_ = 1;
     std::uint64_t durable_sequence_ = 0;
     bool spare_ready_ = false;
-    /// Behind the end lie batches that were never acknowledged and must not come back to life
-    /// behind a new one.
+    /// Forces the next append to start a new segment. Set if unacknowledged batches follow the end of the log, because
+    /// appending in front of them could make them valid again.
     std::atomic<bool> start_segment_ = false;
     std::uint64_t syncs_ = 0;
     std::uint64_t appended_bytes_ = 0;
@@ -100,8 +101,8 @@ Status SegmentLog::open() {
         next_number_ = segment->number() + 1;
         segments_.push_back(std::move(segment));
     }
-    // A spare of an unfinished fill is only short: it grows when it is used.
-    // What a killed process has written may be in the system's cache alone, and will be taken for durable.
+    // A partly filled spare file is harmless: it is extended before it is used.
+    // Writes of a killed process may exist only in the page cache. Sync them, because replay treats them as durable.
     return segments_.empty() ? Status() : segments_.back()->file().sync_data();
 }
 
@@ -136,11 +137,11 @@ Status SegmentLog::replay(const std::function<Status(const LogRecord&)>& each) {
     return {};
 }
 
-/// Sequence `expected` is missing after segment `damaged`: was it acknowledged?
+/// Batch `expected` is missing after segment `damaged`. Fails if a later batch shows that it had been acknowledged.
 Status SegmentLog::check_gap(std::size_t damaged, std::uint64_t expected) {
     for (std::size_t i = damaged; i < segments_.size(); ++i) {
         if (TRY(segments_[i]->durable_behind_end()).value_or(0) < expected) continue;
-        return error(SqlState::kDataCorrupted, "log segment \"{}\" is damaged before its end",
+        return error(SqlState::kDataCorrupted, "log segment \"{}\" is corrupt before the end of the log",
                      path(segments_[damaged]->name()))
             .detail("An acknowledged batch cannot be read, but a later one can.");
     }
@@ -243,8 +244,8 @@ Result<SegmentLog::SegmentPointer> SegmentLog::new_segment(std::uint64_t bytes_n
         number = next_number_++;
     }
     const std::string name = segment_name(number);
-    // A large batch gets a segment of its own: zeros written before it would cost as much as the
-    // batch, and the journal's share of its sync is small.
+    // A large batch gets its own segment without zero-filling, which would cost as much as writing the batch. The extra
+    // metadata journaling is a small part of its sync.
     if (bytes_needed > size / 4) {
         size = LogSegment::kHeadBytes + bytes_needed;
         std::unique_ptr<File> file = TRY(runtime_.disk.open(path(name), OpenMode::kCreate));
@@ -276,7 +277,7 @@ Status SegmentLog::make_spare() {
     if (TRY(file->size()) >= options_.segment_bytes) return {};
     Status filled = file->fill_zero(options_.segment_bytes);
     if (filled.ok()) return filled;
-    (void)runtime_.disk.remove(spare);  // gives back what the full disk needs
+    (void)runtime_.disk.remove(spare);  // frees space on the full disk
     return filled;
 }
 
@@ -303,7 +304,7 @@ Status SegmentLog::retire(const std::string& name, std::uint64_t size) {
 }
 
 Status SegmentLog::drop_below(const std::map<std::uint64_t, std::uint64_t>& index_by_group) {
-    TRY(sync());  // what supersedes it may not be durable yet
+    TRY(sync());  // superseding records may not be durable yet
     for (;;) {
         SegmentPointer oldest;
         {

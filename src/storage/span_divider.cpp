@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// So little that estimates say nothing: its keys are counted.
+/// Below this size, estimates are meaningless and the keys are counted instead.
 constexpr std::uint64_t kFewBytes = 256 << 10;
 constexpr std::size_t kFewKeys = 8192;
 
@@ -63,7 +63,7 @@ Result<std::vector<std::string>> SpanDivider::divide_few(std::size_t parts) {
     return cuts;
 }
 
-/// Until each range holds less than half a part.
+/// Splits the largest range until each holds at most half of a target part.
 Status SpanDivider::split_heaviest(std::size_t parts) {
     auto lighter = [this](std::size_t a, std::size_t b) {
         return ranges_[a].bytes != ranges_[b].bytes ? ranges_[a].bytes < ranges_[b].bytes : a > b;
@@ -101,7 +101,7 @@ Result<SpanDivider::Range> SpanDivider::split(Range& range) {
     return upper;
 }
 
-/// Neighbours that are light become one part.
+/// Merges adjacent small ranges into parts and returns the split keys.
 std::vector<std::string> SpanDivider::join(std::size_t parts) {
     std::ranges::sort(ranges_, {}, &Range::start);
     std::uint64_t before = 0, part = 0;

@@ -8,24 +8,23 @@
 
 namespace aerolith {
 
-/// Finds keys that cut a span of a store into ranges of about equal bytes, by asking how many bytes
-/// lie on each side of a key halfway and entering the heavier side again. However the keys are
-/// spread, each question halves what is left: a side with nearly everything is first narrowed to
-/// the keys that are there.
+/// Finds keys that split a span of a store into ranges of about equal size. It repeatedly bisects the largest range at
+/// its middle key and measures both halves. If one half holds nearly all the data, it is first narrowed to the keys
+/// that exist, so that bisection converges for any key distribution.
 class SpanDivider {
   public:
-    /// `measure`: bytes between two keys, about.
+    /// Returns the approximate number of bytes between two keys.
     using Measure = std::function<std::uint64_t(std::string_view lower, std::string_view upper)>;
 
     SpanDivider(StoreIterator& keys, std::string_view lower, std::string_view upper,
                 Measure measure)
         : keys_(keys), lower_(lower), upper_(upper), measure_(std::move(measure)) {}
 
-    /// Ascending, above `lower` and below `upper`; at most `parts` - 1.
+    /// Returns at most `parts` - 1 split keys in ascending order, all strictly between `lower` and `upper`.
     Result<std::vector<std::string>> divide(std::size_t parts);
 
   private:
-    /// From `start` to the next range's start. Its keys lie within [low, high].
+    /// Extends from `start` to the start of the next range. All its existing keys are in [low, high].
     struct Range {
         std::string start, low, high;
         std::uint64_t bytes = 0;
@@ -42,7 +41,7 @@ class SpanDivider {
     std::vector<Range> ranges_;
 };
 
-/// A key above `low` and not above `high`, about halfway as their bytes go. REQUIRES: low < high.
+/// Returns a key in (low, high] that is about halfway between them in byte order. REQUIRES: low < high.
 std::string key_between(std::string_view low, std::string_view high);
 
 }  // namespace aerolith

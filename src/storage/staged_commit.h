@@ -17,11 +17,11 @@ struct StagedCommit {
 /// transaction must hold its locks from before the first add() until the commit. Not thread-safe.
 class StagedCommitWriter {
   public:
-    /// `commit`: the timestamp, if the commit is already in the log. The store may then have its rows from
-    /// before a crash.
+    /// `commit` is the commit timestamp if the commit is already in the log. In that case the store may already contain
+    /// the transaction's rows from before a crash.
     explicit StagedCommitWriter(MvccStore& store, std::optional<Timestamp> commit = std::nullopt);
 
-    /// Fails with XX000 unless the keys ascend.
+    /// Adds one write. Fails with XX000 if the keys are not in strictly ascending order.
     Status add(WriteEffect effect, std::string_view key, std::string_view row);
     /// Makes the files durable. Without this call the destructor removes them.
     Result<StagedCommit> finish();

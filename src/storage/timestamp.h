@@ -5,14 +5,15 @@
 
 namespace aerolith {
 
-/// Commit time of a version: 46 bits of milliseconds since 1970 UTC, 18 bits of counter. On disk in
-/// every row.
+/// The commit timestamp of a row version: 46 bits of milliseconds since the Unix epoch, followed by an 18-bit logical
+/// counter. It is stored on disk in every row.
 struct Timestamp {
     static constexpr int kCounterBits = 18;
 
     std::uint64_t value = 0;
 
-    /// The last timestamp of the millisecond that holds the moment: reads there see all of it.
+    /// Returns the last timestamp of the millisecond that contains `wall_micros`. A read at it sees all commits of that
+    /// millisecond.
     static Timestamp end_of_millisecond(std::int64_t wall_micros) {
         return {((static_cast<std::uint64_t>(wall_micros / 1000) + 1) << kCounterBits) - 1};
     }

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Moves the iterator of one scan past the tombstones that DeletedRanges knows, and records the long
-/// runs of tombstones that the scan has had to step over.
+/// Seeks a scan's iterator past the tombstones recorded in DeletedRanges, and records there any long runs of tombstones
+/// that the scan had to step over.
 class TombstoneSkipper {
   public:
     /// `span` must outlive the skipper, and must not change after start().
@@ -18,10 +18,10 @@ class TombstoneSkipper {
 
     /// Positions the iterator at the start of the scan.
     void start(StoreIterator& rows);
-    /// Moves the iterator on from a key that is deleted at the scan's timestamp. Fails with the error
-    /// of the running statement if that is cancelled during a long run.
+    /// Advances the iterator from a key that is deleted at the scan's timestamp. Fails with the cancellation error if
+    /// the running statement is cancelled during a long run.
     Status skip(StoreIterator& rows);
-    /// Must be called when the iterator is at any other key, or at its end.
+    /// Ends the current run of tombstones. Must be called when the iterator reaches any other key, or its end.
     Status end_run() {
         starts_at_edge_ = false;
         return tombstones_ == 0 ? Status() : record_run();
@@ -42,11 +42,10 @@ class TombstoneSkipper {
     const KeySpan& span_;
     const Direction direction_;
     const Timestamp at_;
-    // A run is bounded by two edges, each between two keys: forward [edge_, reached_), else
-    // [reached_, edge_).
+    // The current run is [edge_, reached_) in a forward scan and [reached_, edge_) in a reverse scan.
     std::string edge_, reached_;
-    std::size_t tombstones_ = 0, total_ = 0;  // of the run, and of the scan
-    bool starts_at_edge_ = false;             // no row lies between edge_ and the iterator
+    std::size_t tombstones_ = 0, total_ = 0;  // in the current run; in the whole scan
+    bool starts_at_edge_ = false;  // no row between edge_ and the iterator
     bool follows_range_ = false;              // edge_ is the end of a known range
 };
 

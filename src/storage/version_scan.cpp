@@ -41,7 +41,7 @@ Status scan_changes(MvccStore& store, const std::vector<KeySpan>& spans, Timesta
         return store.engine().iterate(family, spans.front().start, spans.back().end,
                                       Caching::kSpare);
     };
-    // In this order: what has left the rows meanwhile is in the history.
+    // Create the rows iterator first: a version that is superseded in between is then found in the history.
     const auto rows = iterate(Family::kRows), history = iterate(Family::kHistory);
     for (const KeySpan& span : spans) {
         for (StoreIterator* each : {rows.get(), history.get()})
@@ -62,7 +62,7 @@ Status scan_changes(MvccStore& store, const std::vector<KeySpan>& spans, Timesta
                 life.begin = {~load_big<std::uint64_t>(life.key.data() + life.key.size())};
                 life.end = head.timestamp;
             }
-            // One that has ended later may still be among the rows of another store.
+            // A version that ended after `to` may still be in the rows family of another store, so do not stop at it.
             if ((!is_past || life.end <= to) && !TRY(goes_on(stored.key()))) return {};
             if (!head.deleted && (is_within(life.begin) || is_within(life.end))) TRY(each(life));
             stored.next();

@@ -6,18 +6,19 @@
 
 namespace aerolith {
 
-/// A committed row as the store has it.
+/// A committed row version in the format of the rows family.
 struct RowVersion {
     std::string key;
-    std::string stored;  ///< its VersionHead and the row
+    std::string stored;  ///< a VersionHead followed by the row
 };
 
-/// The first rows of a span as they were at a timestamp, of about so many bytes; `more`: whether
-/// the span goes on behind them. REQUIRES: the horizon is not above the timestamp.
+/// Returns the first rows of `span` as of `at`, up to about `bytes` bytes. Sets `more` to whether the span has further
+/// keys.
+/// REQUIRES: the GC horizon is not above `at`.
 Result<std::vector<RowVersion>> scan_versions(MvccStore& store, const KeySpan& span, Timestamp at,
                                               std::size_t bytes, bool& more);
 
-/// A version is what reads see from `begin` on, and before `end`.
+/// A row version and its lifetime: it is visible to reads at timestamps in [begin, end).
 struct VersionLife {
     static constexpr Timestamp kOpenEnd{UINT64_MAX};
 
@@ -27,14 +28,17 @@ struct VersionLife {
 
 using VersionVisitor = std::function<Status(const VersionLife&)>;
 
-/// The versions in the spans that begin or end in (from, to], some of them twice. `goes_on` is asked on the way; when
-/// it says no, the rest are those from `next` on, in any store that has these commits. REQUIRES: the spans ascend, and
-/// begin and end between keys or at such a place; `to` is visible; the horizon is not above `from`.
+/// Calls `each` for every version in `spans` that begins or ends in (from, to]; some may be reported twice. Calls
+/// `goes_on` as the scan proceeds and stops if it returns false. The scan can then be resumed from `next`, on any store
+/// that has these commits.
+/// REQUIRES: `spans` are sorted, and each bound is either between two row keys or a `next` position; the commit `to` is
+/// visible; the GC horizon is not above `from`.
 Status scan_changes(MvccStore& store, const std::vector<KeySpan>& spans, Timestamp from,
                     Timestamp to, const VersionVisitor& each,
                     const std::function<Result<bool>(std::string_view next)>& goes_on);
 
-/// Writes those whose keys have no version here yet. REQUIRES: nothing is applied meanwhile.
+/// Writes those `versions` whose keys have no version in `store` yet.
+/// REQUIRES: no log entries are applied concurrently.
 Status add_missing_versions(MvccStore& store, const std::vector<RowVersion>& versions);
 
 }  // namespace aerolith

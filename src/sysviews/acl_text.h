@@ -9,9 +9,9 @@ namespace aerolith {
 class CatalogView;
 class RowBuilder;
 
-/// "{postgres=arwdDxt/postgres,reader=r/postgres}"
+/// Formats `acl` as an aclitem[] literal, such as "{postgres=arwdDxt/postgres,reader=r/postgres}".
 std::string acl_array(CatalogView& session, const Acl& acl);
-/// Sets the column to the list of a built-in object, unless that is the default.
+/// Sets `column` to the ACL of a built-in object, unless the object has the default privileges.
 void show_built_in_acl(RowBuilder& row, std::string_view column, CatalogView& session, AclKind kind,
                        Oid object);
 

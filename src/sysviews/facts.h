@@ -8,14 +8,14 @@
 
 namespace aerolith {
 
-/// A column of a system table, from facts/tables.def.
+/// The definition of a system table's column, from facts/tables.def.
 struct ColumnFact {
     std::string_view name;
     Type type;
     bool not_null;
 };
 
-/// A system table or view with its columns.
+/// The definition of a system table or view.
 struct TableFact {
     Oid oid;
     std::string_view schema, name;
@@ -24,10 +24,12 @@ struct TableFact {
 };
 
 std::span<const TableFact> table_facts();
-/// Null: no such system table.
+/// Returns the system table or view with this OID, or nullptr if there is none.
 const TableFact* find_table_fact(Oid oid);
-/// As the catalog lists it: in information_schema a domain, whose base the values are of.
+/// Returns the column type that the catalog reports. In information_schema this is a domain over the type of the
+/// values.
 Type declared_type(const TableFact& table, const ColumnFact& column);
+/// Returns whether a column of a system table is declared NOT NULL. Returns false for an unknown table or column.
 bool is_not_null(Oid table, std::string_view column);
 
 }  // namespace aerolith

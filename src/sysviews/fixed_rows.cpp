@@ -30,7 +30,7 @@ constexpr FixedLine kFixedLines[] = {
 constexpr std::size_t kTables = static_cast<std::size_t>(
     std::ranges::count_if(kFixedLines, [](const FixedLine& line) { return !line.table.empty(); }));
 
-/// Where each table begins.
+/// The index in kFixedLines at which each table begins.
 constexpr auto kStarts = [] {
     std::array<std::size_t, kTables> starts{};
     std::size_t next = 0;
@@ -66,7 +66,7 @@ void visit_rows(std::string_view table, Visit&& visit) {
     }
 }
 
-/// Columns that name a type, in tables about types.
+/// The columns that hold a type OID.
 constexpr std::string_view kTypeColumns[] = {"amoplefttype",    "amoprighttype", "amproclefttype",
                                              "amprocrighttype", "opcintype",     "opckeytype"};
 
@@ -76,7 +76,7 @@ bool names_missing_type(std::string_view column, std::string_view text) {
     return type != kInvalidOid && !find_type(type);
 }
 
-/// false: the row is about a type that there is not.
+/// Returns false if the row refers to a type that is not implemented.
 bool fill(RowBuilder& row, const VirtualTable& table, std::string_view line) {
     const std::vector<std::string_view> fields = fields_of(line);
     for (std::size_t i = 0; i < fields.size(); ++i) {

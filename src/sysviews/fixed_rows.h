@@ -4,15 +4,17 @@
 
 namespace aerolith {
 
-/// Makes the rows of a table that has the same ones in every database (see cmake/postgresql); null:
-/// it is none.
+/// A function that emits the rows of a system table.
 using RowProducer = Status (*)(SystemViewContext& context, const VirtualTable::Emit& emit);
+/// Returns the producer of a table whose rows are the same in every database (see cmake/postgresql), or nullptr for any
+/// other table.
 RowProducer fixed_rows_of(std::string_view schema, std::string_view table);
 
-/// PostgreSQL's OID of an access method, by its name.
+/// Returns PostgreSQL's OID for the named access method, or kInvalidOid if it is unknown.
 Oid access_method(std::string_view name);
-/// The operator class that an index of a method has for a type; invalid: none.
+/// Returns the default operator class of an access method for `type`, or kInvalidOid if there is none.
 Oid default_operator_class(Oid method, Oid type);
+/// Returns the OID of the named operator class of an access method, or kInvalidOid if there is none.
 Oid operator_class_named(Oid method, std::string_view name);
 
 }  // namespace aerolith

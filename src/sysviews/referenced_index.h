@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// The unique index that a foreign key relies on; invalid: it is gone.
+/// Returns the OID of the unique index that a foreign key depends on, or kInvalidOid if it no longer exists.
 Oid referenced_index(const RelationDescriptor& referenced, const ConstraintDescriptor& constraint);
 
 }  // namespace aerolith

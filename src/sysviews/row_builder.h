@@ -9,13 +9,13 @@
 
 namespace aerolith {
 
-/// Fills rows of a system table by column name. A column nobody sets is NULL or, where the table
-/// says NOT NULL, the zero of its type.
+/// Builds the rows of a system table, setting columns by name. An unset column is NULL or, if it is declared NOT NULL,
+/// the zero value of its type. An unknown column name fails an assertion.
 class RowBuilder {
   public:
     RowBuilder(std::string_view schema, std::string_view table, const VirtualTable::Emit& emit);
 
-    /// Text columns take it as it is, others through their type's input.
+    /// Sets a column from `text`. For a non-text column, `text` must be valid input for the column's type.
     RowBuilder& set(std::string_view column, std::string_view text);
     RowBuilder& set(std::string_view column, const char* text) {
         return set(column, std::string_view(text));
@@ -32,7 +32,7 @@ class RowBuilder {
     RowBuilder& set(std::string_view column, double number);
     RowBuilder& null(std::string_view column);
 
-    /// Gives the row away and starts the next.
+    /// Emits the current row and resets all columns for the next one.
     Status emit();
 
   private:
@@ -43,11 +43,12 @@ class RowBuilder {
     const VirtualTable::Emit& emit_;
     std::vector<Value> defaults_;
     std::vector<Value> row_;
-    std::size_t next_ = 0;  // where the following column likely is
+    std::size_t next_ = 0;  // where to start searching for the next column name
 };
 
-/// "{a,b}" and "a b": the texts of array and vector values.
+/// Formats `elements` as an array literal, such as {"a","b"}.
 std::string array_text(const std::vector<std::string>& elements);
+/// Formats `numbers` as an int2vector or oidvector literal, such as "1 2".
 template <class Numbers>
 std::string vector_text(const Numbers& numbers) {
     std::string text;

@@ -11,7 +11,7 @@ std::string catalog_version(SystemViewContext& context) {
     return fmt::format("{} {}", context.session.catalog().number(), context.session.database());
 }
 
-/// For rows that the role's privileges filter, or that hold printed names and constants.
+/// For rows that are filtered by the role's privileges, or that contain formatted names and constants.
 std::string session_version(SystemViewContext& context) {
     CatalogView& session = context.session;
     const FormatSettings& format = session.format();

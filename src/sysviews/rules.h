@@ -4,7 +4,8 @@
 
 namespace aerolith {
 
-/// The OID under which pg_rewrite has a view's rule: above those that objects get.
+/// Returns the OID of a view's rule in pg_rewrite. It has the top bit set, which puts it above the OIDs of stored
+/// objects.
 constexpr Oid rule_of_view(Oid view) {
     constexpr Oid kRules = 0x80000000;
     return kRules | view;

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Sets wait_event_type, wait_event and query_id.
+/// Sets the columns wait_event_type, wait_event and query_id from `sample`, leaving them unset if it has no value.
 inline void set_sample(RowBuilder& row, const SessionSample& sample) {
     if (const WaitEventName name = name_of(sample.wait_event); !name.type.empty())
         row.set("wait_event_type", name.type).set("wait_event", name.event);

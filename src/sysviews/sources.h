@@ -9,27 +9,28 @@ namespace aerolith {
 
 class CatalogView;
 
-/// Where the rows of a system table come from; the tables themselves are in facts/tables.def. One
-/// without a source has no rows.
+/// Associates a system table with the function that produces its rows. The tables are defined in facts/tables.def. A
+/// table without a source is empty.
 struct TableSource {
     std::string_view schema, table;
     Status (*produce)(SystemViewContext& context, const VirtualTable::Emit& emit);
 };
 
-/// A system view that is a query over other system tables.
+/// A system view that is defined by a query over other system tables.
 struct ViewSource {
     std::string_view schema, view, sql;
 };
 
 std::span<const ViewSource> view_sources();
 
-/// In pg_extension and pg_depend the owner of the schema `aerolith` and its views.
+/// The OID of the extension that owns the schema `aerolith` and its views, in pg_extension and pg_depend, when plpgsql
+/// is not installed.
 inline constexpr Oid kAerolithExtension = 13099;
-/// What our own schema belongs to, so that pg_dump leaves it to the server: plpgsql as long as it
-/// is there, for migration tools write down every extension that they see.
+/// Returns the extension that the schema `aerolith` is reported to belong to, so that pg_dump does not dump it. This is
+/// plpgsql while that is installed, because migration tools record every extension that they find.
 Oid extension_of_server(CatalogView& session);
 
-// One per row source, each in the file of its table.
+// Declares the produce_<table>() functions. Each is defined in the file of its table.
 #define SOURCE(schema, table) Status produce_##table(SystemViewContext&, const VirtualTable::Emit&);
 #include "sysviews/facts/sources.def"
 #undef SOURCE

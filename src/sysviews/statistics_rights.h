@@ -4,7 +4,8 @@
 
 namespace aerolith {
 
-/// Whose statements a session may see: those of the roles that it acts as; with pg_read_all_stats all.
+/// Decides whose statements a session may see in the statistics views: those of roles whose privileges it has, or all
+/// if it is a superuser or has pg_read_all_stats.
 class StatisticsRights {
   public:
     explicit StatisticsRights(CatalogView& session)
@@ -13,6 +14,7 @@ class StatisticsRights {
           sees_all_(authority_.is_superuser(role_) ||
                     authority_.acts_as(role_, kReadAllStatsRole)) {}
 
+    /// Returns whether the session may see the statements of `role`.
     bool sees(Oid role) const { return sees_all_ || authority_.acts_as(role_, role); }
 
     static constexpr const char* kHidden = "<insufficient privilege>";

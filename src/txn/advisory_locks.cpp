@@ -20,7 +20,8 @@ Result<LockOutcome> LockTable::acquire_advisory(LockOwner& owner, const LockTag&
     LockOutcome outcome = *TRY(acquire_shared(owner, tag, mode, policy, cancel));
     if (outcome == LockOutcome::kNotAvailable) return outcome;
     if (duration == LockDuration::kTransaction) {
-        // What the session holds already is remembered all the same: it may let go of its part.
+        // Record the lock for the transaction even if the session already holds it, because the session-level lock may
+        // be released first.
         if (owner.position() == position && !held_in_transaction(owner, tag, mode))
             owner.push_held(tag, lock_bit(mode), LockOwner::Place::kTable);
         return outcome;

@@ -12,7 +12,8 @@
 
 namespace aerolith {
 
-/// Whether others have got some of its rows too late for a snapshot that is still read, as the archive's is.
+/// Returns whether `node` is the only node that can serve some range at the oldest snapshot still in use (such as the
+/// archiver's), because the other replicas received the range later.
 static bool alone_has_past(RaftNode node, NodeRows& rows) {
     const auto serves = [at = rows.needed_elsewhere()](const RowHolder& holder) {
         return !holder.fills && holder.since <= at;
@@ -48,7 +49,7 @@ PeerNetworkOptions network_options(const ClusterNodeOptions& options,
 
 }  // namespace
 
-/// Consensus' side of the network.
+/// Passes Raft messages and connection events from the peer network to the replica groups.
 class ClusterNode::RaftFrames final : public PeerHandler {
   public:
     RaftFrames(ReplicaGroups& groups, const ClusterMembership& membership)
@@ -58,7 +59,7 @@ class ClusterNode::RaftFrames final : public PeerHandler {
     }
     void heard(RaftNode from) override { groups_.heard_of(from); }
     Result<std::string> called(RaftNode, std::string_view, CancelToken&) override {
-        return Error(SqlState::kProtocolViolation, "consensus answers no requests");
+        return Error(SqlState::kProtocolViolation, "the Raft service accepts only one-way messages, not requests");
     }
     void disconnected(RaftNode node) override { groups_.disconnected(node); }
 
@@ -67,7 +68,7 @@ class ClusterNode::RaftFrames final : public PeerHandler {
     const ClusterMembership& membership_;
 };
 
-/// Requests for another node's state, one at a time, on a thread that may wait.
+/// Fetches state from other nodes, one request at a time, on a thread that may block.
 class ClusterNode::Fetches {
   public:
     explicit Fetches(Scheduler& scheduler)
@@ -199,14 +200,14 @@ DigestOptions ClusterNode::digest_options() {
     digests.on_differs = [this](const Error& damage) {
         if (rows_->placement().has_only_copy(configuration_.node))
             stop_node(damage.clone().hint(
-                "It has rows that no other node has, so it does not mend itself."));
+                "This node stores the only copy of some rows, so it cannot repair itself from another node."));
         if (!options_.give_up_store || !options_.give_up_store().ok()) stop_node(damage);
         options_.restart(fmt::format("{}. {}", damage.message(), damage.diagnostic().detail));
     };
     return digests;
 }
 
-/// What is applied while the groups are opened they follow themselves.
+/// Map changes that are applied while the groups are being opened are handled by ReplicaGroups itself.
 void ClusterNode::follow_shard_map() {
     if (!transactions_) return;
     Status followed = groups_->follow_stored_map();
@@ -225,7 +226,8 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     peers.identified = [this](RaftNode node, const TlsSubject& subject) {
         if (!subject.public_key) return;
         signatures_->learn(node, *subject.public_key, subject.certificate_pem);
-        network_->refuse(membership_->refusals());  // its key may be what convicts it
+        // The new key may match evidence against the node
+        network_->refuse(membership_->refusals());
     };
     peers.replicates_otherwise = [this](const Replication& others) {
         membership_->heard_of(others);
@@ -327,11 +329,11 @@ Status ClusterNode::change_replication(const Replication& next, Disk& disk) {
     changed.replication = next;
     TRY(identity.write(disk, changed));
     options_.restart(
-        fmt::format("the mode of replication is \"{}\" from here on", name_of(next.mode)));
+        fmt::format("the replication mode has changed to \"{}\"", name_of(next.mode)));
     return {};
 }
 
-/// Where members may lie, as many as there are have to agree about each log.
+/// In byzantine mode every member is needed to confirm each log, so no group's membership is reduced.
 LogNeeds ClusterNode::log_needs() const {
     LogNeeds needs;
     const bool may_differ = configuration_.replication.mode != ReplicationMode::kByzantine &&
@@ -349,7 +351,7 @@ PlacementMembers ClusterNode::placement_members() const {
     std::set<RaftNode> able = groups_->members_of_all();
     std::erase_if(able, [this](RaftNode node) { return !membership_->may_lead(node); });
     PlacementMembers members = rows_->members(std::move(all), std::move(able));
-    // Between the archiver of one leader and that of the next no snapshot speaks for the archive.
+    // During a failover, no snapshot protects the versions that the archiver has yet to read.
     members.oldest_snapshot = std::min(members.oldest_snapshot, store_.watch().wanted_from());
     if (Result<LabelsOfNodes> labels = membership_->labels(); labels.ok())
         members.labels = std::move(*labels);
@@ -378,7 +380,7 @@ void ClusterNode::stop() {
     if (rows_) rows_->stop();
     if (digests_) digests_->stop();
     if (parts_) parts_->stop();
-    if (groups_) groups_->stop();  // whoever waits for a proposal waits no longer
+    if (groups_) groups_->stop();  // wakes callers that wait for a proposal
     if (network_) network_->stop();
     upkeep_.reset();
     fetches_.reset();

@@ -20,74 +20,77 @@ class TransactionManager;
 struct ClusterNodeOptions {
     std::string data_directory;
     std::chrono::microseconds log_poll{50};
-    /// What this node has applied of it; outlives the node.
+    /// This node's applied copy of the shard map. Must outlive the node.
     ShardMap* map = nullptr;
-    /// From which on a shard is split; 0: never.
+    /// The size at which a shard is split; 0 disables splitting by size.
     std::uint64_t shard_bytes = 0;
-    /// The same, in writes per second.
+    /// The rate in writes per second at which a shard is split; 0 disables splitting by load.
     std::uint64_t shard_writes = 0;
-    /// For the state of large transactions; outlives the node.
+    /// Temporary disk space for the state of large transactions. Must outlive the node.
     SpillSpace* spill = nullptr;
-    /// See PartSizes::record; nothing: its default.
+    /// Overrides PartSizes::record; nullopt keeps the default.
     std::optional<std::size_t> commit_record_bytes;
     CatalogHooks catalog;
     OnNotified notified;
-    /// Answers what other nodes ask about this one's sessions; outlives the node.
+    /// Handles requests from other nodes about this node's sessions. Must outlive the node.
     PeerHandler* sessions = nullptr;
-    /// Runs parts of other nodes' plans; outlives the node.
+    /// Executes query plan fragments for other nodes. Must outlive the node.
     PeerHandler* fragments = nullptr;
-    /// Before everything this node has is replaced by another node's state.
+    /// Called before this node's data is replaced by a snapshot from another node.
     std::function<void()> before_install;
-    /// What an operator wants to know.
+    /// Writes a message to the server log.
     std::function<void(Severity, const std::string&)> report;
-    /// The process is to begin anew, and why. May be called again before it does.
+    /// Requests a restart of the server process, with the reason. May be called again before the restart happens.
     std::function<void(const std::string& why)> restart = [](const std::string&) {};
-    /// From then on it is to do without what its store has; null: it stops instead.
+    /// Marks the local store as corrupt, so that the node discards it at the next start. If this is empty, the node
+    /// stops when it detects corruption.
     std::function<Status()> give_up_store;
-    /// What a node on its own would take.
+    /// The digest options of single-node mode; the node adds the cluster-specific ones.
     DigestOptions digests;
 };
 
-/// What makes a node one of a cluster: its replica, the network to the others, who they are, and
-/// transactions that whoever leads decides about.
+/// The cluster components of a node: its Raft replicas, the peer network, cluster membership, and transactions
+/// coordinated by the leader.
 class ClusterNode {
   public:
+    /// Reads the node's identity from the data directory, opens its Raft groups, and starts the peer network and
+    /// background services.
     static Result<std::unique_ptr<ClusterNode>> open(ClusterNodeOptions options, MvccStore& store,
                                                      LogStore& log, Runtime& runtime);
     ~ClusterNode();
-    /// The sessions are gone. Nothing is decided or applied from here on.
+    /// Stops coordinating transactions and applying log entries. REQUIRES: all sessions have ended.
     void stop();
 
-    /// Of the first group, which has the catalog and what the cluster knows of itself.
+    /// Returns the replica of the system group, which stores the catalog and the cluster metadata.
     RaftReplica& replica() const { return groups_->system(); }
     ReplicaGroups& groups() { return *groups_; }
     ClusterTransactions& transactions() { return *transactions_; }
     DigestService& digests() { return *digests_; }
     NodeRows& rows() { return *rows_; }
-    /// From now on this node gets the rows that it is to have. REQUIRES: they are read by the
-    /// manager's transactions.
+    /// Starts copying to this node the rows that the placement assigns to it.
+    /// REQUIRES: `transactions` is the manager through which this node reads those rows.
     void start_rows(TransactionManager& transactions, Runtime& runtime);
     ClusterMembership& membership() const { return *membership_; }
     ClusterAdministration administration() { return {*groups_, *membership_}; }
     const NodeConfiguration& configuration() const { return configuration_; }
     bool connected(RaftNode peer) const;
-    /// The newest version of the cluster that the peer's program speaks; 0: not connected.
+    /// Returns the newest cluster version that the peer's binary supports, or 0 if the peer is not connected.
     std::uint32_t version_of(RaftNode peer) const;
-    /// 0: nobody, or this node has no such group.
+    /// Returns the leader of the group, or 0 if no leader is known or this node has no such group.
     RaftNode leader_of(std::uint64_t group) const;
-    /// The other members that can be asked now.
+    /// Returns the other cluster members that are currently connected.
     std::vector<RaftNode> connected_members() const;
-    /// Returns the members that may run parts of this node's queries. There are none in byzantine
-    /// mode, because a part's rows would be the word of a single node.
+    /// Returns the members that may run fragments of this node's queries. There are none in byzantine mode, because the
+    /// result of a fragment would have to be trusted from a single node.
     std::vector<RaftNode> scan_helpers() const;
     PeerNetwork& network();
     std::map<RaftNode, PeerTraffic> traffic() const;
-    /// See RaftReplica::receipt; waits for it, a little also for acknowledgements that it needs.
+    /// Returns the receipt for the log entry at `index`; see RaftReplica::receipt. Waits up to a few seconds for the
+    /// acknowledgements that the receipt needs.
     Result<Receipt> receipt(RaftIndex index, CancelToken& cancel);
-    /// The receipt of the transaction that last changed the row with the key, with the proof that
-    /// it did. `table`: its name, for whoever reads the receipt. 42704: there is no such row, and
-    /// none that was deleted lately; 55000: what proves it is not in memory any more; 54000: the
-    /// transaction is too large.
+    /// Returns the receipt of the transaction that last changed the row at `key`, with a proof of that write. `table`
+    /// is the table name to show in the receipt. Fails with 42704 if the row neither exists nor was deleted recently,
+    /// 55000 if the log entries for the proof are no longer in memory, and 54000 if the transaction is too large.
     Result<Receipt> row_receipt(std::string_view key, std::string table, CancelToken& cancel);
 
   private:
@@ -95,20 +98,20 @@ class ClusterNode {
     class Fetches;
 
     ClusterNode(ClusterNodeOptions options, NodeConfiguration configuration, MvccStore& store);
-    /// Whoever may be in the cluster.
+    /// Returns all connected nodes that may belong to the cluster, including those not yet known as members.
     std::vector<RaftNode> connected_peers() const;
     void follow_shard_map();
     DigestOptions digest_options();
     PlacementMembers placement_members() const;
     MembershipHost membership_host(Disk& disk);
     LogNeeds log_needs() const;
-    /// The node begins anew in another mode.
+    /// Persists the new replication mode and requests a restart, which activates it.
     Status change_replication(const Replication& next, Disk& disk);
     Status open_groups(MvccStore& store, LogStore& log, Runtime& runtime);
     Status start(MvccStore& store, LogStore& log, Runtime& runtime);
     Result<std::string> writes_of_part(RaftReplica& group, const PartName& part,
                                        CancelToken& cancel);
-    /// Adds the parts of the entry's transaction in which the row is.
+    /// Adds to `proof` the staged parts of the entry's transaction, up to the part that contains the row.
     Status add_parts(RowProof& proof, std::string_view entry, CancelToken& cancel);
     Result<std::shared_ptr<NodeSignatures>> read_signatures(Disk& disk) const;
 

@@ -1,4 +1,4 @@
-// What a node can prove of its log.
+// Builds receipts, which prove that an entry is in the replicated log.
 #include "cluster/commands/list.h"
 #include "cluster/groups/part_transfer.h"
 #include "runtime/timeout_scale.h"
@@ -11,9 +11,9 @@ namespace {
 
 constexpr std::chrono::seconds kReceiptLimit{5};
 constexpr std::chrono::milliseconds kAskAgain{20};
-constexpr std::size_t kMostParts = 16u << 20;  // bytes, as JSON twice that
+constexpr std::size_t kMostParts = 16u << 20;  // bytes; twice as many as JSON
 
-/// Asks a replica, which answers on its thread.
+/// Makes a request to a replica and waits for the callback, which runs on the replica's thread.
 template <class T>
 Result<T> await_answer(const std::function<void(std::function<void(Result<T>)>)>& ask,
                        const Deadline& deadline, CancelToken& cancel) {
@@ -27,7 +27,7 @@ Result<T> await_answer(const std::function<void(std::function<void(Result<T>)>)>
         answer->arrived.set();
     });
     if (wait(answer->arrived, deadline, &cancel) == WaitResult::kCancelled) return cancel.error();
-    if (!answer->arrived.is_set()) return Error(SqlState::kAdminShutdown, "the node is stopping");
+    if (!answer->arrived.is_set()) return Error(SqlState::kAdminShutdown, "could not build the receipt: the node is shutting down or did not respond in time");
     return std::move(*answer->result);
 }
 
@@ -61,8 +61,8 @@ Result<std::string> ClusterNode::writes_of_part(RaftReplica& group, const PartNa
         const PartsAnswer answer = TRY(PartsAnswer::decode(bytes));
         if (answer.parts.empty())
             return Error(SqlState::kObjectNotInPrerequisiteState,
-                         "a part of the transaction is not in the log in memory")
-                .hint("Take receipts soon after the commit.");
+                         "could not build the receipt: some writes of the transaction are no longer in the in-memory log")
+                .hint("Request the receipt soon after the commit.");
         ByteReader reader(answer.parts[0].body);
         return std::string(TRY(StagePart::decode(reader)).writes);
     }
@@ -71,19 +71,19 @@ Result<std::string> ClusterNode::writes_of_part(RaftReplica& group, const PartNa
                                 Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
     ByteReader reader(*bytes);
     if (TRY(reader.get<CommandKind>()) != CommandKind::kStagePart)
-        return Error(SqlState::kDataCorrupted, "a part of the transaction is something else");
+        return Error(SqlState::kDataCorrupted, "could not build the receipt: a log entry that should hold writes of the transaction has a different type");
     return std::string(TRY(StagePart::decode(reader)).writes);
 }
 
 Status ClusterNode::add_parts(RowProof& proof, std::string_view entry, CancelToken& cancel) {
-    std::map<std::uint64_t, std::string> begun;  // what is known of a group's parts
+    std::map<std::uint64_t, std::string> begun;  // by group, the writes read so far
     for (const PartName& part : TRY(named_parts(entry))) {
         const std::shared_ptr<RaftReplica> group = groups_->find(part.group);
         if (!group)
             return error(SqlState::kObjectNotInPrerequisiteState,
-                         "consensus group {} is not here any more", part.group);
+                         "could not build the receipt: Raft group {} no longer exists on this node", part.group);
         begun[part.group].append(TRY(writes_of_part(*group, part, cancel)));
-        if (begun[part.group].size() > kMostParts) return too_large("its parts", kMostParts);
+        if (begun[part.group].size() > kMostParts) return too_large("its staged writes", kMostParts);
         proof.group = part.group;
         proof.writes = begun[part.group];
         if (proven_write(entry, proof).ok()) return {};
@@ -100,13 +100,13 @@ Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table
         [&](auto then) { replica().find_commit(version.commit, std::move(then)); },
         Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
     Receipt receipt = TRY(this->receipt(index, cancel));
-    if (receipt.data.empty()) return too_large("its entry in the log", Receipt::kMaxData);
+    if (receipt.data.empty()) return too_large("its log entry", Receipt::kMaxData);
     receipt.row = RowProof{std::move(table), std::string(key), 0, {}};
     if (!proven_write(receipt.data, *receipt.row).ok())
         TRY(add_parts(*receipt.row, receipt.data, cancel));
     const Result<RowWrite> written = row_of_receipt(receipt);
     if (!written.ok() || written->deleted != version.deleted || written->row != row.view())
-        return Error(SqlState::kDataCorrupted, "the row is not what the log says of it");
+        return Error(SqlState::kDataCorrupted, "could not build the receipt: the stored row differs from the write in the log");
     return receipt;
 }
 

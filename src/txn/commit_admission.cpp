@@ -12,8 +12,8 @@ static KeySpan span_of_index_ids(std::uint32_t first, std::uint32_t end) {
     return span;
 }
 
-// Changes of the catalog, of jobs and of retentions always pass, because an operator needs them to
-// free space. So does the end of a prepared transaction, which has been promised.
+// Changes to the catalog, jobs and retention settings are always admitted, because an operator needs them to free
+// space. So is the end of a prepared transaction, which PREPARE has guaranteed.
 Status TransactionManager::admit_commit(const Transaction& transaction) const {
     if (!options_.disk_space) return {};
     // The writes are stored twice for a while: in the log and in table files.

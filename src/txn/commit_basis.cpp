@@ -89,8 +89,8 @@ void CommitBasis::pass_barrier(Oid table, Timestamp began) {
     }
 }
 
-// The commit of the record counts as a holder of these locks. A lock that conflicts with one of them
-// therefore dates from that commit, up to which it has been checked.
+// The commit of the PREPARE record counts as a holder of these locks. A lock that conflicts with one of them is
+// therefore dated from that commit, up to which it has already been checked.
 void CommitBasis::note_prepared(const std::vector<TableLockCondition>& locks,
                                 Timestamp prepared_at) {
     std::map<Oid, LockMask> held;

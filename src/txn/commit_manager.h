@@ -21,43 +21,49 @@ struct EncodedWrite;
 
 using WriteVisitor = std::function<Status(const EncodedWrite&)>;
 
-/// A transaction's end, to be put in order.
+/// A transaction's request to commit. The CommitManager assigns its timestamp and its position in the log.
 struct CommitRequest {
     std::string entry;  ///< a WriteTransaction with an empty timestamp, or a Notify
     /// Set for a large transaction, whose `entry` has only the writes to the catalog. Visits the other writes
     /// in the order of their keys, up to the first error, and may be called repeatedly.
     std::function<Status(const WriteVisitor&)> large_writes;
-    /// All that is written, as such an entry or as its keys, where `entry` only names parts of it.
+    /// If `entry` only refers to writes that are stored elsewhere, all of the transaction's writes as a
+    /// WriteTransaction. Used to check serializable transactions.
     std::string_view effects;
+    /// An alternative to `effects` that lists only the written keys.
     std::shared_ptr<const WrittenKeys> written;
     bool sync = true;
     bool quiet = false;                     ///< as in ProposeOptions
     bool lends_thread = false;              ///< as in ProposeOptions
-    const ReadSpans* read_spans = nullptr;  ///< of a serializable transaction, settled
+    /// The read set of a serializable transaction, after settle(); otherwise nullptr.
+    const ReadSpans* read_spans = nullptr;
     Timestamp snapshot;
-    /// Ends a commit that has yet to be decided about, as one that is large may be for long.
+    /// Cancels the commit while it is undecided, which can be a long time for a large transaction.
     CancelToken* cancel = nullptr;
-    /// Takes the place of the entry in the log of a cluster, where it is known.
+    /// If not null, receives the entry's index in the cluster's log, when that is known.
     std::uint64_t* log_index = nullptr;
-    /// What the entry writes down is a prepared transaction: from here on it has these locks.
+    /// Set if the entry records a PREPARE TRANSACTION: the locks that the prepared transaction holds from then on.
     const PreparedHold* prepares = nullptr;
-    /// The id of one that ends with it: then nobody has its locks any more.
+    /// The id of the prepared transaction that this commit ends, whose locks are then released. Empty if there is none.
     std::string_view ends_prepared;
     /// See CommitManager::needs_conditions(). The manager adds the ticket.
     CommitConditions* conditions = nullptr;
     std::uint64_t* proposed_at = nullptr;  ///< as ProposeOptions::index
 };
 
-/// Hears of the reads of all serializable transactions, also of those that write nothing; so it can let
-/// one commit whose reads have changed (recent_commits.h). Thread-safe. Spans are settled.
+/// Tracks the read sets of all serializable transactions, including read-only ones, for serializable snapshot isolation
+/// (SSI). This lets a transaction commit even if its reads were overwritten, provided that a serial order exists
+/// (recent_commits.h). Thread-safe. REQUIRES: settle() has been called on every ReadSpans argument.
 class ReadJudge {
   public:
-    /// As begin_serializable(), for one that only reads and is never refused. `outwait_writers` returns
-    /// when those have ended that may write and run now; one that it has missed may be refused instead.
+    /// Like CommitManager::begin_serializable(), but returns a safe snapshot for a READ ONLY DEFERRABLE transaction,
+    /// which is never aborted. `outwait_writers` must block until the currently running read-write serializable
+    /// transactions have ended; a writer that it misses may be aborted instead.
     virtual Result<Timestamp> begin_deferrable(const std::function<Status()>& outwait_writers) = 0;
-    /// The end of one that has written nothing.
+    /// Commits a transaction that has written nothing. Returns 40001 if its reads fit no serial order.
     virtual Status commit_reads(Timestamp snapshot, const ReadSpans& reads) = 0;
-    /// Fails if its commit will, as far as that is cheap to tell. Else: whether what it read has changed.
+    /// Checks a running transaction early, if that is cheap. Returns 40001 if its commit is certain to fail; otherwise
+    /// returns whether its reads are known to have been overwritten. `writes` is nullptr if it has written nothing.
     virtual Result<bool> foresee(Timestamp snapshot, const ReadSpans& reads,
                                  const WrittenKeys* writes) = 0;
 
@@ -65,43 +71,45 @@ class ReadJudge {
     ~ReadJudge() = default;
 };
 
-/// Who decides about snapshots and the order of commits, as transactions see it: this node, or the
-/// one that leads the cluster. Thread-safe.
+/// The interface through which transactions get snapshots and commit. It is implemented locally in single-node mode,
+/// and by requests to the leader in a cluster. Thread-safe.
 class CommitManager {
   public:
     virtual ~CommitManager() = default;
 
-    /// Waits until the effects are visible here. 40001 when a serializable transaction's reads have
-    /// changed, or its locks were lost. 40003 if the wait was cancelled or the cluster has no quorum:
-    /// the commit may still take effect, and its locks stay held until that is decided.
+    /// Commits and waits until the writes are visible on this node. Returns 40001 if a serializable transaction's reads
+    /// were overwritten or if the transaction lost its locks. Returns 40003 if the wait was cancelled or the cluster
+    /// has no quorum: the commit may still take effect, and its locks stay held until that is decided.
     virtual Status commit(LockOwner& session, CommitRequest request) = 0;
 
-    /// Returns the size of the writes above which a request should have large_writes.
+    /// Returns the size of the writes, in bytes, above which a request should use large_writes.
     virtual std::size_t large_commit_bytes() const = 0;
 
-    /// At or above every commit that anybody has been told of; visible here.
+    /// Returns a snapshot timestamp that includes every commit acknowledged to any client, and is visible on this node.
     virtual Result<Timestamp> snapshot(CancelToken& cancel) = 0;
-    /// What this node has applied.
+    /// Returns the timestamp of the newest commit that this node has applied.
     virtual Timestamp visible() const = 0;
-    /// The same as a snapshot that may be a little old, without asking anybody; nullopt: this node
-    /// has not heard from a leader for about an election's time, and cannot say how old it is.
+    /// Returns visible() for use as a slightly stale snapshot, without contacting the leader. Returns nullopt if this
+    /// node has had no contact with a leader for about an election timeout, so that the staleness is unbounded.
     virtual std::optional<Timestamp> recent() const = 0;
 
-    /// No later commit is at or below the timestamp, every earlier one has been applied here. 22023
-    /// for the future.
+    /// Closes `timestamp`: on return, all commits at or below it have been applied on this node, and no new commit can
+    /// get such a timestamp. Returns 22023 if the timestamp is in the future.
     virtual Status close(Timestamp timestamp, CancelToken& cancel) = 0;
 
-    /// A snapshot such that every later commit's keys are remembered for the check.
+    /// Returns a snapshot for a serializable transaction. The keys written by later commits are retained for conflict
+    /// checks until end_serializable().
     virtual Result<Timestamp> begin_serializable(LockOwner& session, CancelToken& cancel) = 0;
     virtual void end_serializable(LockOwner& session, Timestamp snapshot) = 0;
-    /// Null in a cluster, where who only reads tells nobody.
+    /// Returns the SSI conflict tracker, or nullptr in a cluster, where read-only transactions do not report their
+    /// reads.
     virtual ReadJudge* read_judge() { return nullptr; }
 
     /// Returns whether the replicas check commits, as in byzantine mode. A transaction then has to
     /// keep a CommitBasis, name versions in its writes, and pass conditions to commit().
     virtual bool needs_conditions() const { return false; }
 
-    /// How many this node has made.
+    /// Returns the number of commits that this node has made.
     virtual std::uint64_t commits() const = 0;
 };
 

@@ -21,7 +21,7 @@ std::shared_ptr<const ReadSpans> copy_of(const ReadSpans& reads) {
     return copy;
 }
 
-/// Where the WriteTransaction starts in a commit's entry.
+/// Returns the offset of the WriteTransaction within a commit's entry.
 Result<std::size_t> inner_at(std::string_view entry) {
     std::string_view inner = TRY(without_origin(entry));
     if (load_little<CommandKind>(inner.data()) == CommandKind::kCommitParts) {
@@ -35,7 +35,7 @@ Result<std::size_t> inner_at(std::string_view entry) {
     return static_cast<std::size_t>(inner.data() - entry.data());
 }
 
-/// `inner`: where the entry's WriteTransaction starts.
+/// Returns the keys that the request writes. `inner` is the offset of the entry's WriteTransaction.
 std::shared_ptr<const WrittenKeys> written_by(const CommitRequest& request, std::size_t inner) {
     if (request.written) return request.written;
     auto keys = std::make_shared<WrittenKeys>();
@@ -98,7 +98,7 @@ Result<CommitPipeline::Proposed> CommitPipeline::put_in_order(CommitRequest& req
     const Timestamp commit = ended.at = ended.horizon = oracle_.next();
     WriteTransactionBuilder::set_timestamp(request.entry, commit, inner);
     if (records) {
-        // What a prepared transaction has read is forgotten with its locks.
+        // A prepared transaction's read set is discarded with its locks, so assume that it read everything.
         if (!request.ends_prepared.empty())
             ended.reads = RecentCommits::all_keys();
         else if (judges_reads_ && request.read_spans)
@@ -119,7 +119,7 @@ bool CommitPipeline::recording() {
     return false;
 }
 
-/// Snapshots to come are at or above what is visible now.
+/// Drops the recorded commits that no transaction needs. Future snapshots are at or above visible().
 void CommitPipeline::forget_old() {
     Timestamp needed = replica_.visible();
     if (!serializable_.empty()) needed = std::min(needed, *serializable_.begin());
@@ -144,7 +144,7 @@ Result<std::optional<Timestamp>> CommitPipeline::check_serializable(
 Status CommitPipeline::commit_reads(Timestamp snapshot, const ReadSpans& reads) {
     std::lock_guard lock(mutex_);
     TRY(recent_.check({snapshot, reads, nullptr, true}));
-    // Only one that began before can be a pivot for it.
+    // Only a transaction that began earlier can be a pivot for this reader.
     if (*serializable_.begin() < snapshot)
         recent_.add({oracle_.last(), nullptr, copy_of(reads), snapshot});
     return {};
@@ -157,7 +157,8 @@ Result<Timestamp> CommitPipeline::begin_deferrable(const std::function<Status()>
         if (waited.ok() && commit_reads(snapshot, *RecentCommits::all_keys()).ok()) return snapshot;
         end_serializable(snapshot);
         TRY(std::move(waited));
-        // One of them was a pivot, and may be on its way into the log: the next snapshot shows it.
+        // One of the writers was a pivot and may not be applied yet. Wait for the log, so that the next snapshot
+        // includes it.
         TRY(replica_.propose_and_wait(encode_entry(TimestampAdvance{snapshot})));
     }
 }
@@ -196,9 +197,9 @@ Result<Timestamp> CommitPipeline::begin_serializable() {
         }
         last = recorded_from_;
         wait_for_applied = last > visible();
-        serializable_.insert(last);  // holds the recording open
+        serializable_.insert(last);  // keeps recording enabled
     }
-    // Commits under way were not remembered: the snapshot must include them.
+    // In-flight commits were not recorded, so the snapshot must include them.
     if (wait_for_applied) {
         Status closed = replica_.propose_and_wait(encode_entry(TimestampAdvance{last}));
         if (!closed.ok()) {

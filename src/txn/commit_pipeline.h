@@ -16,11 +16,12 @@
 
 namespace aerolith {
 
-/// Gives commits their order: a timestamp, the serializable check and the place in the log are one
-/// step. Thread-safe.
+/// Orders commits. Assigning the timestamp, checking serializability and proposing the log entry form one atomic step.
+/// Thread-safe.
 class CommitPipeline final : public CommitManager, ReadJudge {
   public:
-    /// `prepared`: has the locks of those that were prepared before.
+    /// `recovered` is the highest timestamp used before this pipeline was created. `prepared` holds the locks of
+    /// previously prepared transactions.
     CommitPipeline(Replica& replica, Clock& clock, Timestamp recovered, LockTable& locks,
                    PreparedLocks& prepared)
         : replica_(replica),
@@ -31,19 +32,18 @@ class CommitPipeline final : public CommitManager, ReadJudge {
 
     Status commit(LockOwner& owner, CommitRequest request) override;
     std::size_t large_commit_bytes() const override { return large_commit_bytes_; }
-    /// Has commits of more than `bytes` go through table files (large_commit.h). Only for single-node mode,
-    /// and before the first transaction.
+    /// Routes commits larger than `bytes` through table files (large_commit.h). REQUIRES: single-node mode, and no
+    /// transaction has started yet.
     void stage_large_commits(MvccStore& store, std::size_t bytes) {
         store_ = &store;
         large_commit_bytes_ = bytes;
     }
-    /// Returns the commit's timestamp. The entry may also be an OriginatedCommand or a CheckedCommit
-    /// with such an entry in it. Returns 40003 if PendingProposal::await() gives up; the locks of
-    /// `owner` then stay held until the entry is decided, even if the caller releases them.
+    /// Commits the request and returns its timestamp. The entry may also be wrapped in an OriginatedCommand or a
+    /// CheckedCommit. Returns 40003 if PendingProposal::await() gives up; the locks of `owner` then stay held until the
+    /// entry is decided, even if the caller releases them.
     Result<Timestamp> commit_entry(LockOwner& owner, CommitRequest request);
 
-    /// The entry goes into the log after everything proposed before; waits until it has been
-    /// applied.
+    /// Appends `entry` to the log after all earlier proposals, and waits until it has been applied.
     Status propose(std::string entry) { return replica_.propose_and_wait(std::move(entry)); }
 
     Result<Timestamp> snapshot(CancelToken&) override { return visible(); }
@@ -60,7 +60,7 @@ class CommitPipeline final : public CommitManager, ReadJudge {
     void end_serializable(LockOwner&, Timestamp snapshot) override { end_serializable(snapshot); }
     void end_serializable(Timestamp snapshot);
 
-    /// Before the first transaction, on a node on its own.
+    /// Enables tracking of read sets; see ReadJudge. REQUIRES: single-node mode, and no transaction has started yet.
     void judge_reads() { judges_reads_ = true; }
     ReadJudge* read_judge() override { return judges_reads_ ? this : nullptr; }
 
@@ -72,8 +72,8 @@ class CommitPipeline final : public CommitManager, ReadJudge {
     Result<bool> foresee(Timestamp snapshot, const ReadSpans& reads,
                          const WrittenKeys* writes) override;
 
-    /// Keys are remembered a while longer, so that the next serializable transaction need not wait
-    /// for a quiet log.
+    /// How long written keys are still recorded after the last serializable transaction has ended, so that the next one
+    /// need not wait for in-flight commits to be applied.
     static constexpr std::int64_t kLingerNanos = 1'000'000'000;
 
     struct Proposed {
@@ -81,12 +81,13 @@ class CommitPipeline final : public CommitManager, ReadJudge {
         PendingProposal proposal;
     };
     Result<Proposed> put_in_order(CommitRequest& request);
-    /// The arguments after `outcome` are ids of prepared transactions, or `nullopt`.
+    /// Releases the locks of a prepared transaction if `outcome` requires it, and counts the commit. `prepares` and
+    /// `ends` are ids of prepared transactions, or `nullopt`.
     void finish_commit(const Status& outcome, const std::optional<std::string>& prepares,
                        const std::optional<std::string>& ends);
     bool recording();
     void forget_old();
-    /// Also that what has been prepared stays as true. See RecentCommits::check().
+    /// Runs RecentCommits::check(), and also checks that the commit does not invalidate a prepared transaction.
     Result<std::optional<Timestamp>> check_serializable(const CommitRequest& request,
                                                         const WrittenKeys& writes) const;
 
@@ -97,7 +98,7 @@ class CommitPipeline final : public CommitManager, ReadJudge {
     PreparedLocks& prepared_;
     std::multiset<Timestamp> serializable_;
     std::int64_t record_until_ = 0;
-    Timestamp recorded_from_;  // what was committed up to here is not remembered
+    Timestamp recorded_from_;  // commits up to this timestamp were not recorded
     RecentCommits recent_;
     bool judges_reads_ = false;
     MvccStore* store_ = nullptr;

@@ -20,7 +20,7 @@ Result<std::uint32_t> read_format(Disk& disk, const std::string& path) {
         std::from_chars(text.data(), text.data() + text.size(), version);
     }
     if (version == 0)
-        return error(SqlState::kConfigFileError, "file \"{}{}\" is damaged", path, kFormatFile);
+        return error(SqlState::kConfigFileError, "could not read the data directory format: file \"{}{}\" is corrupt", path, kFormatFile);
     return version;
 }
 
@@ -54,7 +54,7 @@ Result<DataDirectory> DataDirectory::claim(Disk& disk, const std::string& path) 
     if (!ours) {
         for (const std::string& name : TRY(disk.list(path))) {
             if (name == "lock" || name == "lost+found" || name == "AEROLITH.new") continue;
-            if (name == "cluster") continue;  // who the node is may be there before its data
+            if (name == "cluster") continue;  // the node's identity may be created before its data
             if (name == "postgresql.conf" || name == "postgresql.auto.conf" ||
                 name == "pg_hba.conf")
                 continue;

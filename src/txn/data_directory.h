@@ -8,11 +8,11 @@
 
 namespace aerolith {
 
-/// A node's directory, claimed by this process:
-///   AEROLITH   names the directory ours and gives its format version
+/// A node's data directory, locked by this process. It contains:
+///   AEROLITH   marks the directory as an AerolithDB data directory and gives its format version
 ///   lock       locked while a server runs
 ///   store/     the ordered store      log/   the log
-///   segments/  column segments, of no use to the next process
+///   segments/  files of column segments, which can be rebuilt from the rows
 ///   spill/     uncommitted writes and locks of large transactions; emptied at the start
 class DataDirectory {
   public:
@@ -23,8 +23,8 @@ class DataDirectory {
     /// binaries without support for that version reject the directory.
     static Status raise_format(Disk& disk, const std::string& path, std::uint32_t version);
 
-    /// Locks the directory, creating it if necessary. 55000: it has foreign files or an unsupported
-    /// format, and is left unchanged. 55006: another process holds the lock.
+    /// Locks the directory, creating it if necessary. Returns 55000, and leaves the directory unchanged, if it contains
+    /// unrelated files or has an unsupported format. Returns 55006 if another process holds the lock.
     static Result<DataDirectory> claim(Disk& disk, const std::string& path);
 
     bool was_created() const { return was_created_; }

@@ -17,7 +17,7 @@ std::optional<Error> LockGraph::resolve(const LockOwner& start) {
     std::optional<Error> deadlock = find_cycle(start);
     if (!deadlock) return {};
     std::vector<Step> cycle = path_;
-    for (auto step = cycle.rbegin(); step != cycle.rend(); ++step) {  // as PostgreSQL tries them
+    for (auto step = cycle.rbegin(); step != cycle.rend(); ++step) {  // same order as PostgreSQL
         if (let_pass(*step, start)) return {};
     }
     return deadlock;

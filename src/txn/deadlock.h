@@ -7,17 +7,18 @@
 
 namespace aerolith {
 
-/// Who waits for whom. REQUIRES: all partitions locked while it lives.
+/// The wait-for graph of a lock table, used for deadlock detection. REQUIRES: all partitions of the table stay locked
+/// for the lifetime of this object.
 class LockGraph {
   public:
     explicit LockGraph(LockTable& table);
-    /// Ends a cycle through this owner by letting a request pass one that only waits before it;
-    /// the error when none may.
+    /// Checks for a cycle through `start` and tries to break it by reordering a wait queue, as PostgreSQL does for soft
+    /// deadlocks. Returns the deadlock error (40P01) if a cycle remains, otherwise nullopt.
     std::optional<Error> resolve(const LockOwner& start);
-    /// PostgreSQL's error when the owner waits, over others, for itself.
+    /// Returns PostgreSQL's deadlock error if `start` transitively waits for itself, otherwise nullopt.
     std::optional<Error> find_cycle(const LockOwner& start);
-    /// Whom a request waits for: conflicting holders, then those whose conflicting requests came
-    /// before.
+    /// Returns the owners that block `waiter`: first the holders of conflicting locks, then the owners of conflicting
+    /// requests that are ahead in the queue.
     std::vector<const LockOwner*> blockers(const LockWaiter& waiter) const;
 
   private:

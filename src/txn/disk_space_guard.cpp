@@ -64,7 +64,7 @@ void DiskSpaceGuard::measure() {
     space_ = probe_();
     const std::int64_t headroom = space_ ? headroom_bytes(*space_) : 0;
     const bool was_low = is_low_;
-    // A write that has failed gives its space back, but would fail again with that space alone.
+    // A failed write frees the space that it used, but a retry would fail again with only that space.
     const bool needs_more = was_low || store_lacks_space();
     is_low_ = space_ && spare_bytes() < (needs_more ? headroom + headroom / 2 : headroom);
     credit_.store(is_low_ ? 0 : kBytesPerMeasurement);
@@ -85,7 +85,7 @@ bool DiskSpaceGuard::store_lacks_space() const {
 
 Status DiskSpaceGuard::check_room(std::uint64_t bytes) {
     if (store_lacks_space())
-        return disk_full_error().detail("A write of the storage engine has found no free space.");
+        return disk_full_error().detail("A write of the storage engine failed for lack of free space.");
     const auto wanted = static_cast<std::int64_t>(std::min<std::uint64_t>(bytes, INT64_MAX / 2));
     if (wanted < kBytesPerMeasurement &&
         credit_.fetch_sub(wanted, std::memory_order_relaxed) > wanted)
@@ -124,7 +124,7 @@ void DiskSpaceGuard::refresh() {
     measure();
     if (!space_ || store_lacks_space()) return;
     const std::uint64_t whole = ballast_bytes(*space_);
-    // On a full disk the part for a restart is taken back, if enough remains for a VACUUM.
+    // On a full disk, restore only the restart ballast, and only if enough space remains for a VACUUM.
     const std::uint64_t wanted = !is_low_                             ? whole
                                  : space_->available >= whole / 4 * 3 ? kRestartBallastBytes
                                                                       : 0;

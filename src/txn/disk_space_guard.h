@@ -25,9 +25,9 @@ std::optional<DiskSpace> measure_disk_space(const std::string& path);
 /// Rejects writes before the disk of the data directory runs out of space, and keeps a ballast
 /// file, `reserve`, whose space lets DROP, TRUNCATE, VACUUM and a restart succeed. Thread-safe.
 ///
-/// The disk is *full* once the free space, less what the ballast file lacks of its size, is below
-/// the *headroom* that flushes and compactions need. It stays full until that amount is one and a
-/// half times the headroom, so that the state does not flap.
+/// The disk is *full* once the free space, minus the bytes missing from the ballast file, is below the *headroom* that
+/// flushes and compactions need. It stays full until that amount is one and a half times the headroom, so that the
+/// state does not flap.
 class DiskSpaceGuard {
   public:
     /// Returns the current space. While it returns `nullopt`, no write is rejected.
@@ -47,7 +47,7 @@ class DiskSpaceGuard {
     Status check_room(std::uint64_t bytes);
     /// Measures the disk and returns whether it is full.
     bool is_full();
-    /// Returns whether the storage engine has yet to recover from a write that found no space.
+    /// Returns whether the storage engine has yet to recover from a write that failed for lack of space.
     bool store_lacks_space() const;
 
     /// If the disk is full, shrinks the ballast file to the part that is kept for a restart.

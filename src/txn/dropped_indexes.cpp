@@ -11,7 +11,7 @@ Result<std::multimap<std::uint32_t, Timestamp>> read_dropped_indexes(MvccStore& 
     for (names->seek(kPrefix); names->valid(); names->next()) {
         const std::string_view name = names->key().substr(kPrefix.size());
         if (name.size() != 12)
-            return Error(SqlState::kDataCorrupted, "stored list of dropped indexes is damaged");
+            return Error(SqlState::kDataCorrupted, "stored list of dropped indexes is corrupt");
         dropped.emplace(load_big<std::uint32_t>(name.data() + 8),
                         Timestamp{load_big<std::uint64_t>(name.data())});
     }

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// Modes held are sets of bits; bit n is mode n.
+/// A set of lock modes; bit n stands for mode n.
 using LockMask = std::uint16_t;
 
 constexpr LockMask lock_bit(std::uint8_t mode) {
@@ -19,7 +19,7 @@ constexpr LockMask lock_bits(Mode... mode) {
     return static_cast<LockMask>((lock_bit(static_cast<std::uint8_t>(mode)) | ... | 0));
 }
 
-/// By mode: the modes of others it has to wait for (PostgreSQL manual, tables 13.2 and 13.3).
+/// For each requested mode, the modes that conflict with it (PostgreSQL manual, tables 13.2 and 13.3).
 inline constexpr std::array<LockMask, 9> kRelationConflicts = {
     0,
     lock_bits(8),
@@ -39,9 +39,9 @@ constexpr LockMask lock_conflicts(LockClass lock_class, std::uint8_t mode) {
     return lock_class == LockClass::kRow ? kRowConflicts[mode] : kRelationConflicts[mode];
 }
 
-/// Modes 1 to 3 conflict with none of each other: on relations they take the fast path.
+/// Modes 1 to 3 do not conflict with each other, so relation locks in these modes can use the fast path.
 inline constexpr LockMask kWeakModes = lock_bits(1, 2, 3);
-/// Modes that conflict with a weak one.
+/// The modes that conflict with at least one of kWeakModes.
 inline constexpr LockMask kStrongModes = lock_bits(5, 6, 7, 8);
 
 }  // namespace aerolith

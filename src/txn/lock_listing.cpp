@@ -1,4 +1,4 @@
-// What a lock table holds, as the system views tell it.
+// Lists the contents of a lock table for the system views.
 #include <algorithm>
 
 #include "txn/deadlock.h"

@@ -10,7 +10,7 @@ namespace aerolith {
 /// PostgreSQL's row lock strengths (manual 13.3.2), weakest first.
 enum class RowLockMode : std::uint8_t { kKeyShare = 1, kShare, kNoKeyUpdate, kUpdate };
 
-/// PostgreSQL's table lock modes (manual 13.3.1), numbered as in pg_locks' sources.
+/// PostgreSQL's table lock modes (manual 13.3.1), with the same numbers as in PostgreSQL's source.
 enum class RelationLockMode : std::uint8_t {
     kAccessShare = 1,
     kRowShare,
@@ -22,25 +22,26 @@ enum class RelationLockMode : std::uint8_t {
     kAccessExclusive
 };
 
-/// kOutwait, for relations: until nobody is left who holds a conflicting lock now. Those who come
-/// meanwhile are neither waited for nor held up, and nothing is locked.
+/// How a lock request handles a conflict. kOutwait, for relations, is like PostgreSQL's WaitForLockers(): it waits
+/// until all current holders of conflicting locks have released them, and acquires nothing. Later requests are neither
+/// waited for nor blocked.
 enum class WaitPolicy : std::uint8_t { kBlock, kSkipLocked, kNoWait, kOutwait };
 
-/// kNotAvailable with kOutwait always, otherwise only with kSkipLocked and kNoWait. kWaited:
-/// acquired, but somebody else held it meanwhile.
+/// The result of a lock request. kWaited means that the lock was acquired after waiting for another holder.
+/// kNotAvailable is always returned for kOutwait, and otherwise only for kSkipLocked and kNoWait.
 enum class LockOutcome : std::uint8_t { kAcquired, kWaited, kNotAvailable };
 
 /// How long an advisory lock is held.
 enum class LockDuration : std::uint8_t { kTransaction, kSession };
 
-/// What a lock is on. Rows are named by their key; the rest by two numbers.
+/// The kind of object that a lock protects. Rows are identified by their key, other objects by two numbers.
 enum class LockClass : std::uint8_t { kRow, kRelation, kObject, kAdvisory };
 
 bool row_locks_conflict(RowLockMode a, RowLockMode b);
 bool relation_locks_conflict(RelationLockMode a, RelationLockMode b);
-/// "AccessShareLock"
+/// Returns PostgreSQL's name of the mode, such as "AccessShareLock".
 std::string_view relation_lock_name(RelationLockMode mode);
-/// "ForKeyShare"
+/// Returns the name of the mode, such as "ForKeyShare".
 std::string_view row_lock_name(RowLockMode mode);
 
 }  // namespace aerolith

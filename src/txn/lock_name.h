@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// A lock as one node names it to another, and as it is kept of prepared transactions: never
-/// change.
+/// The serializable form of a lock (tag and mode). It is sent between nodes and stored with prepared transactions, so
+/// the format must not change.
 struct LockName {
     LockClass lock_class = LockClass::kRow;
     std::uint32_t high = 0;
@@ -19,7 +19,7 @@ struct LockName {
         : lock_class(tag.lock_class), high(tag.high), low(tag.low), mode(mode) {}
     bool operator==(const LockName&) const = default;
     LockTag tag() const { return {lock_class, high, low}; }
-    /// Whether the lock table knows such a thing.
+    /// Returns whether the class and the mode are in the range that the lock table supports.
     bool valid() const {
         return lock_class <= LockClass::kAdvisory && mode >= 1 &&
                mode <= (lock_class == LockClass::kRow ? 4 : 8);
@@ -27,10 +27,10 @@ struct LockName {
     void fields(auto& archive) { archive(lock_class, high, low, mode); }
 };
 
-/// Returns the locks that the owner's transaction has in memory, by acquisition, in their order.
-/// REQUIRES: nobody changes its lists meanwhile.
+/// Returns the in-memory locks of the owner's transaction, grouped by acquisition, oldest first.
+/// REQUIRES: the owner's locks are not modified concurrently.
 std::vector<std::vector<LockName>> acquired_locks(const LockOwner& owner);
-/// The same without saying what was acquired together.
+/// Returns the same locks as acquired_locks(), as a flat list.
 std::vector<LockName> held_locks(const LockOwner& owner);
 
 }  // namespace aerolith

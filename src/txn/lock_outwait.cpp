@@ -1,4 +1,4 @@
-// Waits for those who hold a lock without asking for it.
+// Implements WaitPolicy::kOutwait: waiting for the current holders of a lock without acquiring it.
 #include <algorithm>
 
 #include "common/assert.h"
@@ -9,7 +9,7 @@
 namespace aerolith {
 
 Error LockTable::closed_error() {
-    return Error(SqlState::kCannotConnectNow, "another node decides about locks now");
+    return Error(SqlState::kCannotConnectNow, "could not acquire lock because this node is no longer the leader");
 }
 
 Result<LockOutcome> LockTable::outwait(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
@@ -46,7 +46,7 @@ Result<LockOutcome> LockTable::outwait(LockOwner& owner, const LockTag& tag, std
     return LockOutcome::kNotAvailable;
 }
 
-/// Who waits for those from whom the owner has inherited waits for it too.
+/// Makes the kOutwait waiters on `tag` also wait for `owner`, which has inherited the lock from a holder.
 void LockTable::join_outwaited(const LockTag& tag, const LockOwner& owner, LockMask mask) {
     Partition& partition = partition_of(tag);
     std::lock_guard lock(partition.mutex);
@@ -55,7 +55,8 @@ void LockTable::join_outwaited(const LockTag& tag, const LockOwner& owner, LockM
     }
 }
 
-/// `left`: what the owner still holds. REQUIRES: the partition's lock.
+/// Notifies kOutwait waiters of a release. `left` is the set of modes that the owner still holds. REQUIRES: the
+/// partition's mutex is held.
 void LockTable::tell_outwaiters(Partition& partition, const LockTag& tag, const LockOwner& owner,
                                 LockMask left) {
     DEBUG_ASSERT(is_held(partition.mutex));
@@ -68,7 +69,7 @@ void LockTable::tell_outwaiters(Partition& partition, const LockTag& tag, const 
     });
 }
 
-/// REQUIRES: the partition's lock.
+/// Fails all kOutwait waiters because the table is closed. REQUIRES: the partition's mutex is held.
 void LockTable::refuse_outwaiters(Partition& partition) {
     DEBUG_ASSERT(is_held(partition.mutex));
     for (LockOutwaiter* waiter : std::exchange(partition.outwaiters, {})) {

@@ -16,7 +16,7 @@
 
 namespace aerolith {
 
-/// Names a lockable thing. Rows are found by a seeded 64-bit hash of their key.
+/// Identifies a lockable object. A row is identified by a 64-bit hash of its key; see LockManager::row_tag().
 struct LockTag {
     LockClass lock_class = LockClass::kRow;
     std::uint32_t high = 0;  ///< rows: the id of the index
@@ -35,15 +35,14 @@ struct LockName;
 struct LockWaiter;
 struct GatewaySession;
 
-/// See RowClaims, whose lock guards the changes.
+/// The rows that one owner has claimed; see RowClaims, whose mutex guards modifications.
 struct ClaimedRows {
     std::vector<std::uint64_t> in_order;
-    boost::unordered_flat_set<std::uint64_t> rows;  ///< without those the lock table took over
+    boost::unordered_flat_set<std::uint64_t> rows;  ///< excludes claims moved to the lock table
 };
 
-/// The locks of one session's transaction. Lives as long as the session.
-/// Threading: the session's fiber changes it; the lock table's other users look at it under their
-/// locks.
+/// The locks held by one session and its current transaction. Lives as long as the session. Modified by the session's
+/// fiber; other users of the lock table access it under the table's mutexes.
 class LockOwner {
   public:
     explicit LockOwner(std::int32_t process_id) : process_id_(process_id) {}
@@ -51,22 +50,22 @@ class LockOwner {
     LockOwner& operator=(const LockOwner&) = delete;
 
     std::int32_t process_id() const { return process_id_; }
-    /// 0: none assigned.
+    /// Returns the id of the current transaction, or 0 if none has been assigned.
     std::uint32_t transaction_id() const { return transaction_id_.load(std::memory_order_relaxed); }
     void set_transaction_id(std::uint32_t id) {
         transaction_id_.store(id, std::memory_order_relaxed);
     }
     /// Returns the number of acquisitions so far, to be passed to LockManager::release_after().
     std::size_t position() const { return position_; }
-    /// Makes everything that was acquired since `position`, also nothing, count as one acquisition.
+    /// Merges all acquisitions since `position` into one. They count as one acquisition even if there were none.
     /// REQUIRES: no lock has spilled since then.
     void join_since(std::size_t position);
-    /// Returns the approximate memory of its row locks, here and in the lock table.
+    /// Returns the approximate memory that the owner's row locks use, in this object and in the lock table.
     std::size_t row_lock_bytes() const {
         return row_entries_ * kLockBytes + claimed_.in_order.size() * kClaimBytes;
     }
 
-    /// Named in the detail of a deadlock.
+    /// The session's database, shown in the detail of a deadlock error.
     Oid database = kInvalidOid;
     std::chrono::milliseconds lock_timeout{0};
     std::chrono::milliseconds deadlock_timeout{1000};
@@ -83,15 +82,15 @@ class LockOwner {
     static constexpr std::size_t kClaimBytes = 64;
 
     enum class Place : std::uint8_t { kTable, kFastPath, kClaims };
-    /// One acquisition, so that a rollback to a savepoint restores what was held before it.
-    /// A batch of claims is one; its `tag.low` is their number.
+    /// One acquisition, recorded so that a rollback to a savepoint can restore the earlier locks. A batch of row claims
+    /// is one acquisition, whose `tag.low` is the number of claims.
     struct Held {
         LockTag tag;
         std::uint16_t added;  ///< the modes that were not held before
         Place place;
         std::uint64_t position;
     };
-    /// What outlives the transaction, and how often it was asked for.
+    /// A session-level advisory lock and its reference count.
     struct SessionHeld {
         LockTag tag;
         std::uint8_t mode;
@@ -106,7 +105,8 @@ class LockOwner {
         held_.push_back({tag, added, place, position_++});
         row_entries_ += tag.lock_class == LockClass::kRow;
     }
-    /// Removes and returns the last entry, if that was acquired at or after the position.
+    /// Removes and returns the last entry of held_ if it was acquired at or after `position`; otherwise returns
+    /// nullopt.
     std::optional<Held> pop_held(std::uint64_t position) {
         if (held_.empty() || held_.back().position < position) {
             position_ = std::min(position_, position);
@@ -123,19 +123,19 @@ class LockOwner {
     std::atomic<std::uint32_t> transaction_id_{0};
     std::mutex fast_mutex_;
     std::array<FastSlot, 16> fast_;
-    /// Relations of which the lock table holds something for this owner: no fast path for them
-    /// until the end of the transaction, so that every mode is in one place only.
+    /// Relations on which this owner has an entry in the shared lock table. They bypass the fast path until the end of
+    /// the transaction, so that each mode is recorded in one place only.
     std::vector<std::uint64_t> in_table_;
     std::vector<Held> held_;  // by position
     std::uint64_t position_ = 0;
-    std::size_t row_entries_ = 0;  // of held_
+    std::size_t row_entries_ = 0;  // number of row entries in held_
     /// Row locks before this position may be missing from held_; see LockManager::bound_memory().
     std::uint64_t spilled_below_ = 0;
     ClaimedRows claimed_;
     std::vector<SessionHeld> session_held_;
-    /// Where another node may decide about the locks: what it is told.
+    /// In a cluster, the session's state for lock requests to the leader.
     std::shared_ptr<GatewaySession> gateway_;
-    LockWaiter* waiting_ = nullptr;  // changed under the lock of the partition it waits in
+    LockWaiter* waiting_ = nullptr;  // guarded by the mutex of the awaited partition
 };
 
 }  // namespace aerolith

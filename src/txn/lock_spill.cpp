@@ -1,4 +1,5 @@
-// How a lock table moves the row locks of a large transaction to disk, and back when they are wanted.
+// Moves the row locks of a large transaction to disk, and back into the lock table when another request conflicts with
+// them.
 #include "txn/lock_table.h"
 
 namespace aerolith {

@@ -34,7 +34,7 @@ Result<LockOutcome> LockTable::acquire(LockOwner& owner, const LockTag& tag, std
     move_weak_locks_here(tag);
     std::size_t position = owner.position();
     Result<std::optional<LockOutcome>> outcome = acquire_shared(owner, tag, mode, policy, cancel);
-    // The count goes with the acquisition that is remembered, if there is one.
+    // If an acquisition was recorded, its release decrements the counter. Otherwise decrement it now.
     if (owner.position() == position) strong_counter(tag).fetch_sub(1);
     return *TRY(std::move(outcome));
 }
@@ -62,7 +62,7 @@ bool LockTable::acquire_fast(LockOwner& owner, const LockTag& tag, std::uint8_t 
     return true;
 }
 
-/// false: the lock has moved to the table.
+/// Releases a fast-path lock. Returns false if the lock has been moved to the shared table.
 bool LockTable::release_fast(LockOwner& owner, const LockTag& tag, LockMask taken) {
     std::lock_guard lock(owner.fast_mutex_);
     for (LockOwner::FastSlot& slot : owner.fast_) {
@@ -161,7 +161,7 @@ Result<std::optional<LockOutcome>> LockTable::acquire_shared(LockOwner& owner, c
             if (claims_.has(owner, tag)) return Outcome(LockOutcome::kAcquired);
             move_claim_here(partition, tag);
         }
-        // After the claims: a spill changes the epoch before it ends them.
+        // Check this after the claims, because a spill changes the epoch before it removes them.
         if (tag.lock_class == LockClass::kRow && spilled_.epoch() != epoch) return Outcome();
         Entry& entry = partition.entries[tag];
         Grant* own = find_grant(entry, owner);
@@ -183,7 +183,7 @@ Result<std::optional<LockOutcome>> LockTable::acquire_shared(LockOwner& owner, c
         } else {
             if (!entry.queue) entry.queue = std::make_unique<std::vector<LockWaiter*>>();
             auto place = entry.queue->end();
-            if (own) {  // ahead of the first who waits for this very owner
+            if (own) {  // queue ahead of the first waiter that this owner blocks
                 place = std::ranges::find_if(*entry.queue, [&](const LockWaiter* other) {
                     return lock_conflicts(tag.lock_class, other->mode) & own->mask;
                 });
@@ -271,7 +271,7 @@ Result<LockOutcome> LockTable::await(LockWaiter& waiter, CancelToken& cancel) {
             check = Deadline::never();
             AllLocks all = lock_all();
             if (!waiter.granted && !waiter.refused) failure = LockGraph(*this).resolve(owner);
-            if (failure) {  // at once: the others of the cycle must not find it again
+            if (failure) {  // leave now, so that other members of the cycle do not detect it again
                 leave_queue(waiter);
                 return std::move(*failure);
             }
@@ -287,7 +287,7 @@ Result<LockOutcome> LockTable::await(LockWaiter& waiter, CancelToken& cancel) {
     }
 }
 
-/// false: it was granted before it could be taken back.
+/// Withdraws a request. Returns false if it was already granted or rejected.
 bool LockTable::abandon(LockWaiter& waiter) {
     Partition& partition = partition_of(waiter.tag);
     std::lock_guard lock(partition.mutex);
@@ -296,7 +296,7 @@ bool LockTable::abandon(LockWaiter& waiter) {
     return true;
 }
 
-/// REQUIRES: the lock of its partition.
+/// REQUIRES: the mutex of the waiter's partition is held.
 void LockTable::leave_queue(LockWaiter& waiter) {
     DEBUG_ASSERT(is_held(partition_of(waiter.tag).mutex));
     auto& entries = partition_of(waiter.tag).entries;
@@ -307,7 +307,7 @@ void LockTable::leave_queue(LockWaiter& waiter) {
     grant_waiters(found->second);
 }
 
-/// Every waiter that conflicts neither with a holder nor with one who waits before it.
+/// Grants every queued request that conflicts neither with a holder nor with an earlier waiter.
 void LockTable::grant_waiters(Entry& entry) {
     if (!entry.queue) return;
     LockMask waiting_before = 0;

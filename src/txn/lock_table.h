@@ -19,38 +19,42 @@
 
 namespace aerolith {
 
-/// A request in a queue; on the stack of the fiber that waits.
+/// A lock request in a wait queue. Lives on the stack of the waiting fiber.
 struct LockWaiter {
     LockOwner* owner;
     LockTag tag;
     std::uint8_t mode;
     bool granted = false;
-    bool refused = false;     ///< the table is closed
-    bool deadlocked = false;  ///< with another who holds the same thing: no point in waiting
+    bool refused = false;  ///< set if the table was closed during the wait
+    /// Set if this request and another holder of the same object wait for each other. The deadlock check then runs
+    /// immediately.
+    bool deadlocked = false;
     Event event{};
 };
 
-/// A wait for holders to go (WaitPolicy::kOutwait); on the stack of the fiber that waits.
+/// A request that waits for the current holders to release a lock (WaitPolicy::kOutwait). Lives on the stack of the
+/// waiting fiber.
 struct LockOutwaiter {
     LockOwner* owner;
     LockTag tag;
     LockMask conflicts;
-    std::vector<const LockOwner*> holders{};  ///< those that are left
-    bool refused = false;                     ///< the table is closed
+    std::vector<const LockOwner*> holders{};  ///< the holders still awaited
+    bool refused = false;  ///< set if the table was closed during the wait
     Event event{};
 };
 
 /// Row, relation and other locks of a node, with PostgreSQL's modes, queues and deadlock detection.
 /// Thread-safe.
 ///
-/// Rows: a request that conflicts with no holder is granted at once, as in PostgreSQL; the others
-/// queue. Relations: a request also waits behind conflicting ones that wait already. Who holds a
-/// lock on the thing goes ahead of those who do not. Weak relation locks are kept in the owner as
-/// long as nobody holds or wants a strong one: `strong_` counts those by relation, and who raises
-/// it moves the weak ones of all owners here.
+/// A row lock request that conflicts with no holder is granted immediately, as in PostgreSQL; otherwise it is queued. A
+/// relation lock request also queues behind conflicting waiters. An owner that already holds a lock on the object goes
+/// ahead of the waiters that it blocks.
+/// Fast path: weak relation locks are kept in the LockOwner while no strong lock is held or requested. `strong_` counts
+/// strong locks by relation, and a request that increments it moves the weak locks of all owners into the table.
 class LockTable final : public LockManager {
   public:
-    /// `spill` takes the row locks of large transactions, and must outlive the table; nullptr: none spill.
+    /// The row locks of large transactions spill to `spill`, which must outlive the table. If it is nullptr, all locks
+    /// stay in memory.
     explicit LockTable(SpillSpace* spill = nullptr) : spill_(spill) {}
     LockTable(const LockTable&) = delete;
 
@@ -74,13 +78,14 @@ class LockTable final : public LockManager {
     std::vector<Listed> list() override;
     std::vector<std::int32_t> blockers(std::int32_t process_id) override;
 
-    /// The heir has the locks from here on too, whoever holds them: before they give them back.
+    /// Grants `locks` to `heir` without checking for conflicts. Call it before the current holder releases them, to
+    /// hand locks over without a gap.
     void grant_beside(LockOwner& heir, std::span<const LockName> locks);
     /// Gives `heir` all locks of the transaction of `owner`, including those on disk. The caller must then
     /// release the locks of `owner`. REQUIRES: `heir` has no locks.
     void inherit(LockOwner& heir, LockOwner& owner);
 
-    /// Ends every wait, now and later, with 57P03: another node decides from here on.
+    /// Makes all current and future waits fail with 57P03. Called when this node loses the leadership.
     void close();
 
   private:
@@ -90,7 +95,7 @@ class LockTable final : public LockManager {
         LockOwner* owner;
         LockMask mask;
     };
-    /// Nothing else is allocated for one holder.
+    /// The holders and waiters of one object. Needs no heap allocation for a single holder.
     struct Entry {
         boost::container::small_vector<Grant, 1> grants;
         std::unique_ptr<std::vector<LockWaiter*>> queue;
@@ -107,7 +112,8 @@ class LockTable final : public LockManager {
     using AllLocks = std::vector<std::unique_lock<std::mutex>>;
 
     static constexpr std::size_t kPartitions = 32;
-    static constexpr std::size_t kKeptBuckets = 4096;  // of a partition without locks
+    // An empty partition with more buckets is shrunk
+    static constexpr std::size_t kKeptBuckets = 4096;
     static constexpr std::size_t kStrongCounters = 1024;
 
     static std::size_t partition_number(const LockTag& tag) {
@@ -121,14 +127,17 @@ class LockTable final : public LockManager {
     bool acquire_fast(LockOwner& owner, const LockTag& tag, std::uint8_t mode);
     bool release_fast(LockOwner& owner, const LockTag& tag, LockMask taken);
     void move_weak_locks_here(const LockTag& tag);
-    /// What the owner held of it before.
+    /// Adds `mask` to the owner's grant without checking for conflicts. Returns the modes that the owner held before.
     LockMask add_grant(const LockTag& tag, LockOwner& owner, LockMask mask);
-    /// REQUIRES: the partition's lock, as for the next two.
+    /// Like the overload above. REQUIRES: the partition's mutex is held.
     LockMask add_grant(Partition& partition, const LockTag& tag, LockOwner& owner, LockMask mask);
+    /// Removes the modes in `taken` from the owner's grant and wakes waiters. REQUIRES: the partition's mutex is held.
     static void remove_grant(Partition& partition, const LockTag& tag, LockOwner& owner,
                              LockMask taken);
+    /// Converts a claim on `row`, if there is one, into a regular grant. REQUIRES: the partition's mutex is held.
     void move_claim_here(Partition& partition, const LockTag& row);
-    /// Returns nullopt, for a row only, if the spilled locks have changed since `epoch`.
+    /// Acquires a lock in the shared table. Returns nullopt, for row locks only, if the spilled locks have changed
+    /// since `epoch`; the caller then retries.
     Result<std::optional<LockOutcome>> acquire_shared(LockOwner& owner, const LockTag& tag,
                                                       std::uint8_t mode, WaitPolicy policy,
                                                       CancelToken& cancel, std::uint64_t epoch = 0);

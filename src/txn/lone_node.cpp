@@ -30,7 +30,7 @@ Result<std::unique_ptr<LoneNode>> LoneNode::open(MvccStore& store, LogStore& log
                                                  OnNotified notified, CatalogHooks catalog,
                                                  DigestOptions digests) {
     digests.leadership = [self = digests.self] { return Leadership{1, self}; };
-    digests.interval = {};  // there is nobody to compare with
+    digests.interval = {};  // there is no other node to compare digests with
     digests.jury = [] { return DigestJury(); };
     std::unique_ptr<LoneNode> node(new LoneNode(store, log, runtime, spill, std::move(digests)));
     node->replica_.set_digest_hooks(node->digests_.hooks());

@@ -10,16 +10,16 @@
 
 namespace aerolith {
 
-/// A node that is in no cluster decides about everything itself.
+/// The components of a node in single-node mode, where locks, commit order and sequences are all managed locally.
 class LoneNode {
   public:
-    /// `large_commit_bytes`: see CommitPipeline::stage_large_commits().
+    /// Replays the log and starts the components. For `large_commit_bytes`, see CommitPipeline::stage_large_commits().
     static Result<std::unique_ptr<LoneNode>> open(MvccStore& store, LogStore& log, Runtime& runtime,
                                                   std::chrono::microseconds log_poll,
                                                   SpillSpace& spill, std::size_t large_commit_bytes,
                                                   OnNotified notified, CatalogHooks catalog,
                                                   DigestOptions digests);
-    /// Nothing is decided or applied from here on.
+    /// Stops committing and applying log entries.
     void stop();
 
     StoredReplica& replica() { return replica_; }

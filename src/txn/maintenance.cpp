@@ -21,7 +21,7 @@ Status Maintenance::flush_if_due() {
     std::lock_guard lock(flush_mutex_);
     LogStatistics statistics = log_.statistics();
     if (!store_.engine().health().ok())
-        return store_.engine().flush();  // commits are refused until it succeeds
+        return store_.engine().flush();  // commits are rejected until a flush succeeds
     if (!schedule_.is_due(statistics)) return {};
     TRY(store_.engine().flush());
     schedule_.flushed(statistics.appended_bytes);

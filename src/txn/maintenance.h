@@ -13,12 +13,12 @@
 
 namespace aerolith {
 
-/// The node's upkeep: bounds the replay after a crash, recycles the log, advances the horizon and
-/// removes dropped indexes.
+/// Background maintenance of a node: flushes the store to bound log replay after a crash, recycles the log, advances
+/// the garbage collection horizon and removes dropped indexes.
 class Maintenance {
   public:
-    /// By group, up to where its log is needed no more; `appended`: how much the node's log has
-    /// grown since the start.
+    /// Returns, for each Raft group, the index up to which its log can be dropped. `appended` is the number of bytes
+    /// appended to the node's log since startup.
     using Droppable =
         std::function<Result<std::map<std::uint64_t, std::uint64_t>>(std::uint64_t appended)>;
 
@@ -31,10 +31,12 @@ class Maintenance {
           transactions_(transactions),
           schedule_(limits) {}
 
-    /// A round of what is due. Failures wait for the next round: nothing here is needed for
-    /// correctness.
+    /// Runs all maintenance that is due. Failures are ignored and retried by the next call, because correctness does
+    /// not depend on this work.
     void run();
+    /// See NodeStorage::checkpoint().
     Status checkpoint();
+    /// See NodeStorage::vacuum().
     Status vacuum(bool keep_history, std::span<const std::string> prefixes,
                   std::atomic<bool>* cancelled, bool is_full);
 

@@ -11,7 +11,7 @@ MergedCursor::MergedCursor(std::unique_ptr<ScanCursor> base, const WriteSet& own
       visible_before_(visible_before) {}
 
 Status MergedCursor::fetch_own(std::size_t max_rows) {
-    // A run of deletions yields no rows, and each fetch has to seek: fetch more the longer it is.
+    // A run of deletions yields no rows and each fetch has to seek, so the batch size grows with the run.
     constexpr std::size_t kMaxGrowth = 2048;
     fetch_rows_ = std::max(max_rows, std::min(2 * fetch_rows_, kMaxGrowth));
     own_rows_.clear();

@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// Committed rows with the transaction's own writes over them. Writes made while it is open belong
-/// to later commands and stay unseen.
+/// A cursor that overlays the transaction's own writes on the committed rows. Writes made while the cursor is open
+/// belong to later commands and are not visible to it.
 class MergedCursor final : public ScanCursor {
   public:
     MergedCursor(std::unique_ptr<ScanCursor> base, const WriteSet& own, KeySpan span,
@@ -17,7 +17,8 @@ class MergedCursor final : public ScanCursor {
     Status next(KeyValueBatch& batch, std::size_t max_rows) override;
 
   private:
-    /// Copies the next own writes, because a spill may free them while the cursor is open.
+    /// Copies the next batch of the transaction's writes. A copy is needed because a spill may free them while the
+    /// cursor is open.
     Status fetch_own(std::size_t max_rows);
     bool before(std::string_view a, std::string_view b) const {
         return direction_ == Direction::kForward ? a < b : a > b;
@@ -25,7 +26,7 @@ class MergedCursor final : public ScanCursor {
 
     std::unique_ptr<ScanCursor> base_;
     const WriteSet& own_;
-    KeySpan span_;  // of own rows that are not fetched yet
+    KeySpan span_;  // the range of own writes not yet fetched
     Direction direction_;
     CommandId visible_before_;
     KeyValueBatch own_rows_;

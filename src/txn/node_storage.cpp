@@ -35,11 +35,12 @@ std::size_t large_commit_bytes(const NodeStorageOptions& options) {
     return std::min(options.memtable_bytes / 4, options.write_memory_bytes);
 }
 
-/// What groups keep for members that are behind, and what they move up the log only now and then.
+/// The log space allowed for entries that groups retain for lagging members, or copy forward in the log only
+/// occasionally.
 constexpr std::size_t kKeptLogBytes = 192u << 20;
 }  // namespace
 
-/// In the order of their making; they go in the reverse order.
+/// The members are declared in order of construction and destroyed in reverse order.
 struct NodeStorage::Parts {
     explicit Parts(Runtime& runtime) : runtime(runtime) {}
     ~Parts() {
@@ -64,7 +65,7 @@ struct NodeStorage::Parts {
     std::unique_ptr<MvccStore> store;
     std::unique_ptr<Service> segment_builder, row_reader;
     std::unique_ptr<ShardMap> shard_map;
-    // Who decides: one of the two.
+    // Exactly one of these two is set.
     std::unique_ptr<LoneNode> alone;
     std::unique_ptr<ClusterNode> cluster;
     std::unique_ptr<TransactionManager> transactions;
@@ -118,7 +119,7 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
     }
     TRY(store->segments().resume_builds());
     make_transactions(options);
-    // Before anybody reads below what an earlier process has collected.
+    // Do this before any session can read below the horizon that an earlier process has already collected.
     (void)transactions->advance_horizon();
     maintenance = std::make_unique<Maintenance>(
         *store, *log, replica(), [this](std::uint64_t appended) { return droppable(appended); },
@@ -204,7 +205,7 @@ Status NodeStorage::Parts::start_segments(const NodeStorageOptions& options) {
         4 * options.segment_bytes, std::filesystem::space(files, unknown).available / 10));
     if (options.report)
         segments.report = [report = options.report](const Error& failure) {
-            report(Severity::kWarning, failure.message() + "; it is built anew from the rows");
+            report(Severity::kWarning, failure.message() + "; the column segment will be rebuilt from the rows");
         };
     if (options.tiny_segments) {
         segments.sizes.rows = 100;
@@ -219,7 +220,7 @@ Status NodeStorage::Parts::start_segments(const NodeStorageOptions& options) {
     return {};
 }
 
-/// It is not written down before it says something.
+/// The shard map is not stored until it differs from the initial one.
 Status NodeStorage::Parts::load_shard_map() {
     std::string value;
     const bool written = TRY(store->get_state(state_names::kShardMap, value));
@@ -247,7 +248,7 @@ Result<std::unique_ptr<NodeStorage>> NodeStorage::open(const std::string& direct
         options.report(
             Severity::kWarning,
             fmt::format(
-                "this node takes its rows from another one; remove {}.damaged when it is back",
+                "this node's store was corrupt and will be restored from another node; remove {}.damaged once the node has recovered",
                 store));
     std::unique_ptr<OrderedStore> engine = TRY(open_rocks_store(
         store, {options.memtable_bytes, options.write_buffer_bytes, options.block_cache_bytes}));
@@ -304,7 +305,7 @@ Status NodeStorage::await_leader(const std::function<bool()>& keep_waiting) {
     if (!parts_->cluster) return {};
     while (parts_->cluster->replica().leadership().leader == 0) {
         if (!keep_waiting())
-            return Error(SqlState::kCannotConnectNow, "stopped while waiting for the cluster");
+            return Error(SqlState::kCannotConnectNow, "the server was stopped while waiting for a cluster leader");
         std::this_thread::sleep_for(std::chrono::milliseconds(20));
     }
     CancelToken never;

@@ -30,17 +30,18 @@ struct NodeStorageOptions {
     std::size_t log_segment_bytes = 16u << 20;
     std::size_t memtable_bytes = 32u << 20;
     std::size_t write_buffer_bytes = 128u << 20;
-    /// 0: a quarter of the machine's memory.
+    /// The size of the block cache; 0 selects a quarter of the machine's memory.
     std::size_t block_cache_bytes = 0;
     /// The memory that one transaction may use for its writes before they spill to disk.
     std::size_t write_memory_bytes = 256u << 20;
-    /// Memory of all column segments; 0: there are none.
+    /// The memory limit for all column segments; 0 disables column segments.
     std::size_t segment_bytes = 0;
-    /// Of the files of those beyond; nothing: four times as much, at most a tenth of what is free.
+    /// The disk space for column segments that do not fit in memory. nullopt selects four times segment_bytes, but at
+    /// most a tenth of the free space.
     std::optional<std::size_t> segment_disk_bytes;
-    /// Of a hundred rows each, which every scan builds: for tests.
+    /// For tests: use segments of 100 rows, and build them on every scan.
     bool tiny_segments = false;
-    /// Flush, and with it bound the replay after a crash, when the log has grown by this much.
+    /// The store is flushed whenever the log has grown by this much, which bounds log replay after a crash.
     std::size_t flush_after_log_bytes = 16u << 20;
     std::chrono::microseconds log_poll{50};
     std::chrono::milliseconds history_retention{10 * 60 * 1000};
@@ -48,47 +49,47 @@ struct NodeStorageOptions {
     /// How often the node looks for disk space to reclaim.
     std::chrono::milliseconds reclaim_every{5000};
 
-    /// How often all nodes take digests of their rows, and a node looks whether it still has what
-    /// it had (cluster/digests); 0: when somebody asks for it.
+    /// How often all nodes compute digests of their rows (cluster/digests); 0 means only on request.
     std::chrono::milliseconds digest_interval{0};
+    /// How often this node scrubs its rows, that is, verifies them against an earlier digest; 0 means only on request.
     std::chrono::milliseconds scrub_interval{0};
 
-    /// What CommitOptions::notifications says, of every node's commits, as this node applies them.
+    /// Receives CommitOptions::notifications of the commits of all nodes, as this node applies them.
     OnNotified notified;
     CatalogHooks catalog;
 
-    /// What an operator wants to know: of the network between nodes, of damaged data.
+    /// Writes a message to the server log, for example about the peer network or corrupt data.
     std::function<void(Severity, const std::string&)> report;
 
-    // --- Of a node in a cluster
-    /// The process is to begin anew, and why. May be called again before it does.
+    // --- Cluster mode only
+    /// Requests a restart of the server process, with the reason. May be called again before the restart happens.
     std::function<void(const std::string& why)> restart = [](const std::string&) {};
-    /// From which on a shard is split; 0: never.
+    /// The size at which a shard is split; 0 disables splitting by size.
     std::uint64_t shard_bytes = 0;
-    /// The same, in writes per second.
+    /// The rate in writes per second at which a shard is split; 0 disables splitting by load.
     std::uint64_t shard_writes = 0;
-    /// See PartSizes::record; nothing: its default.
+    /// Overrides PartSizes::record; nullopt keeps the default.
     std::optional<std::size_t> commit_record_bytes;
-    /// Answers what other nodes ask about this one's sessions; outlives the node.
+    /// Handles requests from other nodes about this node's sessions. Must outlive the node.
     PeerHandler* sessions = nullptr;
-    /// Runs parts of other nodes' plans; outlives the node.
+    /// Executes query plan fragments for other nodes. Must outlive the node.
     PeerHandler* fragments = nullptr;
-    /// Before everything the node has is replaced by another node's state: nobody may read when it
-    /// returns.
+    /// Called before this node's data is replaced by a snapshot from another node. It must not return until all readers
+    /// have stopped.
     std::function<void()> before_install;
 };
 
-/// What a node stores, opened and wired: the data directory with its lock and format version, the
-/// ordered store, the log, recovery, the commit path, transactions, sequences, and the upkeep in
-/// the background. Destroying it closes cleanly: what is in the log is applied and flushed.
+/// Opens and owns the storage stack of a node: the locked data directory, the ordered store, the log, recovery, the
+/// commit path, transactions, sequences and background maintenance. The destructor shuts down cleanly: it applies the
+/// remaining log entries and flushes the store.
 class NodeStorage {
   public:
-    /// Creates the directory on first start. Errors name what is wrong: another server runs in it,
-    /// it is not ours, it was written by a newer version, the disk is full.
+    /// Opens the data directory, creating it on first start. Fails if another server is using it, it is not an
+    /// AerolithDB data directory, it was written by a newer version, or the disk is full.
     static Result<std::unique_ptr<NodeStorage>> open(const std::string& directory,
                                                      const NodeStorageOptions& options = {},
                                                      Runtime& runtime = system_runtime());
-    /// Over an ordered store of the caller's (the simulator's in-memory one).
+    /// Like open(), but uses the given ordered store, such as the simulator's in-memory store.
     static Result<std::unique_ptr<NodeStorage>> open_over(std::unique_ptr<OrderedStore> store,
                                                           const std::string& directory,
                                                           const NodeStorageOptions& options,
@@ -100,28 +101,30 @@ class NodeStorage {
     MvccStore& store();
     ShardMap& shard_map();
     DiskSpaceGuard& disk_space();
-    /// Has all nodes sign digests of their rows, and waits for a quorum; where in the log.
+    /// Makes all nodes compute and sign digests of their rows, and waits for a quorum. Returns the log index at which
+    /// the digests were taken.
     Result<std::uint64_t> take_digests(CancelToken& cancel);
-    /// Looks whether this node still has the rows that it had; how many it has. XX001: it has not.
+    /// Scrubs this node's rows and returns the number of rows checked. Fails with XX001 if they are corrupt, and with
+    /// 57014 if the scrub is cancelled.
     Result<std::uint64_t> run_scrub(CancelToken& cancel);
-    /// Whether one ran.
+    /// Cancels the running scrub. Returns whether one was running.
     bool cancel_scrub();
     DigestService& digests();
     Scrub& scrub();
-    /// nullptr when the node is on its own (see NodeIdentity).
+    /// Returns the cluster components, or nullptr in single-node mode (see NodeIdentity).
     ClusterNode* cluster();
-    /// Until the node knows who leads and has applied what the leader had. Blocks its thread.
-    /// 57P03 when `keep_waiting` says no more.
+    /// Blocks the calling thread until this node knows the leader and has caught up with it. Returns 57P03 if
+    /// `keep_waiting` returns false before a leader is known. Returns immediately in single-node mode.
     Status await_leader(const std::function<bool()>& keep_waiting);
 
-    /// Removes the versions that no snapshot needs of the keys with the prefixes (none: of all keys).
-    /// `keep_history` spares history_retention. `is_full` compacts all these keys, and not only the ranges
-    /// with much garbage. Setting `cancelled` ends it early. Blocks its thread.
+    /// Removes row versions that no snapshot needs, for keys with one of the `prefixes` (all keys if empty).
+    /// `keep_history` keeps the versions within history_retention. `is_full` compacts all these keys, instead of only
+    /// the ranges with much garbage. Setting `*cancelled` stops it early. Blocks the calling thread.
     Status vacuum(bool keep_history = false, std::span<const std::string> prefixes = {},
                   std::atomic<bool>* cancelled = nullptr, bool is_full = true);
-    /// CHECKPOINT: flushes the store and drops the log it no longer needs.
+    /// Implements CHECKPOINT: flushes the store and drops the log segments that are no longer needed.
     Status checkpoint();
-    /// Whether the directory was new at open().
+    /// Returns whether open() initialized a new data directory.
     bool was_created() const;
 
     struct Statistics {
@@ -133,11 +136,11 @@ class NodeStorage {
         std::uint64_t block_cache_bytes = 0;
         std::uint64_t table_file_bytes = 0;
         std::uint64_t tombstones_read = 0;   ///< see DeletedRanges
-        std::uint64_t spill_file_bytes = 0;  ///< of running transactions
-        std::uint64_t replayed_entries = 0;  ///< at the last start
+        std::uint64_t spill_file_bytes = 0;  ///< used by running transactions
+        std::uint64_t replayed_entries = 0;  ///< log entries replayed at the last start
     };
     Statistics statistics();
-    /// Of the newest versions of the rows between two keys, committed ones; an estimate.
+    /// Returns the estimated size of the newest committed versions of the rows in `span`.
     std::uint64_t approximate_bytes(const KeySpan& span);
 
   private:

@@ -1,4 +1,4 @@
-// Whether a node has the rows that it should have.
+// Integrity checks of a node's rows: digests and scrubs.
 #include "cluster/digests/scrub.h"
 #include "txn/node_storage.h"
 

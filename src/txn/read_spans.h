@@ -9,8 +9,8 @@
 
 namespace aerolith {
 
-/// What a serializable transaction has read. Past a cap, spans of one index merge into one that
-/// covers them all. Thread-safe: parallel readers of one transaction add to it.
+/// The read set of a serializable transaction, as key ranges. When there are more than kMaxSpans, the ranges of each
+/// index are merged into one that covers them all. Adding is thread-safe, for the parallel readers of one transaction.
 class ReadSpans {
   public:
     static constexpr std::size_t kMaxSpans = 4096;
@@ -18,12 +18,12 @@ class ReadSpans {
     void add_key(std::string_view key);
     void add(std::string_view start, std::string_view end);
     void add_all(const ReadSpans& other);
-    /// Sorts and merges; before the first touches().
+    /// Sorts the ranges and merges overlapping ones. Must be called before touches().
     void settle();
     bool touches(std::string_view key) const { return touches(key, key); }
-    /// Whether a key from `first` to `last` was read, or may have been.
+    /// Returns whether a key in [first, last] may have been read. False positives are possible.
     bool touches(std::string_view first, std::string_view last) const;
-    /// REQUIRES: nobody adds any more.
+    /// Returns the ranges. REQUIRES: no concurrent call adds ranges.
     const std::vector<KeySpan>& spans() const { return spans_; }
 
   private:
@@ -33,7 +33,7 @@ class ReadSpans {
     std::vector<KeySpan> spans_;
 };
 
-/// Passes rows through and notes what was read so far.
+/// A cursor that forwards the rows of `base` and adds the key range scanned so far to a read set.
 class TrackingCursor final : public ScanCursor {
   public:
     TrackingCursor(std::unique_ptr<ScanCursor> base, ReadSpans& spans, KeySpan span,

@@ -12,36 +12,39 @@
 
 namespace aerolith {
 
-/// 40001, of transactions that have no serial order.
+/// Returns PostgreSQL's 40001 error for read/write dependencies that allow no serial order.
 Error no_serial_order();
 
-/// The transactions that have ended while a serializable one runs, and whether that one may commit.
+/// Records the transactions that ended while a serializable transaction was running, and decides whether that
+/// transaction may commit (serializable snapshot isolation).
 ///
-/// Who has read what another then overwrote comes before that one in any serial order. Every cycle has
-/// two such steps in a row, reader -> pivot -> writer, of which the writer commits first, and before
-/// the reader's snapshot if that only reads (Cahill, Röhm and Fekete 2008; Ports and Grittner 2012). Of
-/// reader and pivot, the one that ends last is refused. Not thread-safe.
+/// A transaction that read a value which another one then overwrote must precede the writer in any serial order (an
+/// rw-antidependency). Every cycle contains two consecutive such edges, reader -> pivot -> writer, where the writer
+/// commits first, and before the reader's snapshot if the reader is read-only (Cahill, Röhm and Fekete 2008; Ports and
+/// Grittner 2012). Of the reader and the pivot, the one that ends last is aborted. Not thread-safe.
 class RecentCommits {
   public:
     struct Ended {
         Timestamp at;
-        std::shared_ptr<const WrittenKeys> writes;  // null: it only read
-        std::shared_ptr<const ReadSpans> reads;     // null: nobody knows
-        /// What it may have seen was committed up to here: `at`, or its snapshot if it only read.
+        std::shared_ptr<const WrittenKeys> writes;  // null for a read-only transaction
+        std::shared_ptr<const ReadSpans> reads;  // null if the read set is unknown
+        /// The newest commit that the transaction can depend on: `at`, or its snapshot if it was read-only.
         Timestamp horizon;
         std::optional<Timestamp> overwritten_at = {};  // see check()
     };
     struct Candidate {
         Timestamp snapshot;
         const ReadSpans& reads;
-        const WrittenKeys* writes;  // null: it only reads
-        /// All readers that count are added here. Else one that writes must find its reads unchanged.
+        const WrittenKeys* writes;  // null for a read-only transaction
+        /// True if the read sets of all relevant transactions are added to this object. If false, a transaction that
+        /// writes may commit only if none of its reads was overwritten.
         bool readers_are_known;
     };
 
-    /// Gives the first commit that has changed what it read.
+    /// Returns 40001 if the candidate must abort. Otherwise returns the timestamp of the first commit that overwrote
+    /// one of its reads, or nullopt if there is none.
     Result<std::optional<Timestamp>> check(const Candidate& candidate) const;
-    /// In the order of `at`.
+    /// Records an ended transaction. REQUIRES: calls are in ascending order of `at`.
     void add(Ended ended) { ended_.push_back(std::move(ended)); }
     std::size_t count_after(Timestamp snapshot) const {
         return static_cast<std::size_t>(ended_.end() - first_after(snapshot));
@@ -49,6 +52,7 @@ class RecentCommits {
     void forget_up_to(Timestamp snapshot) { ended_.erase(ended_.begin(), first_after(snapshot)); }
     void clear() { ended_.clear(); }
 
+    /// Returns a read set that covers the whole key space.
     static std::shared_ptr<const ReadSpans> all_keys();
 
   private:

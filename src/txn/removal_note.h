@@ -4,9 +4,9 @@
 
 namespace aerolith {
 
-/// The file `cluster/removed` of a data directory: another node has said that this one was removed. One
-/// that was down at the time has it from nowhere else. It may be a lie, so it decides only what a node
-/// without a leader tells people, and goes when the node finds one.
+/// The marker file `cluster/removed` in a data directory, written when another node reports that this node was removed
+/// from the cluster. A node that was down during its removal has no other way to learn of it. The report may be false,
+/// so the file only affects the messages shown while the node has no leader, and is deleted when the node finds one.
 class RemovalNote {
   public:
     RemovalNote(Disk& disk, const std::string& data_directory)
@@ -17,7 +17,7 @@ class RemovalNote {
         const Result<bool> found = disk_.exists(path_);
         return found.ok() && *found;
     }
-    /// Where the disk refuses, the node is told again.
+    /// Creates the file. A failure is ignored, because the removal will be reported again.
     void write() const {
         if (!exists()) (void)disk_.replace_file(path_, {});
     }

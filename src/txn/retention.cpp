@@ -26,7 +26,7 @@ Result<RetentionRow> decode_row(std::string_view bytes) {
     FieldReader reader(bytes);
     reader(row);
     if (reader.finish().ok()) return row;
-    return Error(SqlState::kDataCorrupted, "stored retention is damaged");
+    return Error(SqlState::kDataCorrupted, "stored retention setting is corrupt");
 }
 
 std::string key_of(std::initializer_list<std::uint32_t> numbers) {

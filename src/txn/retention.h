@@ -5,33 +5,37 @@
 
 #include "txn/transaction.h"
 
-// Indexes whose old versions are kept longer than those of the others. Rows of the system, which all
-// nodes have. On disk: never change.
+// Retention settings of the indexes that keep old row versions longer than the default. They are stored as system rows,
+// replicated to every node. On-disk format; do not change:
 //
-//   index 7: database (u32 BE) index (u32 BE) -> retention, that before it (i64 ms each), from when
-//                                                on that one had all versions (u64)
+//   index 7: database (u32 BE) index (u32 BE) -> retention (i64 ms), previous retention (i64 ms),
+//                                                Retention::since of the previous retention (u64)
 namespace aerolith {
 
 class MvccStore;
 
 inline constexpr std::uint32_t kRetentionIndex = 7;
 
+/// The retention period of one index.
 struct Retention {
     Oid database = kInvalidOid;
     std::uint32_t index = 0;
     std::chrono::milliseconds length{};
-    Timestamp since;  ///< older versions had gone before it was set
+    /// Versions older than this may have been removed before the retention was set.
+    Timestamp since;
 
-    /// By commits, not by a clock: a node that lags may have yet to hear of a longer one.
+    /// Returns the oldest timestamp that must stay readable. It is computed from the newest commit instead of the
+    /// clock, because a lagging node may not have applied a longer retention yet.
     Timestamp horizon(Timestamp newest_commit) const;
 };
 
-/// From the commit on; zero: as the others. REQUIRES: nobody else sets that of the index meanwhile.
+/// Sets the retention of an index, effective when the transaction commits. A `length` of zero restores the default.
+/// REQUIRES: no other transaction sets the retention of this index concurrently.
 Status set_retention(Transaction& transaction, Oid database, std::uint32_t index,
                      std::chrono::milliseconds length);
 Result<bool> has_retention(Transaction& transaction, Oid database, std::uint32_t index);
 
-/// The newest that the store has.
+/// Returns the latest committed retention settings in the local store.
 Result<std::vector<Retention>> read_retentions(MvccStore& store);
 
 }  // namespace aerolith

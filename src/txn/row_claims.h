@@ -12,27 +12,31 @@
 
 namespace aerolith {
 
-/// Locks for update on rows that bulk loads insert: a hash in a set of the owner each, a sixth of
-/// what an entry of the lock table takes. Nobody waits for a claim: who wants the row moves it to
-/// the table first. Thread-safe; what concerns one row is called under its partition's lock.
+/// Compact FOR UPDATE locks ("claims") on the rows that bulk loads insert. A claim is one hash in a set of its owner,
+/// about a sixth of the size of a lock table entry. Claims have no wait queue: a conflicting request first converts the
+/// claim into a lock table entry. Thread-safe; methods that concern one row must be called with the mutex of that row's
+/// partition held.
 class RowClaims {
   public:
-    /// What a claim stands for in the lock table.
+    /// The lock mode that a claim becomes in the lock table.
     static constexpr LockMask kMask = lock_bit(static_cast<std::uint8_t>(RowLockMode::kUpdate));
 
-    /// Before the owner's first claim; forget() of all its claims ends it.
+    /// Registers the owner before its first claim. forget() unregisters it when it has no claims left.
     void enter(LockOwner& owner);
-    /// Whether there may be claims at all: the cheap question of everyone else.
+    /// Returns whether any owner may have claims. Lock-free, so that ordinary requests can skip the other methods
+    /// cheaply.
     bool any() const { return count_.load(std::memory_order_acquire) != 0; }
 
-    /// Claims the rows that no other owner has claimed, and returns whether these are all. Claims none
-    /// if `may_claim`, which is called while no claim can end, returns false.
+    /// Claims the rows that no other owner has claimed, and returns whether all rows were claimed. Claims none if
+    /// `may_claim` returns false; no claim can be released while it runs.
     bool add(LockOwner& owner, std::span<const LockTag* const> rows,
              const std::function<bool()>& may_claim);
     bool has(const LockOwner& owner, const LockTag& row);
-    /// Takes the claim on a row from its owner, who is told to give it back to the lock table.
+    /// Removes the claim on `row` and returns its owner, or nullptr if there is no claim. The caller moves the lock
+    /// into the lock table; forget() later reports that to the owner.
     LockOwner* take(const LockTag& row);
-    /// Ends the owner's last `count` claims. Returns the positions among these of the claims that were taken.
+    /// Releases the owner's last `count` claims. Returns the positions, among these, of the claims that take() has
+    /// moved to the lock table.
     std::vector<std::size_t> forget(LockOwner& owner, std::size_t count);
 
     struct Listed {

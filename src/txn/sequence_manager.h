@@ -9,18 +9,18 @@
 
 namespace aerolith {
 
-/// Values that one session fetched ahead (CACHE n), and its currval()s. Belongs to the session.
+/// The sequence state of one session: preallocated values (CACHE n) and the results for currval() and lastval().
 class SequenceCache {
   public:
-    /// The last value nextval() gave in this session.
+    /// Implements currval(): returns the sequence's last value in this session, or nullopt if there is none.
     std::optional<std::int64_t> current(Oid sequence) const;
-    /// Notes a value that the session got from SequenceManager::take().
+    /// Records a value that the session got from SequenceManager::take(), for currval() and lastval().
     void set_current(Oid sequence, std::int64_t value) {
         entries_[last_sequence_ = sequence] = {.has_current = true, .current = value};
     }
-    /// DISCARD SEQUENCES.
+    /// Implements DISCARD SEQUENCES.
     void clear() { entries_.clear(); }
-    /// lastval()
+    /// Implements lastval(). Returns nullopt if the session has not yet generated a value.
     std::optional<std::int64_t> last() const;
 
   private:
@@ -36,14 +36,16 @@ class SequenceCache {
     Oid last_sequence_ = kInvalidOid;
 };
 
-/// nextval and its siblings as a session sees them. Thread-safe.
+/// Implements nextval() and setval() on top of a SequenceSource and each session's SequenceCache. Thread-safe.
 class SequenceManager {
   public:
     explicit SequenceManager(SequenceSource& source) : source_(source) {}
 
-    /// `name` words PostgreSQL's errors.
+    /// Returns the next value. Fails with 2200H if the sequence is exhausted. `name` is used in error messages.
     Result<std::int64_t> nextval(SequenceCache& cache, SequenceId id,
                                  const SequenceOptions& options, std::string_view name);
+    /// Sets the sequence's value and discards the session's preallocated values. Fails with 22003 if `value` is out of
+    /// bounds.
     Status setval(SequenceCache& cache, SequenceId id, const SequenceOptions& options,
                   std::int64_t value, bool is_called, std::string_view name);
     /// See SequenceSource::take().
@@ -53,7 +55,7 @@ class SequenceManager {
     Result<SequenceState> state(SequenceId id, const SequenceOptions& options) {
         return source_.state(id, options);
     }
-    /// After DROP SEQUENCE has committed.
+    /// Deletes the sequence's stored state. Call it after DROP SEQUENCE has committed.
     Status forget(SequenceId id) { return source_.forget(id); }
 
   private:

@@ -9,8 +9,8 @@
 
 namespace aerolith {
 
-/// A sequence's values; a restart that must be transactional (TRUNCATE RESTART IDENTITY) takes a
-/// new generation.
+/// Identifies the stored counter of a sequence. A restart that must be transactional (TRUNCATE RESTART IDENTITY)
+/// switches to a new generation.
 struct SequenceId {
     Oid oid = kInvalidOid;
     std::uint64_t generation = 0;
@@ -26,30 +26,30 @@ struct SequenceOptions {
     std::int64_t cache = 1;
 };
 
-/// What SELECT * FROM a_sequence shows.
+/// The row that SELECT * FROM a sequence returns.
 struct SequenceState {
     std::int64_t last_value = 1;
     bool is_called = false;
     std::int64_t log_count = 0;
 };
 
-/// Values for one session: `first` and those after it by the increment.
+/// A range of values allocated to one session: `count` values that start at `first` and step by the increment.
 struct SequenceValues {
     std::int64_t first = 0;
     std::int64_t count = 0;
 };
 
-/// Who gives out the values of sequences: this node, or the one that leads the cluster. Outside
-/// transactions, never rolled back. Thread-safe.
+/// The interface that allocates sequence values, locally in single-node mode or at the leader in a cluster. Changes are
+/// not transactional and are never rolled back. Thread-safe.
 class SequenceSource {
   public:
     virtual ~SequenceSource() = default;
-    /// At most options.cache values, never zero; nothing when the sequence is exhausted.
+    /// Allocates between 1 and options.cache values. Returns nullopt if the sequence is exhausted.
     virtual Result<std::optional<SequenceValues>> take(SequenceId id,
                                                        const SequenceOptions& options) = 0;
     virtual Status set(SequenceId id, std::int64_t value, bool is_called) = 0;
     virtual Result<SequenceState> state(SequenceId id, const SequenceOptions& options) = 0;
-    /// After DROP SEQUENCE has committed.
+    /// Deletes the sequence's stored state. Call it after DROP SEQUENCE has committed.
     virtual Status forget(SequenceId id) = 0;
 };
 

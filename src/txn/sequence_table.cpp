@@ -14,10 +14,10 @@ namespace {
 
 /// PostgreSQL's SEQ_LOG_VALS: values logged ahead of use.
 constexpr std::int64_t kLogAhead = 32;
-/// All who want a value wait while a window is logged: they grow to a share of what has been used.
+/// All callers wait while a window is logged, so the window grows in proportion to the values used.
 constexpr std::int64_t kMostLogAhead = 4096, kUsedPerLogAhead = 32;
 
-/// The value after `state`; nothing when the sequence is exhausted.
+/// Returns the value after `last`, or nullopt if the sequence is exhausted.
 std::optional<std::int64_t> value_after(std::int64_t last, const SequenceOptions& options) {
     std::int64_t next;
     bool overflow = __builtin_add_overflow(last, options.increment, &next);

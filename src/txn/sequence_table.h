@@ -12,8 +12,9 @@ namespace aerolith {
 class MvccStore;
 class Replica;
 
-/// The sequences of the node that decides. Values are logged in windows, so that a crash repeats
-/// none and skips at most one: 32 values, or a 32nd of those given out, up to 4,096.
+/// Allocates sequence values on the leader or a standalone node. Values are logged ahead in windows, so a crash never
+/// repeats a value and skips at most one window. A window is 1/32 of the values allocated so far, at least 32 and at
+/// most 4,096.
 class SequenceTable final : public SequenceSource {
   public:
     SequenceTable(MvccStore& store, Replica& replica) : store_(store), replica_(replica) {}
@@ -29,7 +30,7 @@ class SequenceTable final : public SequenceSource {
         FiberMutex mutex;  // held while a window is logged
         bool loaded = false;
         SequenceState state;
-        std::int64_t used = 0;  // values since it was loaded or set
+        std::int64_t used = 0;  // values allocated since it was loaded or set
     };
 
     std::shared_ptr<Live> find(SequenceId id);

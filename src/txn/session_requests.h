@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// What nodes ask each other about their sessions, in the words of those who know sessions.
+/// Base class for requests between nodes about their sessions. Subclasses define the request and response formats.
 class SessionRequests : public PeerHandler {
   public:
     void received(RaftNode, std::string_view) final {}
@@ -16,9 +16,10 @@ class SessionRequests : public PeerHandler {
     void disconnected(RaftNode) final {}
 
   protected:
-    /// Must be short. Any bytes may come.
+    /// Handles a request from another node. Must return quickly and must tolerate malformed input.
     virtual Result<std::string> answer(std::string_view request) = 0;
 
+    /// Sends a request to node `whom` and returns its response. Times out after about two seconds.
     static Result<std::string> ask(ClusterNode& from, RaftNode whom, std::string request,
                                    CancelToken& cancel) {
         constexpr std::chrono::seconds kAnswer{2};

@@ -11,9 +11,9 @@ namespace aerolith {
 
 class TransactionManager;
 
-/// A session's place in the transaction manager: one per connection, kept for its whole life, so
-/// that beginning a transaction registers nothing. The session destroys it after its last
-/// transaction. A session that needs transactions beside its own has another slot for them.
+/// A session's registration with the transaction manager. Each connection keeps one for its whole life, so that
+/// beginning a transaction needs no registration, and destroys it after its last transaction. A session that runs
+/// additional transactions concurrently needs another slot for them.
 class SessionSlot {
   public:
     ~SessionSlot();
@@ -24,9 +24,9 @@ class SessionSlot {
     CancelToken& cancel() { return cancel_; }
     LockOwner& locks() { return locks_; }
 
-    /// The session's database, for the details of lock errors.
+    /// Sets the session's database, which is shown in the details of lock errors.
     void set_database(Oid database) { locks_.database = database; }
-    /// lock_timeout and deadlock_timeout of the session; 0 is no timeout.
+    /// Sets the session's lock_timeout; 0 disables the timeout.
     void set_lock_timeout(std::chrono::milliseconds timeout) { locks_.lock_timeout = timeout; }
     void set_deadlock_timeout(std::chrono::milliseconds timeout) {
         locks_.deadlock_timeout = timeout;

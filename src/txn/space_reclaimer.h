@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// Runs the garbage collector in the background, so that disk space returns without VACUUM, also on an idle
-/// node. It rests after each round for as long as that took.
+/// Runs the garbage collector in the background, so that disk space is reclaimed without VACUUM, even on an idle node.
+/// After each round it pauses for as long as the round took.
 class SpaceReclaimer {
   public:
     SpaceReclaimer(GarbageCollector& garbage, Runtime& runtime, std::chrono::milliseconds every)

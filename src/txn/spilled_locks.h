@@ -9,15 +9,15 @@
 
 namespace aerolith {
 
-/// The row locks that large transactions have moved from the lock table to disk. Nobody waits for such a
-/// lock: a request that conflicts with one *promotes* it, which puts it back into the lock table until its
-/// owner releases it. Thread-safe; the methods that take an owner first are called by that owner's fiber.
+/// The row locks that large transactions have moved from the lock table to disk. Spilled locks have no wait queue: a
+/// request that conflicts with one *promotes* it, which puts it back into the lock table until its owner releases it.
+/// Thread-safe; methods that modify or list one owner's locks are called by that owner's fiber.
 ///
-/// A request calls conflicts() without any mutex, because that may read a file. Under the mutex of the row's
-/// partition it then compares epoch() with its earlier value, and starts again if the locks have changed.
+/// A request calls conflicts() without holding a mutex, because the call may read a file. It then takes the mutex of
+/// the row's partition, compares epoch() with its earlier value, and retries if the spilled locks have changed.
 class SpilledLocks {
   public:
-    /// Modes of one row that one acquisition has added.
+    /// The modes that one acquisition added on one row.
     struct Lock {
         LockTag tag;
         LockMask mask;
@@ -33,20 +33,22 @@ class SpilledLocks {
 
     /// Writes the locks to disk. The caller then removes them from the lock table.
     Status add(LockOwner& owner, std::vector<Lock> locks, SpillSpace& space, const Pause& pause);
-    /// Ends the owner's locks from the position on. Returns those of them that are in the lock table.
+    /// Releases the owner's locks acquired at or after `position`. Returns the promoted ones, which the caller must
+    /// remove from the lock table.
     std::vector<Lock> release_from(LockOwner& owner, std::uint64_t position);
-    /// Makes `heir` the owner of the locks of `owner`. Returns those of them that are in the lock table.
+    /// Transfers the spilled locks of `owner` to `heir`. Returns the promoted ones, which are also in the lock table.
     std::vector<Lock> transfer(LockOwner& owner, LockOwner& heir);
-    /// Appends all spilled locks of the owner.
+    /// Appends all spilled locks of the owner to `locks`.
     Status list(const LockOwner& owner, std::vector<LockName>& locks);
 
     /// Returns the locks on the row that other owners hold in one of the modes.
     Result<std::vector<Conflict>> conflicts(const LockOwner& requester, const LockTag& row,
                                             LockMask modes);
-    /// Records that the lock is in the lock table. Returns false, and does nothing, if `epoch` is outdated.
-    /// REQUIRES: the mutex of the row's partition is held, as for the next one.
+    /// Records that the lock is now in the lock table. Returns false, and does nothing, if `epoch` is outdated.
+    /// REQUIRES: the mutex of the row's partition is held.
     bool promote(const Conflict& conflict, std::optional<std::uint64_t> epoch);
-    /// Returns the promoted modes, which must stay in the lock table.
+    /// Returns the owner's promoted modes on the row, which must stay in the lock table.
+    /// REQUIRES: the mutex of the row's partition is held.
     LockMask promoted(const LockOwner& owner, const LockTag& row);
 
   private:
@@ -58,12 +60,12 @@ class SpilledLocks {
 
         LockOwner* owner;  // guarded by mutex_
         SpillSet locks;
-        /// By mode, the position of the oldest acquisition. Guarded by mutex_.
+        /// For each promoted row and mode, the position of the oldest acquisition. Guarded by mutex_.
         boost::unordered_flat_map<LockTag, std::array<std::uint64_t, kRowModes>, LockTagHash>
             promoted;
     };
     static LockMask promoted_modes(const std::array<std::uint64_t, kRowModes>& positions);
-    /// Returns null if the owner has none. REQUIRES: mutex_ is held.
+    /// Returns nullptr if the owner has no spilled locks. REQUIRES: mutex_ is held.
     std::shared_ptr<OfOwner> find(const LockOwner& owner) const;
 
     std::mutex mutex_;

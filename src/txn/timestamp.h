@@ -5,16 +5,17 @@
 
 namespace aerolith {
 
-/// Hands out strictly increasing timestamps near the wall clock. Used under the commit lock.
+/// Generates strictly increasing commit timestamps close to the wall clock. Not thread-safe: used under the commit
+/// mutex.
 ///
-/// A restart never goes backwards although nothing is written here: a timestamp becomes known
-/// outside only with an entry in the log that carries it, a commit's own or a TimestampAdvance.
+/// The oracle persists nothing, yet timestamps never go backwards after a restart: a timestamp is exposed only through
+/// a log entry that carries it, either a commit or a TimestampAdvance.
 class TimestampOracle {
   public:
     TimestampOracle(Clock& clock, Timestamp recovered) : clock_(clock), last_(recovered) {}
 
     Timestamp next();
-    /// No later next() is at or below the timestamp.
+    /// Ensures that every later next() returns a value above `timestamp`.
     void advance_to(Timestamp timestamp) {
         if (timestamp > last_) last_ = timestamp;
     }

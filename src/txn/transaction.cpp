@@ -107,7 +107,7 @@ static Error too_old() {
     return Error(SqlState::kSnapshotTooOld,
                  "timestamp is older than the row versions that are kept")
         .hint(
-            "Those of the last ten minutes are kept, and more of a table WITH (retention = ...).");
+            "Row versions are kept for ten minutes by default. To keep them longer, use ALTER TABLE ... SET (retention = ...).");
 }
 
 Status Transaction::protect_past(Timestamp moment, Reach reach) {
@@ -143,7 +143,7 @@ void UnpinSnapshot::operator()(const Snapshot* snapshot) const {
 Result<Snapshot> Transaction::snapshot_as_of(Timestamp timestamp, Reach reach) {
     if (write_set_) {
         return Error(SqlState::kActiveSqlTransaction,
-                     "cannot read in the past in a transaction that has written");
+                     "cannot read at a past timestamp in a transaction that has already written data");
     }
     TRY(protect_past(timestamp, reach));
     snapshot_.timestamp = timestamp;
@@ -211,7 +211,7 @@ SegmentPiece Transaction::first_piece(const Snapshot& snapshot, const SegmentReq
 
 void Transaction::missed_segments(const SegmentRequest& request, const KeySpan& span,
                                   std::size_t rows) {
-    // What it has written itself is about to change the span.
+    // Do not build segments for a span that this transaction is about to change.
     if (!has_written_in(span)) manager_.rows_.missed_segments(request, span, rows);
 }
 
@@ -252,7 +252,7 @@ Result<LatestVersion> Transaction::latest(std::string_view key, RowBuffer& out) 
 
 Result<Snapshot> Transaction::snapshot_with(const LatestVersion& version) {
     const Timestamp moment = std::max(snapshot_.timestamp, version.commit);
-    // A large commit is applied bit by bit.
+    // A large commit is applied in several steps, so wait until it is complete.
     TRY(manager_.commits_.close(moment, session_.cancel_));
     return Snapshot{moment, UINT32_MAX};
 }

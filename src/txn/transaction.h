@@ -24,14 +24,15 @@ using CommandId = std::uint32_t;
 using TransactionId = std::uint32_t;
 using SavepointId = std::uint32_t;
 
-/// What a statement sees: everything committed at `timestamp`, and the transaction's own writes by
+/// The data visible to a statement: everything committed at or before `timestamp`, plus the transaction's own writes by
 /// commands below `visible_before`.
 struct Snapshot {
     Timestamp timestamp;
     CommandId visible_before = 0;
 };
 
-/// What has to be readable at a moment of the past. kRetainedTables: reading another one fails, 72000.
+/// The tables that must be readable at a past timestamp. With kRetainedTables, only tables with a long enough retention
+/// must be; reading any other table then fails with 72000.
 enum class Reach : std::uint8_t { kAllTables, kRetainedTables };
 
 struct TransactionOptions {
@@ -41,26 +42,25 @@ struct TransactionOptions {
 };
 
 struct CommitOptions {
-    /// false: acknowledged before the log is on disk (synchronous_commit = off).
+    /// If false, the commit is acknowledged before the log is on disk (synchronous_commit = off).
     bool synchronous = true;
-    /// Told to every node's sessions (NodeStorageOptions::notified), once and in the order of
-    /// commits.
+    /// Encoded notifications, delivered to every node (NodeStorageOptions::notified) exactly once and in commit order.
     std::string notifications;
-    /// The calling thread has nothing else to do, and may wait for the disk itself.
+    /// True if the calling thread is otherwise idle, so that it may write and sync the log itself.
     bool lends_thread = false;
 };
 
-/// kInsertNew promises that the key has no live row (latest() said so under the row lock, or the
-/// key is fresh): applying then reads nothing.
+/// With kInsertNew the caller guarantees that the key has no live row, because latest() showed that under the row lock
+/// or the key is newly generated. Applying the write then needs no read.
 enum class PutKind : std::uint8_t { kInsertNew, kReplace };
 
-/// The newest version of a key, whoever wrote it and whenever.
+/// The newest version of a key, regardless of any snapshot: either committed or written by this transaction.
 struct LatestVersion {
     enum class Source : std::uint8_t { kNone, kCommitted, kOwn };
     Source source = Source::kNone;
     bool deleted = false;   ///< the newest version is a deletion
-    Timestamp commit;       ///< of a committed version
-    CommandId command = 0;  ///< of an own version
+    Timestamp commit;  ///< set for kCommitted
+    CommandId command = 0;  ///< set for kOwn
     bool exists() const { return source != Source::kNone && !deleted; }
 };
 
@@ -82,10 +82,11 @@ struct UnpinSnapshot {
     Transaction* transaction;
     void operator()(const Snapshot* snapshot) const;
 };
-/// Readable as long as it lives, which is not beyond its transaction.
+/// A pinned snapshot of a past timestamp, readable until it is destroyed. Must not outlive its transaction.
 using PastSnapshot = std::unique_ptr<const Snapshot, UnpinSnapshot>;
 
-/// The class of an object that serializable transactions lock which may write: DEFERRABLE waits for them.
+/// The object class of a lock that every read-write serializable transaction holds, so that DEFERRABLE transactions can
+/// wait for them.
 inline constexpr std::uint32_t kSerializableWriters = 0;
 
 /// One transaction of one session. Used by one fiber at a time; parallel readers may share get()
@@ -99,118 +100,130 @@ class Transaction {
     IsolationLevel isolation() const { return options_.isolation; }
     bool read_only() const { return options_.read_only; }
     const TransactionOptions& options() const { return options_; }
-    /// SET TRANSACTION, before the first statement; the session checks PostgreSQL's rules.
+    /// Implements SET TRANSACTION. Returns 25001 if the isolation level changes after the first snapshot; the session
+    /// enforces PostgreSQL's other rules.
     Status set_options(TransactionOptions options);
     std::int64_t start_wall_micros() const { return start_wall_micros_; }
     SessionSlot& session() { return session_; }
 
     // --- Statements and snapshots
-    /// Every statement starts here: the next command id, and in READ COMMITTED a new snapshot.
-    /// `newest`: what is known to be the newest commit that anybody was told of before the
-    /// statement began, or later; it spares asking the leader of a cluster.
+    /// Starts a statement: advances the command id and returns the statement's snapshot, which in READ COMMITTED is a
+    /// new one. If given, `newest` must be at or above every commit acknowledged before the statement began; it saves a
+    /// round trip to the leader.
     Result<Snapshot> begin_statement(std::optional<Timestamp> newest = std::nullopt);
-    /// The same with a snapshot of what this node has, without asking the leader of a cluster, if
-    /// the node hears from one.
+    /// Like begin_statement(), but takes a possibly stale local snapshot without contacting the leader, provided that
+    /// this node is in touch with a leader.
     Result<Snapshot> begin_recent_statement();
-    /// Makes the writes so far visible to what follows in the same statement (a function's second
-    /// query).
+    /// Makes the writes so far visible to the rest of the statement, such as a function's next query, like PostgreSQL's
+    /// CommandCounterIncrement(). Returns the updated snapshot.
     Snapshot advance_command();
     const Snapshot& snapshot() const { return snapshot_; }
-    /// What all statements from now on see of others; nothing: each will have its own.
+    /// Returns the snapshot timestamp that all further statements will use, or nullopt if the next statement takes a
+    /// new snapshot.
     std::optional<Timestamp> fixed_snapshot() const {
         return snapshot_fixed_ ? std::optional(snapshot_.timestamp) : std::nullopt;
     }
     CommandId command() const { return command_; }
-    /// AS OF SYSTEM TIME for the next statement (READ COMMITTED) or all (otherwise). Below the
-    /// garbage collector's horizon and in the future it is refused. The statement may only read.
+    /// Implements AS OF SYSTEM TIME, for the next statement in READ COMMITTED and otherwise for the whole transaction.
+    /// The statement may only read. Fails with 72000 if `timestamp` is below the garbage collection horizon, 22023 if
+    /// it is in the future, and 25001 if the transaction has written.
     Result<Snapshot> snapshot_as_of(Timestamp timestamp, Reach reach = Reach::kAllTables);
-    /// One of that moment beside the transaction's own, without any of its writes. Refused as above,
-    /// with kRetainedTables.
+    /// Returns an additional snapshot at `timestamp`, which shows none of this transaction's writes. Checks `timestamp`
+    /// as snapshot_as_of() does with kRetainedTables.
     Result<PastSnapshot> look_back(Timestamp timestamp);
-    /// An open cursor keeps its snapshot readable until it is unpinned.
+    /// Protects the snapshot from garbage collection until unpin(). Used by open cursors.
     void pin(const Snapshot& snapshot);
     void unpin(const Snapshot& snapshot);
 
     // --- Reads
-    /// Whether the key has a row in the snapshot; it is then in `out`. `ahead`: see get_ahead().
+    /// Reads the row at `key` in the snapshot into `out`, and returns whether it exists. `ahead` may hold rows
+    /// prefetched by get_ahead().
     Result<bool> get(const Snapshot& snapshot, std::string_view key, RowBuffer& out,
                      const RowsAhead* ahead = nullptr);
-    /// Before many get() of rows that other nodes may have: asks for them together.
+    /// Prefetches into `ahead`, in one batch, those of `keys` that are stored on other nodes, for later calls of get().
     Status get_ahead(const Snapshot& snapshot, std::vector<std::string> keys, RowsAhead& ahead);
+    /// Returns a cursor over the rows of `span` that are visible in the snapshot, including this transaction's writes.
     Result<std::unique_ptr<ScanCursor>> scan(const Snapshot& snapshot, KeySpan span,
                                              Direction direction = Direction::kForward);
-    /// See SegmentStore. What the transaction has written to, and what is at other nodes, has no
-    /// cursor.
+    /// Returns the first piece of `span` for a columnar scan; see SegmentStore. The piece has no cursor if this
+    /// transaction has written to it or if its rows are on other nodes.
     SegmentPiece first_piece(const Snapshot& snapshot, const SegmentRequest& request,
                              const KeySpan& span);
+    /// Reports that `rows` rows of `span` were scanned without column segments, so that segments may be built for it.
     void missed_segments(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
-    /// Spans that make up this one, in order, with about as many bytes of committed rows each.
+    /// Splits `span` into consecutive ranges, in key order, with about the same size of committed rows each.
     Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts);
-    /// The newest version, committed or own; its row is in `out`, or the key it moved to when it is
-    /// a deletion.
+    /// Returns the newest version of `key`, committed or written by this transaction, and copies its row to `out`. For
+    /// a deletion, `out` receives the key to which the row moved, if any.
     Result<LatestVersion> latest(std::string_view key, RowBuffer& out);
-    /// One that shows a version that latest() has found, and all that was written with it.
+    /// Returns a snapshot that includes a version found by latest(), and all other writes of the same commit.
     Result<Snapshot> snapshot_with(const LatestVersion& version);
-    /// The newest commit that this node shows.
+    /// Returns the timestamp of the newest commit that is visible on this node.
     Timestamp visible() const;
-    /// Whether no key from `first` to `last` has a version of any age, committed or own.
+    /// Returns true if no key in [first, last] has any version, either committed or written by this transaction.
     Result<bool> untouched(std::string_view first, std::string_view last);
-    /// Whether another transaction committed a version of the key after the snapshot. A result of
-    /// false stays valid only while the caller holds the row lock.
+    /// Returns whether another transaction committed a version of the key after the snapshot. A result of false stays
+    /// valid only while the caller holds the row lock.
     Result<bool> changed_since(const Snapshot& snapshot, std::string_view key);
-    /// Of a row the snapshot shows: whether those versions all keep its unique keys, so that a
-    /// FOR KEY SHARE lock is as good on the row as the snapshot has it.
+    /// Returns whether all versions committed after the snapshot kept the row's unique keys, so that a FOR KEY SHARE
+    /// lock is also valid for the snapshot's version. REQUIRES: the row is visible in the snapshot.
     Result<bool> keys_kept_since(const Snapshot& snapshot, std::string_view key);
 
-    /// In SERIALIZABLE: what is read between the two is left unchecked at commit when locks guard
-    /// what was found.
+    /// Starts a group of reads whose results the caller may protect with locks. Only has an effect in SERIALIZABLE.
     void begin_guarded_reads();
+    /// Ends the group. If `guarded` is true, locks protect the results, and the reads are not validated at commit.
     void end_guarded_reads(bool guarded);
 
-    /// In SERIALIZABLE, after a statement: 40001 now, if it is known that the commit will fail. Else
-    /// whether what was read is known to have changed.
+    /// Checks a SERIALIZABLE transaction after a statement. Returns 40001 if the commit is already certain to fail;
+    /// otherwise returns whether the transaction's reads are known to have been overwritten.
     Result<bool> foresee_commit();
 
-    // --- Writes: buffered until commit, on disk if they are many. REQUIRES: the row's lock is held. A row replaced under a
-    // weaker one than FOR UPDATE keeps its unique keys.
+    // --- Writes. They are buffered until commit, and spill to disk if they are large. REQUIRES: the row's lock is
+    // held, and a row replaced under a lock weaker than FOR UPDATE keeps its unique keys.
+    /// Inserts or replaces a row. Fails with 25006 in a read-only transaction, and with 54000 if the row is too big.
     Status put(std::string_view key, std::string_view row, PutKind kind);
-    /// As put() with kInsertNew for each. The first who reads or writes in the span pays for those, and
-    /// cannot be cancelled meanwhile. REQUIRES: they lie in the span, which has an end and is new:
-    /// nobody else knows it, and !has_written_in() it.
+    /// Inserts all `rows`, like put() with kInsertNew. They are copied into the write buffer only at the first read or
+    /// write in `span`, which cannot be cancelled during the copy.
+    /// REQUIRES: all rows are within `span`; `span` has an end; no other transaction can see it; and
+    /// !has_written_in(span).
     Status put_run(KeySpan span, std::unique_ptr<SortedRun> rows);
-    /// `moved_to`: the key under which the row lives on, for those who wait for this one.
+    /// Deletes a row. If an update changed the row's key, `moved_to` is the new key, so that transactions waiting for
+    /// the row can follow it.
     Status erase(std::string_view key, std::string_view moved_to = {});
-    /// All rows of the index go away some time after commit, when no snapshot can see them any
-    /// more.
+    /// Schedules the removal of all rows of the index. They are removed after the commit, once no snapshot can see
+    /// them.
     void drop_index_on_commit(std::uint32_t index_id);
-    /// Returns the approximate size of the writes so far, and the part of that which is in memory.
+    /// Returns the approximate size of the writes so far, in memory and on disk.
     std::size_t write_bytes() const;
+    /// Returns the part of write_bytes() that is in memory.
     std::size_t write_memory_bytes() const;
-    /// Returns where other large state of the transaction may spill, or nullptr if nothing may.
+    /// Returns the temporary disk space for other large state of the transaction, or nullptr if spilling is disabled.
     SpillSpace* spill_space() const;
     bool has_writes() const { return write_set_ != nullptr; }
     /// Returns false only if no key of the span has been written.
     bool has_written_in(const KeySpan& span) const;
     bool changes_catalog() const;
-    /// Those of the catalog that it has written, undone ones included.
+    /// Returns the catalog keys that this transaction has written, including writes that were rolled back.
     std::vector<std::string> catalog_keys() const;
 
-    // --- Locks, held to the end or to the rollback of the savepoint they were taken in
+    // --- Locks. They are held until the transaction ends or rolls back to an earlier savepoint.
     Result<LockOutcome> lock_row(std::string_view key, RowLockMode mode,
                                  WaitPolicy policy = WaitPolicy::kBlock);
     struct RowToLock {
         std::string_view key;
         RowLockMode mode;
     };
-    /// See LockManager, for rows that lock_row() is about to be called for.
+    /// See LockManager::is_remote().
     bool locks_are_remote() const;
+    /// Locks a batch of rows before lock_row() is called for each; see LockManager::lock_ahead(). Returns the number of
+    /// rows locked.
     std::size_t lock_ahead(std::span<const RowToLock> rows);
     /// See LockManager::held().
     Result<std::vector<LockName>> held_locks();
     /// Returns whether the row is locked in any mode. May be false for old locks of a large transaction.
     bool has_locked(std::string_view key) const;
-    /// Locks for update, of many keys to insert, those that nobody holds; false: some are left to
-    /// lock_row().
+    /// Takes FOR UPDATE locks on a batch of keys to be inserted, without waiting. Returns false if some keys were not
+    /// locked; the caller must then use lock_row().
     bool claim_rows(std::span<const std::string_view> keys);
     Result<LockOutcome> lock_relation(Oid relation, RelationLockMode mode,
                                       WaitPolicy policy = WaitPolicy::kBlock);
@@ -218,19 +231,21 @@ class Transaction {
         Oid relation;
         RelationLockMode mode;
     };
-    /// In their order, each waited for. For a begin_statement() that follows at once: see there.
+    /// Locks the relations in order, blocking on each. The result may be passed as `newest` to a begin_statement() that
+    /// follows immediately.
     Result<std::optional<Timestamp>> lock_relations(std::span<const RelationToLock> relations);
-    /// Any other lockable thing: LockClass::kObject with two numbers of the caller's choice.
+    /// Locks any other object, identified by two numbers of the caller's choice. REQUIRES: `lock_class` is
+    /// LockClass::kObject.
     Result<LockOutcome> lock_object(LockClass lock_class, std::uint32_t high, std::uint64_t low,
                                     RelationLockMode mode, WaitPolicy policy = WaitPolicy::kBlock);
 
     // --- Savepoints
     SavepointId savepoint();
-    /// Undoes everything after it; the savepoint itself stays.
+    /// Undoes all writes and releases all locks since the savepoint. The savepoint itself remains.
     void rollback_to(SavepointId savepoint);
-    /// Forgets it; its effects belong to the level outside.
+    /// Releases the savepoint and all later ones. Their changes become part of the enclosing level.
     void release(SavepointId savepoint);
-    /// The implicit layer of a statement that may fail.
+    /// Creates the implicit savepoint of a statement that may fail. End it with undo_statement() or keep_statement().
     SavepointId mark_statement() { return savepoint(); }
     void undo_statement(SavepointId mark) {
         rollback_to(mark);
@@ -239,27 +254,29 @@ class Transaction {
     void keep_statement(SavepointId mark) { release(mark); }
 
     // --- End
-    /// Everything durable, applied and visible when it returns ok. After an error the transaction
-    /// is rolled back.
+    /// Commits. On success the writes are applied and visible, and durable unless `options.synchronous` is false. The
+    /// transaction also ends on an error: it is rolled back, unless the error means that the outcome is unknown (see
+    /// CommitManager::commit()).
     Status commit(const CommitOptions& options = {});
     void rollback();
 
     // --- Two-phase commit (prepared/two_phase_commit.cpp)
-    /// Instead of commit(): what was written is kept, and all locks, until another transaction ends
-    /// it, over restarts and changes of the leader. 42710: the id is taken. After an error the
-    /// transaction is rolled back.
+    /// Implements PREPARE TRANSACTION, in place of commit(). The writes and all locks are kept, across restarts and
+    /// failovers, until another transaction calls end_prepared(). Fails with 42710 if the id is in use. After an error
+    /// the transaction is rolled back.
     Status prepare(PreparedTransaction prepared, const CommitOptions& options = {});
-    /// For this transaction to end, which nobody else can meanwhile; nothing: there is none. 55000:
-    /// somebody else is about to.
+    /// Finds a prepared transaction and locks it, so that only this transaction can end it. Returns nullopt if there is
+    /// none with that id. Fails with 55000 if another transaction is ending it.
     Result<std::optional<PreparedTransaction>> find_prepared(std::string_view id);
-    /// It ends with this transaction's commit, and has happened then or not.
+    /// Commits (if `commits`) or rolls back a prepared transaction, atomically with the commit of this transaction.
     Status end_prepared(const PreparedTransaction& prepared, bool commits);
 
     bool active() const { return active_; }
-    /// Where in a cluster's log what it wrote is, once committed; 0: nowhere, or unknown.
+    /// Returns the index of the commit in the cluster's log, or 0 if the transaction logged nothing or the index is
+    /// unknown.
     std::uint64_t log_index() const { return log_index_; }
 
-    /// Assigned on first use, as pg_current_xact_id() does.
+    /// Returns the transaction id, assigning one on first use as pg_current_xact_id() does.
     TransactionId transaction_id();
     std::optional<TransactionId> transaction_id_if_assigned() const;
 
@@ -273,7 +290,7 @@ class Transaction {
         std::size_t lock_position;
         std::size_t dropped_indexes;
         std::size_t basis_position;
-        bool read_only;  // what is set after a savepoint lasts as long as that does
+        bool read_only;  // restored when the savepoint ends
     };
 
     Status take_snapshot(bool recent, std::optional<Timestamp> newest);
@@ -289,13 +306,13 @@ class Transaction {
     /// Adds the newest version of a row that was just locked to basis_.
     Status note_locked_row(std::string_view key);
     bool publish_oldest_snapshot();
-    /// Keeps the versions of the moment, and of the snapshots that are in use.
+    /// Protects the versions visible at `moment`, and at the snapshots in use, from garbage collection.
     Status protect_past(Timestamp moment, Reach reach);
     Status check_kept(const Snapshot& snapshot, std::string_view key) const;
     void finish();
     bool is_deferrable() const { return options_.read_only && options_.deferrable; }
     Status commit_reads();
-    /// Returns the writes as a WriteTransaction: those of the catalog, or all.
+    /// Returns the writes encoded as a WriteTransaction: all of them if `with_rows`, otherwise only the catalog writes.
     Result<std::string> effects(bool with_rows);
     Status propose_writes(const CommitOptions& options);
     Result<std::string> effects_to_prepare(PreparedHold& hold);
@@ -312,13 +329,13 @@ class Transaction {
     bool active_ = true;
     bool has_snapshot_ = false;
     bool snapshot_fixed_ = false;
-    bool reads_retained_ = false;  // at a moment that not all tables have any more
+    bool reads_retained_ = false;  // reads at a timestamp below the default horizon
     std::optional<Timestamp> serializable_since_;
     std::int64_t start_wall_micros_ = 0;
     WriteMemory::Share memory_;
     std::unique_ptr<WriteSet> write_set_;
     std::unique_ptr<ReadSpans> read_spans_;
-    std::unique_ptr<ReadSpans> reads_before_;  // those that may turn out to be guarded
+    std::unique_ptr<ReadSpans> reads_before_;  // read set saved by begin_guarded_reads()
     std::unique_ptr<CommitBasis> basis_;       // in byzantine mode only
     std::vector<SavepointMark> savepoints_;
     SavepointId next_savepoint_ = 1;

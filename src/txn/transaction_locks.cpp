@@ -97,7 +97,8 @@ Result<LockOutcome> Transaction::lock_relation(Oid relation, RelationLockMode mo
     if (basis_ && outcome != LockOutcome::kNotAvailable)
         basis_->note_table(relation, mode, visible());
     if (basis_ && policy == WaitPolicy::kOutwait) {
-        // Only the leader says that the holders have ended. Those that have not must never commit.
+        // Only the leader's reply shows that the holders have ended. The barrier ensures that any remaining holder can
+        // never commit.
         TRY(commit_barrier(basis_->barrier(relation, mode, began), manager_.locks_,
                            manager_.commits_, session_));
         basis_->pass_barrier(relation, began);

@@ -15,7 +15,7 @@ namespace aerolith {
 
 namespace {
 
-// A process id says in its high bits which node it is of.
+// The high bits of a process id identify its node.
 constexpr std::uint32_t kProcessBits = 22;
 constexpr std::uint32_t kProcessNodes = 512;
 
@@ -80,8 +80,8 @@ Status TransactionManager::catch_up(CancelToken& cancel) {
     return {};
 }
 
-// The slot is written before the horizon is read, the horizon before the slots: one of the two sees
-// the other.
+// This writes the slot and then reads the horizon; advance_horizon() writes the horizon and then reads the slots. So at
+// least one of them sees the other's write.
 bool TransactionManager::protect(SessionSlot& slot, Timestamp oldest, Timestamp snapshot) {
     slot.oldest_snapshot_.store(oldest.value);
     return horizon_.load() <= snapshot.value;
@@ -99,7 +99,7 @@ bool TransactionManager::protect_past(SessionSlot& slot, Timestamp oldest, Times
 
 Timestamp TransactionManager::advance_horizon(bool keep_history) {
     std::lock_guard lock(sessions_mutex_);
-    // In this order: while another node's state is taken over, nothing is visible.
+    // The order matters: while a snapshot from another node is being installed, nothing is visible.
     const std::uint64_t replacements = store_.replacements();
     const Timestamp newest = visible(), old = horizon();
     const Result<std::vector<Retention>> retentions = read_retentions(store_);
@@ -127,7 +127,7 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
         hold_back(retention.index, own);
         for (const std::uint32_t index : kCatalogIndexIds) hold_back(index, own);
     }
-    // Who reads further back than the others can goes on when the retention is taken away.
+    // A reader below the default horizon must be able to continue after the retention has been removed.
     for (const std::uint32_t index : std::exchange(held_back_, {}))
         if (candidate < old) hold_back(index, candidate);
     for (const auto& [index, held] : earlier) held_back_.push_back(index);

@@ -23,20 +23,21 @@ class MvccStore;
 struct TransactionManagerOptions {
     /// Old versions stay readable (AS OF SYSTEM TIME) at least this long.
     std::chrono::milliseconds history_retention{10 * 60 * 1000};
-    /// Takes the writes that exceed its memory limit; nullptr: they all stay in memory. Outlives the manager.
+    /// Temporary disk space for writes that exceed its memory limit. If nullptr, all writes stay in memory. Must
+    /// outlive the manager.
     SpillSpace* spill = nullptr;
-    /// Of this node in a cluster, so that ids differ between nodes; 0: on its own.
+    /// This node's id, which makes process and transaction ids differ between nodes; 0 in single-node mode.
     std::uint64_t node = 0;
-    /// Where rows are that this node does not have; nullptr: it has all, for good. Outlives the
+    /// Locates rows that are stored on other nodes. If nullptr, this node always has all rows. Must outlive the
     /// manager.
     const RowSources* rows = nullptr;
-    /// What others still need of this node's versions.
+    /// Returns the oldest timestamp at which other nodes may still read from this node. May be empty.
     std::function<Timestamp()> needed_elsewhere;
-    /// Admits commits; nullptr: free space is not checked. Outlives the manager.
+    /// Rejects commits when the disk is full. If nullptr, free space is not checked. Must outlive the manager.
     DiskSpaceGuard* disk_space = nullptr;
 };
 
-/// One line of a listing of transactions.
+/// Describes one running transaction, for monitoring.
 struct TransactionInfo {
     std::int32_t process_id;
     TransactionId transaction_id;  ///< 0: none assigned
@@ -46,10 +47,10 @@ struct TransactionInfo {
     std::size_t write_bytes;
 };
 
-/// One line of pg_locks.
+/// Describes one row of pg_locks.
 struct LockInfo {
     LockClass lock_class;
-    std::uint64_t high, low;  ///< rows: 0 and the hash of the key
+    std::uint64_t high, low;  ///< for rows, the index id and the hash of the key
     std::uint8_t mode;        ///< RowLockMode for rows, else RelationLockMode
     bool granted;
     bool fast_path;
@@ -57,26 +58,28 @@ struct LockInfo {
     TransactionId transaction_id;
 };
 
-/// Begins transactions over one node's store. Thread-safe.
+/// Creates the transactions of one node, tracks their snapshots, and advances the garbage collection horizon.
+/// Thread-safe.
 class TransactionManager {
   public:
     TransactionManager(MvccStore& store, LockManager& locks, CommitManager& commits, Clock& clock,
                        TransactionManagerOptions options);
     ~TransactionManager();
 
-    /// `cancel`: ends its waits; outlives the slot. nullptr: one of its own.
+    /// Registers a session. `cancel` interrupts the session's waits and must outlive the slot; if it is nullptr, the
+    /// slot uses a token of its own.
     std::unique_ptr<SessionSlot> attach_session(std::int32_t process_id,
                                                 CancelToken* cancel = nullptr);
     std::unique_ptr<Transaction> begin(SessionSlot& session, TransactionOptions options = {});
 
-    /// The process id of this node's n-th session.
+    /// Returns the process id of this node's n-th session. In a cluster, the high bits identify the node.
     std::int32_t process_id(std::uint32_t n) const;
-    /// Whether a session of the node may have the process id.
+    /// Returns whether `process_id` can belong to a session on `node`.
     static bool may_belong_to(std::int32_t process_id, std::uint64_t node);
 
-    /// Everything committed at or below it is visible.
+    /// Returns the timestamp up to which all commits are visible on this node.
     Timestamp visible() const;
-    /// Until everything is visible here that anybody, at any node, has been told of.
+    /// Waits until every commit that any node has acknowledged is visible on this node.
     Status catch_up(CancelToken& cancel);
     std::vector<TransactionInfo> transactions();
     std::vector<LockInfo> locks();
@@ -84,11 +87,11 @@ class TransactionManager {
     CommitManager& commits() { return commits_; }
     MvccStore& store() { return store_; }
     CommittedRows& rows() { return rows_; }
-    /// That this node's sessions read at; what is visible when there is none.
+    /// Returns the oldest snapshot in use by this node's sessions, or visible() if there is none.
     Timestamp oldest_snapshot();
 
-    /// The timestamp below which no snapshot can be; raises the store's horizon to it and returns
-    /// it. `keep_history`: also honours history_retention.
+    /// Raises the store's garbage collection horizon to the oldest timestamp that a snapshot can still use, and returns
+    /// it. If `keep_history` is true, versions within history_retention are also kept.
     Timestamp advance_horizon(bool keep_history = true);
     Timestamp horizon() const { return {horizon_.load()}; }
 
@@ -96,11 +99,11 @@ class TransactionManager {
     friend class SessionSlot;
     friend class Transaction;
 
-    /// Registers a snapshot so that the collector spares it; false when the horizon has passed it.
-    /// `oldest`: of it and those that the slot has.
+    /// Protects `snapshot` from garbage collection. Returns false if the horizon has already passed it. `oldest` is the
+    /// minimum of `snapshot` and the slot's other snapshots.
     bool protect(SessionSlot& slot, Timestamp oldest, Timestamp snapshot);
-    /// The same for a snapshot below what is visible, never refused while the horizon only tries to
-    /// advance. `oldest`: of that moment and the snapshots that the slot has.
+    /// Like protect(), for a past timestamp `moment`. It excludes a concurrent advance_horizon(), so it never fails
+    /// because of a tentative horizon. `oldest` is the minimum of `moment` and the slot's other snapshots.
     bool protect_past(SessionSlot& slot, Timestamp oldest, Timestamp moment, Reach reach);
     /// Returns 53100 if the disk has no space for the transaction's commit (commit_admission.cpp).
     Status admit_commit(const Transaction& transaction) const;

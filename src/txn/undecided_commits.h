@@ -20,8 +20,8 @@ class UndecidedCommits {
     ~UndecidedCommits();
     UndecidedCommits(const UndecidedCommits&) = delete;
 
-    /// Takes a copy of the transaction locks of `owner`, who may then release its own. When
-    /// `proposal` is decided, calls `finish` with the outcome and releases the copy.
+    /// Copies the transaction locks of `owner`, which may then release its own. When `proposal` is decided, calls
+    /// `finish` with the outcome and releases the copy.
     void adopt(PendingProposal& proposal, LockOwner& owner, Replica::OnApplied finish);
 
   private:

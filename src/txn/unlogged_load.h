@@ -4,16 +4,16 @@
 
 namespace aerolith {
 
-/// Rows that go straight into the files of a store, as if the commit at some timestamp had written them. No log, archive
-/// or other node hears of them. Several may be under way.
-/// REQUIRES: the node is on its own; nobody reads or writes these keys before a later commit makes them known.
+/// Bulk-loads rows directly into the store's table files, as if a commit at the given timestamp had written them. The
+/// rows bypass the log, the archive and replication. Several loads may run concurrently.
+/// REQUIRES: single-node mode, and no transaction accesses these keys until a later commit publishes them.
 class UnloggedLoad {
   public:
     UnloggedLoad(MvccStore& store, Timestamp commit);
 
-    /// REQUIRES: the keys ascend.
+    /// Adds a row. REQUIRES: keys are added in ascending order.
     Status put(std::string_view key, std::string_view row);
-    /// They are there, durably, in the place of what the keys had.
+    /// Durably adds the rows to the store, replacing any existing values of their keys.
     Status finish();
 
   private:

@@ -11,7 +11,7 @@
 namespace aerolith {
 namespace {
 
-/// Gives memory from an arena and never takes it back.
+/// An allocator that takes memory from an arena and never frees it.
 template <class T>
 struct ArenaAllocator {
     using value_type = T;
@@ -26,13 +26,13 @@ struct ArenaAllocator {
     Arena* arena;
 };
 
-/// Its key lies behind it.
+/// The version chain of one key. The key bytes are stored directly after the struct.
 struct Chain {
     WriteBuffer::Version* newest;
     std::size_t key_size;
 };
 
-/// Most keys are told apart by their first 16 bytes, without a look at memory outside the tree.
+/// The first 16 bytes of a key. They decide most comparisons without accessing memory outside the tree.
 struct KeyHead {
     explicit KeyHead(std::string_view key) {
         char bytes[16] = {};
@@ -67,13 +67,13 @@ bool is_within(const KeptKey& kept, const KeySpan& span) {
     return kept.key() >= span.start && (span.end.empty() || kept.key() < span.end);
 }
 
-/// REQUIRES: the first has an end.
+/// REQUIRES: `run` has an end.
 bool overlap(const KeySpan& run, const KeySpan& span) {
     DEBUG_ASSERT(!run.end.empty());
     return span.start < run.end && (span.end.empty() || run.start < span.end);
 }
 
-/// Chains and versions lie behind each other without gaps.
+/// Rounds a size up, so that chains and versions can be stored contiguously.
 std::size_t padded_bytes(std::size_t bytes) {
     return (bytes + alignof(Chain) - 1) / alignof(Chain) * alignof(Chain);
 }
@@ -98,7 +98,7 @@ struct WriteBuffer::Keys {
     absl::btree_set<KeptKey, IsBefore, ArenaAllocator<KeptKey>> tree;
 };
 
-/// Becomes a buffer of its own at the first lookup, which several readers may make at once.
+/// A SortedRun that is converted into a WriteBuffer at the first lookup. Several readers may trigger that concurrently.
 class WriteBuffer::Run {
   public:
     Run(KeySpan span, std::unique_ptr<SortedRun> rows, Moment moment)

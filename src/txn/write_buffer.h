@@ -12,7 +12,7 @@
 
 namespace aerolith {
 
-/// kInsertNew is what the writer promised; kReplaceKeepingKeys: see WriteEffect.
+/// The kind of a buffered write. For kInsertNew see PutKind; for kReplaceKeepingKeys see WriteEffect.
 enum class WriteKind : std::uint8_t { kErase, kInsertNew, kReplace, kReplaceKeepingKeys };
 
 /// Uncommitted writes in memory: for each key a chain of versions, the newest first. Keys and versions
@@ -21,12 +21,12 @@ class WriteBuffer {
   public:
     static constexpr std::size_t kMaxRowBytes = (std::size_t{1} << 30) - 1;
 
-    /// When a write was made: its number within the transaction, and its command.
+    /// The position of a write in its transaction: its sequence number and its command id.
     struct Moment {
         std::uint64_t position;
         std::uint32_t command;
     };
-    /// Its row is stored directly after it.
+    /// One version of a key. The row bytes are stored directly after the struct.
     struct Version {
         Version* older;
         std::uint64_t position;
@@ -35,16 +35,18 @@ class WriteBuffer {
         std::uint32_t kind_bits : 2;
 
         WriteKind kind() const { return static_cast<WriteKind>(kind_bits); }
-        /// Of a deletion: the key that the row has moved to, or nothing.
+        /// Returns the row. For a deletion, returns the key to which the row has moved, or an empty string.
         std::string_view row() const { return {reinterpret_cast<const char*>(this + 1), row_size}; }
     };
-    /// Gets a key and its newest version, which is null if all were undone. Returns whether to go on.
+    /// Receives a key and its newest version, which is nullptr if all versions were undone. Returns false to stop the
+    /// scan.
     using Visitor = std::function<bool(std::string_view key, const Version* newest)>;
 
     WriteBuffer();
     ~WriteBuffer();
 
-    /// REQUIRES: positions ascend, apart from those that were undone.
+    /// Adds a version of `key`. REQUIRES: `moment.position` is above the positions of all versions that have not been
+    /// undone.
     void add(std::string_view key, std::string_view row, WriteKind kind, Moment moment);
     /// See Transaction::put_run().
     void add_run(KeySpan span, std::unique_ptr<SortedRun> rows, Moment moment);
@@ -53,9 +55,9 @@ class WriteBuffer {
 
     /// Returns the newest version of the key, or nullptr.
     const Version* find(std::string_view key) const;
-    /// Visits the keys of the span in that direction. An empty end is no bound.
+    /// Visits the keys of `span` in the given direction. An empty `span.end` means no upper bound.
     void scan(const KeySpan& span, Direction direction, const Visitor& visit) const;
-    /// Returns whether a key of the span was written, undone or not, or may be in a run.
+    /// Returns whether a key in `span` was written (even if the write was undone), or a run overlaps `span`.
     bool has_key_in(const KeySpan& span) const;
 
     struct Write {
@@ -63,13 +65,14 @@ class WriteBuffer {
         WriteKind kind;
         Moment moment;
     };
-    /// Visits every version in the order of the keys, the newest of a key first, up to the first error.
-    /// Unlike scan(), it reads runs without copying them; their bytes last only for the call.
+    /// Visits every version in key order, newest first for each key, and stops at the first error. Unlike scan(), it
+    /// reads runs without copying them, so their bytes are valid only during the callback.
     Status for_each(const std::function<Status(const Write&)>& visit) const;
     bool has_runs() const { return !runs_.empty(); }
 
-    /// Return upper bounds for the number of keys, and for the bytes of their keys and rows.
+    /// Returns an upper bound for the number of keys.
     std::size_t count() const;
+    /// Returns an upper bound for the total size of the keys and rows.
     std::size_t content_bytes() const { return content_bytes_; }
     /// Returns the memory in use.
     std::size_t bytes() const {
@@ -83,14 +86,14 @@ class WriteBuffer {
 
     /// Returns nullptr if the key is in no run.
     Run* run_of(std::string_view key) const;
-    /// Leaves the runs out. Returns false if `visit` did.
+    /// Like scan(), but skips the runs. Returns false if `visit` stopped the scan.
     bool scan_tree(const KeySpan& span, Direction direction, const Visitor& visit) const;
 
     Arena arena_{2048}, nodes_{2048};
     Keys& keys_;  // allocated in nodes_, and never destroyed
     std::size_t content_bytes_ = 0, run_bytes_ = 0;
     std::deque<Version**> undo_;                            // grows without copies
-    std::vector<std::unique_ptr<Run>> runs_, undone_runs_;  // the former sorted by span
+    std::vector<std::unique_ptr<Run>> runs_, undone_runs_;  // runs_ is sorted by span
 };
 
 }  // namespace aerolith

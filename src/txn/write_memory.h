@@ -5,15 +5,15 @@
 
 namespace aerolith {
 
-/// Decides when the transactions of a node spill their writes. One transaction may buffer up to the
-/// limit. While all together buffer more than twice the limit, each may buffer a sixteenth. Thread-safe.
+/// Decides when the transactions of a node spill their writes. One transaction may buffer up to the limit. While all
+/// transactions together buffer more than twice the limit, each may buffer only a sixteenth of it. Thread-safe.
 class WriteMemory {
   public:
     explicit WriteMemory(std::size_t limit) : limit_(limit) {}
 
     std::size_t used() const { return used_.load(std::memory_order_relaxed); }
 
-    /// The part of one transaction.
+    /// The memory charged to one transaction.
     class Share {
       public:
         explicit Share(WriteMemory& memory) : memory_(memory) {}

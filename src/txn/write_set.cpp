@@ -33,7 +33,7 @@ std::optional<std::string_view> row_unless_erased(WriteKind kind, std::string_vi
 /// Turns the versions of each key, given newest first, into one write.
 class NetEffects {
   public:
-    /// `copies`: whether the bytes of a write last only for the call of add().
+    /// `copies` must be true if the bytes of a write are valid only during the call of add().
     NetEffects(const WriteSet::Final& each, bool copies) : each_(each), copies_(copies) {}
 
     Status add(const WriteBuffer::Write& write) {
@@ -72,7 +72,7 @@ class VisibleSpilledWrites {
     VisibleSpilledWrites(std::unique_ptr<SpillCursor> entries, CommandId visible_before)
         : entries_(std::move(entries)), visible_before_(visible_before) {}
 
-    /// Moves to the next key, at first to the first one.
+    /// Moves to the next key. The first call moves to the first key.
     Status advance() {
         if (!std::exchange(has_started_, true)) ahead_ = TRY(entries_->next());
         is_valid_ = false;

@@ -16,14 +16,14 @@ namespace aerolith {
 /// nothing is written. A method that returns a status fails if a spill file cannot be read or written.
 class WriteSet {
   public:
-    /// The writes of the catalog, which the replicas handle one by one, or the others, or both.
+    /// Selects the catalog writes (which replicas handle one by one), the other writes, or both.
     enum class Part : std::uint8_t { kCatalog, kRows, kAll };
     struct Found {
         CommandId command;
         bool deleted;
     };
 
-    /// For a deletion, `row` is the key that the row has moved to, or empty.
+    /// Adds a write. For a deletion, `row` is the key to which the row has moved, or empty.
     void add(std::string_view key, std::string_view row, WriteKind kind, CommandId command);
     /// See Transaction::put_run().
     void add_run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command);
@@ -38,14 +38,15 @@ class WriteSet {
     /// See SpillSet::merge_if_due(). REQUIRES: has_spilled()
     Status merge_if_due(const Pause& pause) { return spilled_->merge_if_due(pause); }
 
-    /// Finds the newest version by a command before `visible_before`, and copies its row to `out`.
+    /// Finds the newest version written by a command before `visible_before`, and copies its row to `out`. Returns
+    /// nullopt if there is none.
     Result<std::optional<Found>> find(std::string_view key, CommandId visible_before,
                                       RowBuffer& out) const;
-    /// Gets a key and its row, which is nullopt for a deletion; both last for the call. Returns whether
-    /// to go on.
+    /// Receives a key and its row, which is nullopt for a deletion. Both are valid only during the call. Returns false
+    /// to stop the scan.
     using Visitor = std::function<bool(std::string_view key, std::optional<std::string_view> row)>;
-    /// Visits the keys of the span that a command before `visible_before` has written. An empty end is
-    /// no bound.
+    /// Visits the keys of `span` that were written by a command before `visible_before`. An empty `span.end` means no
+    /// upper bound.
     Status scan(const KeySpan& span, Direction direction, CommandId visible_before,
                 const Visitor& visit) const;
     /// Returns false only if no key of the span has a version.
@@ -54,7 +55,7 @@ class WriteSet {
     std::vector<std::string> catalog_keys() const;
 
     using Final = std::function<Status(WriteEffect, std::string_view key, std::string_view row)>;
-    /// Visits what a commit writes, in the order of the keys: the net effect of all versions of each key.
+    /// Visits the writes to commit, in key order: for each key, the net effect of all its versions.
     /// REQUIRES: has_spilled() is false, or nothing was added since the last spill().
     Status for_each_final(Part part, const Final& each) const;
 
@@ -62,8 +63,9 @@ class WriteSet {
     std::uint64_t count() const;
     /// Returns an upper bound for the bytes of the keys and rows, in memory and on disk.
     std::uint64_t content_bytes(Part part) const;
-    /// Returns the memory in use, and the part of it that spill() frees.
+    /// Returns the memory in use.
     std::size_t bytes() const { return spillable_bytes() + (catalog_ ? catalog_->bytes() : 0); }
+    /// Returns the part of bytes() that spill() frees.
     std::size_t spillable_bytes() const { return rows_->bytes(); }
     std::uint64_t spilled_bytes() const { return spilled_bytes_; }
 
@@ -78,8 +80,9 @@ class WriteSet {
     std::unique_ptr<WriteBuffer> catalog_;
     std::unique_ptr<SpillSet> spilled_;
     std::uint64_t spilled_count_ = 0, spilled_bytes_ = 0;
-    /// The first write of each spill(), and of rows_ if it has any. Both members ascend.
+    /// The first write of each spill(). Both positions and commands ascend.
     std::vector<WriteBuffer::Moment> spill_starts_;
+    /// The first write in rows_, or nullopt if it has none.
     std::optional<WriteBuffer::Moment> buffer_start_;
     std::uint64_t spilled_below_ = 0;  // position
 };

@@ -8,15 +8,15 @@ namespace aerolith {
 
 class ReadSpans;
 
-/// The keys that a transaction writes, for serializable ones that may have read them. When they are
-/// many, neighbours become a span that may have others between them.
+/// The keys that a transaction writes, for conflict checks against the read sets of serializable transactions. To bound
+/// memory, neighbouring keys of a large transaction are merged into ranges, which can cause false conflicts.
 class WrittenKeys {
   public:
     static constexpr std::size_t kMaxSpans = 1u << 16;
 
-    /// Best in ascending order.
+    /// Adds a key. The ranges are most precise if keys are added in ascending order.
     void add(std::string_view key);
-    /// Never false when one of them was read.
+    /// Returns whether `reads` may contain one of the keys. There are no false negatives.
     bool were_read(const ReadSpans& reads) const;
 
   private:

@@ -4,7 +4,8 @@
 
 namespace aerolith {
 
-// One per SQL type (or per kin that differ in nothing but the name): fills in how it behaves.
+// Each function sets the physical type and the I/O, comparison and hash functions in a TypeInfo. There is one per SQL
+// type, or per group of types that differ only in name.
 void describe_bool(TypeInfo& type);
 void describe_int2(TypeInfo& type);
 void describe_int4(TypeInfo& type);
@@ -19,7 +20,7 @@ void describe_char(TypeInfo& type);
 void describe_bytea(TypeInfo& type);
 void describe_void(TypeInfo& type);
 void describe_oid(TypeInfo& type);
-void describe_registered(TypeInfo& type);  // regclass, regtype and their kin
+void describe_registered(TypeInfo& type);  // regclass, regtype and the other OID alias types
 void describe_xid(TypeInfo& type);
 void describe_xid8(TypeInfo& type);
 void describe_tid(TypeInfo& type);

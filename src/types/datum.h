@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-/// How values of a SQL type lie in memory. Each SQL type has exactly one (TypeInfo::physical).
+/// The in-memory representation of a SQL type's values. Each SQL type has exactly one (TypeInfo::physical).
 enum class Physical : std::uint8_t {
     kBool,
     kInt16,
@@ -18,7 +18,7 @@ enum class Physical : std::uint8_t {
     kFloat64,
     kUuid,
     kInterval,
-    kBytes,  // text, bytea, numeric, jsonb, arrays: each type owns its byte format
+    kBytes,  // text, bytea, numeric, jsonb, arrays, etc.; each type defines its byte format
 };
 
 struct Uuid {
@@ -26,7 +26,7 @@ struct Uuid {
     auto operator<=>(const Uuid&) const = default;
 };
 
-/// PostgreSQL's interval: three fields that do not convert into each other.
+/// PostgreSQL's interval. The three fields are independent, because days and months vary in length.
 struct Interval {
     std::int64_t microseconds;
     std::int32_t days;
@@ -34,6 +34,7 @@ struct Interval {
     bool operator==(const Interval&) const = default;
 };
 
+/// Returns the Physical that corresponds to the C++ type T.
 template <class T>
 constexpr Physical physical_of() {
     if constexpr (std::is_same_v<T, bool>)
@@ -58,7 +59,7 @@ constexpr Physical physical_of() {
     }
 }
 
-/// Calls f.template operator()<T>() with the C++ type of a physical kind.
+/// Calls f.template operator()<T>(), where T is the C++ type that represents `physical`, and returns its result.
 template <class F>
 decltype(auto) dispatch_physical(Physical physical, F&& f) {
     switch (physical) {
@@ -84,13 +85,14 @@ decltype(auto) dispatch_physical(Physical physical, F&& f) {
     return f.template operator()<std::string_view>();
 }
 
-/// Bytes one value takes in a vector.
+/// Returns the number of bytes that one value occupies in a Vector's data array.
 inline std::size_t physical_width(Physical physical) {
     return dispatch_physical(physical, []<class T>() { return sizeof(T); });
 }
 
-/// One non-NULL value, 16 bytes, not owning: bytes point into memory of whoever made it.
-/// Which member is meant follows from the type's Physical.
+/// One non-NULL value, 16 bytes in size. A Datum does not own variable-length data: a kBytes value points into memory
+/// that its creator must keep alive. It has no type tag either; the SQL type's Physical determines the T to pass to
+/// as<T>().
 class Datum {
   public:
     Datum() : int64_(0) {}

@@ -15,20 +15,20 @@ enum class DateOrder : std::uint8_t { kMdy, kDmy, kYmd };
 enum class IntervalStyle : std::uint8_t { kPostgres, kPostgresVerbose, kSqlStandard, kIso8601 };
 enum class ByteaOutput : std::uint8_t { kHex, kEscape };
 
-/// Session settings that decide how values read and print, and what "now" means in their input.
+/// The session settings that affect the text input and output of values, and the meaning of 'now' in input.
 struct FormatSettings {
     DateStyle date_style = DateStyle::kIso;
     DateOrder date_order = DateOrder::kMdy;
     IntervalStyle interval_style = IntervalStyle::kPostgres;
     ByteaOutput bytea_output = ByteaOutput::kHex;
     int extra_float_digits = 1;
-    bool array_nulls = true;        // NULL without quotes in an array's text is no text
-    bool quotes_all_names = false;  // in generated SQL
+    bool array_nulls = true;  // array_nulls: an unquoted NULL in array input is a null element
+    bool quotes_all_names = false;  // quote_all_identifiers: applies to generated SQL
     std::string time_zone_name = "UTC";
-    /// Null means a fixed offset of `fixed_offset_seconds` east of UTC.
+    /// The session time zone, or nullptr for a fixed offset of `fixed_offset_seconds` east of UTC.
     const date::time_zone* time_zone = nullptr;
     std::int32_t fixed_offset_seconds = 0;
-    /// Transaction start, microseconds since 2000-01-01 UTC: the meaning of 'now', 'today'.
+    /// Transaction start time in microseconds since 2000-01-01 UTC. Used for the inputs 'now' and 'today'.
     std::int64_t now = 0;
 };
 

@@ -11,7 +11,7 @@ namespace aerolith {
 /// Values of this size or more are stored out of line by default; see docs/guides/large-values.md.
 inline constexpr std::size_t kLargeValueBytes = 8 * 1024;
 
-/// How the chunks of a large value are compressed. The letters are stored: never change them.
+/// The compression method of a large value's chunks. The letters are stored on disk and must never change.
 enum class Compression : char { kNone = 'n', kLz4 = 'l', kZstd = 'z' };
 
 /// Returns whether a column of this type can have values that are stored out of line.
@@ -19,39 +19,39 @@ inline bool may_be_large(Type type) {
     type = base_type(type);
     const TypeInfo& info = type_info(type.oid);
     if (info.physical != Physical::kBytes || info.storage == 'p') return false;
-    // No value of the following types starts like a reference, so their limit can be raised
-    // without a table rewrite.
+    // Values of length-limited varchar, bpchar and numeric never start like a ValueReference, so their limit can be
+    // raised without a table rewrite.
     constexpr int kTypmodOffset = 4, kMaxCharacterBytes = 4;
     if (type.typmod >= 0 && (type.oid == type_oid::kVarchar || type.oid == type_oid::kBpchar))
         return type.typmod - kTypmodOffset >= int{kLargeValueBytes / kMaxCharacterBytes};
     return type.typmod < 0 || type.oid != type_oid::kNumeric;
 }
 
-/// Takes the place of an out-of-line value in its row. On disk, big endian:
+/// A reference that is stored in a row in place of an out-of-line value. On-disk format, big endian:
 ///
 ///   reference = FF 00 'L' 'V' form(u8) compression(u8) number(u64) size(u64) top(20 bytes)
 ///
-/// A user value that matches() is itself stored out of line, however short it is. In a stored row,
-/// bytes that match are therefore always a reference. Elsewhere, they are always a user value.
+/// A user value for which matches() is true is itself stored out of line, however short it is. Matching bytes are
+/// therefore always a reference inside a stored row, and always a user value anywhere else.
 struct ValueReference {
     static constexpr std::string_view kMagic{"\xff\0LV", 4};
     static constexpr std::size_t kTopBytes = 20, kTopAt = 22, kBytes = kTopAt + kTopBytes;
 
     enum class Form : char {
         kChunks = 'c',    ///< consecutive ranges of the value's bytes
-        kDocument = 'd',  ///< a tree of pieces of a jsonb value
+        kDocument = 'd',  ///< a jsonb value split into a tree of chunks
     };
     Form form = Form::kChunks;
     Compression compression = Compression::kNone;
     std::uint64_t number = 0;  ///< unique within the table; part of the keys of the chunks
-    std::uint64_t size = 0;    ///< of the uncompressed value, in bytes
-    std::string top = {};      ///< the name of a document's top piece
+    std::uint64_t size = 0;  ///< uncompressed size of the value in bytes
+    std::string top = {};  ///< for kDocument, identifies the root chunk
 
     /// Returns whether the bytes have the length and the prefix of a reference.
     static bool matches(std::string_view bytes) {
         return bytes.size() == kBytes && bytes.starts_with(kMagic);
     }
-    /// REQUIRES: matches(stored).
+    /// Decodes a stored reference. REQUIRES: matches(stored).
     static ValueReference decode(std::string_view stored) {
         return {static_cast<Form>(stored[4]), static_cast<Compression>(stored[5]),
                 load_big<std::uint64_t>(stored.data() + 6),
@@ -68,8 +68,8 @@ struct ValueReference {
     }
 };
 
-/// pg_column_compression(), and the function that the planner calls instead with a column's stored
-/// form.
+/// The OIDs of pg_column_compression() and of the internal function that the planner substitutes for it, which takes
+/// the column's stored form as its argument.
 inline constexpr Oid kColumnCompressionFunction = 2121, kStoredCompressionFunction = 15870;
 
 }  // namespace aerolith

@@ -19,8 +19,8 @@ struct Behaviour {
     void (*describe)(TypeInfo&);
 };
 
-/// Every base type and the function that says how it behaves. Types of pg_type that are not here
-/// exist by name and OID only. Array types follow from their element's.
+/// Maps each base type to the function that fills in its TypeInfo. Types in pg_type that are not listed here have only
+/// a name and an OID. Array types are derived from their element type.
 constexpr Behaviour kBehaviours[] = {
     {"bool", describe_bool},
     {"int2", describe_int2},
@@ -182,7 +182,8 @@ const Table& table() {
     return instance;
 }
 
-/// Types made at run time: pages by the upper half of the OID, read without a lock.
+/// The registry of types created at run time: a two-level table indexed by the two halves of the OID. Lookups take no
+/// lock.
 class PublishedTypes {
   public:
     const TypeInfo* find(Oid oid) const {
@@ -211,7 +212,8 @@ class PublishedTypes {
 };
 
 PublishedTypes& published() {
-    static auto* const types = new PublishedTypes;  // for as long as anything may read a value
+    // Never destroyed, so that it outlives all readers
+    static auto* const types = new PublishedTypes;
     return *types;
 }
 
@@ -257,7 +259,7 @@ std::string format_type(Type type) {
     std::string name(info->sql_name);
     if (type.typmod >= 0 && info->print_typmod) {
         std::string modifier = info->print_typmod(type.typmod);
-        // "timestamp(3) without time zone": the modifier follows the first word there.
+        // In "timestamp(3) without time zone" the modifier follows the first word.
         std::size_t at = name.find(" with");
         name.insert(at == name.npos ? name.size() : at, modifier);
     }

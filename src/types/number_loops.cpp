@@ -37,7 +37,7 @@ std::pair<T, T> find_range(std::span<const T> values) {
     return {least, greatest};
 }
 
-/// By eight truth values as bits: the places of the true ones first.
+/// For each 8-bit mask, the positions of its set bits, padded with zeros.
 constexpr auto kTruePlaces = [] {
     std::array<std::array<std::uint32_t, 8>, 256> places{};
     for (std::uint32_t bits = 0; bits < places.size(); ++bits)
@@ -103,8 +103,7 @@ VECTORISED std::pair<std::int64_t, std::int64_t> range_of(std::span<const std::i
     return find_range(values);
 }
 
-/// Without a branch on a value, which nobody could predict: all eight places are written, and the
-/// next ones over those that do not count.
+/// Avoids unpredictable branches: each step writes eight indexes, and the next step overwrites the unused ones.
 VECTORISED std::size_t find_true(std::span<const bool> truths, std::uint32_t* out) {
     using Eight = std::uint32_t __attribute__((vector_size(32)));
     constexpr std::uint64_t kLowBitsToLastByte = 0x0102040810204080;

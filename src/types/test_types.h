@@ -10,8 +10,10 @@
 
 namespace aerolith {
 
-/// For tests: values from and to text, types as "numeric(10,2)" or "integer[]"-like pg_type names
-/// ("_int4").
+/// Test helpers that convert values from and to text. A type is given by its pg_type name with an optional modifier or
+/// array suffix, such as "numeric(10,2)", "int4[]" or "_int4".
+///
+/// Returns the settings that these helpers use.
 inline FormatSettings& test_settings();
 
 inline std::pair<const TypeInfo*, std::int32_t> test_type(std::string_view name) {

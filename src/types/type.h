@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// A SQL type as an expression or column has it: PostgreSQL's type OID and its modifier (-1: none).
+/// The SQL type of an expression or column: PostgreSQL's type OID and type modifier (-1 if there is none).
 struct Type {
     Oid oid = kInvalidOid;
     std::int32_t typmod = -1;
@@ -14,7 +14,7 @@ struct Type {
     bool operator==(const Type&) const = default;
 };
 
-/// PostgreSQL's type OIDs (pg_type.dat), for the types code speaks of by name.
+/// PostgreSQL's OIDs (pg_type.dat) of the types that the code refers to by name.
 namespace type_oid {
 inline constexpr Oid kBool = 16;
 inline constexpr Oid kBytea = 17;

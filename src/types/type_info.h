@@ -17,7 +17,8 @@ namespace aerolith {
 
 struct TypeInfo;
 
-/// A function of a type that may look at which type it serves, as those of enums and arrays do.
+/// A function pointer in a TypeInfo. The function may take the owning TypeInfo as an additional first argument, as the
+/// functions of enum and array types do.
 template <class Signature>
 class TypeMethod;
 template <class R, class... Args>
@@ -34,7 +35,7 @@ class TypeMethod<R(Args...)> {
         return plain_ ? plain_(std::forward<Args>(arguments)...)
                       : of_type_(*type_, std::forward<Args>(arguments)...);
     }
-    /// The type stays where it is from now on.
+    /// Binds this method to its owning type. `type` must not be moved afterwards.
     void serve(const TypeInfo& type) { type_ = &type; }
 
   private:
@@ -43,17 +44,18 @@ class TypeMethod<R(Args...)> {
     const TypeInfo* type_ = nullptr;
 };
 
-/// What a type does, one object per type. Datums passed in are non-NULL. Bytes a parse yields are
-/// appended to `bytes` and the datum's view is made by the caller.
+/// The pg_type attributes and the functions of one SQL type. There is one instance per type. All Datum arguments must
+/// be non-NULL. A function that produces a kBytes value appends it to `bytes`, and the caller creates the Datum that
+/// points to it.
 struct TypeInfo {
     virtual ~TypeInfo() = default;
 
-    /// No domain over one, and no pseudo type.
+    /// Returns true for a true array type, but not for a domain over an array or a pseudo-type.
     bool is_array() const { return kind == 'b' && category == 'A' && element != kInvalidOid; }
 
     Oid oid = kInvalidOid;
     std::string_view name;      // pg_type.typname
-    std::string_view sql_name;  // format_type without a modifier: "integer"
+    std::string_view sql_name;  // name printed by format_type(), such as "integer"
     std::int16_t length = -1;   // pg_type.typlen
     bool by_value = false;      // pg_type.typbyval
     char kind = 'b';            // pg_type.typtype: b base, c composite, d domain, e enum, p pseudo
@@ -61,56 +63,59 @@ struct TypeInfo {
     bool preferred = false;     // pg_type.typispreferred
     char alignment = 'i';       // pg_type.typalign
     char storage = 'p';         // pg_type.typstorage
-    Oid element = kInvalidOid;  // of an array type
-    Oid array = kInvalidOid;    // the array type over this one
-    Oid collation = kInvalidOid;  // 100 default for collatable types
+    Oid element = kInvalidOid;  // element type, if this is an array type
+    Oid array = kInvalidOid;  // array type whose elements have this type
+    Oid collation = kInvalidOid;  // default collation: 100 for collatable types
     Physical physical = Physical::kBytes;
 
-    /// Text form in (the type's input function). For kBytes types the value's bytes go to `bytes`
-    /// and the returned Datum is ignored; for the others the Datum is the value.
+    /// The text input function. For kBytes types it appends the value to `bytes` and the returned Datum is meaningless.
+    /// For other types the returned Datum is the value.
     TypeMethod<Result<Datum>(std::string_view text, std::int32_t typmod,
                              const FormatSettings& settings, std::string& bytes)>
         parse;
-    /// Text form out, appended.
+    /// The text output function. Appends to `out`.
     TypeMethod<void(Datum value, const FormatSettings& settings, std::string& out)> print;
-    /// PostgreSQL's binary wire form, in (same contract as parse) and out (appended).
+    /// Parses PostgreSQL's binary wire format. Returns the value in the same way as `parse`.
     TypeMethod<Result<Datum>(std::string_view wire, std::int32_t typmod, std::string& bytes)>
         receive;
+    /// Appends the value to `out` in PostgreSQL's binary wire format.
     TypeMethod<void(Datum value, std::string& out)> send;
 
-    /// Order as of the type's default btree class: <0, 0, >0. Null for types without an order.
+    /// Compares two values like the type's default B-tree operator class, returning <0, 0 or >0. nullptr if the type
+    /// has no ordering.
     int (*compare)(Datum left, Datum right) = nullptr;
-    /// Equal values (compare == 0) hash alike.
+    /// Hashes a value. Values that compare equal have the same hash.
     std::uint64_t (*hash)(Datum value) = nullptr;
 
-    /// Order-preserving key bytes, appended (shared notes: key formats); memcmp order is `compare`
-    /// order.
+    /// Appends an order-preserving key encoding of the value: memcmp() orders the encodings as `compare` orders the
+    /// values.
     void (*encode_key)(Datum value, std::string& out) = nullptr;
 
-    /// "(10,2)" for a modifier; checks modifiers written in SQL. Null: the type takes none.
+    /// Formats a type modifier, such as "(10,2)". nullptr if the type takes no modifier.
     std::string (*print_typmod)(std::int32_t typmod) = nullptr;
+    /// Validates the modifiers written in SQL and encodes them as a typmod. nullptr if the type takes no modifier.
     Result<std::int32_t> (*parse_typmod)(std::span<const std::int32_t> numbers) = nullptr;
-    /// Fits a value to a modifier (varchar(n), numeric(p,s), timestamp(n)); `is_explicit` casts
-    /// truncate silently where assignment fails. Same contract as parse.
+    /// Coerces a value to a type modifier, as in varchar(n), numeric(p,s) or timestamp(n). An explicit cast
+    /// (`is_explicit`) silently truncates where an assignment would fail. Returns the value in the same way as `parse`.
     TypeMethod<Result<Datum>(Datum value, std::int32_t typmod, bool is_explicit,
                              std::string& bytes)>
         apply_typmod;
 };
 
-/// Null when there is no such type.
+/// Returns the built-in or user-defined type with this OID, or nullptr if there is none.
 const TypeInfo* find_type(Oid oid);
-/// By pg_type.typname ("int4"); null when there is none.
+/// Returns the built-in type with this pg_type.typname (such as "int4"), or nullptr if there is none.
 const TypeInfo* find_type_by_name(std::string_view name);
-/// REQUIRES: the type exists.
+/// Returns the type with this OID. REQUIRES: the type exists.
 const TypeInfo& type_info(Oid oid);
-/// The built-in ones.
+/// Returns all built-in types.
 std::span<const TypeInfo* const> all_types();
 
-/// A type that somebody has made, from now on known by its OID to everybody in the process. It stays,
-/// since values and plans name types by OID alone; another one of the same OID takes its place.
+/// Registers a user-defined type so that find_type() finds it in the whole process, replacing any earlier type with the
+/// same OID. Registered types are never freed, because values and plans refer to types only by OID. Thread-safe.
 const TypeInfo& publish_type(std::unique_ptr<TypeInfo> type);
 
-/// PostgreSQL's format_type(): "character varying(10)", "integer[]".
+/// Returns the type's name as PostgreSQL's format_type() does, such as "character varying(10)" or "integer[]".
 std::string format_type(Type type);
 
 inline Physical physical_of_type(Oid oid) {

@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-/// One value with its type, owning its bytes: a constant, a parameter, a default.
+/// A typed, nullable value that owns its bytes. Used for constants, parameters and column defaults.
 class Value {
   public:
     Value() = default;
@@ -30,7 +30,7 @@ class Value {
     static Value boolean(bool truth) { return of<bool>({type_oid::kBool}, truth); }
     static Value int4(std::int32_t number) { return of<std::int32_t>({type_oid::kInt4}, number); }
     static Value int8(std::int64_t number) { return of<std::int64_t>({type_oid::kInt8}, number); }
-    /// Copies a datum out of a vector or a row.
+    /// Returns a Value with a copy of `datum`, including any bytes that it points to.
     static Value from(Type type, Physical physical, Datum datum) {
         Value value(type);
         value.is_null_ = false;
@@ -42,7 +42,7 @@ class Value {
         return value;
     }
 
-    /// As `*this = of(type, scalar)`, for loops that do little else. REQUIRES: T is no text.
+    /// A faster equivalent of `*this = of(type, scalar)` for tight loops. REQUIRES: T is not std::string_view.
     template <class T>
     void set(Type type, T scalar) {
         type_ = type;
@@ -50,9 +50,9 @@ class Value {
         physical_ = physical_of<T>();
         scalar_.set(scalar);
     }
-    /// REQUIRES: it has bytes.
+    /// Appends to the value's bytes. REQUIRES: the value is non-NULL and of a kBytes type.
     void append(std::string_view bytes) { bytes_ += bytes; }
-    /// Replaces the bytes from `offset` on. REQUIRES: the value has that many bytes.
+    /// Overwrites part of the value's bytes, starting at `offset`. REQUIRES: the range lies within the value.
     void overwrite(std::size_t offset, std::string_view bytes) {
         bytes.copy(bytes_.data() + offset, bytes.size());
     }
@@ -60,7 +60,7 @@ class Value {
     const Type& type() const { return type_; }
     void set_type(Type type) { type_ = type; }
     bool is_null() const { return is_null_; }
-    /// Valid while this Value lives unchanged. Not for NULL.
+    /// Returns a Datum that is valid until this Value is modified or destroyed. REQUIRES: !is_null().
     Datum datum() const {
         return physical_ == Physical::kBytes ? Datum::of<std::string_view>(bytes_) : scalar_;
     }

@@ -125,7 +125,7 @@ std::uint64_t* Vector::writable_nulls() {
 void Vector::set_null(std::size_t row) {
     writable_nulls()[row / 64] |= std::uint64_t{1} << (row % 64);
     if (buffer_->has_decimals()) return;
-    // A NULL's value is never read, but it is copied: keep it defined.
+    // The value of a NULL row is never interpreted, but it is copied, so it must be initialized.
     dispatch_physical(physical_, [&]<class T>() { data<T>()[row] = T{}; });
 }
 
@@ -252,7 +252,7 @@ void copy_rows(const Vector& source, std::size_t from, std::size_t count, Vector
     VectorView rows = source.view();
     dispatch_physical(source.physical(), [&]<class T>() {
         T* to = target.data<T>() + at;
-        // As bytes: the value under a NULL need not be a valid T.
+        // Copy as raw bytes, because the value of a NULL row need not be a valid T.
         if (rows.selection)
             for (std::size_t row = 0; row < count; ++row)
                 std::memcpy(to + row, &rows.get<T>(from + row), sizeof(T));

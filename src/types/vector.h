@@ -16,20 +16,20 @@
 
 namespace aerolith {
 
-/// Rows of a batch at most.
+/// The maximum number of rows in a batch.
 inline constexpr std::size_t kVectorSize = 2048;
-/// Bytes of its texts from which on no more rows go into it.
+/// A batch accepts no more rows once its variable-length data reaches this many bytes.
 inline constexpr std::size_t kVectorBytes = 4u << 20;
 
-/// Row numbers into another vector, shared by all columns of a filtered chunk.
+/// A selection vector: row indexes into another vector. All columns of a filtered chunk share it.
 using Selection = std::vector<std::uint32_t>;
 using SelectionPtr = std::shared_ptr<const Selection>;
 
-/// One reading form of every vector kind: value of row i is data[index(i)].
+/// Uniform read access to a flat, constant or dictionary Vector. The value of row i is data[index(i)].
 struct VectorView {
     const void* data = nullptr;
-    const std::uint32_t* selection = nullptr;  // null: identity
-    const std::uint64_t* nulls = nullptr;      // bit set = NULL; null: no NULLs
+    const std::uint32_t* selection = nullptr;  // nullptr: row i is at index i
+    const std::uint64_t* nulls = nullptr;  // bitmap of NULLs; nullptr if there are none
 
     std::size_t index(std::size_t row) const { return selection ? selection[row] : row; }
     bool is_null(std::size_t row) const { return nulls && is_null_at(index(row)); }
@@ -44,21 +44,20 @@ struct VectorView {
     }
 };
 
-/// What numerics have in common that a vector holds as integers: each is its integer / 10^scale.
+/// Describes numerics that a Vector stores as scaled integers: each value is its integer / 10^scale.
 struct DecimalForm {
     int scale = 0;
-    int bits =
-        0;  ///< no magnitude takes more, behind NULLs neither; at most 63, or 127 of wide ones
+    int bits = 0;  ///< Bound on the bit length of all magnitudes, NULL rows included. At most 63 (wide: 127).
 };
 
-/// A column of a batch: flat values, one constant, or a selection of another vector (dictionary).
-/// Copies share the buffer; only the holder of the single reference may write (reset() gives it
-/// one). Not thread-safe while written; immutable and freely shared afterwards.
+/// One column of a batch of rows. A Vector is flat, a single constant, or a selection over another vector's values
+/// (dictionary). Copies share the buffer, and only the sole owner of a buffer may write to it; reset() obtains an
+/// unshared buffer. Not thread-safe while being written; afterwards it is immutable and may be shared freely.
 class Vector final {
   public:
     Vector() = default;
     explicit Vector(Type type, Physical physical, std::size_t capacity = kVectorSize);
-    /// Looks the physical form up in the type table.
+    /// Creates a flat vector, looking up the physical type of `type`.
     explicit Vector(Type type, std::size_t capacity = kVectorSize);
     static Vector constant(const Value& value);
 
@@ -74,13 +73,13 @@ class Vector final {
             encode_decimals();
         return view_of(buffer_->bytes.get());
     }
-    /// The same without values, which may cost less.
+    /// Like view(), but only for reading NULL flags. Avoids encoding scaled integers as numerics.
     VectorView nulls_view() const { return view_of(nullptr); }
     bool is_null(std::size_t row) const { return nulls_view().is_null(row); }
     Datum at(std::size_t row) const;
     Value value(std::size_t row) const;
 
-    /// Writing, flat vectors only. Bytes set through `set` are copied into the vector's heap.
+    /// Returns the writable value array. REQUIRES: is_flat().
     template <class T>
     T* data() {
         ASSERT(is_flat());
@@ -89,53 +88,58 @@ class Vector final {
         return reinterpret_cast<T*>(buffer_->bytes.get());
     }
     void set_null(std::size_t row);
+    /// Sets a row of a flat vector. The bytes of a kBytes value are copied into the vector's heap.
     void set(std::size_t row, Datum datum);
     void set_value(std::size_t row, const Value& value);
+    /// Copies `bytes` into the vector's heap and returns the copy.
     std::string_view copy_bytes(std::string_view bytes);
     Arena& heap();
-    /// Keeps another vector's heap alive as long as this one, so that its bytes may be pointed to.
+    /// Keeps the buffer of `other` alive as long as this vector's, so that rows may point to its bytes.
     void keep_alive(const Vector& other);
     void keep_alive(std::shared_ptr<const void> bytes);
-    /// NULL bits, allocated (all clear) on first use.
+    /// Returns the writable NULL bitmap, which is allocated and cleared on first use.
     std::uint64_t* writable_nulls();
     bool has_nulls() const { return buffer_->nulls_in_use; }
-    /// All rows NULL, as a constant.
+    /// Turns this vector into a constant NULL.
     void set_constant_null();
 
-    /// Instead of data(), of numerics: where to write the integers of so many rows. Their bytes are
-    /// made when somebody asks for view().
+    /// Makes this numeric vector store `count` rows as scaled integers, and returns the array to fill in. Use it
+    /// instead of data(). The numerics' byte encodings are produced lazily by view().
     std::int64_t* make_decimals(std::size_t count, DecimalForm form);
-    /// Nothing: it has only bytes.
+    /// Returns the form of the 64-bit scaled integers, or nullopt if the vector has none.
     const std::optional<DecimalForm>& decimal_form() const { return buffer_->decimal_form; }
-    /// Of std::int64_t. REQUIRES: decimal_form().
+    /// Returns a view of the scaled integers as std::int64_t. REQUIRES: decimal_form() is set.
     VectorView decimals() const { return view_of(buffer_->decimals.get()); }
-    /// The same three with __int128.
+    /// The __int128 counterparts of make_decimals(), decimal_form() and decimals().
     __int128* make_wide_decimals(std::size_t count, DecimalForm form);
     const std::optional<DecimalForm>& wide_form() const { return buffer_->wide_form; }
     VectorView wide_decimals() const { return view_of(buffer_->wide_decimals.get()); }
 
-    /// Room for at least `capacity` rows; what is there stays. REQUIRES: flat, sole holder.
+    /// Grows the capacity to at least `capacity` rows, keeping the contents. REQUIRES: the vector is flat and is the
+    /// sole owner of its buffer.
     void reserve(std::size_t capacity);
-    /// Memory the vector's own buffer takes.
+    /// Returns the number of bytes allocated by this vector's buffer, excluding buffers that it only keeps alive.
     std::size_t bytes_reserved() const;
 
-    /// Empty flat vector of the same type, with the old buffer when nobody else holds it.
+    /// Makes this an empty flat vector of the same type. Reuses the buffer if no other vector shares it.
     void reset();
 
-    /// The rows named by `selection`, without copying values.
+    /// Returns a vector of the rows listed in `selection`, without copying values.
     Vector slice(const SelectionPtr& selection) const;
-    /// From now on it stays as it is, and its first `entries` rows are all values or NULL: what is
-    /// known of one of them holds for all rows of all slices that name it.
-    /// REQUIRES: flat, sole holder, at most kVectorSize entries.
+    /// Marks the first `entries` rows as a dictionary. They must all be initialized (to a value or NULL), and the
+    /// vector must not be modified afterwards. A result computed for one entry then applies to every row of every slice
+    /// that refers to it.
+    /// REQUIRES: the vector is flat and the sole owner of its buffer, and entries <= kVectorSize.
     void seal_as_dictionary(std::size_t entries);
-    /// Of the dictionary that this is a slice of, view().selection being the codes; 0: it is none.
+    /// Returns the number of dictionary entries if this is a slice of a sealed dictionary, and otherwise 0.
+    /// view().selection then holds the dictionary codes.
     std::size_t dictionary_size() const;
-    /// The entries; their slice(codes()) is this again. REQUIRES: dictionary_size() > 0.
+    /// Returns the dictionary entries; dictionary().slice(codes()) equals this vector. REQUIRES: dictionary_size() > 0.
     Vector dictionary() const;
     const SelectionPtr& codes() const { return selection_; }
     bool shares_buffer(const Vector& other) const { return buffer_ == other.buffer_; }
 
-    /// A flat, compact copy of the first `count` rows.
+    /// Returns a flat, compact copy of the first `count` rows.
     Vector flatten(std::size_t count) const;
 
   private:
@@ -147,8 +151,9 @@ class Vector final {
         std::size_t capacity;
         std::unique_ptr<std::uint64_t[]> nulls;
         bool nulls_in_use = false;
-        std::atomic<bool> lacks_bytes{false};                // of its decimals
-        std::optional<DecimalForm> decimal_form, wide_form;  // at most one
+        // The scaled integers are not yet encoded into `bytes`
+        std::atomic<bool> lacks_bytes{false};
+        std::optional<DecimalForm> decimal_form, wide_form;  // at most one is set
         std::size_t dictionary_size = 0, decimal_count = 0;
         std::unique_ptr<Arena> heap;
         std::vector<std::shared_ptr<const void>> kept_alive;
@@ -176,8 +181,8 @@ class Vector final {
     SelectionPtr selection_;
 };
 
-/// Copies rows [from, from + count) of `source` to `target` starting at row `at`; bytes are copied
-/// too.
+/// Copies rows [from, from + count) of `source` to `target`, starting at row `at`. Variable-length data is copied into
+/// the heap of `target`.
 void copy_rows(const Vector& source, std::size_t from, std::size_t count, Vector& target,
                std::size_t at);
 
@@ -186,7 +191,7 @@ struct Chunk {
     std::vector<Vector> columns;
     std::size_t size = 0;
 
-    /// Keeps the named rows in every column.
+    /// Keeps only the rows listed in `selection`, in every column, without copying values.
     void select(const SelectionPtr& selection);
     std::size_t column_count() const { return columns.size(); }
 };

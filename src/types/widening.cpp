@@ -10,7 +10,7 @@ bool is_varying_text(Oid type) {
     return type == type_oid::kText || type == type_oid::kVarchar;
 }
 
-/// numeric(p, s): p in the upper half, s in the lower one, both 4 too many together.
+/// The typmod of numeric(p, s) is (p << 16 | s) + 4. The scales must be equal and the precision must not shrink.
 bool is_wider_numeric(std::int32_t from, std::int32_t to) {
     constexpr std::int32_t kHeader = 4;
     return from > kHeader && ((from - kHeader) & 0xffff) == ((to - kHeader) & 0xffff) && to >= from;

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Whether every value of one type is one of the other with the same bytes, in rows and in keys: a
-/// column can change from one to the other and its rows stay as they are.
+/// Returns true if every value of type `from` is also a valid value of type `to` with the same row and key encoding, so
+/// that a column's type can be changed without a table rewrite.
 bool is_widening(Type from, Type to);
 
 }  // namespace aerolith

@@ -10,22 +10,24 @@
 
 namespace aerolith {
 
-/// What authentication needs of a role.
+/// The attributes of a role that authentication needs.
 struct RoleCredentials {
-    std::string password_verifier;  // SCRAM-SHA-256$... or md5...; empty: none, or expired
+    std::string password_verifier;  // SCRAM-SHA-256$... or md5...; empty if unset or expired
     bool can_login = false;
     bool superuser = false;
 };
 
-/// What the wire needs of the database. Called on fibers of the io threads.
+/// The interface through which the protocol server uses the database. Its methods are called on fibers of the I/O
+/// threads.
 class WireBackend {
   public:
     virtual ~WireBackend() = default;
-    /// nullopt: there is no such role.
+    /// Returns the credentials of the role `asked.user`, or `nullopt` if there is no such role.
     virtual Result<std::optional<RoleCredentials>> credentials(const SessionOptions& asked) = 0;
+    /// Starts a session for an authenticated client.
     virtual Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                            FiberExecutor& executor) = 0;
-    /// CancelRequest; thread-safe, does not wait.
+    /// Handles a CancelRequest without blocking. Thread-safe.
     virtual void cancel(std::int32_t process_id, std::int32_t cancel_key) = 0;
 };
 

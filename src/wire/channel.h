@@ -9,36 +9,37 @@
 
 namespace aerolith {
 
-/// The connection as the protocol sees it; a socket behind it, or memory in tests. Called on the
+/// The message stream of one connection, backed by a socket or, in tests, by memory. All methods are called on the
 /// connection's fiber.
 class Channel {
   public:
-    /// Output beyond this is handed to the socket at once.
+    /// Buffered output beyond this many bytes is sent immediately.
     static constexpr std::size_t kOutputLimit = 64 * 1024;
-    /// So much may be on its way while more is made.
+    /// The number of bytes that may be queued for the socket while more output is produced.
     static constexpr std::size_t kUnsentLimit = 1024 * 1024;
 
     virtual ~Channel() = default;
 
-    /// What is to be sent: whole messages are appended here.
+    /// Returns the output buffer, to which callers append complete messages.
     virtual std::string& output() = 0;
-    /// Hands the output over; parks while much of the last, or kUnsentLimit of this, is unsent. Fails with 08006
-    /// when the peer is gone, with the token's error when that is cancelled meanwhile.
+    /// Queues the output buffer for sending. Parks the fiber while more than kOutputLimit bytes of earlier output, or
+    /// more than kUnsentLimit bytes in total, are unsent. Fails with 08006 if the peer has disconnected, and with the
+    /// token's error if it is canceled while waiting.
     virtual Status send(CancelToken* token) = 0;
-    /// Hands the output over once nothing is left to do, without waiting.
+    /// Queues the output buffer without waiting. It is sent when the fiber next parks or ends.
     virtual void send_soon() = 0;
 
-    /// The next message; parks until it is there. nullopt: the peer is gone. Valid until the next
-    /// call.
+    /// Returns the next message, parking the fiber until it arrives, or `nullopt` if the peer has disconnected. The
+    /// frame is valid until the next call.
     virtual Result<std::optional<Frame>> wait_frame(CancelToken* token) = 0;
-    /// The same when it is already there; nullopt otherwise.
+    /// Returns the next message if it has already arrived, and `nullopt` otherwise.
     virtual Result<std::optional<Frame>> buffered_frame() = 0;
-    /// The type of the message behind the one at hand, when it is already there.
+    /// Returns the type of the message after the current one, if it has already arrived.
     virtual std::optional<char> next_type() = 0;
-    /// Keeps the message at hand valid until keep(false), whatever else is read.
+    /// With `keep` set, keeps the current message valid across further reads, until keep_frame(false).
     virtual void keep_frame(bool keep) = 0;
 
-    /// Back to the connection's own thread, after a statement that may have changed it.
+    /// Moves the fiber back to the connection's I/O thread, after a statement that may have moved it to another thread.
     virtual void return_to_io_thread() = 0;
 };
 

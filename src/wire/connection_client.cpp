@@ -58,7 +58,7 @@ void ConnectionClient::append_description(std::span<const ResultField> fields,
     message.int16(static_cast<std::int16_t>(fields.size()));
     for (std::size_t i = 0; i < fields.size(); ++i) {
         const ResultField& field = fields[i];
-        const Type type = base_type(field.type);  // clients know nothing of domains
+        const Type type = base_type(field.type);  // domains are reported as their base type
         message.text(field.name)
             .int32(static_cast<std::int32_t>(field.table))
             .int16(field.attribute)
@@ -91,8 +91,8 @@ Status ConnectionClient::empty_query() {
 
 void ConnectionClient::notice(const Diagnostic& diagnostic) {
     append_diagnostic(channel_.output(), diagnostic, session_.client_encoding());
-    // At once: it may be the only sign of life of a long statement. Whether that worked shows at
-    // the next answer.
+    // Send immediately: a notice may be the only sign of progress of a long statement. A failure will surface at the
+    // next send.
     (void)channel_.send(&session_.cancel_token());
 }
 
@@ -149,7 +149,7 @@ Status ConnectionClient::begin_copy_out(bool binary, std::size_t columns) {
 
 Status ConnectionClient::send_copy_data(std::string_view data) {
     MessageWriter(channel_.output(), 'd').bytes(data);
-    // Each sending is a trip to the io thread and back, during which nothing is read.
+    // Send in large batches: each send is a round trip to the I/O thread, during which no rows are read.
     const bool is_under_way = send_from_ == Channel::kOutputLimit;
     return is_under_way && channel_.output().size() < Channel::kUnsentLimit / 2 ? Status()
                                                                                 : send_when_full();

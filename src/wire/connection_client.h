@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-/// Turns a session's answers into messages of the connection's output.
+/// Implements Client by encoding a session's results as protocol messages in the connection's output.
 class ConnectionClient final : public Client {
   public:
     ConnectionClient(Session& session, Channel& channel) : session_(session), channel_(channel) {}
@@ -20,10 +20,11 @@ class ConnectionClient final : public Client {
     Status complete(std::string_view tag) override;
     Status empty_query() override;
     void notice(const Diagnostic& diagnostic) override;
-    /// Told with the next ReadyForQuery, as PostgreSQL does, and once however often it changed.
+    /// Records a changed setting. As in PostgreSQL, only its last value is reported, before the next ReadyForQuery.
     void parameter_status(std::string_view name, std::string_view value) override;
+    /// Appends a ParameterStatus message for each recorded change.
     void append_parameter_statuses();
-    /// A COPY stream broke off in a way that leaves nothing to follow.
+    /// Returns whether an unexpected message arrived during COPY FROM STDIN, after which the connection must be closed.
     bool lost_synchronization() const { return lost_synchronization_; }
 
     Status begin_copy_in(bool binary, std::size_t columns) override;
@@ -33,7 +34,7 @@ class ConnectionClient final : public Client {
     Status end_copy_out() override;
 
   private:
-    /// The beginning of a result goes out early: the rest may take its time.
+    /// The first bytes of a result are sent early, because the rest may take a long time to produce.
     static constexpr std::size_t kFirstOutput = 8 * 1024;
 
     Status send_when_full();

@@ -15,7 +15,7 @@ void Conversation::begin() {
     ready_for_query();
 }
 
-/// Whatever goes wrong in it ends this message only.
+/// Converts exceptions to errors, so that a failure ends only this message.
 Status Conversation::call(const MessageKind& kind, MessageReader& body) {
     const StatementMeter::Scope statement(session_.meter());
     bool threw = false;
@@ -42,7 +42,7 @@ void Conversation::handle(const Frame& frame) {
         }
     }
     statement_text_ = {};
-    channel_.keep_frame(false);  // in which that text lay
+    channel_.keep_frame(false);  // `statement_text_` pointed into the frame
     end_if_terminated();
 }
 

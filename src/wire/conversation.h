@@ -10,34 +10,37 @@
 
 namespace aerolith {
 
-/// The protocol from ReadyForQuery on: takes messages one by one, calls the session, reports
-/// errors, skips to Sync.
+/// Runs the protocol of an authenticated connection: dispatches each message to the session, reports errors, and skips
+/// to the next Sync after an error in the extended query protocol.
 class Conversation {
   public:
     Conversation(Session& session, Channel& channel)
         : session_(session), channel_(channel), client_(session, channel) {}
 
-    /// ParameterStatus, BackendKeyData, ReadyForQuery.
+    /// Sends the initial ParameterStatus, BackendKeyData and ReadyForQuery messages.
     void begin();
+    /// Handles one frontend message and reports any error to the client.
     void handle(const Frame& frame);
-    /// Ends it with a FATAL error.
+    /// Sends `error`, which should be FATAL, and ends the conversation.
     void end_with(const Error& error);
-    /// Ends it when somebody has ended the session (shutdown, pg_terminate_backend).
+    /// Ends the conversation if the session has been terminated, for example by a shutdown or by
+    /// pg_terminate_backend().
     void end_if_terminated();
     bool ended() const { return ended_; }
 
-    // For messages.
+    // The remaining methods are for message handlers.
     Session& session() { return session_; }
     ConnectionClient& client() { return client_; }
     std::string& output() { return channel_.output(); }
     Channel& channel() { return channel_; }
-    /// The text that positions of the current message's error count in.
+    /// Sets the SQL text to which error positions of the current message refer.
     void set_statement_text(std::string_view text) { statement_text_ = text; }
+    /// Returns whether messages are being skipped until the next Sync.
     bool is_skipping() const { return skipping_; }
     void stop_skipping() { skipping_ = false; }
     void report(const Error& error);
     void ready_for_query();
-    /// NotificationResponse for what LISTEN has waited for, between transactions.
+    /// Sends a NotificationResponse for each pending LISTEN notification. They are delivered only between transactions.
     void deliver_notifications();
     void end() { ended_ = true; }
 

@@ -10,25 +10,25 @@ namespace aerolith {
 
 class TlsSession;
 
-/// Where a connection comes from.
+/// The network addresses of a client connection.
 struct PeerAddress {
     bool is_local = false;  // Unix socket
     std::string text;       // "127.0.0.1", "::1", "[local]"
     int port = -1;
-    std::string server_text;  // of our end, unless it is local
+    std::string server_text;  // local address; empty for a Unix socket
     int server_port = -1;
-    std::string bytes;          // 4 or 16, of the IP address
-    std::uint32_t user_id = 0;  // of the process at the other end of a Unix socket
+    std::string bytes;  // the client's IP address, 4 or 16 bytes
+    std::uint32_t user_id = 0;  // UID of the client process, for a Unix socket
 };
 
-/// A connection before it has a session.
+/// The interface of a connection that startup and authentication use, before there is a session.
 class Peer {
   public:
     virtual ~Peer() = default;
     virtual const PeerAddress& address() const = 0;
-    /// nullptr in the clear.
+    /// Returns the TLS session, or nullptr if the connection is not encrypted.
     virtual const TlsSession* tls() const = 0;
-    /// Bytes beyond the message at hand have already come.
+    /// Returns whether bytes after the current message have already been received.
     virtual bool has_buffered_input() const = 0;
     virtual void start_tls() = 0;
     virtual void set_stage(FrameStage stage) = 0;

@@ -15,14 +15,15 @@ namespace aerolith {
 class HbaRules;
 class TlsContext;
 
-/// What all connections of a server share. Immutable but for the rules and the certificate, which a reload replaces.
+/// State shared by all connections of a server. It is immutable except for the atomics, the pg_hba.conf rules and the
+/// TLS context. A reload replaces the last two.
 struct WireShared {
     WireShared(WireOptions options, WireBackend& backend)
         : options(std::move(options)), backend(backend) {}
 
     WireOptions options;
     WireBackend& backend;
-    std::string mock_secret;
+    std::string mock_secret;  ///< derives fake SCRAM verifiers for unknown roles
     std::atomic<int> connections{0};
     std::atomic<int> sessions{0};  // connections that have logged in
     std::atomic<bool> stopping{false};
@@ -36,7 +37,8 @@ struct WireShared {
         rules_ = std::move(rules);
     }
 
-    /// Null: none. Connections keep the one that they began with.
+    /// Returns the current TLS context, or nullptr if TLS is off. Existing connections keep the context that they
+    /// started with.
     std::shared_ptr<TlsContext> tls() const {
         std::lock_guard lock(mutex_);
         return tls_;

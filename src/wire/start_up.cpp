@@ -24,7 +24,7 @@ class StartUp {
   public:
     StartUp(Peer& peer, WireShared& shared) : peer_(peer), shared_(shared) {}
 
-    /// nullptr: ended without an error to tell.
+    /// Returns nullptr if the connection ends without an error.
     Result<std::unique_ptr<Session>> run() {
         for (;;) {
             auto frame = TRY(peer_.channel().wait_frame(nullptr));
@@ -54,8 +54,7 @@ class StartUp {
     Status answer_tls_request() {
         asked_tls_ = true;
         if (!shared_.tls() || peer_.address().is_local) return answer('N');
-        // Bytes sent before the answer could not be encrypted: somebody in between may have added
-        // them.
+        // Bytes that arrived before our response are unencrypted, and a man in the middle may have injected them.
         if (peer_.has_buffered_input()) {
             return Error(SqlState::kProtocolViolation,
                          "received unencrypted data after SSL request")

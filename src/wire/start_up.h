@@ -8,9 +8,9 @@
 
 namespace aerolith {
 
-/// From the first packet to a session: encryption requests, cancel requests, the start-up packet,
-/// authentication. Runs on the connection's fiber. nullptr: the connection ends, and the client has
-/// been told why if it can be.
+/// Runs the startup phase on the connection's fiber: SSL and GSS requests, cancel requests, the startup packet and
+/// authentication. Returns the new session, or nullptr if the connection must be closed. Any error for the client has
+/// then been appended to the output.
 std::unique_ptr<Session> start_up(Peer& peer, WireShared& shared);
 
 }  // namespace aerolith

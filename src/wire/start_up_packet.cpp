@@ -35,7 +35,7 @@ Status accept_parameter(StartUpPacket& packet, std::string_view name, std::strin
     } else if (name == "database") {
         packet.session.database = value.substr(0, kMaxNameBytes);
     } else if (name == "options") {
-        // Wherever they stand, what is said by name comes after them and holds.
+        // Insert at the front, so that settings passed as separate parameters take precedence.
         auto settings = TRY(parse_command_line_options(value));
         packet.session.settings.insert(packet.session.settings.begin(), settings.begin(),
                                        settings.end());

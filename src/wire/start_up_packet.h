@@ -9,19 +9,20 @@
 
 namespace aerolith {
 
+/// A parsed StartupMessage.
 struct StartUpPacket {
     int minor_version = 0;
-    /// user, database (the user's name when none was given), settings.
+    /// The user, the database (which defaults to the user name) and the settings.
     SessionOptions session;
-    /// Protocol extensions ("_pq_.") nobody knows here.
+    /// The requested protocol extensions ("_pq_." options), none of which is supported.
     std::vector<std::string> unknown_options;
 };
 
-/// `body` begins with the protocol version. Errors are PostgreSQL's.
+/// Parses a StartupMessage. `body` begins with the protocol version. Fails with the same errors as PostgreSQL.
 Result<StartUpPacket> parse_start_up_packet(std::string_view body);
 
-/// Splits "-c name=value --name=value" of the `options` parameter; a backslash keeps the next
-/// character.
+/// Parses the `options` startup parameter, such as "-c name=value --name=value", into name and value pairs. A backslash
+/// escapes the next character. Fails with 42601 for any other argument.
 Result<std::vector<std::pair<std::string, std::string>>> parse_command_line_options(
     std::string_view text);
 

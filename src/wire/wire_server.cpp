@@ -15,8 +15,8 @@ namespace aerolith {
 
 namespace {
 
-/// Beyond the sessions the database allows: clients that are still logging in, or about to be told
-/// to wait.
+/// Connections allowed in addition to max_connections, for clients that are still logging in or are about to be
+/// rejected.
 constexpr int kConnectionsBesideSessions = 200;
 
 Result<std::shared_ptr<const HbaRules>> load_rules(const std::string& file) {
@@ -71,7 +71,7 @@ Status WireServer::Parts::bind() {
     }
     if (listeners.empty()) {
         return Error(SqlState::kInvalidParameterValue,
-                     "neither an address nor a socket directory to listen on");
+                     "could not listen for connections: no address or socket directory is configured");
     }
     return {};
 }
@@ -79,7 +79,7 @@ Status WireServer::Parts::bind() {
 void WireServer::Parts::accept(IoThread& thread, Transport::Socket socket, PeerAddress address) {
     int most = shared.options.max_connections + kConnectionsBesideSessions;
     if (shared.stopping.load()) return;
-    // Clients that never log in must not keep out those that would.
+    // Clients that never finish logging in must not lock out other clients.
     if (shared.connections.load() >= most && !Connection::evict_oldest_login(thread)) return;
     std::make_shared<Connection>(thread, shared, std::move(socket), std::move(address))->start();
 }

@@ -13,45 +13,47 @@ namespace aerolith {
 class WireBackend;
 
 struct WireOptions {
-    /// Addresses separated by commas; empty: no TCP. "*" and "localhost" are understood.
+    /// Comma-separated IP addresses, "localhost" or "*". Empty disables TCP.
     std::string listen_addresses = "127.0.0.1";
     int port = 5433;
-    /// Empty: no Unix socket.
+    /// Empty disables the Unix socket.
     std::string socket_directory;
     std::string hba_file;
-    /// Owner of the data directory, whom peer authentication trusts.
+    /// The UID of the data directory's owner, whom peer authentication accepts as role postgres.
     std::uint32_t owner_user_id = 0;
-    /// Both or none.
+    /// The TLS certificate and its private key. Set both or neither.
     std::string certificate_file;
     std::string key_file;
-    /// Whose certificates clients may show; empty: they are not asked for any.
+    /// The CA certificates for verifying client certificates. If empty, clients are not asked for a certificate.
     std::string client_authority_file;
     int max_connections = 1000;
-    /// 0: one per core.
+    /// The number of I/O threads. 0 means one per core.
     int io_threads = 0;
     std::chrono::microseconds poll{50};
     std::chrono::milliseconds authentication_timeout{60'000};
     std::function<void(Severity, const std::string&)> log;
 };
 
-/// Listens, and serves PostgreSQL's protocol to whoever connects and may.
+/// Accepts client connections, authenticates them and serves the PostgreSQL wire protocol.
 class WireServer {
   public:
-    /// Reads the rules, loads the certificate, binds every address. The backend outlives the
-    /// server.
+    /// Loads pg_hba.conf (creating it if it is missing) and the certificate, binds all addresses and starts the I/O
+    /// threads. `backend` must outlive the server.
     static Result<std::unique_ptr<WireServer>> start(WireOptions options, WireBackend& backend);
     ~WireServer();
 
-    /// Reads the rules again; on an error the old ones stay.
+    /// Reloads pg_hba.conf. On failure the old rules stay in effect.
     Status reload();
-    /// For new connections; the old one stays when this fails. REQUIRES: it was started with one.
+    /// Reloads the TLS certificate for new connections. On failure the old one stays in use.
+    /// REQUIRES: the server was started with a certificate.
     Status reload_certificate();
-    /// Takes no more connections and closes those that have no session.
+    /// Stops accepting connections and closes those that have no session yet.
     void stop_accepting();
-    /// Waits until every connection has ended; false: some have not.
+    /// Waits up to `limit` for all connections to close. Returns false on timeout.
     bool wait_until_idle(std::chrono::milliseconds limit);
     int connection_count() const;
-    /// Of the first TCP listener (the chosen one when options said 0); 0: none.
+    /// Returns the port of the first TCP listener, which the kernel chooses if WireOptions::port was 0. Returns 0 if
+    /// there is no TCP listener.
     int port() const;
     const std::string& socket_path() const;
 

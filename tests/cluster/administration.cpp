@@ -74,18 +74,18 @@ void drain(Cluster& cluster) {
            "a session of before: " + problem);
     (void)scalar(cluster, other, fmt::format("ALTER NODE {} DRAIN", drained));
     expect(scalar(cluster, other, led_by(drained)) == "0", "it leads on");
-    refuses_plain_clients(cluster, drained, "is being drained and takes no new clients");
+    refuses_plain_clients(cluster, drained, "is being drained and does not accept new connections");
     expect(session->execute("INSERT INTO t VALUES (101), (201), (301)").ok(), "the session ended");
     for (int node = 1; node <= 3; ++node) await_state(cluster, node, drained, "draining");
     refused(cluster, other, fmt::format("SELECT aerolith.transfer_leadership({})", drained),
-            "55000", "is not to lead");
+            "55000", "cannot transfer leadership to node");
     std::printf("a node was drained\n");
 
     cluster.signal(drained, SIGKILL);
     cluster.start(drained);
     cluster.wait_until_it_answers(drained);
     await_leaders(cluster, other);
-    refuses_plain_clients(cluster, drained, "is being drained and takes no new clients");
+    refuses_plain_clients(cluster, drained, "is being drained and does not accept new connections");
     await_state(cluster, drained, drained, "draining");
     await(cluster, other, led_by(drained), "0");
     (void)scalar(cluster, third, "INSERT INTO t VALUES (2), (102), (202), (302), (402)");
@@ -96,7 +96,7 @@ void drain(Cluster& cluster) {
     await(cluster, third, led_by(third),
           scalar(cluster, third, "SELECT count(*) FROM aerolith.raft_groups"));
     refused(cluster, third, fmt::format("ALTER NODE {} DRAIN", third), "55000",
-            "No other voting node could lead");
+            "No other voting node could become leader");
     (void)scalar(cluster, third, fmt::format("ALTER NODE {} RESUME", drained));
     (void)scalar(cluster, third, fmt::format("SELECT aerolith.resume_node({})", other));
     for (int node = 1; node <= 3; ++node) await_state(cluster, node, drained, "active");
@@ -126,9 +126,9 @@ void transfer_one_group(Cluster& cluster) {
     refused(cluster, 1, fmt::format("ALTER SHARD {} LEADER TO NODE 9", shard), "22023",
             "node 9 is not in the cluster");
     refused(cluster, 1, "SELECT aerolith.transfer_leadership(12345, 1)", "22023",
-            "there is no consensus group 12345");
+            "consensus group 12345 does not exist");
     refused(cluster, 1, fmt::format("ALTER SHARD {} MOVE REPLICA FROM NODE 1 TO NODE 2", shard),
-            "55000", "Either all nodes have them");
+            "55000", "The shard is replicated to every node");
     std::printf("a group was moved\n");
 }
 
@@ -155,7 +155,7 @@ void quarantine(Cluster& cluster) {
     }
     wait_until(
         [&] {
-            return cluster.log_tail(3).find("it says that this node is in quarantine") !=
+            return cluster.log_tail(3).find("the peer reports that this node is in quarantine") !=
                    std::string::npos;
         },
         [&] { return "it is not told:\n" + cluster.log_tail(3); });

@@ -78,13 +78,13 @@ void prove_rows(Cluster& cluster, const std::string& binary) {
             const std::string receipt =
                 scalar(cluster, node, fmt::format("SELECT aerolith.row_receipt({})", each.row));
             const std::string text = verified(cluster, binary, receipt);
-            expect(text.find("The receipt holds.") == 0 &&
-                       text.find("by the node's word") != text.npos,
+            expect(text.find("The receipt is valid.") == 0 &&
+                       text.find("table name not verified") != text.npos,
                    fmt::format("{}: {}", each.row, text));
             std::string forged = receipt;
             const std::size_t key = forged.rfind("\"key\":\"") + 12;
             forged[key] = forged[key] == '0' ? '1' : '0';
-            expect(verified(cluster, binary, forged).find("The receipt holds.") != 0,
+            expect(verified(cluster, binary, forged).find("The receipt is valid.") != 0,
                    "a forged receipt holds");
             if (std::string(each.change).starts_with("DELETE")) break;
         }
@@ -184,7 +184,7 @@ void rot(Cluster& cluster, const char* finder) {
     // It may have come upon it by itself, and be gone.
     if (const auto connection = Connection::open(cluster.conninfo(kDamaged)))
         (void)connection->execute(finder);
-    expect_mended(cluster, kDamaged, "the store of this node is damaged");
+    expect_mended(cluster, kDamaged, "the store of this node is corrupt");
     expect_everywhere(cluster, "SELECT count(*) FROM cold", "30000");
     std::printf("a node with a rotten file mends itself\n");
 }

@@ -38,11 +38,11 @@ void change_and_back(const std::string& binary) {
     Cluster cluster(binary, 3);
     (void)scalar(cluster, 1, "CREATE TABLE t (n int)");
     (void)scalar(cluster, 2, "INSERT INTO t VALUES (1)");
-    refused(cluster, "nothing", "22023", "there is no mode of replication");
+    refused(cluster, "nothing", "22023", "unrecognized replication mode");
     change(cluster, 1, "crash");
     cluster.signal(3, SIGKILL);
     await(cluster, 1, "SELECT connected FROM aerolith.nodes WHERE node = 3", "f");
-    refused(cluster, "byzantine", "55000", "cannot be changed without node 3");
+    refused(cluster, "byzantine", "55000", "cannot change the replication mode without node 3");
     cluster.start(3);
     cluster.wait_until_it_answers(3);
     await(cluster, 1, "SELECT connected FROM aerolith.nodes WHERE node = 3", "t");
@@ -72,7 +72,7 @@ void change_and_back(const std::string& binary) {
     expect_mode(cluster, "unsigned", 3);
     (void)scalar(cluster, 2, "INSERT INTO t VALUES (4)");
     expect_mode(cluster, "unsigned", 4);
-    refused(cluster, "crash", "0A000", "cannot be changed from \"unsigned\"");
+    refused(cluster, "crash", "0A000", "cannot change the replication mode from \"unsigned\"");
 }
 
 }  // namespace

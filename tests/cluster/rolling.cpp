@@ -151,7 +151,7 @@ void stop_node(Cluster& cluster, Load& load, int node) {
     const int leader = cluster.await_leader(node);
     load.begin_restart(node);
     cluster.signal(node, SIGTERM);
-    expect(leader != node || has_logged(cluster, node, "leads from here on"),
+    expect(leader != node || has_logged(cluster, node, "transferred leadership to node"),
            fmt::format("node {} did not transfer leadership", node));
     expect(cluster.await_leader(node % kNodes + 1) != node,
            fmt::format("node {} still leads after its exit", node));

@@ -52,7 +52,7 @@ check "a quorum confirms" "t" "$(await_output t ask 1 "$confirmed")"
 for node in 1 4; do
     psql -X -q -A -t -h "$directory" -p $((port + node - 1)) -U postgres postgres \
         -c "UPDATE t SET node = node WHERE id = $node" -c 'SELECT aerolith.receipt()' >"$directory/receipt$node" 2>&1
-    check "a receipt of node $node holds" "The receipt holds." \
+    check "a receipt of node $node holds" "The receipt is valid." \
         "$("$aerolith" verify "$directory/receipt$node" --ca "$directory/ca/ca.crt" 2>&1 | head -1)"
 done
 

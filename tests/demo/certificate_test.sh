@@ -67,7 +67,7 @@ reloads=0
 reload() {  # the rules are read last
     kill -HUP $server
     reloads=$((reloads + 1))
-    wait_until logged_or_exited $reloads 'read pg_hba.conf again'
+    wait_until logged_or_exited $reloads 'reloaded pg_hba.conf'
 }
 trusting() { encryption "host=localhost sslmode=verify-full sslrootcert=$scratch/$1"; }
 cp "$scratch/served/server.crt" "$scratch/old.crt"

@@ -68,14 +68,14 @@ start 1
 check "a database" "" "$(await_output '' ask 1 'CREATE TABLE t (id int PRIMARY KEY)')"
 check "with rows" "" "$(ask 1 'INSERT INTO t SELECT generate_series(1, 1000)')"
 check "alone" "ERROR:  55000" "$(ask 1 'SELECT aerolith.transfer_leadership(1)')"
-says "status" "stands alone" status --host "$directory" --port $((port + 1))
+says "status" "standalone server" status --host "$directory" --port $((port + 1))
 readonly init=(init --data-dir "$directory/1" --cluster test --listen "$(address 1)" --label region=eu)
-refuses "a running one" "a server runs in" "${init[@]}"
+refuses "a running one" "a server is running in" "${init[@]}"
 stop 1
 says "init" "cluster join --data-dir" "${init[@]}"
 check "the authority" yes "$([[ -s $ca/ca.key ]] && echo yes)"
-refuses "again" "a node of a cluster already" "${init[@]}"
-refuses "another's authority" "that of cluster \"test\"" \
+refuses "again" "already belongs to a cluster node" "${init[@]}"
+refuses "another's authority" "belongs to another cluster, \"test\"" \
     init --data-dir "$directory/x" --cluster other --ca "$ca" --listen "$(address 9)"
 start 1
 check "the data" 1000 "$(await_output 1000 ask 1 'SELECT count(*) FROM t')"
@@ -89,12 +89,12 @@ check "three voters" 1,2,3 "$(await_output 1,2,3 voters 1)"
 for node in 2 3; do check "the data at $node" 1000 "$(await_output 1000 ask $node 'SELECT count(*) FROM t')"; done
 check "write" "" "$(ask 3 'INSERT INTO t VALUES (1001)')"
 # shellcheck disable=SC2046
-refuses "a second time" "a node of a cluster already" $(join 2)
-says "status" "the cluster goes on while no more than 1 of them is lost" status --host "$directory" --port $((port + 2))
-says "status" "the one asked, region=eu" status --host "$directory" --port $((port + 1))
+refuses "a second time" "already belongs to a cluster node" $(join 2)
+says "status" "the cluster stays available if no more than 1 of them is lost" status --host "$directory" --port $((port + 2))
+says "status" "queried node, region=eu" status --host "$directory" --port $((port + 1))
 check "labels" "region=eu region=us,zone=2 region=us,zone=3" \
     "$(ask 2 "SELECT string_agg(labels, ' ' ORDER BY node) FROM aerolith.nodes")"
-refuses "three stay three" "it keeps three" decommission --node 3 --host "$directory" --port $((port + 1))
+refuses "three stay three" "the minimum is three" decommission --node 3 --host "$directory" --port $((port + 1))
 refuses "no such node" "node 9 is not in the cluster" decommission --node 9 --host "$directory" --port $((port + 1))
 refuses "nobody there" "Connection refused" status --host 127.0.0.1 --port 1
 

@@ -51,7 +51,7 @@ for node in 1 2 3; do check "read at $node" "3" "$(ask $node 'SELECT count(*) FR
 for node in 1 2 3; do
     psql -X -q -A -t -h "$directory" -p $((port + node - 1)) -U postgres postgres \
         -c "UPDATE t SET node = node WHERE id = $node" -c 'SELECT aerolith.receipt()' >"$directory/receipt$node" 2>&1
-    check "a receipt of node $node holds" "The receipt holds." \
+    check "a receipt of node $node holds" "The receipt is valid." \
         "$("$aerolith" verify "$directory/receipt$node" --ca "$directory/ca/ca.crt" 2>&1 | head -1)"
 done
 sed 's/"index":[0-9]*/"index":1/' "$directory/receipt1" >"$directory/forged"
@@ -62,10 +62,10 @@ check "a quorum signs" "t" "$(ask 1 "SELECT replication = 'crash' AND index > 0 
 
 victim=$(pgrep -P $demo -f "$directory/node3" | head -1)
 kill -9 "$victim"
-check "its end is told" "1" "$(await_output 1 grep -c 'node 3 has ended (signal 9)' "$log")"
+check "its end is told" "1" "$(await_output 1 grep -c 'node 3 has exited (signal 9)' "$log")"
 check "two go on" "" "$(await_output '' ask 1 'INSERT INTO t VALUES (4, 1)')"
 check "two agree" "4" "$(ask 2 'SELECT count(*) FROM t')"
-read -ra again <<<"$(grep -A1 'node 3 has ended' "$log" | tail -1)"
+read -ra again <<<"$(grep -A1 'node 3 has exited' "$log" | tail -1)"
 "$aerolith" "${again[@]:1}" >"$directory/again.log" 2>&1 &
 stray=$!
 check "it comes back" "4" "$(await_output 4 ask 3 'SELECT count(*) FROM t')"

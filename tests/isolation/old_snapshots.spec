@@ -74,7 +74,7 @@ a_commit: COMMIT
 a_begin: (0)
 b_other_type: ALTER TABLE
 a_count: (2)
-a_see: ERROR 40001 a column cannot be shown as it was: its type was another one then
+a_see: ERROR 40001 cannot read a column as of an earlier time: its type has changed since then
 a_commit: ROLLBACK
 
 permutation a_begin b_key a_see a_commit a_see

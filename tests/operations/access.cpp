@@ -174,7 +174,7 @@ void receipts_show_no_rows(Cluster& cluster, const std::string& binary, Client& 
     std::ofstream(directory.path() + "/receipt") << app.ask("SELECT aerolith.receipt()");
     expect_part(output_of(fmt::format("{} verify {}/receipt --ca {}/ca.crt", binary,
                                       directory.path(), cluster.authority())),
-                "The receipt holds.");
+                "The receipt is valid.");
 }
 
 void views_show_no_keys(Client& admin, Client& app) {

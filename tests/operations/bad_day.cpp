@@ -77,7 +77,7 @@ void bad_day(const std::string& binary, const std::string&) {
     }
     // From here on node 3 is part of every majority, and so has all that is acknowledged.
     cluster.signal(2, SIGKILL);
-    await_status(binary, cluster.conninfo(3), "while one is away, no other may be lost");
+    await_status(binary, cluster.conninfo(3), "while one is unreachable, the cluster cannot tolerate");
     Writers writers({cluster.conninfo(1)});
     for (int i = 0; i < 5; ++i) writers.await_steps();
     Client(cluster.conninfo(3)).ask("CHECKPOINT");
@@ -87,7 +87,7 @@ void bad_day(const std::string& binary, const std::string&) {
     expect_part(status_of(binary, cluster.conninfo(3)), "voter");
     const Ledger ledger{"the end", writers.acknowledged(), writers.acknowledged()};
 
-    await_status(binary, cluster.conninfo(3), "only 1 of them is there");
+    await_status(binary, cluster.conninfo(3), "only 1 of them is reachable");
     expect_read_only(cluster.conninfo(3));
     const std::string target = cluster.data(3) + "-recovered";
     const std::string recover =
@@ -101,7 +101,7 @@ void bad_day(const std::string& binary, const std::string&) {
 
     // Its directory is as it was, and it answers though it has started alone.
     cluster.start(3);
-    await_status(binary, cluster.conninfo(3), "only 1 of them is there");
+    await_status(binary, cluster.conninfo(3), "only 1 of them is reachable");
     expect_read_only(cluster.conninfo(3));
     std::string problem;
     expect(!Connection::open(cluster.conninfo(3), &problem),

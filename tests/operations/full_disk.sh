@@ -44,7 +44,7 @@ sql 'CREATE TABLE t (word text PRIMARY KEY)'
 for size in 20000 200000; do
     insert 1000
     fill
-    await grep 'when it is full, writes are refused' "$work/log"
+    await grep 'writes will be rejected when it is full' "$work/log"
     while insert $size; do fill; done
     [[ $answer == *53100* ]] || { echo "refused with: $answer"; exit 1; }
     expect_rows

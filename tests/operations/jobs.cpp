@@ -127,7 +127,7 @@ void cancel_and_fail(const std::string& conninfo) {
     expect_told(worker, "was paused");
     gate.open();
     client.ask("ALTER TABLE t ADD more int; RESUME JOB " + job);
-    client.await_rows(state_of(job), "failed: table \"t\" was altered while its rows were copied");
+    client.await_rows(state_of(job), "failed: table \"t\" was altered while its rows were being copied");
     client.expect_rows(kHasCopy, "f");
     job = gate.hold(worker, "CREATE INDEX t_gated ON t (gated(id, n))");
     client.expect_error("PAUSE JOB " + job, "42809");

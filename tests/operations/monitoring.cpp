@@ -192,7 +192,7 @@ void http_tells_the_truth(Cluster& cluster) {
     await_http(port, "/ready", "200 ready");
     cluster.signal(2, SIGKILL);
     cluster.signal(3, SIGKILL);
-    await_http(port, "/ready", "503 this node knows of no leader");
+    await_http(port, "/ready", "503 this node has no known leader");
     await_http(port, "/status.json", R"({"node":3,"answers":false,)", kWatcher);
     cluster.signal(1, SIGKILL);
     cluster.start(1, {"--http-port", std::to_string(port), "--no-console"});

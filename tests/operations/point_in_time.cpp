@@ -117,7 +117,7 @@ class Rehearsal {
         const auto other =
             start_server({.binary = binary_, .options = {"-c", "aerolith.backup_to=" + place_}});
         wait_until(
-            [&] { return other->log_tail().find("of another cluster") != std::string::npos; },
+            [&] { return other->log_tail().find("to another cluster") != std::string::npos; },
             [&] { return other->log_tail(); });
         Client(other->conninfo()).ask(fmt::format("RESTORE CLUSTER FROM '{}'", place_));
         expect_backups(2);

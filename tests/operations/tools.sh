@@ -170,7 +170,7 @@ collector() {
     shown() {
         psql -c "SHOW port /*traceparent='00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01'*/" && grep -aq aerolith "$work/spans" && grep -aq SHOW "$work/spans"
     }
-    await shown && ! grep 'traces are lost' "$work/log"
+    await shown && ! grep 'could not export traces' "$work/log"
 }
 
 package() { tests/operations/package.sh "$build/aerolith" "$(free_port)"; }

@@ -3,10 +3,11 @@
 #include "functions/extensions/extensions.h"
 #include "types/type_info.h"
 
-/// The extension citext: text that keeps its case and compares without it.
+/// The citext extension: a string type that preserves case but compares case-insensitively.
 namespace aerolith {
 
-/// Values are those of text; they are ordered, hashed and made keys of as lower() gives them.
+/// Creates the citext type. Values are stored as text, and are compared, hashed and encoded as keys after applying
+/// lower().
 std::unique_ptr<TypeInfo> make_citext_type(Oid oid, std::string name, Oid array);
 
 AvailableExtension citext_extension();

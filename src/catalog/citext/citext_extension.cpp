@@ -12,11 +12,11 @@ constexpr Oid kCitext = AvailableExtension::kOwnType;
 std::vector<AvailableExtension::Function> citext_functions() {
     constexpr Volatility kImmutable = Volatility::kImmutable;
     const std::vector<Oid> two{kCitext, kCitext}, with_text{kCitext, kCitext, kText};
-// A flag that comes later wins: 'c' asks for the case to count.
+// The last flag wins, so a caller's 'c' makes the match case-sensitive.
 #define SEARCH(function, flags) \
     "pg_catalog." function "($1::pg_catalog.text, $2::pg_catalog.text, " flags ")"
 #define FLAGS(n) "'i' OPERATOR(pg_catalog.||) $" #n
-// The second argument as a pattern that matches nothing else.
+// The second argument as a regular expression that matches it literally.
 #define LITERALLY "'***=' OPERATOR(pg_catalog.||) $2::pg_catalog.text"
 #define LOWER(n) "pg_catalog.lower($" #n "::pg_catalog.text)"
 #define COMPARE(op) LOWER(1) " OPERATOR(pg_catalog." op ") " LOWER(2)
@@ -98,14 +98,14 @@ std::vector<AvailableExtension::Operator> citext_operators() {
     std::vector<AvailableExtension::Operator> operators;
     struct Facts {
         std::string_view name, commutator, negator, estimators;
-        std::string_view by = {};  // the operator of texts, or the function, that does it
+        std::string_view by = {};  // the text operator or the function that implements it
     };
     auto add = [&](const Facts& op, Oid right, const OperatorSpec* built_in) {
         operators.push_back({op.name, kCitext, right, built_in ? built_in->function : kInvalidOid,
                              kBool, built_in ? "" : op.by, op.commutator, op.negator,
                              op.estimators});
     };
-    // Those of enums go by the order of whatever type they are given, and indexes serve them.
+    // The enum comparison operators use the ordering of whatever type they are given, and indexes support them.
     for (const Facts& op : {Facts{"=", "=", "<>", "eq"},
                             {"<>", "<>", "=", "neq"},
                             {"<", ">", ">=", "scalarlt"},

@@ -3,10 +3,11 @@
 #include "functions/extensions/extensions.h"
 #include "types/type_info.h"
 
-/// The extension hstore (PostgreSQL 15 manual, F.18): texts by their keys.
+/// The hstore extension (PostgreSQL 15 manual, F.18): sets of string key/value pairs.
 namespace aerolith {
 
-/// A value is a jsonb object of strings and nulls, whose keys are in the order that hstore has, too.
+/// Creates the hstore type. A value is stored as a jsonb object of strings and nulls; jsonb and hstore order keys the
+/// same way.
 std::unique_ptr<TypeInfo> make_hstore_type(Oid oid, std::string name, Oid array);
 
 AvailableExtension hstore_extension();

@@ -9,7 +9,7 @@ namespace {
 using type_oid::kBool, type_oid::kJson, type_oid::kJsonb, type_oid::kText, type_oid::kTextArray;
 constexpr Oid kHstore = AvailableExtension::kOwnType;
 
-// The others compute with jsonb, and come back through the text.
+// The functions compute on jsonb and convert their result back to hstore through its text form.
 #define JSONB(n) "$" #n "::pg_catalog.jsonb"
 #define OP(name) " OPERATOR(pg_catalog." name ") "
 #define EACH(n) "pg_catalog.jsonb_each_text(" JSONB(n) ") e"
@@ -18,7 +18,7 @@ constexpr Oid kHstore = AvailableExtension::kOwnType;
                     ", '[\"\\\\]', '\\\\\\&', 'g')" OP("||") "'\"'"
 #define PAIR(key, value) QUOTED(key) OP("||") "'=>'" OP("||") "COALESCE(" QUOTED(value) ", 'NULL')"
 #define AS_HSTORE(text) "(" text ")::@extschema@.hstore"
-/// Of the rows e(key, value).
+/// Builds an hstore from the rows e(key, value).
 #define PAIRS(rows)                                                  \
     AS_HSTORE("SELECT COALESCE(pg_catalog.string_agg(" PAIR("e.key", \
                                                             "e.value") ", ','), '') FROM " rows)

@@ -16,7 +16,7 @@ struct KeyOrder {
     }
 };
 
-/// Of equal keys the first one stays.
+/// Collects key/value pairs. For duplicate keys, the first value is kept.
 class Pairs {
   public:
     void add(std::string_view key, std::optional<std::string_view> value) {
@@ -78,7 +78,7 @@ class HstoreReader {
         return {};
     }
 
-    /// `end`: what ends it beside a blank, if it is not quoted.
+    /// Reads a key or a value. An unquoted one ends at white space or at `end`.
     Result<Word> word(char end) {
         if (at_ >= text_.size() || (end == '=' && text_[at_] == end)) return unexpected();
         const bool is_quoted = text_[at_] == '"';
@@ -131,7 +131,7 @@ void print_hstore(Datum value, const FormatSettings&, std::string& out) {
     }
 }
 
-// On the wire, big endian: count(i32), and for each pair two texts: size(i32, -1: NULL) bytes
+// Wire format, big-endian: count(i32), then two strings per pair, each as size(i32, -1 for NULL) and bytes.
 
 void send_hstore(Datum value, std::string& out) {
     const JsonbView pairs(value.as<std::string_view>());

@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view kNoElements("\0", 1);
 constexpr char kHashedElement = '\xff';
 
-/// Calls `each` with the term of every element but NULLs; says how many those were.
+/// Calls `each` with the term of every non-NULL element, and returns the number of calls.
 template <class Each>
 std::size_t each_element_term(const ArrayView& array, Each each) {
     constexpr std::size_t kLongest = 64;

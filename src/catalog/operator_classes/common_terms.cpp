@@ -8,7 +8,7 @@ void TermCounter::add(std::string_view value, double share) {
     constexpr std::size_t kMostCounted = 200'000;
     stop_point();
     terms_.clear();
-    // Of a value that cannot be taken apart some terms are missing, which is a poorer guess.
+    // Ignore errors: missing some terms of a malformed value only makes the estimate less accurate.
     (void)class_.terms(value, terms_);
     least_share_ = std::min(least_share_, share);
     for (std::string_view term : terms_.sorted()) {
@@ -20,7 +20,7 @@ void TermCounter::add(std::string_view value, double share) {
 }
 
 CommonTerms TermCounter::finish(std::size_t most) {
-    // What hardly any has is taken to be rare, as PostgreSQL does.
+    // As in PostgreSQL, a term that barely occurs in the sample is assumed to be rare.
     CommonTerms common{{}, 0.0001f};
     for (const auto& [term, count] : counts_)
         if (count.is_repeated || count.share > 2 * least_share_)

@@ -7,13 +7,14 @@
 
 namespace aerolith {
 
-/// Finds out which terms are common in a sample of a column.
+/// Finds the most common inverted-index terms in a sample of a column's values.
 class TermCounter {
   public:
     explicit TermCounter(const OperatorClass& operator_class) : class_(operator_class) {}
 
-    /// `share`: of the table's rows, that the value stands for.
+    /// Counts the terms of one sampled value. `share` is the fraction of the table's rows that the value represents.
     void add(std::string_view value, double share);
+    /// Returns up to `most` of the most frequent terms.
     CommonTerms finish(std::size_t most);
 
   private:
@@ -27,7 +28,8 @@ class TermCounter {
     double least_share_ = 1;
 };
 
-/// Of the rows, as if terms came independently of each other. REQUIRES: the query is for column 0.
+/// Estimates the fraction of rows that match `query`, assuming that terms are independent. REQUIRES: the query is for
+/// column 0.
 double share_of_rows(const CommonTerms& terms, const TermQuery& query);
 
 }  // namespace aerolith

@@ -1,5 +1,5 @@
-// What a document must have for a path to find something in it: the constants that the path's
-// conditions compare with ==. Of everything else nothing is concluded.
+// Derives the terms that a document must contain to match a jsonpath. Only constants that the path compares with == are
+// used; all other conditions are ignored.
 #include "catalog/operator_classes/json_terms.h"
 #include "functions/json/path/language.h"
 
@@ -18,11 +18,11 @@ class PathTerms {
     /// Where the items of a path come from.
     struct Origin {
         bool in_document = false;
-        std::optional<JsonPlace> place;  // none: anywhere
+        std::optional<JsonPlace> place;  // nullopt: anywhere
     };
     struct Items {
         Origin origin;
-        TermQuery needs;  // for there to be any
+        TermQuery needs;  // required for the path to yield any item
     };
 
     Items follow(std::uint32_t first, const Origin& current) const {

@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-/// 1.50 is 1.5, and 2.0 is 2.
+/// Strips trailing fractional zeros: 1.50 becomes 1.5, and 2.0 becomes 2.
 std::string_view without_idle_zeros(std::string_view number) {
     if (number.find('.') == number.npos) return number;
     while (number.ends_with('0')) number.remove_suffix(1);

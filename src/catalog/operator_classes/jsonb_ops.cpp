@@ -1,4 +1,4 @@
-// jsonb_path_ops has a term for each scalar; jsonb_ops also for the keys that ? asks for.
+// jsonb_path_ops has one term per scalar. jsonb_ops also has one per top-level key, for the ? operators.
 #include "catalog/operator_classes/json_terms.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "types/array/array.h"
@@ -31,7 +31,7 @@ Status jsonb_all_terms(std::string_view value, TermList& out) {
     return jsonb_scalar_terms(value, out);
 }
 
-/// Keys are in most documents: they are asked for only when there is no scalar.
+/// A key usually occurs in most documents, so keys are searched only if the operand has no scalar.
 template <bool with_keys>
 Result<TermQuery> contains_document(std::string_view operand) {
     TermList terms;
@@ -43,7 +43,7 @@ Result<TermQuery> contains_document(std::string_view operand) {
     return query;
 }
 
-/// A string that is the document, or an element of it, counts too.
+/// The ? operator also matches a top-level string or a string element of a top-level array.
 Result<TermQuery> has_outer_key(std::string_view key) {
     TermQuery query = TermQuery::of(std::string(json_key_term(key)));
     query.allow(has_json_scalar(kJsonRoot, JsonKind::kString, key));

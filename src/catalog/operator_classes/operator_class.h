@@ -7,44 +7,48 @@
 
 namespace aerolith {
 
-/// An operator that an inverted index serves. It is never true of a NULL.
+/// An operator that an inverted index supports. It is never true for a NULL operand.
 struct TermOperator {
     Oid oid = kInvalidOid;
-    std::size_t side = 0;  ///< where the indexed value stands: 0 left, 1 right
-    /// Of the bytes of the other side's value.
+    std::size_t side = 0;  ///< the indexed operand: 0 left, 1 right
+    /// Builds the term query from the bytes of the other operand.
     Result<TermQuery> (*query)(std::string_view operand) = nullptr;
-    /// An extension's operator has no fixed OID, and is known by its function instead.
+    /// Identifies an extension's operator, which has no fixed OID.
     Oid function = kInvalidOid;
-    /// For an operator that compares with a threshold: its setting, and this instead of `query`.
+    /// For an operator that compares with a threshold: the name of the setting that holds it. `query_at` is then used
+    /// instead of `query`.
     std::string_view threshold = {};
     TermQuery (*query_at)(std::string_view operand, double threshold) = nullptr;
 };
 
-/// How an inverted index takes values of a type apart, and what it finds them by.
+/// An operator class of an inverted index: how values of a type are split into terms, and which operators the index
+/// supports.
 struct OperatorClass {
     std::string_view name;
-    Oid oid = kInvalidOid;   ///< of pg_opclass
+    Oid oid = kInvalidOid;  ///< in pg_opclass
     Oid type = kInvalidOid;  ///< anyarray: all arrays
     bool is_default = true;
-    /// Of the bytes of a value.
+    /// Appends the terms of a value, given its bytes, to `out`.
     Status (*terms)(std::string_view value, TermList& out) = nullptr;
     std::span<const TermOperator> operators;
-    std::string_view extension = {};  ///< that a database needs for it
+    std::string_view extension = {};  ///< the extension that must be installed, if any
     std::string_view method = "gin";
 };
 
-/// The class that a column of an inverted index has by its name and type. 42704, 42804, 42883: there
-/// is no such class, or not for the type.
+/// Returns the operator class of an inverted-index column: the named class, or the default for the column's type. Fails
+/// with 42704 if there is no such class, 42804 if it does not accept the type, or 42883 if an array's element type has
+/// no comparison function.
 Result<const OperatorClass*> operator_class_of(const IndexColumn& column);
 
-/// The one of the database that a column of any index has its class from; null: none.
+/// Returns the installed extension that provides the operator class of a column of any index, or null if there is none.
 const ExtensionDescriptor* extension_of_class(const IndexColumn& column,
                                               const DatabaseDescriptor& database);
-/// As operator_class_of(), for a column that is being defined there.
+/// Like operator_class_of(), for an index that is being created in `database`. Also fails with 42704 if the class
+/// belongs to another access method or its extension is not installed.
 Result<const OperatorClass*> operator_class_in(const DatabaseDescriptor& database,
                                                const IndexColumn& column, std::string_view method);
 
-// One for each file; operator_class.cpp lists them.
+// Each is defined in a *_ops.cpp file and listed in operator_class.cpp.
 extern const OperatorClass kArrayOps, kJsonbOps, kJsonbPathOps, kTextOps, kTrigramOps,
     kGistTrigramOps, kTsVectorOps;
 

@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-/// Stored: never change.
+/// Hashes bytes for an index term (XXH3). The result is stored on disk, so never change this function.
 inline std::uint64_t term_hash(std::string_view bytes, std::uint64_t seed) {
     return XXH3_64bits_withSeed(bytes.data(), bytes.size(), seed);
 }

@@ -7,29 +7,29 @@
 
 namespace aerolith {
 
-/// Terms are what an inverted index finds rows by: bytes, of which within one column none begins
-/// with another. In the index each has its column's number in front. Stored: a class never changes
-/// the terms of a value.
+/// A list of terms, the byte strings by which an inverted index finds rows. Within one column, no term is a prefix of
+/// another. In the index, each term is prefixed with its column number. Terms are stored on disk, so an operator class
+/// must never change the terms of a value.
 class TermList {
   public:
     void clear() {
         bytes_.clear();
         ends_.clear();
     }
-    /// Of the terms that are added from now on.
+    /// Sets the column number for the terms added from now on.
     void set_column(std::size_t column) { column_ = static_cast<char>(column); }
-    /// The same one may come again.
+    /// Appends a term. Duplicates are allowed.
     void add(std::string_view term) {
         (bytes_ += column_) += term;
         ends_.push_back(bytes_.size());
     }
     std::size_t size() const { return ends_.size(); }
-    /// With its column.
+    /// Returns a term, including its column prefix.
     std::string_view operator[](std::size_t at) const {
         const std::size_t begin = at ? ends_[at - 1] : 0;
         return {bytes_.data() + begin, ends_[at] - begin};
     }
-    /// Each of them once, in their order.
+    /// Returns the distinct terms in sorted order.
     std::vector<std::string_view> sorted() const;
 
   private:
@@ -38,16 +38,16 @@ class TermList {
     char column_ = 0;
 };
 
-/// The terms that a row must have to meet a condition.
+/// A Boolean query over terms that every row satisfying some condition must match.
 struct TermQuery {
     enum class Kind : std::uint8_t { kTerm, kPrefix, kAnd, kOr, kAtLeast };
 
     Kind kind = Kind::kAnd;
-    std::string term;              ///< or its beginning
-    std::vector<TermQuery> parts;  ///< of kAnd, kOr and kAtLeast
-    /// Every row that has them does meet it.
+    std::string term;  ///< for kTerm; the prefix for kPrefix
+    std::vector<TermQuery> parts;  ///< for kAnd, kOr and kAtLeast
+    /// True if every row that matches the query satisfies the condition, so no recheck is needed.
     bool is_exact = false;
-    std::size_t minimum = 0;  ///< of kAtLeast: so many parts, from 1 to all
+    std::size_t minimum = 0;  ///< For kAtLeast: the number of parts that must match, from 1 to all.
 
     static TermQuery all_rows() { return {Kind::kAnd}; }
     static TermQuery no_rows() { return {Kind::kOr, {}, {}, true}; }
@@ -57,10 +57,11 @@ struct TermQuery {
     bool is_all_rows() const { return kind == Kind::kAnd && parts.empty(); }
     bool is_no_rows() const { return kind == Kind::kOr && parts.empty(); }
 
-    /// AND and OR. Neither leaves all_rows() or no_rows() among parts.
+    /// Combine this query with `other`: require() by AND, allow() by OR. Both simplify away all_rows() and no_rows()
+    /// operands.
     void require(TermQuery other) { join(Kind::kAnd, std::move(other)); }
     void allow(TermQuery other) { join(Kind::kOr, std::move(other)); }
-    /// Puts a column's number in front of its terms.
+    /// Prefixes every term of the query with the column number.
     void set_column(std::size_t column);
 
   private:

@@ -1,4 +1,4 @@
-// The one term of a text: its hash (u64).
+// A string has a single term: its hash (u64).
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/operator_classes/term_hash.h"
 #include "common/bytes.h"

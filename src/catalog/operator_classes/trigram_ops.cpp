@@ -1,4 +1,4 @@
-// Terms of a text: its trigrams, in UTF-8.
+// The terms of a string are its trigrams, in UTF-8.
 #include <unicode/uchar.h>
 
 #include <cmath>
@@ -20,7 +20,7 @@ Status trigram_terms(std::string_view value, TermList& out) {
 
 template <auto each>
 Result<TermQuery> has_trigrams(std::string_view operand) {
-    // More of them would leave out hardly a row more.
+    // Further trigrams would exclude hardly any more rows.
     constexpr std::size_t kMost = 64;
     TermQuery query = TermQuery::all_rows();
     each(operand, [&](std::string_view trigram) {
@@ -29,8 +29,8 @@ Result<TermQuery> has_trigrams(std::string_view operand) {
     return query;
 }
 
-/// What a text has that a regular expression is found in: the trigrams of the characters that must
-/// follow each other.
+/// Derives the trigrams that a string must contain to match a regular expression, from the pattern's runs of literal
+/// characters.
 class RegexTrigrams {
   public:
     static Result<TermQuery> of(const RegexSyntax& syntax, const RegexNode& node, int depth = 0) {
@@ -62,7 +62,7 @@ class RegexTrigrams {
         return {};
     }
 
-    /// It is one character if all that it has are the same in small letters.
+    /// A set counts as one literal character if all its members have the same lowercase form.
     Status add_set(const CharacterSet& set) {
         auto lower = [](char32_t character) { return u_tolower(static_cast<UChar32>(character)); };
         const bool is_one = !set.empty() && std::ranges::all_of(set.ranges(), [&](auto range) {
@@ -83,7 +83,7 @@ class RegexTrigrams {
 
     const RegexSyntax& syntax_;
     TermQuery needed_ = TermQuery::all_rows();
-    std::string literal_;  // as a pattern of LIKE
+    std::string literal_;  // as a LIKE pattern
 };
 
 template <bool ignores_case>
@@ -92,7 +92,7 @@ Result<TermQuery> has_trigrams_of_regex(std::string_view pattern) {
     return RegexTrigrams::of(syntax, *syntax.root);
 }
 
-/// Each measure is at most the share of the operand's trigrams that a text has.
+/// Every similarity measure is at most the fraction of the operand's trigrams that the string contains.
 TermQuery has_enough_trigrams(std::string_view operand, double threshold) {
     if (threshold <= 0) return TermQuery::all_rows();
     std::set<std::string> trigrams;

@@ -13,7 +13,8 @@ namespace {
 constexpr Oid kPointType = 600, kBoxType = 603, kPolygonType = 604, kCircleType = 718,
               kCidrType = 650, kInetType = 869;
 constexpr std::uint64_t kSignBit = std::uint64_t{1} << 63;
-/// A plane has steps of 2^-23, below the tolerance of its operators, and ends at 2^40.
+/// Two-dimensional coordinates have a resolution of 2^-23, below the geometric operators' tolerance, and a range of
+/// +-2^40.
 constexpr double kPlaneStepsPerUnit = 1 << 23;
 constexpr Coordinate kToleranceSteps = 32;
 
@@ -21,7 +22,7 @@ Coordinate signed_coordinate(std::int64_t number) {
     return static_cast<std::uint64_t>(number) ^ kSignBit;
 }
 
-/// Maps a numeric through the nearest double, whose bits have its order. NaN is the greatest.
+/// Maps a numeric through the nearest double, encoded to preserve order. NaN is the greatest value.
 Coordinate numeric_coordinate(Datum value) {
     std::string text;
     type_info(type_oid::kNumeric).print(value, FormatSettings(), text);

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// Each level that has entries costs a search some seeks, so only every second one is used.
+/// A search needs several seeks for each level that has entries, so only every second level is used.
 constexpr int kLevelStep = 2;
 constexpr Coordinate kMaxCells = 16;
 
@@ -47,7 +47,7 @@ Coordinate axis_of(Coordinate position, std::size_t axis) {
     return number;
 }
 
-/// Covers a rectangle with the finest grid of which it meets at most kMaxCells cells.
+/// Covers a rectangle with cells of the finest grid in which it intersects at most kMaxCells cells.
 std::vector<PositionRange> covering_cells(const Extent& corners) {
     const auto count = [&](std::size_t axis, int shift) {
         return std::min((corners.high[axis] >> shift) - (corners.low[axis] >> shift), kMaxCells) +

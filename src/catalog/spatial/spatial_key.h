@@ -5,9 +5,9 @@
 
 #include "catalog/spatial/extent.h"
 
-/// Maps extents onto ordered keys. An extent is at level L if it is shorter than 2^L on every axis.
-/// Within a level, keys are in the order of their low corners; on a plane that is the Z-order (Morton
-/// 1966). So the extents of a level that meet a window start at most 2^L before it.
+/// Maps extents to ordered keys. An extent is at level L if it is shorter than 2^L on every axis. Within a level, keys
+/// are ordered by the low corner; in two dimensions this is the Z-order (Morton 1966). An extent of level L that
+/// intersects a window therefore starts at most 2^L before the window.
 namespace aerolith {
 
 /// Stored as `level u8 | position u128`, big-endian.
@@ -25,14 +25,14 @@ struct SpatialKey {
 };
 
 struct PositionRange {
-    Coordinate first, last;  ///< both included
+    Coordinate first, last;  ///< inclusive
 };
 
-/// Returns ascending, disjoint ranges that include the positions of all extents of the level that
-/// the query admits. There are at most 16.
+/// Returns at most 16 ascending, disjoint ranges that cover the positions of all extents at `level` that can match
+/// `query`.
 std::vector<PositionRange> covering_ranges(const SpatialQuery& query, std::uint8_t level);
 
-/// Returns the smallest aligned block of positions on a plane that includes both.
+/// Returns the smallest aligned block of Z-order positions that contains both positions.
 PositionRange common_block(Coordinate one, Coordinate other);
 
 /// Returns a lower bound for the distance from (x, y) to any shape of the level whose position is

@@ -33,7 +33,7 @@ struct ReadCondition {
     void fields(auto& archive) { archive(start, end, rows); }
 };
 
-/// What must hold for a transaction to commit, besides the versions that its writes name.
+/// The conditions for a transaction to commit, in addition to the row versions that its writes expect.
 struct CommitConditions {
     CommitTicket ticket;
     std::vector<TableLockCondition> locks;

@@ -20,8 +20,8 @@
 
 namespace aerolith {
 
-// A log entry is one command: id(u16 LE) body. Ids and bodies are on disk: never change, never
-// reuse.
+// A log entry holds one command: id(u16, little endian) body. Ids and body formats are stored on disk and must never be
+// changed or reused.
 
 enum class CommandKind : std::uint16_t {
     kWriteTransaction = 1,
@@ -52,20 +52,21 @@ enum class CommandKind : std::uint16_t {
 
 class PartIngester;
 
-/// All that applying a command may touch. It has no clock, no random and no files: the same entry
-/// over the same state has the same effects everywhere.
+/// Everything that a command may read or change while it is applied. It offers no clock, randomness or file access, so
+/// the same entry on the same state has the same effects on every replica.
 class ApplyContext {
   public:
-    /// `placement`: nullptr where the node has all rows.
+    /// `placement` is nullptr if the node stores all rows.
     ApplyContext(std::uint64_t group, ApplyBatch& batch, Placement* placement = nullptr)
         : group_(group), batch_(batch), placement_(placement) {}
 
-    /// Of the entry.
+    /// The group and log index of the entry being applied.
     std::uint64_t group() const { return group_; }
     std::uint64_t index() const { return index_; }
-    /// nullptr where the node has all rows.
+    /// Returns nullptr if the node stores all rows.
     const Placement* placement() const { return placement_; }
 
+    /// Adds a row write to the batch. Skips user rows that are not placed on this node.
     Status write(WriteEffect effect, std::string_view key, std::string_view row, Timestamp commit) {
         const std::uint32_t index =
             key.size() >= 4 ? load_big<std::uint32_t>(key.data()) : kFirstUserIndexId;
@@ -82,7 +83,7 @@ class ApplyContext {
     void set_ingester(PartIngester& ingester) { ingester_ = &ingester; }
     /// To be called now and then while a large entry is applied; may be empty.
     const std::function<void()>& on_progress() const { return on_progress_; }
-    /// Of the catalog's rows among what was written.
+    /// Returns the keys of the catalog rows written in this batch.
     const std::vector<std::string>& catalog_keys() const { return catalog_keys_; }
     void put_state(std::string_view name, std::string_view value) { batch_.put_state(name, value); }
     void put_watched_state(std::string_view name, std::string_view value) {
@@ -90,15 +91,16 @@ class ApplyContext {
     }
     void erase_state(std::string_view name) { batch_.erase_state(name); }
     void reclaim_erased_states() { batch_.reclaim_erased_states(); }
-    /// As it was before the batch; nothing: there is none. Stays until the batch is written.
+    /// Returns a state value as it was before this batch, or `nullopt` if there is none. The view is valid until the
+    /// batch is written.
     Result<std::optional<std::string_view>> read_state(std::string_view name) {
         std::string value;
         if (!TRY(batch_.get_state(name, value))) return std::optional<std::string_view>();
         return std::optional<std::string_view>(keep(std::move(value)));
     }
-    /// Until the batch is written.
+    /// Takes ownership of `bytes` and returns a view that is valid until the batch is written.
     std::string_view keep(std::string bytes) { return states_.emplace_back(std::move(bytes)); }
-    /// Writes to the store what there is of a large entry, ahead of the rest; after a crash it is
+    /// For a large entry, writes the effects so far to the store; otherwise does nothing. After a crash the entry is
     /// applied again from its beginning.
     Status write_so_far() {
         if (!is_large_) return {};
@@ -107,55 +109,54 @@ class ApplyContext {
         if (on_progress_) on_progress_();
         return {};
     }
-    /// The entry is applied bit by bit. REQUIRES: it is the only one of its batch.
+    /// Marks the entry as large, which enables write_so_far(). REQUIRES: it is the only entry of its batch.
     void set_large(std::function<void()> on_progress) {
         is_large_ = true;
         on_progress_ = std::move(on_progress);
     }
-    /// Which groups there are from here on; a view into the entry.
+    /// Records a new encoded shard map. `map` must point into the entry.
     void set_shard_map(std::string_view map) { shard_map_ = map; }
     std::optional<std::string_view> take_shard_map() {
         return std::exchange(shard_map_, std::nullopt);
     }
     void drop_prefix(std::string_view prefix) { batch_.drop_prefix(prefix); }
-    /// From here on nodes have these rows or not. REQUIRES: it is the last of its batch.
+    /// Records a new placement for a key range. REQUIRES: the entry is the last of its batch.
     void place(PlacedRange range) { placed_.push_back(std::move(range)); }
     std::vector<PlacedRange> take_placed() { return std::exchange(placed_, {}); }
-    /// There are no rows with the prefix any more, nor will be.
+    /// Erases the placement of a key prefix whose rows have been dropped permanently.
     void forget_places(std::string_view prefix) {
         if (!placement_ || placement_->is_everywhere()) return;
         batch_.erase_states(state_names::placed(prefix));
         placement_->forget(prefix);
     }
-    /// Of all entries up to this one.
+    /// Returns the newest commit timestamp of all entries up to this one.
     Timestamp newest_commit() const { return std::max(last_commit_, commit_before_); }
     void set_commit_before(Timestamp commit) { commit_before_ = commit; }
-    /// The rows as they are behind the entry are of interest. REQUIRES: it is the last of its
-    /// batch.
+    /// Requests digests of the rows as of this entry. REQUIRES: the entry is the last of its batch.
     void take_digests() { takes_digests_ = true; }
     bool takes_digests() const { return takes_digests_; }
-    /// The digests that nodes have signed are others now.
+    /// Records that the stored digests have changed.
     void has_digests() { has_digests_ = true; }
     bool digests_changed() const { return has_digests_; }
-    /// The timestamp becomes visible once the batch is written.
+    /// Records a commit timestamp, which becomes visible once the batch is written.
     void committed(Timestamp timestamp) {
         if (timestamp > last_commit_) last_commit_ = timestamp;
     }
     Timestamp last_commit() const { return last_commit_; }
-    /// Returns the highest of the marks that the batch has been given, this one included.
+    /// Records a closed timestamp and returns the highest one recorded in this batch.
     Timestamp close(Timestamp mark) { return closed_ = std::max(closed_, mark); }
-    /// The node's sessions hold nothing any more of what they held.
+    /// Records that all locks of the node's sessions have been released.
     void drop_locks(std::uint64_t node) { dropped_.push_back(node); }
     const std::vector<std::uint64_t>& dropped_locks() const { return dropped_; }
-    /// Who asked for the entry is told once the batch is visible.
+    /// Records the entry's origin, which is notified once the batch is visible.
     void originated(const Origin& origin) { origins_.push_back({origin, index_}); }
     const std::vector<AppliedOrigin>& origins() const { return origins_; }
-    /// Of the entry that comes next.
+    /// Sets the log index of the entry that is applied next.
     void set_index(std::uint64_t index) {
         DEBUG_ASSERT(placed_.empty() && !takes_digests_);
         index_ = index;
     }
-    /// The node's sessions are told once the batch is visible. A view into the entry.
+    /// Queues NOTIFY messages for delivery once the batch is visible. `notifications` must point into the entry.
     void notify(std::string_view notifications) { notifications_.push_back(notifications); }
     const std::vector<std::string_view>& notifications() const { return notifications_; }
 
@@ -181,7 +182,7 @@ class ApplyContext {
     std::vector<std::string_view> notifications_;
 };
 
-/// decode() may keep views into the entry.
+/// A type of log entry. The result of decode() may hold views into the entry.
 template <class T>
 concept Command = requires(const T command, ByteReader& reader, ApplyContext& context,
                            ByteWriter& writer) {
@@ -191,6 +192,7 @@ concept Command = requires(const T command, ByteReader& reader, ApplyContext& co
     { command.apply(context) } -> std::same_as<Status>;
 };
 
+/// Returns the log entry for a command: its id followed by its body.
 template <Command T>
 std::string encode_entry(const T& command) {
     ByteWriter writer;

@@ -7,14 +7,15 @@
 
 namespace aerolith {
 
-/// Every node computes digests of its rows as they are behind this entry, by the plan
-/// (digests/digest_plan.h). Earlier ones that are of no use any more go.
+/// Makes every node compute digests of its rows as of this entry, following the plan (digests/digest_plan.h). Also
+/// erases earlier rounds that are no longer needed.
 ///   body = forgotten(u32) index(u64)* members(u32) node(u64)* the plan
 struct TakeDigests {
     static constexpr CommandKind kId = CommandKind::kTakeDigests;
 
+    /// Log indexes of the rounds to erase.
     std::vector<std::uint64_t> forgotten;
-    /// Who may have said something of the forgotten ones.
+    /// The nodes that may have stored digests in those rounds.
     std::vector<std::uint64_t> nodes;
     std::string_view plan;
 
@@ -56,7 +57,7 @@ struct TakeDigests {
     }
 };
 
-/// What a node has computed, as it has signed it. Body: index(u64) node(u64), then the bytes of the
+/// Stores one node's signed digests for the round at log index `index`. Body: index(u64) node(u64), then the encoded
 /// NodeDigests.
 struct SetDigests {
     static constexpr CommandKind kId = CommandKind::kSetDigests;
@@ -83,7 +84,7 @@ struct SetDigests {
     }
 };
 
-/// Whether the entry is a TakeDigests: nothing else is applied together with what comes behind it.
+/// Returns whether the entry is a TakeDigests. Such an entry must be the last of its apply batch.
 inline bool takes_digests(std::string_view entry) {
     return entry.size() >= sizeof(CommandKind) &&
            load_little<CommandKind>(entry.data()) == CommandKind::kTakeDigests;

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Removes every version of an index that a transaction committed at `dropped_at` had dropped.
+/// Deletes all row versions of an index. `dropped_at` is the commit timestamp of the transaction that dropped it.
 /// Body: commit timestamp(u64) index id(u32).
 struct DropIndex {
     static constexpr CommandKind kId = CommandKind::kDropIndex;

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// The leader lets go of all locks of a node that it no longer hears: others may have them from
-/// here on, so the node must not bring them to a later leader. Body: node(u64).
+/// Records that the leader has released all locks of an unreachable node. Other transactions may take them from now on,
+/// so the node must not restore them at a later leader. Body: node(u64).
 struct DropLocks {
     static constexpr CommandKind kId = CommandKind::kDropLocks;
 

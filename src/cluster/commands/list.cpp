@@ -16,9 +16,9 @@ template <Command... T>
 Status dispatch(CommandList<T...>, CommandKind id, ByteReader& reader, ApplyContext& context) {
     Status result;
     if ((apply_if<T>(id, reader, context, result) || ...)) return result;
-    return error(SqlState::kDataCorrupted, "log entry holds unknown command {}",
+    return error(SqlState::kDataCorrupted, "log entry has unknown command id {}",
                  static_cast<int>(id))
-        .hint("It may have been written by a newer version.");
+        .hint("The entry may have been written by a newer version of AerolithDB.");
 }
 
 template <Command... T>

@@ -24,15 +24,15 @@ namespace aerolith {
 template <Command... T>
 struct CommandList {};
 
-/// Every command but CheckedCommit, which CommitChecker applies. A new one: its file, its id in
-/// command.h, its line here.
+/// All commands except CheckedCommit, which CommitChecker applies. To add a command, create its file, add its id to
+/// command.h, and list it here.
 using AllCommands =
     CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceForget, DropIndex,
                 SetShardMap, SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence,
                 StagePart, CommitParts, DropParts, SetStanding, TakeDigests, SetDigests, PlaceRows,
                 SetLabels, SetVersion, SetReplication, CommitStaged, PrepareParts>;
 
-/// Decodes an entry and carries it out.
+/// Decodes and applies an entry. Fails with XX001 if it is malformed or its command is unknown.
 Status apply_entry(std::string_view entry, ApplyContext& context);
 
 }  // namespace aerolith

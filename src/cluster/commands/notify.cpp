@@ -9,7 +9,7 @@ Result<Notify> Notify::decode(ByteReader& reader) {
     command.notifications = TRY(reader.get_string());
     command.inner = reader.rest();
     if (TRY(ByteReader(command.inner).get<CommandKind>()) != WriteTransaction::kId)
-        return Error(SqlState::kDataCorrupted, "notifying log entry is not a transaction's");
+        return Error(SqlState::kDataCorrupted, "log entry with notifications does not contain a transaction");
     return command;
 }
 

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// A transaction that notifies: what it says, in the words of who listens, and its writes.
+/// A transaction with NOTIFY messages, which are encoded by the LISTEN/NOTIFY layer and opaque here.
 /// Body: notifications(u32 size, bytes), then the entry of the WriteTransaction.
 struct Notify {
     static constexpr CommandKind kId = CommandKind::kNotify;
@@ -19,7 +19,7 @@ struct Notify {
     static Result<Notify> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;
 
-    /// The entry's WriteTransaction: what is in a Notify, or the entry itself.
+    /// Returns the WriteTransaction entry nested in a Notify. Returns any other entry unchanged.
     static Result<std::string_view> transaction_of(std::string_view entry);
 };
 

@@ -10,7 +10,7 @@ Result<OriginatedCommand> OriginatedCommand::decode(ByteReader& reader) {
     command.origin.number = TRY(reader.get<std::uint64_t>());
     command.inner = reader.rest();
     if (TRY(ByteReader(command.inner).get<CommandKind>()) == kId)
-        return Error(SqlState::kDataCorrupted, "log entry has two origins");
+        return Error(SqlState::kDataCorrupted, "log entry is corrupt: it has nested origin headers");
     return command;
 }
 

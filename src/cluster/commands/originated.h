@@ -4,11 +4,11 @@
 
 namespace aerolith {
 
-/// Another entry with the name of who asked for it, who learns by it that the entry was applied.
+/// Wraps another entry with its Origin, so that the requesting node can tell when the entry is applied.
 /// Body: node(u64) number(u64), then the inner entry.
 struct OriginatedCommand {
     static constexpr CommandKind kId = CommandKind::kOriginated;
-    /// Where the inner entry starts in this one.
+    /// Byte offset of the inner entry.
     static constexpr std::size_t kInnerAt = 2 + 8 + 8;
 
     Origin origin;

@@ -58,7 +58,7 @@ Result<std::vector<PartKeys>> decode_keys(ByteReader& reader) {
     return keys;
 }
 
-/// Whether a node needs the parts of the group.
+/// Returns whether a node with this placement needs the parts of the group.
 bool needs(const std::vector<PartKeys>& all, std::uint64_t group, const Placement* placement) {
     if (!placement) return true;
     const auto keys = std::ranges::find(all, group, &PartKeys::group);
@@ -71,7 +71,7 @@ Result<std::string_view> writes_of(const PartName& part, ApplyContext& context) 
     const std::optional<std::string_view> body =
         TRY(context.read_state(state_names::part(part.group, part.index)));
     if (!body)
-        return error(SqlState::kDataCorrupted, "part {} of consensus group {} is missing",
+        return error(SqlState::kDataCorrupted, "cannot apply a commit: transaction part {} of consensus group {} is missing",
                      part.index, part.group);
     return verified_writes(part, *body);
 }
@@ -92,7 +92,7 @@ Result<bool> ingest_sorted(const CommitParts& command, Timestamp commit, ApplyCo
                                    needed_among(std::span(command.parts).first(command.sorted),
                                                 command.keys, context.placement()),
                                    commit, context.placement(), context.on_progress());
-    // The other way reports what is wrong with the parts or the disk, if it still is.
+    // Applying write by write reports the problem with the parts or the disk, if it persists.
     if (!staged.ok()) return false;
     Status ingested = context.ingest(*staged, commit);
     // A retry stages the parts again, so these files would only keep a full disk full.
@@ -101,7 +101,7 @@ Result<bool> ingest_sorted(const CommitParts& command, Timestamp commit, ApplyCo
     return true;
 }
 
-/// Those that end in this part. `rest`: the beginning of one that goes on in the next.
+/// Returns the writes that end in this part. `rest` carries an incomplete write over to the next part.
 Result<std::string_view> next_writes(std::string_view part, std::string& rest,
                                      ApplyContext& context) {
     if (rest.empty()) {
@@ -122,7 +122,7 @@ Result<std::string_view> verified_writes(const PartName& part, std::string_view 
     const StagePart stored = TRY(StagePart::decode(reader));
     if (digest_of(stored.writes) != part.digest)
         return error(SqlState::kDataCorrupted,
-                     "part {} of consensus group {} is not what was committed", part.index,
+                     "transaction part {} of consensus group {} does not match the digest in its commit", part.index,
                      part.group);
     return stored.writes;
 }
@@ -148,7 +148,7 @@ Result<CommitParts> CommitParts::decode(ByteReader& reader) {
     if (count & kWithKeys) command.keys = TRY(decode_keys(reader));
     if (count & kWithSorted) command.sorted = TRY(reader.get<std::uint32_t>());
     if (command.sorted > command.parts.size())
-        return Error(SqlState::kDataCorrupted, "a commit has more sorted parts than parts");
+        return Error(SqlState::kDataCorrupted, "commit log entry is corrupt: its count of sorted parts exceeds its count of parts");
     command.inner = reader.rest();
     return command;
 }
@@ -156,7 +156,7 @@ Result<CommitParts> CommitParts::decode(ByteReader& reader) {
 Status CommitParts::for_each_part(ApplyContext& context,
                                   const std::function<Status(std::string_view)>& then,
                                   std::size_t first) const {
-    std::map<std::uint64_t, std::string> begun;  // by group: the beginning of a write
+    std::map<std::uint64_t, std::string> begun;  // by group: an incomplete write
     for (const PartName& name : std::span(parts).subspan(first)) {
         if (!needs(keys, name.group, context.placement())) continue;
         TRY(then(TRY(next_writes(TRY(writes_of(name, context)), begun[name.group], context))));
@@ -164,7 +164,7 @@ Status CommitParts::for_each_part(ApplyContext& context,
     }
     for (const auto& [group, rest] : begun) {
         if (!rest.empty())
-            return error(SqlState::kDataCorrupted, "parts of consensus group {} end within a write",
+            return error(SqlState::kDataCorrupted, "the last transaction part in consensus group {} ends with an incomplete write",
                          group);
     }
     return {};

@@ -7,10 +7,11 @@
 
 namespace aerolith {
 
-// What a transaction writes to a shard with a group of its own goes, as a *part*, into the log of
-// that group first. Its commit is an entry of the system group, which names the parts.
+// A *transaction part* is a batch of one transaction's writes to a shard that has its own Raft group. The parts are
+// first appended to the logs of their groups. The transaction then commits through one entry in the system group's log,
+// which references the parts.
 
-/// Where a part lies, and what it is.
+/// Identifies a transaction part by its group and log index, and gives the size and digest of its writes.
 ///   group(u64) index(u64) bytes(u32) digest(32 bytes) of the writes
 struct PartName {
     std::uint64_t group = 0;
@@ -20,10 +21,10 @@ struct PartName {
     bool operator==(const PartName&) const = default;
 };
 
-/// A part, kept until an entry of the system group names it.
+/// Stores a transaction part until an entry of the system group commits or drops it.
 ///   body = epoch(u64) number(u64) writes as in a WriteTransaction
-/// The state is the body. The epoch is the term of the system group whose leader made the part, and
-/// gave it the number.
+/// The body is stored as the state value. `epoch` is the term of the system group's leader that created the part, and
+/// `number` is assigned by that leader.
 struct StagePart {
     static constexpr CommandKind kId = CommandKind::kStagePart;
 
@@ -45,14 +46,14 @@ struct StagePart {
     Status apply(ApplyContext& context) const;
 };
 
-/// Where the keys lie that parts of one group write.
+/// The key ranges that a transaction's parts in one group write to.
 struct PartKeys {
     std::uint64_t group = 0;
     std::vector<KeySpan> spans;
 };
 
-/// A transaction with parts. They take effect with the inner entry, at its timestamp. A write that
-/// is larger than a part goes on in the next part of its group.
+/// Commits a transaction that has parts. Their writes take effect with the inner entry, at its timestamp. A write that
+/// does not fit into a part continues in the next part of the same group.
 ///   body = count(u32; bit 31: with keys, bit 30: with sorted) part* [ keys ] [ sorted(u32) ]
 ///          entry of a Notify or a WriteTransaction
 ///   keys = count(u32) { group(u64) count(u32) { start(u32 size, bytes) end(u32 size, bytes) }* }*
@@ -60,12 +61,12 @@ struct CommitParts {
     static constexpr CommandKind kId = CommandKind::kCommitParts;
 
     std::vector<PartName> parts;
-    /// Of each group with parts, or nothing: a node that has none of a group's rows needs none of
-    /// its parts.
+    /// The key ranges for each group with parts; may be empty. They let a node skip the parts of a group if it stores
+    /// none of those rows.
     std::vector<PartKeys> keys;
     std::string_view inner;
-    /// So many of the first parts, read one after the other, are whole writes with ascending keys, none of
-    /// the catalog. A replica ingests them as table files.
+    /// The number of leading parts that together form complete writes in ascending key order, none of them to the
+    /// catalog. A replica ingests these as table files.
     std::uint32_t sorted = 0;
 
     void encode(ByteWriter& writer) const;
@@ -84,7 +85,7 @@ struct CommitParts {
 struct PrepareParts {
     static constexpr CommandKind kId = CommandKind::kPrepareParts;
 
-    PartName first;  ///< of all parts of the transaction
+    PartName first;  ///< the transaction's first part, which identifies it
     std::vector<PartName> parts;
     std::vector<PartKeys> keys;  ///< of the parts so far, as in CommitParts
     bool is_last = false;
@@ -94,7 +95,7 @@ struct PrepareParts {
     Status apply(ApplyContext& context) const;
 };
 
-/// Parts that no transaction will name.
+/// Discards transaction parts that will never be committed.
 ///   body = count(u32) part*
 struct DropParts {
     static constexpr CommandKind kId = CommandKind::kDropParts;
@@ -106,12 +107,12 @@ struct DropParts {
     Status apply(ApplyContext& context) const;
 };
 
-/// A part that has neither been committed nor dropped: see StagePart.
+/// A stored transaction part that has been neither committed nor dropped; see StagePart.
 struct KeptPart {
     std::uint64_t group = 0, index = 0;
     std::uint64_t epoch = 0, number = 0;
 };
-/// Those of the group, or of all when it is 0.
+/// Returns the pending parts of `group` in the store, or of all groups if `group` is 0.
 Result<std::vector<KeptPart>> kept_parts(MvccStore& store, std::uint64_t group = 0);
 
 /// Returns the writes in the stored body of a part. XX001: they do not have the part's digest.
@@ -125,12 +126,13 @@ std::uint64_t total_bytes(const std::vector<PartName>& parts);
 /// Returns whether the entry is a PrepareParts.
 bool prepares_parts(std::string_view entry);
 
-/// Whether the entry is a DropParts.
+/// Returns whether the entry is a DropParts.
 bool drops_parts(std::string_view entry);
-/// The parts that an entry, with or without an origin, names.
+/// Returns the parts that a CommitParts or DropParts entry references, looking through an origin wrapper. Returns an
+/// empty list for other entries.
 Result<std::vector<PartName>> named_parts(std::string_view entry);
-/// Those that a node with such rows has to have before it applies the entry. `placement`: nullptr
-/// where it has all rows.
+/// Like named_parts(), but returns only the parts that a node with this placement needs before it can apply the entry.
+/// `placement` is nullptr if the node stores all rows.
 Result<std::vector<PartName>> needed_parts(std::string_view entry, const Placement* placement);
 
 }  // namespace aerolith

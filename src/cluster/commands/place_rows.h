@@ -5,8 +5,9 @@
 
 namespace aerolith {
 
-/// Nodes have the rows of these ranges, or are being given them, as it says. Body: ranges(u32)
-/// { size(u32) range, see encode_range }*. A range that is cut comes with all its parts.
+/// Sets which nodes store, or are receiving, the rows of these key ranges. When a range is split, the entry lists all
+/// of its subranges.
+///   body = ranges(u32) { size(u32) range, see encode_range }*
 struct PlaceRows {
     static constexpr CommandKind kId = CommandKind::kPlaceRows;
 
@@ -35,7 +36,8 @@ struct PlaceRows {
     }
 };
 
-/// Whether the entry is a PlaceRows: what comes behind it is applied by what it says.
+/// Returns whether the entry is a PlaceRows. It must end its apply batch, because later entries follow the new
+/// placement.
 inline bool places_rows(std::string_view entry) {
     return entry.size() >= sizeof(CommandKind) &&
            load_little<CommandKind>(entry.data()) == CommandKind::kPlaceRows;

@@ -5,9 +5,9 @@
 
 namespace aerolith {
 
-/// A sequence's value as a restart shows it; values before it may have been handed out.
-/// Body: oid(u32) generation(u64) last value(i64) is called(u8). State value: last value(i64) is
-/// called(u8).
+/// Records the value from which a sequence continues after a restart. Earlier values may have been handed out.
+///   body        = oid(u32) generation(u64) last_value(i64) is_called(u8)
+///   state value = last_value(i64) is_called(u8)
 struct SequenceAdvance {
     static constexpr CommandKind kId = CommandKind::kSequenceAdvance;
 
@@ -35,7 +35,7 @@ struct SequenceAdvance {
     }
 };
 
-/// The sequence was dropped. Body: oid(u32) generation(u64).
+/// Erases the state of a dropped sequence. Body: oid(u32) generation(u64).
 struct SequenceForget {
     static constexpr CommandKind kId = CommandKind::kSequenceForget;
 

@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// A member is proven to have lied (signing/evidence.h); nobody listens to it any more. Body:
-/// node(u64) evidence(u32 size, bytes).
+/// Stores proof that a node is Byzantine (signing/evidence.h), after which all nodes reject its messages.
+/// Body: node(u64) evidence(u32 size, bytes).
 struct SetEvidence {
     static constexpr CommandKind kId = CommandKind::kSetEvidence;
 

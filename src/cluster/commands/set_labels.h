@@ -5,8 +5,7 @@
 
 namespace aerolith {
 
-/// The labels that a node has from here on. Body: node(u64) labels(u32 size, bytes; see
-/// node_labels.h).
+/// Replaces the labels of a node. Body: node(u64) labels(u32 size, text form; see node_labels.h).
 struct SetLabels {
     static constexpr CommandKind kId = CommandKind::kSetLabels;
 

@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// Where a node of the cluster listens for the others; an empty address: it is to leave, which is
-/// kept, for its number is not given again. Body: node(u64) address(u32 size, bytes).
+/// Records the peer address of a cluster member. An empty address marks the node as removed; that record is kept so
+/// that its id is never reused. Body: node(u64) address(u32 size, bytes).
 struct SetMember {
     static constexpr CommandKind kId = CommandKind::kSetMember;
 

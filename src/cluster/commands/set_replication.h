@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// The mode of replication that the cluster is to change to; then the same order, in force. Body:
-/// see encode_order().
+/// Records a change of the replication mode. Logged twice: first to announce the change, then with `in_force` set.
+/// Body: see encode_order().
 struct SetReplication {
     static constexpr CommandKind kId = CommandKind::kSetReplication;
 

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// The shard map from here on. Body: the map as ShardMap::encode() writes it.
+/// Replaces the shard map. Body: the output of ShardMap::encode() (u32 size, bytes).
 struct SetShardMap {
     static constexpr CommandKind kId = CommandKind::kSetShardMap;
 

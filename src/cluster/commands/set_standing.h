@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// What holds of a node from here on because operators say so. Body: node(u64) standing(u8, see
-/// encode_standing). It is never erased: a node that takes over a state keeps its own until then.
+/// Sets the administrative state of a node. Body: node(u64) standing(u8, see encode_standing). The state key is never
+/// erased, because a node that installs a snapshot keeps its old value until the snapshot overwrites it.
 struct SetStanding {
     static constexpr CommandKind kId = CommandKind::kSetStanding;
 

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// The version that the cluster is at from here on, see cluster_version.h. Body: version(u32).
+/// Sets the cluster version; see cluster_version.h. Body: version(u32).
 struct SetVersion {
     static constexpr CommandKind kId = CommandKind::kSetVersion;
 

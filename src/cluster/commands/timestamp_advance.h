@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Somebody reads at the mark: no commit after this entry is at or below it. Body: mark(u64).
+/// Closes a timestamp so that it can be read at: every later commit has a higher timestamp. Body: high_water(u64).
 struct TimestampAdvance {
     static constexpr CommandKind kId = CommandKind::kTimestampAdvance;
 

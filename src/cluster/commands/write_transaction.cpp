@@ -24,16 +24,14 @@ Result<WriteTransaction> WriteTransaction::decode(ByteReader& reader) {
 }
 
 Error unknown_effect() {
-    return Error(SqlState::kDataCorrupted, "log entry has an unknown effect")
-        .hint("It may have been written by a newer version.");
+    return Error(SqlState::kDataCorrupted, "log entry has a write of an unknown type").hint("The entry may have been written by a newer version of AerolithDB.");
 }
 
 Status WriteTransaction::apply(ApplyContext& context) const {
     TRY(for_each_write(writes, [&](WriteEffect effect, std::string_view key, std::string_view row) {
         return context.write(effect, key, row, commit);
     }));
-    // Older snapshots still read them: the node drops the rows when the horizon has passed this
-    // commit.
+    // Older snapshots can still read a dropped index. Its rows are deleted once the GC horizon passes this commit.
     for (std::size_t at = 0; at < dropped_indexes.size(); at += 4) {
         context.put_state(state_names::dropped_index(
                               commit, load_little<std::uint32_t>(dropped_indexes.data() + at)),
@@ -87,7 +85,7 @@ Result<std::string_view> whole_writes(std::string_view writes) {
 static Result<WriteTransaction> decode_transaction(std::string_view entry) {
     ByteReader reader(TRY(Notify::transaction_of(entry)));
     if (TRY(reader.get<CommandKind>()) != WriteTransaction::kId)
-        return Error(SqlState::kDataCorrupted, "log entry is not a transaction's");
+        return Error(SqlState::kDataCorrupted, "log entry does not contain a transaction");
     return WriteTransaction::decode(reader);
 }
 

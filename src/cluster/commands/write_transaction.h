@@ -14,7 +14,7 @@ namespace aerolith {
 /// A write has a version if kNamesVersion is set in its effect; see EncodedWrite::replaces.
 struct WriteTransaction {
     static constexpr CommandKind kId = CommandKind::kWriteTransaction;
-    /// Where the commit timestamp lies in an entry: it is known last.
+    /// Byte offset of the commit timestamp in an entry. The timestamp is filled in last.
     static constexpr std::size_t kTimestampAt = 2;
 
     Timestamp commit;
@@ -26,10 +26,11 @@ struct WriteTransaction {
     Status apply(ApplyContext& context) const;
 };
 
+/// Returns the error, XX001, for a write with an unknown WriteEffect.
 Error unknown_effect();
 
 inline constexpr std::uint8_t kNamesVersion = 0x80;
-/// Of a write with a row and without a version.
+/// Encoding overhead of a write that has a row and no version.
 inline constexpr std::size_t kWriteHeadBytes = 1 + 4 + 4;
 
 /// One write of a WriteTransaction. The views point into the entry.
@@ -48,7 +49,7 @@ Result<EncodedWrite> read_write(ByteReader& reader);
 /// Appends the encoding of the write. Ignores `write.bytes`.
 void append_write(std::string& out, const EncodedWrite& write);
 
-/// Calls `then(effect, key, row)` with each of the writes; it may fail.
+/// Calls `then(effect, key, row)` for each encoded write, and stops at the first error.
 Status for_each_write(std::string_view writes, const auto& then) {
     ByteReader reader(writes);
     while (!reader.at_end()) {
@@ -64,34 +65,34 @@ Status for_each_write(std::string_view writes, const auto& then) {
     return {};
 }
 
-/// What is written first, as far as it is there.
+/// The header of a write whose row may be truncated.
 struct FirstWrite {
     std::string_view key;
-    std::size_t bytes = 0;  ///< when it is whole
+    std::size_t bytes = 0;  ///< encoded size of the complete write
 };
-/// Nothing: it is cut short before the row begins.
+/// Parses the header of the first write. Returns `nullopt` if `writes` ends before the row begins.
 Result<std::optional<FirstWrite>> first_write(std::string_view writes);
 
-/// The beginning of writes of which the last may be cut short: those that are whole.
+/// Returns the longest prefix of `writes` that consists of complete writes.
 Result<std::string_view> whole_writes(std::string_view writes);
 
-/// All that a transaction's entry (a WriteTransaction or a Notify) writes. The entry ends with it.
+/// Returns the encoded writes of a WriteTransaction or Notify entry. They are always a suffix of the entry.
 Result<std::string_view> writes_of(std::string_view entry);
 
 /// Returns the commit timestamp of a transaction's entry.
 Result<Timestamp> commit_timestamp_of(std::string_view entry);
 
-/// Calls `then` with each key that a transaction's entry writes; the error when it is not one.
+/// Calls `then` with each key that a transaction's entry writes. Fails with XX001 for any other entry.
 Status for_each_key(std::string_view entry, const std::function<void(std::string_view)>& then);
 
 /// Builds the entry of a WriteTransaction write by write.
 class WriteTransactionBuilder {
   public:
-    /// Of an entry without effects.
+    /// Size of an entry without writes or dropped indexes.
     static constexpr std::size_t kEmptyBytes = sizeof(CommandKind) + 8 + 4;
 
     explicit WriteTransactionBuilder(const std::vector<std::uint32_t>& dropped_indexes);
-    /// Room for so many writes with so many bytes of keys and rows.
+    /// Reserves space for `writes` more writes, whose keys and rows total `bytes`.
     void reserve(std::size_t writes, std::size_t bytes) {
         entry_.reserve(entry_.size() + writes * kWriteHeadBytes + bytes);
         prefer_huge_pages(entry_.data(), entry_.capacity());
@@ -103,7 +104,7 @@ class WriteTransactionBuilder {
     void add(const EncodedWrite& write) { append_write(entry_, write); }
     std::size_t size() const { return entry_.size(); }
     std::string take() { return std::move(entry_); }
-    /// `at`: where the WriteTransaction starts in the entry.
+    /// Overwrites the commit timestamp in an encoded entry. `at` is the offset of the WriteTransaction within it.
     static void set_timestamp(std::string& entry, Timestamp commit, std::size_t at = 0) {
         store_little(entry.data() + at + WriteTransaction::kTimestampAt, commit.value);
     }

@@ -9,7 +9,7 @@ namespace aerolith {
 
 namespace {
 
-constexpr std::uint64_t kMostBuckets = 16;  // of a shard
+constexpr std::uint64_t kMostBuckets = 16;  // per shard
 constexpr std::size_t kManyShards = 256;
 
 void put_all(ByteWriter& writer, const std::vector<Digest>& digests) {
@@ -98,7 +98,7 @@ Result<DigestPlan> decode_plan(std::string_view bytes) {
         bucket.shard = {TRY(reader.get<std::uint64_t>())};
         bucket.start = TRY(reader.get_string());
         if (plan.empty() ? !bucket.start.empty() : bucket.start <= plan.back().start)
-            return Error(SqlState::kDataCorrupted, "stored ranges of keys are in disorder");
+            return Error(SqlState::kDataCorrupted, "stored digest plan is corrupt: its key ranges are out of order");
         plan.push_back(std::move(bucket));
     }
     return plan;

@@ -15,56 +15,56 @@ namespace aerolith {
 
 class MvccStore;
 
-/// A range of keys that digests are taken of: up to the start of the next. The buckets of a shard
-/// follow each other.
+/// A key range that gets its own digest. It extends to the start of the next bucket. The buckets of a shard are
+/// consecutive.
 struct DigestBucket {
     ShardId shard;
     std::string start;
     bool operator==(const DigestBucket&) const = default;
 };
-/// All keys, in key order; the first bucket starts at "".
+/// Buckets that cover all keys, in key order. The first bucket starts at "".
 using DigestPlan = std::vector<DigestBucket>;
 
-/// Shards in buckets of about so many bytes, as the store divides them; not too many. What not all
-/// nodes have lies in buckets of its own.
+/// Divides each shard into a limited number of buckets of about `bucket_bytes`. Ranges in `placed`, which only some
+/// nodes store, get buckets of their own.
 Result<DigestPlan> plan_digests(const std::vector<Shard>& shards, const PlacedRanges& placed,
                                 MvccStore& store, std::uint64_t bucket_bytes);
 
-/// Who has the rows of a bucket.
+/// Whether a bucket's rows are stored on all nodes, on some including this one, or only on others.
 enum class BucketPlace { kEverywhere, kHere, kElsewhere };
-/// By bucket; `has` says whether this node has all rows of a placed range.
+/// Returns the BucketPlace of each bucket. `has` returns whether this node has all rows of a placed range.
 std::vector<BucketPlace> bucket_places(const DigestPlan& plan, const PlacedRanges& placed,
                                        const std::function<bool(const KeySpan&)>& has);
-/// What a node says of a bucket whose rows others have.
+/// The digest that a node reports for a bucket that it does not store.
 inline constexpr Digest kNotHere{};
 
 /// count(u32) { shard(u64) start(u32 size, bytes) }*.
 std::string encode_plan(const DigestPlan& plan);
-/// Survives any input.
+/// Decodes a plan. Safe for untrusted input.
 Result<DigestPlan> decode_plan(std::string_view bytes);
-/// The shards of a plan, in its order.
+/// Returns the shards of a plan, in plan order.
 std::vector<ShardId> shards_of(const DigestPlan& plan);
 
-/// What a node has found at an entry of the first group's log, and signs: of each shard and of each
-/// bucket of the plan in that entry a SetHash of the rows there are then (digest_walk.h). A shard's
-/// is of what all nodes have.
+/// One node's signed digests of its rows as of a TakeDigests entry in the system group's log. There is one SetHash
+/// checksum for each shard and each bucket of the plan (digest_walk.h). A shard's digest covers only the rows that all
+/// nodes store.
 struct NodeDigests {
-    RaftIndex index = 0;  ///< of the entry with the plan
+    RaftIndex index = 0;  ///< of the TakeDigests entry
     RaftNode node = 0;
-    Timestamp commit;  ///< the newest there was
+    Timestamp commit;  ///< the newest commit at `index`
     std::uint64_t rows = 0;
     std::vector<Digest> shards;
     std::vector<Digest> buckets;
-    Ed25519Signature signature{};  ///< zeros of a node that is in no cluster
+    Ed25519Signature signature{};  ///< all zeros on a standalone node
     bool operator==(const NodeDigests&) const = default;
 };
 
 /// index(u64) node(u64) commit(u64) rows(u64) shards(u32) digest(32 bytes)* buckets(u32)
 /// digest(32 bytes)* signature(64 bytes).
 std::string encode_digests(const NodeDigests& digests);
-/// Survives any input.
+/// Decodes the digests. Safe for untrusted input; does not verify the signature.
 Result<NodeDigests> decode_digests(std::string_view bytes);
-/// What the signature is of, in a cluster.
+/// Returns the bytes that the signature covers, which include the cluster name.
 std::string signed_digests(std::string_view cluster, const NodeDigests& digests);
 
 }  // namespace aerolith

@@ -15,8 +15,7 @@ constexpr std::size_t kKeptDifferences = 4;
 
 using DigestsOf = std::vector<Digest> NodeDigests::*;
 
-/// Of what all nodes have, a quorum has to say the same; of what some have, so many of these that
-/// they cannot all be wrong together.
+/// Rows stored on all nodes need a quorum of equal digests. Other rows need DigestJury::witnesses().
 std::optional<Digest> agreed(const DigestRound& round, const DigestJury& jury, DigestsOf digests,
                              std::size_t at) {
     std::map<Digest, std::size_t> votes;

@@ -10,43 +10,45 @@
 
 namespace aerolith {
 
-/// Whose digests count, and how many have to be equal.
+/// Defines which nodes' digests count, and how many must match to be accepted as correct.
 struct DigestJury {
     ReplicationMode mode = ReplicationMode::kUnsigned;
-    RaftConfiguration members;  ///< empty: a node on its own, which is right
+    RaftConfiguration members;  ///< empty for a standalone node, whose digests always count
 
     bool has_vote(RaftNode node) const { return members.empty() || is_voter(members, node); }
     std::size_t quorum() const {
         return members.empty() ? 1 : quorum_of(mode, count_voters(members));
     }
-    /// Of those who have what others do not: so many are not all wrong in the same way.
+    /// Returns how many digests must match for rows that only some nodes store: at least two, and more than the number
+    /// of nodes that can be Byzantine.
     std::size_t witnesses() const {
         return std::max<std::size_t>(2, liars_of(mode, count_voters(members)) + 1);
     }
 };
 
-/// What the nodes say of their rows at one entry of the log.
+/// The digests that the nodes have reported for one TakeDigests entry.
 struct DigestRound {
     RaftIndex index = 0;
     DigestPlan plan;
     std::map<RaftNode, NodeDigests> answers;
 
-    /// What a quorum says, by the position of a shard or of a bucket.
+    /// Returns the digest that a quorum reports for the shard at this position of the plan, or `nullopt`.
     std::optional<Digest> agreed_shard(const DigestJury& jury, std::size_t shard) const;
+    /// Returns the digest that enough nodes report for the bucket at this position of the plan, or `nullopt`.
     std::optional<Digest> agreed_bucket(const DigestJury& jury, std::size_t bucket) const;
-    /// A quorum says the same of every shard, as far as all nodes have its rows.
+    /// Returns whether a quorum agrees on every shard. Ignores rows that only some nodes store.
     bool is_agreed(const DigestJury& jury) const;
-    /// The positions of buckets of which the node does not say what enough others do.
+    /// Returns the positions of the buckets for which the node's digest differs from the agreed one.
     std::vector<std::size_t> differing_buckets(const DigestJury& jury, RaftNode node) const;
-    /// Two nodes say different things of the same rows, whichever is right.
+    /// Returns whether any two nodes report different digests for a bucket that both store.
     bool has_differences() const;
 };
 
-/// Those that the state has, the oldest first. Answers that do not fit the plan are left out.
+/// Reads the rounds from the store, oldest first. Omits answers that do not match their plan.
 Result<std::vector<DigestRound>> stored_rounds(MvccStore& store);
-/// The last one that a quorum agrees on.
+/// Returns the newest round on which a quorum agrees, or nullptr.
 const DigestRound* last_agreed(const std::vector<DigestRound>& rounds, const DigestJury& jury);
-/// Which are of no use any more, when another begins.
+/// Returns the log indexes of the rounds that can be erased when a new round starts.
 std::vector<RaftIndex> forgettable(const std::vector<DigestRound>& rounds, const DigestJury& jury);
 
 }  // namespace aerolith

@@ -45,7 +45,7 @@ void DigestService::state_is_replaced() {
     seen_.clear();
 }
 
-// Whoever is slower than the plans come finishes what it has begun, and goes on with the last.
+// A node that is slower than new rounds arrive finishes its current round, then skips to the newest.
 void DigestService::taken(RaftIndex index, Timestamp commit) {
     planned_at_.store(runtime_.clock.monotonic_nanos());
     std::string bytes;
@@ -96,7 +96,7 @@ void DigestService::compute() {
     if (!more.ok()) note_damage(more.error());
     if (!more.ok())
         options_.report(Severity::kWarning,
-                        fmt::format("digests cannot be computed: {}", more.error().message()));
+                        fmt::format("could not compute row digests: {}", more.error().message()));
     else if (*more)
         return;
     else
@@ -138,7 +138,7 @@ void DigestService::submit() {
 }
 
 Status DigestService::check(const NodeDigests& digests, RaftNode from) const {
-    const Error refused(SqlState::kProtocolViolation, "these are not digests of the node");
+    const Error refused(SqlState::kProtocolViolation, "received row digests with an invalid sender, plan or signature");
     std::string bytes;
     if (digests.node != from ||
         !TRY(store_.get_state(state_names::digest_plan(digests.index), bytes)))
@@ -174,7 +174,7 @@ bool DigestService::is_computing(RaftNode node, CancelToken& cancel) {
 Result<std::string> DigestService::called(RaftNode, std::string_view request, CancelToken& cancel) {
     if (!request.empty()) return std::string(1, static_cast<char>(is_computing_.load()));
     if (options_.leadership().leader != options_.self)
-        return Error(SqlState::kCannotConnectNow, "this node does not lead");
+        return Error(SqlState::kCannotConnectNow, "cannot start a digest round: this node is not the leader");
     ByteWriter answer;
     answer.put(TRY(begin_round(cancel)));
     return answer.take();

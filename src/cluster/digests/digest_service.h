@@ -19,51 +19,52 @@ namespace aerolith {
 struct DigestOptions {
     RaftNode self = 1;
     std::string cluster;
-    /// nullptr: the node is on its own, and signs nothing.
+    /// nullptr on a standalone node, which signs nothing.
     std::shared_ptr<const Signatures> signatures;
-    /// How often the leader asks for digests, when something has changed; 0: never.
+    /// Minimum interval between automatic rounds, which are skipped if nothing has changed. 0 disables them.
     std::chrono::milliseconds interval{0};
     std::uint64_t bucket_bytes = 1u << 20;
     std::function<Leadership()> leadership;
     std::function<DigestJury()> jury;
     std::function<std::vector<Shard>()> shards;
-    /// What not all nodes have, as far as the log has been applied.
+    /// Returns the key ranges that only some nodes store, as currently applied.
     std::function<PlacedRanges()> placed = [] { return PlacedRanges(); };
-    /// Whether this node has all rows of a placed range as they were then.
+    /// Returns whether this node has all rows of a placed range as of the timestamp.
     std::function<bool(const KeySpan&, Timestamp)> serves;
-    /// nullptr: there is nobody else. Outlives the service.
+    /// nullptr on a standalone node. Must outlive the service.
     PeerNetwork* network = nullptr;
     std::function<void(Severity, const std::string&)> report = [](Severity, const std::string&) {};
-    /// A quorum has other rows than this node, or has read all of them where this node cannot.
+    /// Called when this node is found to be corrupt: its rows differ from a quorum's, or it cannot read rows that a
+    /// quorum can.
     std::function<void(const Error&)> on_differs = stop_node;
 };
 
-/// Computes and signs digests of this node's rows when the log asks for it, takes them into the log
-/// at the leader, and looks what the others have found. Thread-safe.
-//   message = the bytes of NodeDigests: to be put into the log
-//   request = nothing: digests are to be taken; answer = index(u64) of the entry
-//           | any byte: see is_computing(); answer = whether it is(u8)
+/// Detects diverging replicas. Computes and signs digests of this node's rows for each TakeDigests entry, submits them
+/// to the log through the leader, and compares them with those of the other nodes. Thread-safe.
+///   message = an encoded NodeDigests, for the leader to propose
+///   request = empty: start a round; response = index(u64) of its entry
+///           | any byte: see is_computing(); response = the result(u8)
 class DigestService final : public PeerHandler {
   public:
     DigestService(DigestOptions options, MvccStore& store, Runtime& runtime);
     ~DigestService() override;
 
-    /// For the replica of the first group.
+    /// Returns the hooks to install in the system group's replica.
     DigestHooks hooks();
-    /// REQUIRES: the replica has its hooks, and outlives this.
+    /// REQUIRES: `replica` has the hooks() installed and outlives this object.
     void start(Replica& replica);
     void stop();
-    /// All that the node has is replaced.
+    /// Reports that a snapshot is replacing the node's data.
     void state_is_replaced();
 
-    /// This node cannot read something that it has stored.
+    /// Reports that this node failed to read its own data. Errors other than XX001 are ignored.
     void note_damage(const Error& damage);
-    /// Has all nodes take digests soon, if this node leads.
+    /// Requests a round in the background. Has no effect unless this node is the leader.
     void ask_for_round() { asked_for_.store(true); }
-    /// Has all nodes take digests now; where in the log.
+    /// Starts a round on all nodes and returns its log index. Fails with 57P03 if there is no leader.
     Result<RaftIndex> begin_round(CancelToken& cancel);
-    /// The same, and waits until a quorum and this node have signed theirs, or all nodes have.
-    /// Fails as RoundWatch::check() does.
+    /// Like begin_round(), and waits until this node has reported and either a quorum agrees or all nodes have
+    /// reported. Fails as RoundWatch::check() does.
     Result<RaftIndex> take(CancelToken& cancel);
     /// Returns whether the node is computing digests or handing them to a leader; false if it does
     /// not answer.
@@ -72,9 +73,8 @@ class DigestService final : public PeerHandler {
     DigestJury jury() const { return options_.jury(); }
     std::vector<BucketPlace> places_of(const DigestPlan& plan, Timestamp at) const;
     RaftNode self() const { return options_.self; }
-    /// The last one that a quorum agrees on, of those that the log has asked for since this node
-    /// has its state: versions of rows that were there then are not collected unless the horizon
-    /// has passed it.
+    /// Returns the newest agreed round among those that this process has applied since its last snapshot installation,
+    /// or `nullopt`. The row versions of that round still exist unless the GC horizon has passed it.
     Result<std::optional<DigestRound>> comparable_round() const;
 
     void received(RaftNode from, std::string_view message) override;
@@ -83,13 +83,13 @@ class DigestService final : public PeerHandler {
     void disconnected(RaftNode) override {}
 
   private:
-    /// Of rows, every kEvery: a fifth of a core at most.
+    /// Work per step, one step every kEvery. This uses at most a fifth of a core.
     static constexpr std::size_t kRowsAtOnce = 4096;
     static constexpr std::size_t kBytesAtOnce = 1u << 20;
     static constexpr std::chrono::milliseconds kEvery{50};
     static constexpr std::int64_t kAgainNanos = 1'000'000'000;
 
-    /// Taking digests is at most this part of the time.
+    /// Automatic rounds are spaced at least this many times the duration of the last one apart.
     static constexpr std::int64_t kRestPerWork = 10;
 
     struct Asked {
@@ -103,9 +103,9 @@ class DigestService final : public PeerHandler {
     bool step();
     void compute();
     void sign(Asked& asked);
-    /// Until it is in the log.
+    /// Sends this node's digests to the leader, repeatedly until they are in the log.
     void submit();
-    /// Whether they are the node's own, for a plan that there is.
+    /// Verifies that the digests are signed by `from` and match a stored plan.
     Status check(const NodeDigests& digests, RaftNode from) const;
     void put_into_log(RaftNode from, std::string_view digests);
     Result<std::string> plan_entry() const;
@@ -125,22 +125,22 @@ class DigestService final : public PeerHandler {
     mutable std::mutex mutex_;
     std::optional<Asked> next_;  // under mutex_
     std::set<RaftIndex> seen_;   // under mutex_
-    std::string damage_;         // under mutex_; empty: none is known
+    std::string damage_;  // under mutex_; empty if no corruption is known
     std::atomic<bool> changed_{true};
     std::atomic<std::int64_t> planned_at_;
-    std::int64_t took_ = 0;  // nanoseconds, the last time; of the service's thread
+    std::int64_t took_ = 0;  // last round's duration in ns; service thread only
     std::atomic<bool> asked_for_{false};
     std::atomic<bool> is_computing_{false};  // changed under mutex_
     std::atomic<bool> stopped_{false};
     CancelToken stopping_;
 
-    // Of the service's thread.
+    // Accessed only on the service's thread.
     std::optional<Asked> current_;
     std::optional<NodeDigests> outgoing_;
     std::int64_t sent_at_ = 0;
     std::int64_t judged_at_ = 0;
     bool unproven_ = false;
-    RaftIndex witnessed_from_ = 0;  // the first round that began after the damage was known
+    RaftIndex witnessed_from_ = 0;  // first round started after corruption was found
     std::int64_t ask_witnesses_at_ = 0;
     std::set<Digest> genuine_;
     std::set<std::pair<RaftIndex, RaftNode>> reported_;

@@ -1,4 +1,4 @@
-// How rounds of digests begin and what comes of them.
+// Starting digest rounds and evaluating their results.
 #include "cluster/commands/list.h"
 #include "cluster/digests/digest_service.h"
 #include "cluster/digests/round_watch.h"
@@ -26,7 +26,7 @@ std::string keys_of(const DigestPlan& plan, const std::vector<std::size_t>& buck
     return text;
 }
 
-/// Whether the node has taken over another's state, or is about to.
+/// Returns whether the node has installed a snapshot since `index`, or is installing one.
 bool has_other_rows_since(RaftIndex index, MvccStore& store) {
     std::string value;
     if (const Result<bool> is_without = is_taking_over(store); !is_without.ok() || *is_without)
@@ -119,7 +119,7 @@ Result<std::optional<DigestRound>> DigestService::comparable_round() const {
     return found ? std::optional<DigestRound>(*found) : std::nullopt;
 }
 
-/// What is damaged here is given up only when the others have shown that they can read theirs.
+/// A corrupt store is abandoned only after a digest round has shown that the other nodes can read theirs.
 void DigestService::ask_for_witnesses() {
     constexpr std::int64_t kPatienceNanos = 600'000'000'000;
     if (const Status health = store_.engine().health(); !health.ok()) note_damage(health.error());
@@ -134,7 +134,7 @@ void DigestService::ask_for_witnesses() {
     if (begun.ok() && witnessed_from_ == 0) witnessed_from_ = *begun;
 }
 
-/// Who is not known yet may be later.
+/// Answers that cannot be verified are retried, because the signer's key may become known later.
 void DigestService::judge() {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     if (unproven_ && now >= judged_at_ + kAgainNanos) changed_.store(true);
@@ -154,7 +154,7 @@ void DigestService::judge() {
             continue;
         std::unique_lock lock(mutex_);
         const Error damage =
-            Error(SqlState::kDataCorrupted, "the store of this node is damaged").detail(damage_);
+            Error(SqlState::kDataCorrupted, "the store of this node is corrupt").detail(damage_);
         lock.unlock();
         options_.on_differs(damage);
     }
@@ -184,14 +184,11 @@ void DigestService::judge(const DigestRound& round, const DigestJury& jury) {
             round.index, node,
             fmt::format("the rows of node {} differ from those of the others: {}", node, where));
         if (node == options_.self && !has_other_rows_since(round.index, store_))
-            options_.on_differs(Error(SqlState::kDataCorrupted,
-                                      "the rows of this node differ from those of the other nodes")
-                                    .detail(fmt::format("They do in {}.", where)));
+            options_.on_differs(Error(SqlState::kDataCorrupted, "the rows of this node differ from those of the other nodes").detail(fmt::format("The difference is in {}.", where)));
     }
     if (!anybody && round.has_differences() && round.answers.size() >= jury.members.size())
         report_once(round.index, 0,
-                    fmt::format("the rows of the nodes differ at entry {} of the log, and no "
-                                "quorum has the same",
+                    fmt::format("the rows of the nodes differ at entry {} of the log, and no quorum agrees on them",
                                 round.index));
 }
 

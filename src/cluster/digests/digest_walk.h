@@ -10,19 +10,18 @@
 
 namespace aerolith {
 
-/// Computes digests of what a store holds at one moment, some rows at a time. An element is the key
-/// of a row that is there, with its version: commit timestamp, flags and row as in mvcc_store.h.
-/// That does not depend on which old versions and deletions are collected already.
+/// Incrementally computes the digests of a point-in-time view of the store. Each live row is hashed as its key and its
+/// version (commit timestamp, flags and row, as in mvcc_store.h). The result therefore does not depend on which old
+/// versions and tombstones have been garbage-collected.
 class DigestWalk {
   public:
-    /// Of the newest versions. REQUIRES: made while nobody applies; `rows` too.
+    /// Hashes the newest versions. REQUIRES: the walk and `rows` are created while no entry is being applied.
     DigestWalk(DigestPlan plan, std::unique_ptr<StoreIterator> rows);
-    /// As it was at a timestamp. `history` was made after `rows`, and the horizon is not above
-    /// the timestamp.
+    /// Hashes the rows as of `at`. REQUIRES: `history` was created after `rows`, and the GC horizon is not above `at`.
     DigestWalk(DigestPlan plan, std::unique_ptr<StoreIterator> rows,
                std::unique_ptr<StoreIterator> history, Timestamp at);
 
-    /// Where the rows of buckets are, if not everywhere. REQUIRES: before advance().
+    /// Sets where each bucket is stored; the default is everywhere. REQUIRES: advance() has not been called.
     void set_places(std::vector<BucketPlace> places) {
         DEBUG_ASSERT(!started_);
         places_ = std::move(places);
@@ -31,13 +30,14 @@ class DigestWalk {
         return places_.empty() ? BucketPlace::kEverywhere : places_[bucket];
     }
 
-    /// Goes on for so many rows or bytes; whether there is more.
+    /// Hashes up to `rows` more rows or about `bytes` more bytes. Returns whether rows remain.
     Result<bool> advance(std::size_t rows, std::size_t bytes);
 
     std::uint64_t rows() const { return rows_; }
     std::size_t buckets_done() const { return bucket_; }
     const DigestPlan& plan() const { return plan_; }
-    /// REQUIRES: advance() has said that there is no more. Without who, where and signature.
+    /// Returns the digests, with `index`, `node`, `commit` and `signature` unset. REQUIRES: advance() has returned
+    /// false.
     NodeDigests digests() const;
 
   private:

@@ -35,8 +35,7 @@ Status RoundWatch::check(CancelToken& cancel) {
         if (round.index >= index_ && std::ranges::all_of(missing, has_answered) &&
             !round.is_agreed(jury) && round.has_differences())
             return error(SqlState::kDataCorrupted,
-                         "the rows of the nodes differ at entry {} of the log, and no quorum has "
-                         "the same",
+                         "the rows of the nodes differ at entry {} of the log, and no quorum agrees on them",
                          round.index)
                 .hint("aerolith.digest_buckets shows where the rows differ.");
     }

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Tells a slow round of digests from one that cannot complete. There is no limit on how long a
-/// node may take, as long as it reports that it is computing. Not thread-safe.
+/// Distinguishes a slow digest round from one that cannot complete. A node may take any amount of time, as long as it
+/// reports that it is computing. Not thread-safe.
 class RoundWatch {
   public:
     /// Watches the round at log index `index`, and later ones that replace it.

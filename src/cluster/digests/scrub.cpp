@@ -115,7 +115,7 @@ void Scrub::check_files() {
                                                static_cast<std::int64_t>(kFileBytesPerSecond);
 }
 
-/// The last round, or a new one where what there was then is gone.
+/// Uses the last agreed round, or requests a new one if the rows of that round no longer exist.
 Status Scrub::find_round() {
     std::optional<DigestRound> round = TRY(digests_.comparable_round());
     if (round && TRY(walk_from(*round))) {
@@ -165,7 +165,7 @@ static Result<RaftIndex> index_of_last_change(std::string_view state, MvccStore&
     return ByteReader(at).get<RaftIndex>();
 }
 
-// The iterators first: what is dropped later they still have.
+// Create the iterators first: they still see data that is dropped afterwards.
 Result<Scrub::PinnedRows> Scrub::pin_rows() {
     PinnedRows pinned;
     pinned.rows = store_.engine().iterate(Family::kRows, {}, {}, Caching::kSpare);
@@ -209,7 +209,7 @@ void Scrub::compare() {
     std::uint64_t differences = 0;
     for (std::size_t bucket = 0; bucket < round_.plan.size(); ++bucket) {
         std::optional<Digest> right = round_.agreed_bucket(jury, bucket);
-        // Rows that no other node has are what they were.
+        // For rows that no other node stores, compare with this node's own earlier digest.
         if (!right && then != round_.answers.end()) right = then->second.buckets[bucket];
         differences += here.buckets[bucket] != kNotHere && right && right != kNotHere &&
                        *right != here.buckets[bucket];
@@ -217,9 +217,9 @@ void Scrub::compare() {
     change([&](ScrubProgress& progress) { progress.differences = differences; });
     if (differences == 0) return finish(State::kDone);
     fail(error(SqlState::kDataCorrupted,
-               "rows of this node are not those that it had at entry {} of the log", round_.index)
+               "the rows of this node do not match the digests recorded at entry {} of the log", round_.index)
              .hint("aerolith.digest_buckets shows where the rows differ."));
-    (void)digests_.begin_round(asking_);  // in which all nodes will see it
+    (void)digests_.begin_round(asking_);  // shows the difference to all nodes
 }
 
 void Scrub::fail(const Error& failure) {

@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-/// How far a scrub is, or what became of the last one.
+/// The progress of the running scrub, or the result of the last one.
 struct ScrubProgress {
     /// kFailed: corruption was found. kIncomplete: the check could not be carried out.
     enum class State : std::uint8_t {
@@ -23,14 +23,14 @@ struct ScrubProgress {
     };
     State state = State::kNever;
     std::int64_t started_micros = 0;   ///< wall clock
-    std::int64_t finished_micros = 0;  ///< 0: not yet
+    std::int64_t finished_micros = 0;  ///< 0 until the scrub ends
     std::uint64_t files = 0, files_checked = 0;
     std::uint64_t bytes = 0, bytes_checked = 0;  ///< of files
-    RaftIndex index = 0;                         ///< of the digests it compares with
+    RaftIndex index = 0;  ///< of the digest round compared with
     std::uint64_t buckets = 0, buckets_checked = 0;
     std::uint64_t rows_checked = 0;
-    std::uint64_t differences = 0;  ///< buckets
-    Diagnostic failure;             ///< of kFailed and kIncomplete
+    std::uint64_t differences = 0;  ///< number of differing buckets
+    Diagnostic failure;  ///< set for kFailed and kIncomplete
 
     bool runs() const {
         return state == State::kFiles || state == State::kDigests || state == State::kRows;
@@ -38,13 +38,13 @@ struct ScrubProgress {
 };
 
 struct ScrubOptions {
-    std::chrono::milliseconds interval{0};  ///< 0: only when it is asked for
+    std::chrono::milliseconds interval{0};  ///< 0: only on request
     std::function<void(Severity, const std::string&)> report = [](Severity, const std::string&) {};
 };
 
-/// Looks whether this node still has what it had: reads all files of the store with their checksums
-/// from the disk, then computes digests of the rows as they were when all nodes last signed theirs,
-/// and compares them with what a quorum signed. A little at a time. Thread-safe.
+/// Checks this node's data for corruption, throttled in the background. First reads all store files from disk and
+/// verifies their checksums. Then recomputes the row digests as of the last agreed digest round and compares them with
+/// those that a quorum signed. Thread-safe.
 class Scrub {
   public:
     Scrub(ScrubOptions options, DigestService& digests, MvccStore& store, Runtime& runtime);
@@ -53,11 +53,11 @@ class Scrub {
     void start();
     void stop();
 
-    /// False: one runs already.
+    /// Starts a scrub. Returns false if one is already running.
     bool begin();
     void cancel() { cancelled_.store(true); }
     ScrubProgress progress() const;
-    /// Begins one, or joins the one that runs, and waits for its end; a cancellation ends it.
+    /// Starts a scrub, or joins the running one, and waits for its result. Cancelling `cancel` cancels the scrub.
     Result<ScrubProgress> run(CancelToken& cancel);
 
   private:
@@ -66,7 +66,7 @@ class Scrub {
     static constexpr std::size_t kRowsAtOnce = 4096;
     static constexpr std::size_t kBytesAtOnce = 1u << 20;
     static constexpr std::uint64_t kFileBytesPerSecond = 64u << 20;
-    /// Rounds that a scrub requests before it gives up because their rows are gone again.
+    /// Maximum number of digest rounds that a scrub requests when the rows of each are gone before it can read them.
     static constexpr unsigned kMaxRounds = 50;
 
     /// The store as it was when `horizon` and `indexes_dropped_at` were read. The iterators keep
@@ -82,7 +82,7 @@ class Scrub {
     Status find_round();
     Status request_round();
     Result<PinnedRows> pin_rows();
-    /// False: what there was at the round is not all there any more.
+    /// Starts hashing the rows as of `round`. Returns false if some of those rows no longer exist.
     Result<bool> walk_from(const DigestRound& round);
     void check_rows();
     void compare();
@@ -103,7 +103,7 @@ class Scrub {
     mutable std::mutex mutex_;
     ScrubProgress progress_;  // under mutex_
 
-    // Of the service's thread.
+    // Accessed only on the service's thread.
     std::vector<StoreFile> files_;
     std::int64_t not_before_ = 0;
     std::optional<RoundWatch> requested_;

@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// Writes elections and changes of leadership to the server log: each one of the first group, and
-/// a summary of the other groups at most every ten seconds, because a failover can affect hundreds.
+/// Writes elections and leader changes to the server log: every one in the system group, and a summary of the other
+/// groups at most every ten seconds, because a failover can affect hundreds.
 class ElectionLog {
   public:
     using Report = std::function<void(Severity, const std::string&)>;

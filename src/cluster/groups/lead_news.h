@@ -4,18 +4,19 @@
 
 namespace aerolith {
 
-/// Spares of a group, and nodes that have yet to join it, get nothing of its log, and no
-/// heartbeats: whoever leads it tells them so, and who its members are, that they can say where the
-/// group is. One thread tells, any hears.
+/// Announces each group's leader and members to spares and to nodes that have not joined the group. These receive
+/// neither log entries nor heartbeats, but must be able to route requests to the group. run() is for one thread; hear()
+/// may be called from any.
 //   news = { group(u64) term(u64) members(u32 size, bytes: see encode_configuration) }*
 class LeadNews {
   public:
     using Replicas = std::vector<std::shared_ptr<RaftReplica>>;
     using Tell = std::function<void(RaftNode to, const std::string& news)>;
 
-    /// `replicas`: the first group's first. To be called often: tells at once what is new, and all
-    /// of it now and then.
+    /// Sends announcements for the groups that this node leads: changes promptly, and everything once per second. Call
+    /// frequently. `replicas` must start with the system group.
     void run(const Replicas& replicas, std::int64_t now, const Tell& tell);
+    /// Delivers the announcements received from leader `from` to the local replicas.
     static Status hear(RaftNode from, std::string_view news, const FindReplica& find);
 
   private:

@@ -40,7 +40,7 @@ void LeaderBalance::even_out(std::int64_t now) {
         given->transfer_leadership(least, [](RaftOutcome) {});
 }
 
-/// A handover that does not come about is begun again.
+/// Transfers that fail are retried by the next call.
 void LeaderBalance::give_all_away() {
     Counts led;
     for (const auto& replica : groups_.all()) ++led[replica->status().leader];

@@ -6,31 +6,31 @@
 
 namespace aerolith {
 
-/// Spreads the lead of groups over the nodes: who leads more of them than others gives one away now
-/// and then. The first group stays where it is. Who may lead none gives all away, that one too.
+/// Balances Raft leaderships across the nodes. A node that leads more groups than another periodically transfers one,
+/// but never the system group. A node that must not lead transfers all of them, including the system group.
 class LeaderBalance {
   public:
     using Test = std::function<bool(RaftNode)>;
 
-    /// `connected`: whether a node can be reached; `may_lead`: whether it is to lead anything.
+    /// `connected` returns whether a node is reachable, and `may_lead` whether it is eligible as a leader.
     LeaderBalance(ReplicaGroups& groups, Test connected, Test may_lead, Clock& clock)
         : groups_(groups),
           connected_(std::move(connected)),
           may_lead_(std::move(may_lead)),
           clock_(clock) {}
 
-    /// To be called often; does something every few seconds at most.
+    /// Call frequently. Starts at most one balancing transfer every two seconds.
     void run();
 
   private:
     static constexpr std::int64_t kEveryNanos = 2'000'000'000;
-    /// Of a node that gives all away.
+    /// Retry interval of a node that is transferring all its leaderships.
     static constexpr std::int64_t kAgainNanos = 500'000'000;
     using Counts = std::map<RaftNode, std::size_t>;
 
     void even_out(std::int64_t now);
     void give_all_away();
-    /// Among those that may lead, who leads the least; 0: nobody.
+    /// Returns the eligible voter that leads the fewest groups, or 0 if there is none.
     RaftNode heir(const RaftReplica& replica, Counts& led) const;
 
     ReplicaGroups& groups_;

@@ -5,25 +5,26 @@
 
 namespace aerolith {
 
-/// Gives the groups that this node leads the members that they need (placement/log_members.h), one
-/// change at a time. For one thread.
+/// Reconfigures the groups that this node leads to have the members they need (placement/log_members.h), one change at
+/// a time. Not thread-safe.
 class MemberChanges {
   public:
+    /// Returns whether the node may be removed from the group now.
     using MayGo = std::function<bool(const RaftReplica& group, RaftNode node)>;
-    /// Whether a node has written down what the first group's log has up to the entry.
+    /// Returns whether the node has reported that it has stored the system group's log up to `entry`.
     using HasWritten = std::function<bool(RaftNode node, RaftIndex entry)>;
 
     MemberChanges(MayGo may_go, HasWritten has_written)
         : may_go_(std::move(may_go)), has_written_(std::move(has_written)) {}
 
-    /// One step, unless one is under way. `applied`: of the first group's log, when the needs were
-    /// looked at or later.
+    /// Starts the next configuration change, unless one is in progress. `applied` is the system group's applied index,
+    /// read no earlier than `needs` was computed.
     void advance(RaftReplica& replica, const LogNeeds& needs, RaftIndex applied);
 
   private:
     struct Group {
         std::shared_ptr<std::atomic<bool>> is_changing = std::make_shared<std::atomic<bool>>(false);
-        std::map<RaftNode, RaftIndex> unneeded;  ///< who needs no log, as of that entry
+        std::map<RaftNode, RaftIndex> unneeded;  ///< node -> index since which it needs no log
     };
 
     const MayGo may_go_;

@@ -11,22 +11,23 @@
 
 namespace aerolith {
 
-/// Which other nodes are there. Nodes beat, for groups that rest send nothing themselves.
-/// Thread-safe.
+/// Tracks the liveness of other nodes through node-level heartbeats, which are needed because quiesced groups send none
+/// of their own. Times are monotonic nanoseconds. Thread-safe.
 class NodePulse {
   public:
-    /// `life`: another one after each start.
+    /// `life` is an incarnation number that differs after each restart. A node is considered down after `silence`.
     NodePulse(std::uint64_t life, RaftMillis silence) : life_(life), silence_(nanos(silence)) {}
 
-    /// life(u64)
+    /// Returns this node's heartbeat message: life(u64).
     std::string beat() const;
-    /// Whether the node has been started anew since its last beat.
+    /// Records a heartbeat from `node`. Returns whether the node has restarted since its previous heartbeat.
     bool beats(RaftNode node, std::string_view beat, std::int64_t now);
-    /// Part of a message, or a whole one, has come from there.
+    /// Records that a message, or a fragment of one, has arrived from `node`.
     void part(RaftNode node, std::int64_t now);
+    /// Returns when part() was last called for the node, or a time in the distant past if never.
     std::int64_t part_at(RaftNode node) const;
-    /// Those that have fallen silent since the last call. When this node could not look for long it
-    /// could not hear either, and that is nobody else's silence.
+    /// Returns the nodes that have timed out since the last call. A long gap between calls means that this node was
+    /// stalled, and does not count against the others.
     std::vector<RaftNode> fallen_silent(std::int64_t now);
 
   private:

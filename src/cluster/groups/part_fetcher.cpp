@@ -161,7 +161,8 @@ bool PartFetcher::holds_back(const std::vector<PartName>& parts) const {
     });
 }
 
-/// Parts that end here while others are on their way would come again, and stay.
+/// Holds back entries during a request: a part erased here while the response is in flight would be stored again and
+/// leak.
 void PartFetcher::go_on(std::uint64_t group) {
     const std::int64_t now = clock_.monotonic_nanos();
     const std::vector<RaftNode> nodes = sources(group);

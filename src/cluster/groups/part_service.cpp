@@ -5,15 +5,14 @@ namespace aerolith {
 
 namespace {
 
-/// How often a wait looks whether whom it has asked still leads.
+/// How often a waiter checks whether the leader has changed.
 constexpr std::chrono::milliseconds kLookAtLeader{20};
 constexpr std::chrono::milliseconds kLookAtApplied{1};
-/// After which an attempt that nobody has answered is taken for lost; a group that has no leader,
-/// and a part that does not get anywhere, are given up.
+/// Timeouts for an unanswered attempt, for a group without a leader, and for a part as a whole.
 constexpr std::chrono::seconds kAnswerPatience{3};
 constexpr std::chrono::seconds kLeaderPatience{10};
 constexpr std::chrono::seconds kPartPatience{60};
-/// More would crowd out what else nodes have to say to each other.
+/// Limit on bytes in flight, so that parts do not starve other traffic between nodes.
 constexpr std::size_t kBytesAtOnce = 8u << 20;
 
 Error no_group_leader(std::uint64_t group) {
@@ -23,7 +22,7 @@ Error no_group_leader(std::uint64_t group) {
             "succeed if retried.");
 }
 
-/// A leader answers for its log with its signature, so it proposes nothing else for other nodes.
+/// A leader signs its log and is accountable for it, so it proposes nothing but parts on behalf of other nodes.
 bool is_part(std::string_view entry) {
     ByteReader reader(entry);
     const Result<CommandKind> kind = reader.get<CommandKind>();
@@ -130,7 +129,7 @@ Status PartService::complete(const Part& part, AttemptPtr& current, bool sync,
         const bool same = current && leadership(part.group) == current->asked;
         if (same && !done && !patience.passed()) continue;
         if (same && done)
-            (void)wait(never, Deadline::after(kLookAtLeader));  // it is about to lead, or has led
+            (void)wait(never, Deadline::after(kLookAtLeader));  // leadership is changing
         give_up(current);
         current = attempt(part, sync);
         patience = Deadline::after(kAnswerPatience);
@@ -153,7 +152,7 @@ bool PartService::is_staged(std::uint64_t group, const Attempt& attempt,
     if (found.ok() && *found && digest_of(body) == *attempt.digest) return true;
     if (found.ok() && go_on() && !replica->is_suspended())
         replica->depose(attempt.asked.term,
-                        "it reported a part of a transaction that is not in its log");
+                        "it acknowledged a transaction part that is not in its log");
     return false;
 }
 

@@ -12,10 +12,10 @@
 
 namespace aerolith {
 
-/// This node's replica of a group; nullptr: it has none.
+/// Returns this node's replica of a group, or nullptr if it has none.
 using FindReplica = std::function<std::shared_ptr<RaftReplica>(std::uint64_t group)>;
 
-/// Takes parts of transactions (commands/parts.h) into the logs of their groups. Thread-safe.
+/// Appends transaction parts (commands/parts.h) to the logs of their groups. Thread-safe.
 class PartLogs {
   public:
     virtual ~PartLogs() = default;
@@ -23,26 +23,27 @@ class PartLogs {
     struct Part {
         std::uint64_t group = 0;
         std::size_t bytes = 0;
-        /// For each attempt another entry: an attempt that nobody heard of again may yet succeed.
+        /// Builds the log entry. Each attempt needs a distinct entry, because an unanswered attempt may still succeed.
         std::function<std::string()> entry;
     };
-    /// Where the parts lie, once they are there for good. 57P03 when `go_on` says no more, or a
-    /// group has no leader for long: some may have come into their logs, or may yet.
+    /// Appends the parts and returns their log indexes once they are committed. Fails with 57P03 if `go_on` returns
+    /// false or a group has no leader for too long; some parts may then be in their logs or still get there.
     virtual Result<std::vector<std::uint64_t>> stage(const std::vector<Part>& parts, bool sync,
                                                      const std::function<bool()>& go_on) = 0;
-    /// What a group keeps of which this node has no log; of others nothing.
+    /// Asks the group's leader for its pending parts if this node is a spare of the group. Returns an empty list
+    /// otherwise, or if the request fails.
     virtual std::vector<KeptPart> kept_elsewhere(std::uint64_t group) = 0;
 };
 
-/// The same wherever the groups are led. Thread-safe.
-//   message = propose: kind(u8) id(u64) group(u64) sync(u8) the entry
-//           | placed: kind(u8) id(u64) index(u64; 0: not here)
-//   request = group(u64), of what it keeps
-//   answer  = { index(u64) epoch(u64) number(u64) }*
+/// Implements PartLogs by forwarding each part to the leader of its group. Thread-safe.
+///   message  = propose: kind(u8) id(u64) group(u64) sync(u8) entry
+///            | placed: kind(u8) id(u64) index(u64; 0 on failure)
+///   request  = group(u64); asks for the group's pending parts
+///   response = { index(u64) epoch(u64) number(u64) }*
 class PartService final : public PeerHandler, public PartLogs {
   public:
-    /// `life`: another number after each start, for answers to what the node asked before it
-    /// crashed may still come.
+    /// `life` seeds the request ids and must differ after each restart, because responses to requests from before a
+    /// crash may still arrive.
     PartService(FindReplica find, MvccStore& store, PeerNetwork& network, RaftNode self,
                 std::uint64_t life)
         : store_(store), state_(std::make_shared<State>(std::move(find), network, self)) {
@@ -53,12 +54,12 @@ class PartService final : public PeerHandler, public PartLogs {
     Result<std::vector<std::uint64_t>> stage(const std::vector<Part>& parts, bool sync,
                                              const std::function<bool()>& go_on) override;
     std::vector<KeptPart> kept_elsewhere(std::uint64_t group) override;
-    /// Nobody waits or is answered from here on.
+    /// Wakes all waiters, and stops sending proposals and responses.
     void stop();
 
     void received(RaftNode from, std::string_view message) override;
     Result<std::string> called(RaftNode from, std::string_view request, CancelToken&) override;
-    /// What it was asked, or has answered, may be lost.
+    /// Fails the attempts sent to `peer`, since the request or its response may be lost.
     void disconnected(RaftNode peer) override;
 
   private:
@@ -67,12 +68,12 @@ class PartService final : public PeerHandler, public PartLogs {
         Event answered;
         std::uint64_t id = 0;
         Leadership asked;
-        std::atomic<std::uint64_t> index{0};  ///< 0: not there
-        /// In byzantine mode: the hash of the part, as the state is to have it.
+        std::atomic<std::uint64_t> index{0};  ///< 0 while pending or after a failure
+        /// In byzantine mode, the expected digest of the stored part.
         std::optional<Digest> digest;
     };
     using AttemptPtr = std::shared_ptr<Attempt>;
-    /// Outlived by no attempt: replicas call back late.
+    /// Shared with the replicas' callbacks, which may run after the service is destroyed.
     struct State {
         State(FindReplica find, PeerNetwork& network, RaftNode self)
             : find(std::move(find)), network(network), self(self) {}
@@ -85,13 +86,13 @@ class PartService final : public PeerHandler, public PartLogs {
         std::map<std::uint64_t, AttemptPtr> attempts;
     };
 
-    /// Waits for the attempt, and for others that take its place.
+    /// Waits for the attempt to succeed, replacing it with a new one whenever it fails.
     Status complete(const Part& part, AttemptPtr& current, bool sync,
                     const std::function<bool()>& go_on);
     /// Returns whether the part is where the group's leader has reported it. In byzantine mode this
     /// waits until this node has applied that entry, and deposes a leader that has lied.
     bool is_staged(std::uint64_t group, const Attempt& attempt, const std::function<bool()>& go_on);
-    /// nullptr: there is nobody to ask just now.
+    /// Sends the part to its group's leader. Returns nullptr if no leader is known or the service has stopped.
     AttemptPtr attempt(const Part& part, bool sync);
     void give_up(const AttemptPtr& attempt);
     static void settle(State& state, std::uint64_t id, std::uint64_t index);

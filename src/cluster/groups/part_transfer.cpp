@@ -35,7 +35,7 @@ Result<PartsAnswer> kept_parts(MvccStore& store, const PartsRequest& asked,
     return answer;
 }
 
-/// Of an entry that was a part.
+/// Builds a response from a log entry; it has no parts unless the entry is a StagePart.
 Result<std::string> answer_with(const PartsAnswer& empty, RaftIndex index, const RaftBytes& entry) {
     PartsAnswer answer = empty;
     ByteReader reader(*entry);

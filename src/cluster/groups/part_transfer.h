@@ -6,20 +6,20 @@
 
 namespace aerolith {
 
-// How a node gets parts of transactions (commands/parts.h) that no log brings it: it asks another
-// that has the log of their group.
-//   request = kPartsAsked(u8) group(u64) first(u64) last(u64) least applied(u64)
-//   answer  = applied(u64) more(u8) { index(u64) part(u32 size, bytes: the body of a StagePart) }*
-// `applied`: of the first group's log; the one who answers has done so before it looks, and says
-// how far it has come when it has looked.
+// Protocol for fetching transaction parts (commands/parts.h) from a node that has the log of their group.
+//   request  = kPartsAsked(u8) group(u64) first(u64) last(u64) applied(u64)
+//   response = applied(u64) more(u8) { index(u64) part(u32 size, bytes: the body of a StagePart) }*
+// `applied` is an index of the system group's log. In a request it is the minimum that the responder must have applied;
+// in a response it is what the responder had applied after reading the parts.
 
-/// Begins a request for parts; what else a node is asked of its state begins with a version below.
+/// First byte of a request for parts. Snapshot requests use the same channel and start with a lower version number.
 inline constexpr std::uint8_t kPartsAsked = 200;
 
-/// Begins a request for entries of the first group's log: behind(u64). The answer is that of
-/// RaftReplica::committed_behind.
+/// First byte of a request for the system group's entries after an index(u64). The response comes from
+/// RaftReplica::committed_behind().
 inline constexpr std::uint8_t kEntriesAsked = 201;
 
+/// Requests the pending parts of `group` with log indexes from `first` to `last`, inclusive.
 struct PartsRequest {
     std::uint64_t group = 0;
     RaftIndex first = 0, last = 0;
@@ -35,21 +35,21 @@ struct PartsAnswer {
         std::string_view body;
     };
     RaftIndex applied = 0;
-    bool more = false;  ///< there are others behind the last
+    bool more = false;  ///< more parts follow the last one returned
     std::vector<Part> parts;
 
     std::string encode() const;
-    /// With views into the bytes.
+    /// The result holds views into `bytes`.
     static Result<PartsAnswer> decode(std::string_view bytes);
 };
 
-/// An entry of a group's log in memory, on any thread; see RaftReplica::entry.
+/// Looks up an entry in a group's in-memory log and calls `then` on any thread; see RaftReplica::entry().
 using FindEntry = std::function<void(std::uint64_t group, RaftIndex index,
                                      std::function<void(Result<RaftBytes>)> then)>;
 using RespondWithParts = std::function<void(Result<std::string>)>;
 
-/// Answers with the parts that the store keeps, for they have neither been committed nor dropped; a
-/// single one may come from the log, too. 57P03: this node is not as far as it has to be.
+/// Responds with the requested parts that are still pending in the store. A request for a single part may also be
+/// served from the log. Fails with 57P03 if this node has not applied enough of either log.
 void serve_parts(MvccStore& store, const FindEntry& find_entry, std::string_view request,
                  const RespondWithParts& respond);
 

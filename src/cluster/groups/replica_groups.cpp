@@ -10,7 +10,7 @@ namespace aerolith {
 
 namespace {
 
-/// However many groups there are, each keeps this much for members that are behind.
+/// Minimum log retention per group for lagging followers, regardless of the number of groups.
 constexpr std::size_t kLeastKeptBytes = 256u << 10;
 
 }  // namespace
@@ -76,7 +76,7 @@ std::shared_ptr<RaftReplica> ReplicaGroups::make(std::uint64_t group) {
 
 bool ReplicaGroups::has_parts_of(RaftIndex index, std::string_view entry) {
     Result<std::vector<PartName>> parts = named_parts(entry);
-    if (!parts.ok() || parts->empty()) return true;  // applying it says what is wrong
+    if (!parts.ok() || parts->empty()) return true;  // applying it reports the error
     if (parts_->holds_back(*parts)) return false;
     if (options_.placement && !options_.placement->is_everywhere())
         parts = needed_parts(entry, options_.placement);
@@ -86,8 +86,8 @@ bool ReplicaGroups::has_parts_of(RaftIndex index, std::string_view entry) {
     return all_here;
 }
 
-/// What is dropped must not come behind that, for it would stay until this node leads. Where no log
-/// brings it, it hardly does.
+/// A DropParts waits for the part's own log, because a part stored after its drop would leak until this node becomes
+/// leader. If no log delivers the part, it is unlikely to arrive at all.
 bool ReplicaGroups::has_part(const PartName& part, RaftIndex entry, bool is_dropped) {
     const auto replica = find(part.group);
     if (!replica || replica->is_suspended()) return false;
@@ -130,8 +130,7 @@ Status ReplicaGroups::follow(const std::vector<Shard>& map) {
     for (std::uint64_t group : list()) {
         if (!groups.contains(group)) close(group);
     }
-    // Numbers of groups ascend: what the log has of lower ones than there are is of groups that
-    // ended.
+    // Group ids only increase, so log records of an unknown group below the highest id belong to a closed group.
     std::erase_if(logs_, [&](const auto& log) {
         if (groups.contains(log.first) || log.first > *groups.rbegin()) return false;
         std::lock_guard lock(mutex_);
@@ -167,7 +166,7 @@ void ReplicaGroups::close(std::uint64_t group) {
     replica->stop();
 }
 
-/// All groups together keep about as much as one would.
+/// Divides the log retention budget among the groups.
 void ReplicaGroups::share_memory() {
     std::lock_guard lock(mutex_);
     const std::size_t share = kept_bytes_ / replicas_.size();
@@ -198,7 +197,7 @@ ReplicaStepper& ReplicaGroups::stepper_of(std::uint64_t group) {
     return *steppers_[1 + group % (kSteppers - 1)];
 }
 
-/// A node whose threads hang must not be taken for one that leads.
+/// Sends no heartbeat while a stepper hangs, so that other nodes stop treating this one as a leader.
 void ReplicaGroups::beat() {
     for (const auto& stepper : steppers_) {
         if (!stepper->is_alive()) return;

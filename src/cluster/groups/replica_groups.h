@@ -11,87 +11,88 @@
 namespace aerolith {
 
 struct ReplicaGroupsOptions {
-    /// Of every replica, but for the number of its group; `founder` as it is.
+    /// Template for the options of every replica. The group id is set per replica, and `founder` applies only to the
+    /// system group.
     RaftReplicaOptions replica;
-    /// Gives a replica what it needs before it begins.
+    /// Called for each new replica before it is recovered and started.
     std::function<void(RaftReplica&)> configure;
-    /// Told of the shard map there is from now on.
+    /// Called with each new shard map.
     std::function<void(const std::vector<Shard>&)> on_map;
-    /// Called before everything the node has is replaced by another node's state: nobody may read
-    /// when it returns.
+    /// Called before a snapshot replaces the node's data. No reads may be running when it returns.
     std::function<void()> before_install;
-    /// Whether the first group rests, too, when nothing happens: it has no lease then.
+    /// Whether the system group is also quiesced when idle. A quiesced leader has no lease.
     bool system_rests = false;
-    /// What lies behind this index in a group's log stays, however much it is.
+    /// Returns an index after which a group's log must not be truncated, regardless of its size.
     std::function<RaftIndex(std::uint64_t group)> needed_behind = [](std::uint64_t) {
         return UINT64_MAX;
     };
-    /// Which rows the node has; nullptr: all.
+    /// Decides which rows this node stores; nullptr means all.
     const Placement* placement = nullptr;
-    /// Whether the node has something that no other has.
+    /// Returns whether the node has the only copy of some rows.
     std::function<bool(RaftNode)> has_only_copy = [](RaftNode) { return false; };
-    /// Whether the log says that the node has no rows of its own any more, of those that it can
-    /// have had up to that entry: only then it is given another node's state. 57P03: not yet; 55000
-    /// when it has something that no other has.
+    /// Checks that a node may be sent a snapshot, which erases its placed rows: the log must record that it no longer
+    /// holds any rows that it had up to index `applied`. Fails with 57P03 if that is not recorded yet, and with 55000
+    /// if the node has the only copy of some rows.
     std::function<Status(RaftNode, RaftIndex applied)> may_lose_rows = [](RaftNode, RaftIndex) {
         return Status();
     };
-    /// Who else could be asked for its state.
+    /// Returns the nodes that can be asked for a snapshot.
     std::function<std::vector<RaftNode>()> others = [] { return std::vector<RaftNode>(); };
 };
 
-/// The node's replicas, one for each group there is, over one log and one store. The first group is
-/// always there and says in its shard map which others are. Thread-safe.
+/// The node's Raft replicas, one per group, sharing one log and one store (multi-Raft). The system group always exists,
+/// and its shard map defines the other groups. Thread-safe.
 class ReplicaGroups {
   public:
-    /// A message for consensus at another node (group_frames.h); must not wait.
+    /// Sends a Raft message (group_frames.h) to another node. Must not block.
     using Send = RaftReplica::Send;
 
     ReplicaGroups(ReplicaGroupsOptions options, MvccStore& store, LogStore& log, Runtime& runtime,
                   Send send, FetchState fetch);
     ~ReplicaGroups();
 
-    /// Those that the store says are here. REQUIRES: once, before start().
+    /// Recovers the replicas of the groups recorded in the store. REQUIRES: called once, before start().
     Status open();
     void start();
     /// See ReplicaGroupsOptions::has_only_copy.
     bool has_only_copy(RaftNode node) const { return options_.has_only_copy(node); }
-    /// Nothing is decided, applied or created from here on.
+    /// Stops all replicas. Afterwards nothing is committed or applied, and no group is created.
     void stop();
 
+    /// Returns the replica of the system group.
     RaftReplica& system() { return *system_; }
-    /// nullptr: there is no such group here.
+    /// Returns the group's replica, or nullptr if this node has none.
     std::shared_ptr<RaftReplica> find(std::uint64_t group) const;
     std::vector<std::uint64_t> list() const;
     std::vector<std::shared_ptr<RaftReplica>> all() const;
 
-    /// There are these groups from now on: others end, new ones begin with the `applied` that the
-    /// store has of them. On any thread but those of groups that end.
+    /// Makes the set of replicas match `map`: closes those of other groups, and creates new ones from their applied
+    /// state in the store. Must not be called on the thread of a group that gets closed.
     Status follow(const std::vector<Shard>& map);
-    /// The same with the map that the store has.
+    /// Calls follow() with the shard map in the store.
     Status follow_stored_map();
 
-    /// A message of another node's.
+    /// Dispatches the frames of a message from another node to the replicas.
     void receive(RaftNode from, std::string_view message);
-    /// Part of a message has come from there.
+    /// Records that a fragment of a message has arrived from `from`, as a sign that the node is alive.
     void heard_of(RaftNode from) { pulse_.part(from, runtime_.clock.monotonic_nanos()); }
-    /// The node's connection has ended.
+    /// Reports that the connection to the node has closed.
     void disconnected(RaftNode node);
-    /// Answers another node's request for this one's state; on any thread.
+    /// Serves another node's request for snapshot data, transaction parts or log entries. Callable from any thread.
     void serve_state(RaftNode to, std::string_view request, const StateExports::Respond& respond);
-    /// By group, up to where its log is needed no more. To be called after a flush of the store;
-    /// `log_bytes`: how much the log has grown since it was opened.
+    /// Returns, by group, the index up to which the log may be deleted. Call after a flush of the store. `log_bytes` is
+    /// the number of bytes written to the log since it was opened.
     Result<std::map<std::uint64_t, std::uint64_t>> droppable(std::uint64_t log_bytes);
-    /// Who votes in the first group and is known to all others: what else it is to have comes by
-    /// itself.
+    /// Returns the voters of the system group that are members of every group. Any further roles are assigned to them
+    /// automatically.
     std::set<RaftNode> members_of_all() const;
-    /// By group, up to where its log is in the store for good.
+    /// Returns, by group, the applied index that is durable in the store.
     Result<std::map<std::uint64_t, RaftIndex>> durable() const;
 
   private:
     using Replicas = std::map<std::uint64_t, std::shared_ptr<RaftReplica>>;
 
-    /// The first group has a thread of its own, the others share some.
+    /// The system group has a thread of its own; the other groups share the rest.
     static constexpr std::size_t kSteppers = 3;
 
     std::shared_ptr<RaftReplica> make(std::uint64_t group);
@@ -103,7 +104,7 @@ class ReplicaGroups {
     Status begin(RaftReplica& replica);
     Status create(std::uint64_t group);
     void close(std::uint64_t group);
-    /// Whether the parts that this node needs of the entry are here; sees to it that they come.
+    /// Returns whether this node has the transaction parts it needs for the entry, and requests missing ones.
     bool has_parts_of(RaftIndex index, std::string_view entry);
     bool has_part(const PartName& part, RaftIndex entry, bool is_dropped);
 
@@ -128,17 +129,17 @@ class ReplicaGroups {
     NodePulse pulse_;
     LeadNews lead_news_;
 
-    std::mutex create_mutex_;  // one is created at a time; taken before mutex_
+    std::mutex create_mutex_;  // serializes creation; lock before mutex_
     bool started_ = false;     // under create_mutex_
     bool stopping_ = false;    // under create_mutex_
-    /// The system replica has not begun: the node had no whole state when it started. Under
+    /// The system replica has not been recovered, because the node started with an incomplete snapshot. Under
     /// create_mutex_.
     bool without_state_ = false;
-    std::map<std::uint64_t, RecoveredLog> logs_;  // of groups not here yet; under create_mutex_
+    std::map<std::uint64_t, RecoveredLog> logs_;  // of groups not yet created; under create_mutex_
 
     mutable std::mutex mutex_;
     Replicas replicas_;             // under mutex_
-    std::set<std::uint64_t> gone_;  // their log is nobody's; under mutex_
+    std::set<std::uint64_t> gone_;  // closed groups; under mutex_
     RaftReplica* system_ = nullptr;
     std::vector<std::unique_ptr<ReplicaStepper>> steppers_;
     std::shared_ptr<PartFetcher> parts_;

@@ -1,4 +1,4 @@
-// How a node gives its state to others, and takes over another's.
+// Serving snapshots to other nodes, and installing theirs.
 #include "cluster/groups/part_transfer.h"
 #include "cluster/groups/replica_groups.h"
 #include "cluster/state_names.h"
@@ -27,21 +27,21 @@ void ReplicaGroups::serve_state(RaftNode to, std::string_view request,
 void ReplicaGroups::find_entry(std::uint64_t group, RaftIndex index,
                                std::function<void(Result<RaftBytes>)> then) const {
     if (const auto replica = find(group)) return replica->entry(index, std::move(then));
-    then(error(SqlState::kCannotConnectNow, "there is no consensus group {} here", group));
+    then(error(SqlState::kCannotConnectNow, "consensus group {} does not exist on this node", group));
 }
 
-/// Only the first group writes more than one family. It is flushed first: whoever asks gives up
-/// what it has, and the two must not end with less than it had. This node knows better who has
-/// which rows: it has applied more.
+/// Holding the system group suffices, because only it writes to several column families. The store is flushed first:
+/// the receiver erases its own data, so a crash here must not lose what it had. The placement is checked on this node,
+/// which has applied more of the log.
 Result<std::unique_ptr<StateExport>> ReplicaGroups::export_state(RaftNode to,
                                                                  const LeastApplied& least) {
     TRY(check_applied(store_, least));
     TRY(store_.engine().flush());
     const std::unique_lock<std::mutex> held = system_->hold_soon();
     if (!held)
-        return Error(SqlState::kCannotConnectNow, "the other node applies a large transaction");
+        return Error(SqlState::kCannotConnectNow, "cannot provide a snapshot: the source node is applying a large transaction");
     if (system_->is_suspended() || TRY(is_taking_over(store_)))
-        return Error(SqlState::kCannotConnectNow, "the other node has no state itself now");
+        return Error(SqlState::kCannotConnectNow, "cannot provide a snapshot: the source node is installing one itself");
     TRY(check_applied(store_, least));
     const auto applied = least.find(kLocalGroup);
     TRY(options_.may_lose_rows(to, applied == least.end() ? 0 : applied->second));
@@ -68,8 +68,8 @@ TakeoverHost ReplicaGroups::takeover_host() {
     return host;
 }
 
-/// What the first group's log on disk begins behind must be in the state, and what the state had
-/// before: the others go on where they are, without the parts that it has used up.
+/// The snapshot must reach the start of the system group's log on disk. It must also be at least as new as the old
+/// state, because the other groups continue from their logs and no longer have the parts that it consumed.
 LeastApplied ReplicaGroups::least_state() {
     std::lock_guard creating(create_mutex_);
     RaftIndex least = 0;
@@ -80,7 +80,7 @@ LeastApplied ReplicaGroups::least_state() {
     return {{kLocalGroup, std::max(least, had.ok() ? *had : 0)}};
 }
 
-/// The leader first: it has what the log goes on behind.
+/// Puts the leader first, because its state is certain to reach the start of its log.
 std::vector<RaftNode> ReplicaGroups::sources() {
     std::vector<RaftNode> nodes = options_.others();
     std::erase(nodes, system_->self());

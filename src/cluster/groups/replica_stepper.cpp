@@ -72,7 +72,7 @@ bool ReplicaStepper::step() {
 void ReplicaStepper::take_turn(const EntryPtr& entry) {
     stepped_at_.store(clock_.monotonic_nanos());
     entry->replica->begin_turn();
-    if (!write({entry})) return;  // the turn around it will
+    if (!write({entry})) return;  // the enclosing turn retries
     entry->replica->end_turn();
     flush();
 }
@@ -90,7 +90,7 @@ std::vector<ReplicaStepper::EntryPtr> ReplicaStepper::take_ready() {
         for (EntryPtr& entry : std::exchange(added_, {})) entries_[entry->group] = entry;
     }
     for (EntryPtr& entry : ready) {
-        entry->is_ready.store(false);  // from here on what comes in makes it ready again
+        entry->is_ready.store(false);  // new input now makes it ready again
         join(std::move(entry), turn);
     }
     const std::int64_t now = clock_.monotonic_nanos();
@@ -115,7 +115,7 @@ bool ReplicaStepper::write(const std::vector<EntryPtr>& turn) {
             entry->replica->gather(records);
             writers.push_back(entry->replica);
         }
-        flush();  // others write while we do
+        flush();  // followers write in parallel with this node
         if (writers.empty()) return true;
         if (!log_.append(records, true).ok()) return false;
         for (RaftReplica* replica : writers) replica->written();

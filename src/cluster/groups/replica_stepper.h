@@ -6,9 +6,9 @@
 
 namespace aerolith {
 
-/// Steps the replicas that it has on one service: all that have something to do get as far as to
-/// what must be durable, one append with one sync makes it so for all of them, and they go on. What
-/// they say to one node goes as one message.
+/// Runs the turns of several replicas on one background service, with group commit across them. Each ready replica runs
+/// until it needs a log write; one append and one sync serve them all; then they continue. Their frames to the same
+/// node are combined into one message.
 class ReplicaStepper {
   public:
     using Send = RaftReplica::Send;
@@ -16,26 +16,26 @@ class ReplicaStepper {
     ReplicaStepper(std::string name, LogStore& log, Runtime& runtime,
                    std::chrono::microseconds poll, Send send);
 
-    /// Thread-safe. The replica starts.
+    /// Starts running the replica's turns. Thread-safe.
     void add(RaftReplica& replica);
-    /// Thread-safe, but not for a replica's turn. It is not stepped any more when this returns.
+    /// Removes the replica; none of its turns runs after this returns. Thread-safe, but must not be called from a turn.
     void remove(RaftReplica& replica);
-    /// Of a replica in its turn.
+    /// Queues a frame for the next message to node `to`. REQUIRES: called from a replica's turn.
     void send(RaftNode to, std::uint64_t group, std::string_view frame);
-    /// Whether it has not been in one turn for very long.
+    /// Returns false if the stepper has been stuck in one turn for five seconds.
     bool is_alive() const { return clock_.monotonic_nanos() - stepped_at_.load() < kHungNanos; }
-    /// Nothing is stepped any more.
+    /// Stops the service. No turn runs afterwards.
     void stop() { service_.reset(); }
 
   private:
-    /// No timer is more exact than this.
+    /// Resolution of the replicas' timers.
     static constexpr std::chrono::milliseconds kTick{10};
     static constexpr std::int64_t kHungNanos = 5'000'000'000;
     static constexpr std::size_t kMessageBytes = 1u << 20;
 
     struct Entry {
         explicit Entry(RaftReplica& replica) : replica(&replica), group(replica.group()) {}
-        RaftReplica* replica;  // under turn_mutex_; nullptr: it is gone
+        RaftReplica* replica;  // under turn_mutex_; nullptr once removed
         const std::uint64_t group;
         std::int64_t due = INT64_MAX;  // under turn_mutex_
         bool in_turn = false;          // under turn_mutex_
@@ -44,12 +44,12 @@ class ReplicaStepper {
     using EntryPtr = std::shared_ptr<Entry>;
 
     void wake(const EntryPtr& entry);
-    /// Of a replica that applies something large in its turn: another turn within that.
+    /// Runs a nested turn for a replica that is applying a large transaction.
     void take_turn(const EntryPtr& entry);
     bool step();
     std::vector<EntryPtr> take_ready();
     static void join(EntryPtr entry, std::vector<EntryPtr>& turn);
-    /// false: the disk is full, and it has to be tried again.
+    /// Writes the replicas' pending records. Returns false if that fails, as on a full disk, and must be retried.
     bool write(const std::vector<EntryPtr>& turn);
     void schedule(const EntryPtr& entry, std::int64_t due);
     void flush(RaftNode to, std::string& message);
@@ -59,11 +59,11 @@ class ReplicaStepper {
     Clock& clock_;
     Send send_;
 
-    std::mutex turn_mutex_;  // taken before mutex_
+    std::mutex turn_mutex_;  // lock before mutex_
     // Under turn_mutex_.
     std::map<std::uint64_t, EntryPtr> entries_;
     std::set<std::tuple<std::int64_t, std::uint64_t, EntryPtr>> timers_;
-    std::vector<EntryPtr> blocked_;  // have something to write and could not
+    std::vector<EntryPtr> blocked_;  // their log write failed
     std::map<RaftNode, std::string> outbox_;
 
     std::atomic<std::int64_t> stepped_at_;

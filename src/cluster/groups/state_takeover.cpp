@@ -80,12 +80,11 @@ void StateTakeover::fetch(RaftNode from, std::string request,
     fetch_(from, std::move(request), std::move(done));
 }
 
-/// Up to here the node goes on as it is: it may be needed for others to get as far as it needs them
-/// to be.
+/// The node is suspended only now, because the source may need its participation to advance far enough.
 Status StateTakeover::begin_import(const LeastApplied& asked) {
     if (!suspended_.exchange(true)) host_.suspend();
     if (host_.least() == asked) return {};
-    return Error(SqlState::kCannotConnectNow, "the logs here have been cut meanwhile");
+    return Error(SqlState::kCannotConnectNow, "the requested snapshot is too old: the local Raft log was truncated meanwhile");
 }
 
 void StateTakeover::imported(Status outcome) {
@@ -93,7 +92,7 @@ void StateTakeover::imported(Status outcome) {
     outcome_ = std::move(outcome);
 }
 
-/// A replica that cannot go on with it says so, and it begins anew.
+/// A replica for which the snapshot is too old requests another installation.
 void StateTakeover::finish() {
     {
         std::lock_guard lock(mutex_);

@@ -6,32 +6,32 @@
 
 namespace aerolith {
 
-/// What a takeover of another node's state needs of this node.
+/// The operations on the local node that a snapshot installation needs.
 struct TakeoverHost {
-    /// Nothing is applied, read or voted for when it returns.
+    /// Stops applying entries, serving reads and voting before it returns.
     std::function<void()> suspend;
-    /// How far the state has to have been applied to go on with it.
+    /// Returns the minimum applied indexes of a usable snapshot.
     std::function<LeastApplied()> least;
-    /// Whom to ask, in turn; nobody just now when there is none.
+    /// Returns the nodes to ask for a snapshot, in order of preference. May be empty for now.
     std::function<std::vector<RaftNode>()> sources;
-    /// Whether the node cannot go on with what it has; the log may have brought that meanwhile.
+    /// Returns whether a snapshot is still needed; the node may have caught up from the log meanwhile.
     std::function<bool()> is_needed;
-    /// The node alone has some rows, and its state must not be replaced: it asks this one for what
-    /// it missed of the log.
+    /// Fetches the missing log entries from `source` instead of a snapshot. Used when this node has the only copy of
+    /// some rows, so that its data must not be replaced.
     std::function<void(RaftNode source)> ask_for_log;
-    /// The state is in place.
+    /// Resumes the replicas once the snapshot is in place.
     std::function<Status()> go_on;
 };
 
-/// Replaces all the node has by another node's state, when the node is too far behind for the log
-/// of one of its groups; asks until it has one that all groups can go on with. Thread-safe.
+/// Replaces the node's data with a snapshot from another node when the node is too far behind to catch up from the log.
+/// Retries until it has a snapshot from which all groups can continue. Thread-safe.
 class StateTakeover {
   public:
     StateTakeover(TakeoverHost host, MvccStore& store, FetchState fetch, Runtime& runtime,
                   std::function<void(const Error&)> on_fatal);
     ~StateTakeover();
 
-    /// Begins, unless one is under way already.
+    /// Starts an installation, unless one is already running.
     void begin();
     void stop();
 
@@ -54,13 +54,13 @@ class StateTakeover {
 
     std::mutex mutex_;
     bool wanted_ = false;                  // under mutex_
-    std::optional<Job> job_;               // under mutex_; its progress is in parts
+    std::optional<Job> job_;  // under mutex_; progress counts chunks
     std::optional<Status> outcome_;        // of import_; under mutex_
     std::shared_ptr<StateImport> import_;  // under mutex_
     std::atomic<bool> suspended_{false};
-    // The service's.
+    // Accessed only on the service's thread.
     std::size_t attempts_ = 0;
-    RaftNode source_ = 0;  // asked last
+    RaftNode source_ = 0;  // the node asked last
     std::int64_t again_at_ = 0;
     std::unique_ptr<Service> service_;
 };

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t kFewestVoters = 3;
 
-/// Adds who has rows of the span, or is being given them; false: all nodes have some.
+/// Adds the nodes that store or are receiving rows of the span. Returns false if part of it is stored on all nodes.
 bool add_holders(const KeySpan& span, const PlacedRanges& ranges, std::set<RaftNode>& nodes) {
     std::string_view covered = span.start;
     for (auto range = range_from(ranges, span.start);
@@ -22,7 +22,7 @@ bool add_holders(const KeySpan& span, const PlacedRanges& ranges, std::set<RaftN
     return covered >= span.end;
 }
 
-/// Best of all who has the log already, then who may be given something; the groups differ.
+/// Prefers eligible nodes, then current voters. Ties rotate by group id, to spread the groups.
 RaftNode best_other(std::uint64_t group, const LogNeeds& needs, const RaftConfiguration& present,
                     const std::set<RaftNode>& chosen) {
     auto rank = [&](RaftNode node) {

@@ -11,32 +11,33 @@
 
 namespace aerolith {
 
-/// What decides about who gets a group's log.
+/// The inputs for deciding which nodes receive a group's log.
 struct LogNeeds {
-    std::set<RaftNode> nodes;  ///< of the cluster
-    std::set<RaftNode> able;   ///< those that may be given something
-    /// Nothing, or nullptr: every node has all rows, and gets all logs.
+    std::set<RaftNode> nodes;  ///< all members of the cluster
+    std::set<RaftNode> able;  ///< nodes eligible for new replicas
+    /// If empty or nullptr, every node stores all rows and receives all logs.
     std::shared_ptr<const PlacedRanges> ranges;
     std::shared_ptr<const std::vector<Shard>> shards;
 };
 
-/// The nodes with rows that the group's log is about, or that are being given some; nothing: all.
+/// Returns the nodes that store, or are receiving, rows of the group's shards. Returns `nullopt` if all nodes do.
 std::optional<std::set<RaftNode>> nodes_in_need(std::uint64_t group,
                                                 const std::vector<Shard>& shards,
                                                 const PlacedRanges& ranges);
 
-/// Those in need of the group's log, and others as long as these are fewer than
-/// three. `present`: its members, of whom as few as possible change.
+/// Returns the nodes that should receive the group's log: those of nodes_in_need(), plus others to make at least three.
+/// `present` is the current configuration, which is changed as little as possible.
 std::set<RaftNode> nodes_with_log(std::uint64_t group, const LogNeeds& needs,
                                   const RaftConfiguration& present);
 
+/// One step in reconfiguring a Raft group.
 struct MemberChange {
     enum class Kind : std::uint8_t {
-        kAdd,       ///< as a spare
-        kPromote,   ///< to a voter
-        kDemote,    ///< to a standby: it gets the log
-        kRetire,    ///< to a spare: it does not
-        kHandOver,  ///< who leads is to lead no more, but the node
+        kAdd,  ///< add the node as a spare
+        kPromote,  ///< make it a voter
+        kDemote,  ///< make it a standby, which gets the log but has no vote
+        kRetire,  ///< make it a spare, which gets no log
+        kHandOver,  ///< transfer leadership to the node
         kRemove,
     };
     Kind kind = Kind::kAdd;
@@ -44,9 +45,9 @@ struct MemberChange {
     bool operator==(const MemberChange&) const = default;
 };
 
-/// The next step to a group in which those with the log vote, and all other nodes are spares.
-/// `self` leads it. `may_retire`: whether the node has written down all that it needs of the log.
-/// `may_go`: whether a node that is none of the cluster's any more may be let go of.
+/// Returns the next step towards a configuration in which the nodes of `with_log` are voters and all others are spares,
+/// or `nullopt` if there is none now. `self` is the leader. `may_retire` returns whether a node has stored all it needs
+/// from the log. `may_go` returns whether a node that has left the cluster may be removed from the group.
 std::optional<MemberChange> next_change(const RaftConfiguration& present, RaftNode self,
                                         const LogNeeds& needs, const std::set<RaftNode>& with_log,
                                         const std::function<bool(RaftNode)>& may_retire,

@@ -64,7 +64,7 @@ Result<PlacedRange> decode_range(std::string_view bytes) {
     range.replicas = TRY(reader.get<std::uint32_t>());
     const auto count = TRY(reader.get<std::uint32_t>());
     if (range.span.start >= range.span.end || reader.rest().size() / kHolderBytes < count)
-        return Error(SqlState::kDataCorrupted, "stored place of rows is damaged");
+        return Error(SqlState::kDataCorrupted, "stored row placement is corrupt");
     for (std::uint32_t i = 0; i < count; ++i) {
         RowHolder holder;
         holder.node = TRY(reader.get<std::uint64_t>());

@@ -10,41 +10,41 @@
 
 namespace aerolith {
 
-/// In a command: the moment, and the place in the log, at which it is applied.
+/// Placeholders in a PlaceRows command, replaced by the commit timestamp and log index at which it is applied.
 inline constexpr Timestamp kWhenApplied{UINT64_MAX};
 inline constexpr RaftIndex kWhereApplied = UINT64_MAX;
 
-/// A node that has the rows of a range.
+/// A node that holds a replica of a key range.
 struct RowHolder {
     RaftNode node = 0;
-    bool fills = false;   ///< it applies what is written, and is being given what there was before
-    bool leaves = false;  ///< once enough others have the rows
-    Timestamp since;      ///< the earliest snapshot that it can answer for; of who is filled: the
-                          ///< one that it is being given
-    RaftIndex applies = 0;  ///< what the first group's log has behind it, the node applies
+    bool fills = false;  ///< backfilling: it applies new writes while it copies the existing rows
+    bool leaves = false;  ///< to be removed once enough other nodes have the rows
+    /// The oldest snapshot that the node can serve. While `fills` is set, the snapshot that it is copying.
+    Timestamp since;
+    RaftIndex applies = 0;  ///< the node applies the system group's entries after this index
     bool operator==(const RowHolder&) const = default;
 };
 
-/// Rows that not all nodes have.
+/// A key range whose rows are stored only on the listed nodes.
 struct PlacedRange {
     KeySpan span;
-    std::uint32_t replicas = 0;  ///< how many nodes are to have them; 0: all
+    std::uint32_t replicas = 0;  ///< replication factor; 0: all eligible nodes
     std::vector<RowHolder> holders;
-    NodeLabels labels{};  ///< that a node has to have for it
+    NodeLabels labels{};  ///< labels that a holder must have
 
     const RowHolder* find(RaftNode node) const;
     RowHolder* find(RaftNode node);
     bool operator==(const PlacedRange& other) const;
 };
 
-/// In key order, without overlaps. What lies between them all nodes have.
+/// Non-overlapping ranges in key order. Keys outside of them are stored on all nodes.
 using PlacedRanges = std::vector<PlacedRange>;
 
-/// The first range that ends behind the key.
+/// Returns the first range that ends after `key`.
 PlacedRanges::const_iterator range_from(const PlacedRanges& ranges, std::string_view key);
-/// The one that has the key; nullptr: all nodes have it.
+/// Returns the range that contains `key`, or nullptr if the key is stored on all nodes.
 const PlacedRange* range_of(const PlacedRanges& ranges, std::string_view key);
-/// Takes the place of those that begin within it.
+/// Inserts `range`, replacing the ranges that start within it.
 void put_range(PlacedRanges& ranges, PlacedRange range);
 
 /// start(u32 size, bytes) end(u32 size, bytes) replicas(u32) holders(u32) { node(u64) flags(u8: 1

@@ -54,7 +54,7 @@ Status Placement::load(MvccStore& store) {
     return {};
 }
 
-/// Also when it is still being given some of them.
+/// Also true while the node is still backfilling the range.
 bool Placement::has(const PlacedRange& range) const {
     const RowHolder* own = range.find(self_);
     return own && own->applies > lost_.load();

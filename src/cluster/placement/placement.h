@@ -12,62 +12,63 @@ namespace aerolith {
 class ApplyBatch;
 class MvccStore;
 
-/// Which rows this node has, as far as its log has been applied, and where the others are.
-/// Thread-safe; what changes it runs on the thread that applies.
+/// Tracks which nodes store which rows, as of this node's applied log. Thread-safe; only the applying thread changes
+/// it.
 ///
-/// A reader of this node's store looks here again behind the read: what a node is to have no more
-/// is said here before it goes from the store.
+/// A reader of the local store must check the placement again after its read: rows leave the placement before they are
+/// deleted from the store.
 class Placement {
   public:
     explicit Placement(RaftNode self)
         : self_(self), ranges_(std::make_shared<const PlacedRanges>()) {}
 
     RaftNode self() const { return self_; }
-    /// Every node has all rows.
+    /// Returns whether every node stores all rows.
     bool is_everywhere() const { return everywhere_.load(std::memory_order_acquire); }
     std::shared_ptr<const PlacedRanges> ranges() const;
 
-    /// Where a part of a span is.
+    /// A key range and the nodes that can serve it.
     struct Piece {
         KeySpan span;
         bool here = true;
-        std::vector<RaftNode> elsewhere;  ///< who has it, when it is not here
+        std::vector<RaftNode> elsewhere;  ///< nodes that can serve it if `here` is false
     };
-    /// The first part of the span, or the last, that the same nodes can answer for at the snapshot.
+    /// Returns the first subrange of `span`, in scan direction, that one set of nodes can serve at snapshot `at`.
     Piece first_piece(const KeySpan& span, Direction direction, Timestamp at) const;
-    /// Whether this node can answer for all of the span.
+    /// Returns whether this node can serve all of `span` at snapshot `at`.
     bool serves(const KeySpan& span, Timestamp at) const;
     bool serves(std::string_view key, Timestamp at) const;
 
-    /// Whether the node has all rows of the span now.
+    /// Returns whether `node` currently has a complete copy of `span`.
     bool is_at(RaftNode node, const KeySpan& span) const;
-    /// There are rows that only this node has all of.
+    /// Returns whether `node` has the only complete copy of some range.
     bool has_only_copy(RaftNode node) const;
-    /// Whether others can take the node for one that has rows, or has been given some, by what it
-    /// has applied up to that entry.
+    /// Returns whether other nodes may rely on rows that `node` holds or has started to copy, given that it has applied
+    /// the log up to index `applied`.
     bool counts_on(RaftNode node, RaftIndex applied) const;
-    /// Of what this node is being given: no version that a snapshot at it needs may be collected.
+    /// Returns the oldest snapshot that this node is backfilling from, or `nullopt`. Versions visible at it must not be
+    /// garbage-collected.
     std::optional<Timestamp> oldest_fill() const;
-    /// What it is being given.
+    /// Returns the ranges that this node is backfilling.
     std::vector<PlacedRange> fills() const;
-    /// Where this node took over another's state, if there are rows that it was to have then and
-    /// has to be given again.
+    /// Returns the log index of this node's last snapshot installation if that erased rows which the node must backfill
+    /// again; otherwise `nullopt`.
     std::optional<RaftIndex> lost_at() const;
 
-    // --- On the thread that applies
-    /// Whether this node keeps what is written to the key.
+    // --- Only on the applying thread
+    /// Returns whether this node stores writes to `key`.
     bool applies_to(std::string_view key) const;
-    /// Whether it keeps anything of what is written to the span.
+    /// Returns whether this node stores writes to any key in `span`.
     bool keeps_any(const KeySpan& span) const {
         return is_everywhere() || has_any(*ranges(), span);
     }
-    /// Reads what the store says.
+    /// Reads the placement from the store.
     Status load(MvccStore& store);
-    /// A command's ranges, applied at this moment and index: what this node is to have no more goes
-    /// with the batch.
+    /// Applies the ranges of a PlaceRows command at timestamp `now` and log index `index`. Adds to `batch` the deletion
+    /// of the rows that this node no longer holds.
     void follow(std::vector<PlacedRange> commanded, Timestamp now, RaftIndex index,
                 ApplyBatch& batch);
-    /// Rows under the prefix are gone for good.
+    /// Removes the ranges under a key prefix whose rows have been dropped permanently.
     void forget(std::string_view prefix);
 
   private:
@@ -83,11 +84,11 @@ class Placement {
     std::shared_ptr<const PlacedRanges> ranges_;
 };
 
-/// Fills in when and where a command was applied.
+/// Returns `range` with kWhenApplied replaced by `now` and kWhereApplied by `index`.
 PlacedRange applied_at(PlacedRange range, Timestamp now, RaftIndex index);
 
-/// A state that was taken over has another node's rows: those of placed ranges go, and this node
-/// says from when on it has to be given them again. For the batch that completes the takeover.
+/// Deletes the rows of all placed ranges from a newly installed snapshot, since they are the source node's replicas.
+/// Records the applied index, so that this node backfills its own again. Call before completing the installation.
 Status drop_foreign_rows(MvccStore& store);
 
 }  // namespace aerolith

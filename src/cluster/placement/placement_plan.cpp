@@ -10,7 +10,7 @@ RowHolder begins_to_fill(RaftNode node) {
     return {node, true, false, kWhenApplied, kWhereApplied};
 }
 
-/// Keys begin with the number of their index.
+/// Keys start with their index id.
 constexpr std::size_t kIndexBytes = 4;
 
 std::string_view index_of(const PlacedRange& range) {
@@ -27,7 +27,7 @@ bool is_complete(const RowHolder& holder) {
 
 PlacementPlan::PlacementPlan(const PlacedRanges& ranges, PlacementMembers members)
     : before_(ranges), members_(std::move(members)), ranges_(ranges) {
-    if (members_.take.empty()) members_.take = members_.all;  // nobody knows better yet
+    if (members_.take.empty()) members_.take = members_.all;  // eligibility is not known yet
     for (const RaftNode node : members_.take) sites_[node];
     for (const auto& [node, labels] : members_.labels)
         sites_[node] = {std::string(label_of(labels, kRegionLabel)),
@@ -108,13 +108,13 @@ void PlacementPlan::cut(std::string_view key) {
     ranges_.insert(ranges_.begin() + at + 1, std::move(second));
 }
 
-/// All nodes have these rows, but for those that are behind.
+/// Places a range that was stored on all nodes. Nodes that are not lagging need no backfill.
 bool PlacementPlan::cover(PlacedRange gap) {
     const bool stays_everywhere = gap.replicas == 0 && gap.labels.empty();
     if (gap.span.start >= gap.span.end || stays_everywhere) return true;
     while (gap.holders.size() < wanted(gap)) {
         const RaftNode node = best_taker(gap, 0, true);
-        if (node == 0) break;  // the others are given them
+        if (node == 0) break;  // settle() backfills the rest
         gap.holders.push_back({node, false, false, {}, kWhereApplied});
         sites_[node].load += weight(gap);
     }
@@ -212,7 +212,7 @@ void PlacementPlan::settle(PlacedRange& range) {
     drop_one(range);
 }
 
-/// One that was about to go has the rows.
+/// Prefers a holder that was about to leave, because it already has the rows.
 bool PlacementPlan::add_one(PlacedRange& range) {
     for (RowHolder& holder : range.holders) {
         if (!holder.leaves || !takers(range.labels).contains(holder.node)) continue;
@@ -246,7 +246,7 @@ void PlacementPlan::drop_one(PlacedRange& range) {
     if (surplus != range.holders.end()) range.holders.erase(surplus);
 }
 
-/// Rows that no node may have any more stay where they are.
+/// A range for which no node is eligible stays where it is.
 bool PlacementPlan::is_settled(const PlacedRange& range) {
     return takers(range.labels).empty() ||
            std::ranges::all_of(range.holders, [&](const RowHolder& holder) {
@@ -254,7 +254,7 @@ bool PlacementPlan::is_settled(const PlacedRange& range) {
            });
 }
 
-/// Each move makes something better, so that they come to an end.
+/// Every move strictly lowers the cost, so rebalancing terminates.
 void PlacementPlan::even_out() {
     const bool all_settled = std::ranges::all_of(
         ranges_, [this](const PlacedRange& range) { return is_settled(range); });
@@ -265,8 +265,7 @@ void PlacementPlan::even_out() {
     move.range->holders.push_back(begins_to_fill(move.to));
 }
 
-/// Of those that are as good, one of the table or index of which a node has most: its parts shall
-/// lie apart.
+/// Breaks ties in favour of the index of which a node holds the most ranges, to spread each table's ranges.
 PlacementPlan::Move PlacementPlan::best_move() {
     Move best;
     std::map<std::pair<std::string_view, RaftNode>, std::size_t> parts;
@@ -277,7 +276,7 @@ PlacementPlan::Move PlacementPlan::best_move() {
             if (move.to == 0) continue;
             const Cost now = cost(range, move.from), then = cost(range, move.to, move.from);
             std::ranges::transform(now, then, move.gain.begin(), std::minus());
-            move.gain[2] *= weight(range);  // one that has much evens out more
+            move.gain[2] *= weight(range);  // moving a large range helps more
             if (move.gain > Cost{} &&
                 std::tie(move.gain, move.parts) > std::tie(best.gain, best.parts))
                 best = move;

@@ -8,48 +8,47 @@
 
 namespace aerolith {
 
-/// What a leader decides with.
+/// The leader's view of the nodes, as input to a PlacementPlan.
 struct PlacementMembers {
-    std::set<RaftNode> all;       ///< of the cluster
-    std::set<RaftNode> take;      ///< those that may be given rows
-    Timestamp oldest_snapshot{};  ///< that anybody still reads at
+    std::set<RaftNode> all;  ///< all members of the cluster
+    std::set<RaftNode> take;  ///< nodes eligible for new replicas
+    Timestamp oldest_snapshot{};  ///< the oldest snapshot still in use
     LabelsOfNodes labels{};
-    /// Those that have not applied what others have: a copy there may lack something, and the logs
-    /// with that may be gone.
+    /// Lagging nodes. Their copies may be incomplete, and the log entries that they lack may have been truncated.
     std::set<RaftNode> behind{};
-    /// About how much there is in each range, by where it starts; of those missing it is little.
+    /// Approximate size of each range, by start key. Ranges that are not listed count as small.
     std::map<std::string, std::uint64_t> bytes{};
 };
 
-/// A leader's changes of who has which rows. Where rows are to go to another node, that one is
-/// given them first, and whoever had them keeps them until no snapshot needs it to.
+/// Computes the leader's changes to row placement. To move a range, the new holder is backfilled first, and the old
+/// holder keeps its copy until no snapshot needs it.
 class PlacementPlan {
   public:
     PlacementPlan(const PlacedRanges& ranges, PlacementMembers members);
 
-    /// From now on so many nodes are to have the rows of the span, of those with the labels; 0: all
-    /// of these. False: no such node can take rows, and the plan is of no use any more.
+    /// Sets the replication factor of `span`, using only nodes that have `labels`. `replicas` 0 means all such nodes.
+    /// Returns false if no such node is eligible; the plan must then be discarded.
     [[nodiscard]] bool place(const KeySpan& span, std::uint32_t replicas,
                              const NodeLabels& labels = {});
-    /// The node has been given all there was, of what it applies since then.
+    /// Records that `node` has completed the backfill of `span` that started at log index `applies`.
     void filled(RaftNode node, const KeySpan& span, RaftIndex applies);
-    /// The node cannot be given any more what there was when it began: it begins anew.
+    /// Restarts that backfill, because the snapshot it was copying is no longer available.
     void refill(RaftNode node, const KeySpan& span, RaftIndex applies);
-    /// What the node had of the span it has lost at that place in the log.
+    /// Records that `node` lost its copy of `span` at log index `at`, and starts a backfill.
     void lost(RaftNode node, const KeySpan& span, RaftIndex at);
-    /// The node is about to lose all it has. False: there are rows that nobody else has, and the
-    /// plan is of no use any more.
+    /// Marks all of the node's replicas for backfill, because it is about to erase its data. Returns false if it has
+    /// the only copy of some rows; the plan must then be discarded.
     [[nodiscard]] bool write_off(RaftNode node);
-    /// Another node is to have the rows instead; how many ranges that is about. Those stay that it
-    /// may not have.
+    /// Moves the replicas that overlap `span` from one node to another, and returns the number of ranges affected.
+    /// Skips ranges for which `to` is not eligible.
     std::size_t move(const KeySpan& span, RaftNode from, RaftNode to);
-    /// Ranges end there, so that their parts can lie at different nodes.
+    /// Splits the range that contains `key`, so that its halves can be placed on different nodes.
     void cut(std::string_view key);
-    /// What is due: nodes that are missing are added, those that are too many go, and one range
-    /// moves to where it lies better.
+    /// Adds missing replicas and drops surplus ones. If nothing else has changed, moves one replica to improve the
+    /// balance.
     void settle();
 
-    /// Those that are not as they were.
+    /// Returns the ranges that differ from those passed to the constructor.
     std::vector<PlacedRange> changes() const;
 
   private:
@@ -57,26 +56,26 @@ class PlacementPlan {
         std::string region, zone;
         std::int64_t load = 0;  // see weight()
     };
-    /// What speaks against a node beside the other holders of a range, the most important first:
-    /// how many of them are in its region, how many in its zone too, and what else it has.
+    /// The cost of placing a replica on a node, compared lexicographically: the number of other holders in its region,
+    /// the number in its zone, and its load.
     using Cost = std::array<std::int64_t, 3>;
     struct Move {
         PlacedRange* range = nullptr;
         RaftNode from = 0, to = 0;
         Cost gain{};
-        std::size_t parts = 0;  // of the same table or index that `from` has
+        std::size_t parts = 0;  // ranges of the same index held by `from`
     };
 
-    /// Of the nodes with the labels those that may be given rows.
+    /// Returns the eligible nodes that have the labels.
     const std::set<RaftNode>& takers(const NodeLabels& labels);
     bool stays(const PlacedRange& range, const RowHolder& holder) {
         return !holder.leaves && takers(range.labels).contains(holder.node);
     }
     std::size_t wanted(const PlacedRange& range);
-    /// What having the range counts: more where it has much.
+    /// Returns the load that a replica of the range adds, which grows with its size.
     std::int64_t weight(const PlacedRange& range) const;
     bool cover(PlacedRange gap);
-    /// What the node is being given of the span, since then.
+    /// Returns the node's backfills within `span` that started at log index `applies`.
     std::vector<RowHolder*> fills(RaftNode node, const KeySpan& span, RaftIndex applies);
     void settle(PlacedRange& range);
     bool add_one(PlacedRange& range);
@@ -85,8 +84,8 @@ class PlacementPlan {
     void even_out();
     Move best_move();
     Cost cost(const PlacedRange& range, RaftNode node, RaftNode instead_of = 0) const;
-    /// Who had best have the rows too, or instead of one that has them; 0: none. `has_all`: of
-    /// those that have the rows of all nodes.
+    /// Returns the best node for an additional replica, or to replace `instead_of`; 0 if there is none. `has_all`
+    /// excludes lagging nodes, for rows that were stored on all nodes so far.
     RaftNode best_taker(const PlacedRange& range, RaftNode instead_of = 0, bool has_all = false);
 
     const PlacedRanges before_;

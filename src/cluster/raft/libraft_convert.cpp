@@ -40,7 +40,7 @@ LibraftEntries::LibraftEntries(std::span<const RaftEntry> entries)
     : count_(static_cast<unsigned>(entries.size())), array_(nullptr), content_(nullptr) {
     if (entries.empty()) return;
     std::vector<std::string> configurations(entries.size());
-    std::size_t size = 8;  // never empty: the library wants an address
+    std::size_t size = 8;  // never empty: libraft needs a non-null pointer
     for (std::size_t i = 0; i < entries.size(); ++i) {
         if (entries[i].kind != RaftEntryKind::kConfiguration) continue;
         configurations[i] = libraft_bytes(decode_configuration(*entries[i].data).value());

@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// Entries in the library's form. It looks into configurations only, so that the bytes of commands
-/// stay with us.
+/// Owns a batch of entries in libraft's representation. libraft reads only configuration entries, so command payloads
+/// are not copied.
 class LibraftEntries {
   public:
     explicit LibraftEntries(std::span<const RaftEntry> entries);
@@ -18,7 +18,7 @@ class LibraftEntries {
 
     raft_entry* array() const { return array_; }
     unsigned count() const { return count_; }
-    /// The library frees what the entries point to.
+    /// Passes ownership of the payload buffer to libraft.
     void give_up_content() { content_ = nullptr; }
 
   private:
@@ -27,15 +27,15 @@ class LibraftEntries {
     void* content_;
 };
 
-/// The caller closes it or gives it to the library.
+/// Converts a configuration. The caller must close the result or pass its ownership to libraft.
 raft_configuration to_libraft(const RaftConfiguration& configuration);
 RaftConfiguration from_libraft(const raft_configuration& configuration);
 
-/// How the library knows a member besides its id.
+/// Returns the address by which libraft knows a member: its id in decimal.
 std::string libraft_address(RaftNode id);
 
-/// A message in the library's form. Entries are the caller's; a snapshot's content is the library's
-/// if it takes or answers the message.
+/// A message in libraft's representation. The caller owns the entries. libraft takes ownership of snapshot data if it
+/// accepts or answers the message; otherwise call free_snapshot().
 class LibraftMessage {
   public:
     LibraftMessage(const RaftMessage& message, LibraftEntries& entries);
@@ -56,8 +56,7 @@ class LibraftMessage {
     raft_message message_{};
 };
 
-/// A message that the library wants sent. Entries and the snapshot's content are left empty: they
-/// are in our log.
+/// Converts an outgoing message. Its entries and snapshot are left empty, to be filled from the RaftLog.
 RaftMessage from_libraft(const raft_message& message);
 
 }  // namespace aerolith

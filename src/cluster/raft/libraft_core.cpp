@@ -96,7 +96,7 @@ RaftUpdate LibraftCore::finish() {
 
 void LibraftCore::stop(int code) {
     stopped_ = true;
-    update_.fatal = error(SqlState::kInternalError, "consensus group {} cannot go on: {}",
+    update_.fatal = error(SqlState::kInternalError, "consensus group {} stopped after a fatal Raft error: {}",
                           options_.group, raft_strerror(code))
                         .detail(raft_errmsg(&raft_));
 }
@@ -122,7 +122,7 @@ RaftUpdate LibraftCore::start(RaftPersisted persisted) {
     settled_ = persisted.snapshot.index;
     log_ = RaftLog(persisted.first_index, std::move(persisted.entries),
                    std::move(persisted.snapshot), persisted.term_before);
-    // The entry that founds the group is committed in itself.
+    // The bootstrap entry is committed by definition.
     if (settled_ == 0 && log_.at(1)) {
         settled_ = 1;
         if (handed_out_ == 0) {
@@ -196,8 +196,7 @@ void LibraftCore::receive_part(const RaftMessage& message) {
     receiving_ = &message;
     const int code = append ? step(event, &packed, append->entries) : step(event, &packed);
     receiving_ = nullptr;
-    // A snapshot that the library neither takes nor answers (it installs one already) it leaves to
-    // us.
+    // libraft does not free a snapshot that it neither accepts nor answers, which happens during an installation.
     if (std::holds_alternative<InstallSnapshot>(message.body) && !update_.install &&
         update_.messages.empty()) {
         form.free_snapshot();
@@ -212,7 +211,7 @@ void LibraftCore::receive_vote_request(const RaftMessage& message) {
         receive_part(message);
         return;
     }
-    // Whoever has no vote never stands for election, and so never forgets a leader that is gone.
+    // A non-voter never starts an election, so libraft would never clear a dead leader.
     if (now() >= heard_of_leader_ + options_.election_timeout)
         raft_.follower_state.current_leader.id = 0;
     const std::span servers(raft_.configuration.servers, raft_.configuration.n);

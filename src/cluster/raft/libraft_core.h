@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// RaftCore over libraft's raft_step(), inside the guards. The library keeps the terms of the log;
-/// the entries are here.
+/// Implements RaftCore on libraft's raft_step(), with the workarounds of RaftGuards. libraft tracks only the terms of
+/// the log; this class holds the entries.
 class LibraftCore final : public RaftCore {
   public:
     LibraftCore(RaftOptions options, Clock& clock, Random& random, RaftGuards guards);
@@ -41,16 +41,16 @@ class LibraftCore final : public RaftCore {
   private:
     RaftMillis now() { return static_cast<RaftMillis>(clock_.monotonic_nanos()) / 1'000'000; }
     bool member_of_group(const RaftMessage& message) const;
-    /// What has come together since the last event.
+    /// Returns and resets the update accumulated for the current event.
     RaftUpdate finish();
     void stop(int code);
 
-    /// One event; 0 or the library's error.
+    /// Passes one event to libraft. Returns 0 or a libraft error code.
     int step(raft_event& event, LibraftEntries* packed = nullptr,
              std::span<const RaftEntry> payload = {});
-    /// The same for an event that cannot be refused: an error stops the group.
+    /// Like step(), for an event that must not fail. A fatal error stops the group.
     void step_or_stop(raft_event& event);
-    /// The same for a request: its error is the outcome.
+    /// Like step(), for a request. The result becomes the update's outcome.
     void step_request(raft_event& event);
     void take_outcome(int code);
     void take_hard_state();
@@ -60,9 +60,9 @@ class LibraftCore final : public RaftCore {
     void take_message(const raft_message& message);
     void note_told(RaftNode member, RaftIndex commit);
     bool fill_from_log(RaftMessage& out, const raft_message& message);
-    /// Hands out what is committed, and tells the library of committed configurations.
+    /// Adds newly committed entries to the update, and reports committed configurations to libraft.
     void settle();
-    /// The configuration at the index is committed.
+    /// Reports to libraft that the configuration at `index` is committed.
     void tell_configuration(RaftIndex index);
 
     void receive_part(const RaftMessage& message);
@@ -72,21 +72,22 @@ class LibraftCore final : public RaftCore {
     void change_configuration(const RaftConfiguration& next);
     bool knows_its_role(RaftNode id) const;
     void promote(RaftNode id);
-    /// The voter-to-be may have caught up.
+    /// Proposes the pending promotion to voter if the member has caught up.
     void finish_promotion();
     void nudge_promotion();
 
     RaftOptions options_;
     Clock& clock_;
     RaftGuards guards_;
-    mutable raft raft_{};  // the library's questions take no const
+    mutable raft raft_{};  // libraft's getters are not const
     RaftLog log_;
     RaftIndex commit_ = 0;
-    RaftIndex settled_ = 0;     // committed and told to the library
-    RaftIndex handed_out_ = 0;  // in RaftUpdate::committed, or before
-    std::map<RaftNode, std::pair<RaftTerm, RaftIndex>> told_commit_;  // by member, in a term
+    RaftIndex settled_ = 0;  // committed and reported to libraft
+    RaftIndex handed_out_ = 0;  // last index delivered for applying
+    // Last commit index sent to each member
+    std::map<RaftNode, std::pair<RaftTerm, RaftIndex>> told_commit_;
     std::map<RaftNode, RaftAnswers> answers_;
-    std::map<RaftNode, RaftIndex> snapshot_sent_;  // the end of the last
+    std::map<RaftNode, RaftIndex> snapshot_sent_;  // index of the last snapshot sent
     std::optional<RaftSnapshot> installing_;
     RaftNode promoting_ = 0;
     RaftMillis nudge_at_ = 0;

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <cstdio>
 
-// libraft's header asserts the sizes of types that it defines inside sizeof, which C++ refuses; the
-// library itself was compiled with these assertions. Only libraft_*.cpp include this file.
+// libraft's header has static assertions that define types inside sizeof, which C++ rejects, so they are disabled here.
+// They were checked when the library was compiled. Only libraft_*.cpp include this file.
 extern "C" {
 #pragma push_macro("static_assert")
 #define static_assert(...)

@@ -1,4 +1,4 @@
-// Proposals, and among them those that change who belongs to the group.
+// Proposals, including configuration changes.
 #include "cluster/raft/libraft_core.h"
 
 namespace aerolith {
@@ -58,7 +58,7 @@ RaftUpdate LibraftCore::change_role(RaftNode id, RaftRole role) {
     return finish();
 }
 
-/// Whoever takes itself for a voter and hears nothing asks for votes for ever.
+/// A member that still believes it is a voter and gets no heartbeats would request votes forever.
 bool LibraftCore::knows_its_role(RaftNode id) const {
     return raft_.configuration_uncommitted_index == 0 &&
            match_index(id) >= raft_.configuration_committed_index;
@@ -88,8 +88,8 @@ void LibraftCore::promote(RaftNode id) {
     nudge_at_ = now() + options_.election_timeout;
 }
 
-/// The core looks whether a member has caught up when it confirms something new. One that has
-/// everything already needs something new to confirm.
+/// libraft checks whether a member has caught up only when it acknowledges a new entry. A member that already has the
+/// whole log therefore needs a barrier to acknowledge.
 void LibraftCore::nudge_promotion() {
     raft_index known = 0;
     if (now() < nudge_at_ || raft_match_index(&raft_, promoting_, &known) != 0 ||

@@ -1,4 +1,4 @@
-// What the library answers an event with, made into what the host has to do.
+// Translates libraft's raft_update into a RaftUpdate.
 #include "cluster/raft/libraft_core.h"
 #include "common/assert.h"
 
@@ -21,8 +21,7 @@ int LibraftCore::step(raft_event& event, LibraftEntries* packed,
     raft_update update{};
     event.time = now();
     const int code = raft_step(&raft_, &event, &update);
-    // What was received and is not to be appended is the library's to free; a refused proposal is
-    // ours.
+    // libraft frees received entries that are not to be appended. A rejected proposal remains the caller's.
     const bool received = event.type == RAFT_RECEIVE;
     if (packed && received && (code != 0 || !(update.flags & kEntriesToAppend)))
         packed->give_up_content();
@@ -76,13 +75,13 @@ void LibraftCore::take_entries(const raft_update& update, const LibraftEntries* 
 }
 
 void LibraftCore::take_message(const raft_message& message) {
-    if (message.server_id == 0) return;  // to a leader that was forgotten meanwhile
+    if (message.server_id == 0) return;  // addressed to a leader that is no longer known
     RaftMessage out = from_libraft(message);
     out.group = options_.group;
     out.from = options_.self;
     if (!fill_from_log(out, message)) return;
     guards_.tell_own_term(out, raft_current_term(&raft_));
-    // Along with entries a commit may be held back.
+    // The host may lower the commit index of a message with entries, so only empty ones count.
     if (const auto* append = std::get_if<AppendEntries>(&out.body);
         append && append->entries.empty())
         note_told(out.to, append->commit);
@@ -104,7 +103,7 @@ void LibraftCore::note_told(RaftNode member, RaftIndex commit) {
     term = now;
 }
 
-// An empty message behind the committed entry, which the member is known to have.
+// Sends an empty AppendEntries that follows the committed entry, which the member is known to have.
 RaftUpdate LibraftCore::announce_commit() {
     if (stopped_ || !leads()) return finish();
     const RaftTerm term = raft_current_term(&raft_);
@@ -141,7 +140,7 @@ RaftIndex LibraftCore::match_index(RaftNode member) const {
     return leads() && raft_match_index(&raft_, member, &match) == 0 ? match : 0;
 }
 
-/// The library gives up its lead when too few have answered lately.
+/// Replays each member's last acknowledgement, because libraft steps down if too few have responded recently.
 RaftUpdate LibraftCore::wake() {
     if (stopped_ || !leads()) return finish();
     std::vector<RaftMessage> answers;

@@ -7,10 +7,10 @@ namespace aerolith {
 
 /// Version(u8) count(u32) { id(u64) role(u8) }*
 std::string encode_configuration(const RaftConfiguration& configuration);
-/// Refuses double members, the member 0 and unknown roles.
+/// Decodes a configuration. Fails with XX001 for duplicate members, member id 0 or an unknown role.
 Result<RaftConfiguration> decode_configuration(std::string_view bytes);
 
-/// nullptr when the node is not in it.
+/// Returns the member with this id, or nullptr.
 const RaftMember* find_member(const RaftConfiguration& configuration, RaftNode id);
 bool is_voter(const RaftConfiguration& configuration, RaftNode id);
 std::size_t count_voters(const RaftConfiguration& configuration);

@@ -12,24 +12,24 @@ namespace aerolith {
 struct RaftOptions {
     std::uint64_t group = 0;
     RaftNode self = 0;
-    RaftMillis election_timeout = 1000;  ///< drawn between this and its double
+    RaftMillis election_timeout = 1000;  ///< randomized up to twice this value
     RaftMillis heartbeat = 100;
-    RaftMillis snapshot_timeout = 30'000;  ///< an unanswered snapshot is sent again
-    /// Entries on their way to a member, or to our own disk, before a proposal is kBusy.
+    RaftMillis snapshot_timeout = 30'000;  ///< before a snapshot is resent
+    /// Limit on entries in flight to a follower or to the local disk. Beyond it, proposals return kBusy.
     unsigned max_inflight_entries = 4096;
 };
 
-/// What a node has of a group on disk when it starts. A new member starts with nothing.
+/// The persistent state of one group at startup. A new member starts with the default values.
 struct RaftPersisted {
     RaftHardState hard_state;
-    RaftSnapshot snapshot;  ///< index 0: none
+    RaftSnapshot snapshot;  ///< index 0 if there is none
     RaftIndex first_index = 1;
-    RaftTerm term_before = 0;  ///< of the entry before the first; 0: not known
+    RaftTerm term_before = 0;  ///< term of the entry before first_index; 0 if unknown
     std::vector<RaftEntry> entries;
-    RaftIndex applied = 0;  ///< nothing at or below it is handed out again
+    RaftIndex applied = 0;  ///< entries up to here are not delivered again
 };
 
-/// What each first member of a new group starts with.
+/// Returns the bootstrap state for each initial member of a new group.
 RaftPersisted first_state(const RaftConfiguration& members);
 
 enum class RaftState : std::uint8_t { kFollower, kCandidate, kLeader };
@@ -37,22 +37,22 @@ enum class RaftState : std::uint8_t { kFollower, kCandidate, kLeader };
 struct RaftStatus {
     RaftState state = RaftState::kFollower;
     RaftTerm term = 0;
-    RaftNode leader = 0;  ///< 0: unknown
+    RaftNode leader = 0;  ///< 0 if unknown
     RaftIndex commit = 0;
     RaftIndex first_index = 1;  ///< of the log in memory
     RaftIndex last_index = 0;
     RaftConfiguration configuration;  ///< the last in the log, committed or not
-    /// Of its entry, while that is not known to be committed; else 0.
+    /// The term of the entry with `configuration` while it is not known to be committed; otherwise 0.
     RaftTerm uncommitted_configuration = 0;
 };
 
 enum class RaftOutcome : std::uint8_t {
     kOk,
-    kNotLeader,  ///< ask RaftStatus::leader
-    kBusy,       ///< for a moment: too much under way
-    kNotNow,     ///< a configuration change is under way, or would be unsafe yet; try again
-    kRefused,    ///< makes no sense, or would leave too few voters
-    kStopped     ///< the group has failed here
+    kNotLeader,  ///< retry at RaftStatus::leader
+    kBusy,  ///< too many entries are in flight; retry shortly
+    kNotNow,  ///< a configuration change is in progress or not yet safe; retry
+    kRefused,  ///< the request is invalid or would leave too few voters
+    kStopped  ///< this replica has had a fatal error
 };
 
 struct RaftAppend {
@@ -65,76 +65,74 @@ struct RaftCommitted {
     RaftEntry entry;
 };
 
-/// What the host has to do after an event. Writes are made in the order of the updates and, within
-/// one, of the members.
+/// The actions that the host must take after an event, like etcd's Ready. Writes must be made in the order of the
+/// updates, and within one update in the order of its fields.
 struct [[nodiscard]] RaftUpdate {
-    RaftOutcome outcome = RaftOutcome::kOk;  ///< of the request that made it
-    RaftIndex proposed = 0;                  ///< index of the first proposed entry, of our term
-    /// Durable before any message of this or a later update leaves.
+    RaftOutcome outcome = RaftOutcome::kOk;  ///< of the request that caused this update
+    RaftIndex proposed = 0;  ///< index of the first proposed entry
+    /// Must be durable before any message of this or a later update is sent.
     std::optional<RaftHardState> hard_state;
-    /// Replaces log and state machine; snapshot_persisted() when that is durable.
+    /// A snapshot that replaces the log and the state machine. Call snapshot_persisted() once it is durable.
     std::optional<RaftSnapshot> install;
-    /// Each supersedes what the log has from its first index on; entries_persisted() when durable.
+    /// Each append replaces the log from its first index on. Call entries_persisted() once it is durable.
     std::vector<RaftAppend> appends;
     std::vector<RaftMessage> messages;
-    /// In order and without gaps; to be applied.
+    /// Entries to apply, in order and without gaps.
     std::vector<RaftCommitted> committed;
-    /// When to call tick(), unless an event comes first.
+    /// The monotonic time at which to call tick(), unless another event occurs first.
     RaftMillis timer = 0;
-    /// The group must not go on here: what is on disk contradicts what is committed, or memory or
-    /// disk failed. Nothing else in the update is to be done.
+    /// If set, the replica must stop and ignore the rest of the update: its disk contradicts committed entries, or
+    /// memory or the disk has failed.
     std::optional<Error> fatal;
 };
 
-/// One member of one consensus group: events go in, and what is to be written, sent and applied
-/// comes out. No I/O, no threads, no waiting; its time is the clock's. Not thread-safe.
+/// The Raft algorithm for one replica, as a pure state machine: each event returns what to write, send and apply. It
+/// does no I/O, starts no threads, never blocks, and reads time only from its Clock. Not thread-safe.
 class RaftCore {
   public:
     virtual ~RaftCore() = default;
 
-    /// Once, first.
+    /// Must be called exactly once, before any other method.
     virtual RaftUpdate start(RaftPersisted persisted) = 0;
     virtual RaftUpdate receive(RaftMessage message) = 0;
     virtual RaftUpdate tick() = 0;
-    /// A RaftAppend is durable; its last entry's index and term.
+    /// Reports that a RaftAppend is durable. `index` and `term` are those of its last entry.
     virtual RaftUpdate entries_persisted(RaftIndex index, RaftTerm term) = 0;
-    /// RaftUpdate::install is durable and the state machine holds it.
+    /// Reports that RaftUpdate::install is durable and loaded into the state machine.
     virtual RaftUpdate snapshot_persisted() = 0;
-    /// A snapshot of our own is durable: entries more than `trailing` before its end may go.
+    /// Reports that a local snapshot is durable. The log is truncated to `trailing` entries before its index.
     virtual RaftUpdate snapshot_taken(RaftSnapshot snapshot, RaftIndex trailing) = 0;
 
-    /// Tells members that have everything committed, and may not know that it is: else they hear of
-    /// it with the next entries or heartbeat. To be called when the updates of a turn are done.
+    /// Sends the commit index to up-to-date followers that may not know it yet. Otherwise they learn it with the next
+    /// entries or heartbeat. Call after processing the updates of a turn.
     virtual RaftUpdate announce_commit() = 0;
 
-    /// A leader's: every member but spares has the whole log, all of it is committed, and they were
-    /// told so.
+    /// Returns whether this replica is the leader, its whole log is committed, and every member except spares has that
+    /// log and has been sent the commit index.
     virtual bool all_have_all() const = 0;
-    /// A leader's: up to where the member has its log, as far as it has said so.
+    /// Returns the highest index that `member` has acknowledged, or 0 if this replica is not the leader.
     virtual RaftIndex match_index(RaftNode member) const = 0;
-    /// After a time without ticks, which all members had agreed to: a leader goes on as if it had
-    /// heard of them just now.
+    /// Resumes a quiesced group. A leader continues as if all members had just responded.
     virtual RaftUpdate wake() = 0;
-    /// A leader's: a majority is known to be there. It does not step down for want of answers
-    /// before another election timeout.
+    /// Reports to a leader that a majority is known to be alive, so that it does not step down for lack of responses
+    /// within the next election timeout.
     virtual void keep_lead() = 0;
 
-    /// Commands for the state machine. kOk does not mean committed: they are when an entry with
-    /// their index and term is handed out, and lost when one with another term is.
+    /// Proposes commands. kOk does not mean committed: a command is committed when an entry with its index and term is
+    /// delivered, and lost when one with that index and another term is.
     virtual RaftUpdate propose(std::vector<RaftBytes> commands) = 0;
-    /// A new member, a spare at first.
+    /// Adds a member, initially as a spare.
     virtual RaftUpdate add_member(RaftNode id) = 0;
-    /// A voter-to-be is brought up to date first; until then nothing else may change. A
-    /// spare-to-be has to hear first that it has no vote any more: kNotNow until then, to be asked
-    /// for again.
+    /// Changes a member's role. A future voter first catches up, which blocks other changes. A future spare must first
+    /// learn that it has lost its vote; until then this returns kNotNow and must be retried.
     virtual RaftUpdate change_role(RaftNode id, RaftRole role) = 0;
     virtual RaftUpdate remove_member(RaftNode id) = 0;
-    /// 0: to whoever is most up to date.
+    /// Starts a leadership transfer to `to`, or to the most up-to-date voter if `to` is 0.
     virtual RaftUpdate transfer_leadership(RaftNode to) = 0;
 
     virtual RaftStatus status() const = 0;
     virtual bool leads() const = 0;
-    /// Of the log in memory; else nullptr.
+    /// Returns the entry at `index`, or nullptr if it is not in memory.
     virtual const RaftEntry* entry(RaftIndex index) const = 0;
 };
 

@@ -6,9 +6,9 @@ namespace aerolith {
 
 namespace {
 
-/// Fewer voters than this can neither lose one nor agree without all.
+/// A group with fewer voters cannot tolerate any failure.
 constexpr std::size_t kLeastVoters = 3;
-/// Of entries in one message; the core takes the member for supplied when they reach its snapshot.
+/// Entry bytes per message. libraft considers the follower caught up once the entries reach its snapshot.
 constexpr std::size_t kInsteadBytes = 1u << 20;
 
 }  // namespace
@@ -131,7 +131,7 @@ std::optional<AppendEntries> RaftGuards::entries_instead(const RaftAnswers& answ
     return append;
 }
 
-/// The timer that has run out still ends the lead.
+/// An expired timer is left alone, so that a leader without a quorum still steps down.
 RaftMillis RaftGuards::answered_since(RaftMillis timer, RaftMillis now,
                                       RaftMillis election_timeout) const {
     if (!on(15) || now >= timer + election_timeout) return timer;

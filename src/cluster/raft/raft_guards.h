@@ -9,10 +9,10 @@
 
 namespace aerolith {
 
-/// What a member has answered its leader.
+/// Summarizes a follower's responses to AppendEntries.
 struct RaftAnswers {
     AppendEntriesResult last;
-    /// The least that it would not go on behind since it last confirmed something.
+    /// The lowest prev_index rejected since the last success; UINT64_MAX if none.
     RaftIndex refused = UINT64_MAX;
 
     void add(const AppendEntriesResult& answer) {
@@ -21,78 +21,75 @@ struct RaftAnswers {
     }
 };
 
-/// What libraft 0.22.1 needs around it to be safe and live: each guard corrects what goes into its
-/// core or comes out of it. Pure; tests switch one off to see the simulator find out.
+/// Workarounds for safety and liveness bugs of libraft 0.22.1. Each guard, G1 to G17, corrects an input or output of
+/// the library. The methods are pure; tests disable single guards to check that the simulator finds the bug.
 class RaftGuards {
   public:
     static constexpr int kCount = 17;
 
     RaftGuards() { on_.set(); }
-    /// All but the one with this number (1 to kCount). For tests only.
+    /// Returns all guards except the one with this number (1 to kCount). For tests only.
     static RaftGuards without(int number);
 
-    /// G1: the core notes the index of a batch's first entry as that of a configuration anywhere in
-    /// it, so a configuration has to be the first of its batch.
+    /// G1: libraft attributes a configuration anywhere in a batch to the batch's first index. Splits the message so
+    /// that each configuration starts a batch.
     std::vector<AppendEntries> cut_before_configurations(AppendEntries message) const;
-    /// G2: the reported commit index can fall; what was committed stays so.
+    /// G2: the commit index that libraft reports can decrease. Returns one that never does.
     RaftIndex commit_index(RaftIndex known, RaftIndex reported) const;
-    /// G3: a refused pre-vote carries the candidate's own term; it has to learn ours, or a longer
-    /// log of a lower term stays behind for ever.
+    /// G3: libraft rejects a pre-vote with the candidate's term. Substitutes the local term, or a candidate with a
+    /// longer log and a lower term would never catch up.
     void tell_own_term(RaftMessage& reply, RaftTerm own_term) const;
-    /// G4: entries whose place in the log went into our snapshot are committed, hence equal: the
-    /// message is moved to begin behind it.
+    /// G4: entries covered by the local snapshot are committed and so must match. Trims the message to start after the
+    /// snapshot.
     void begin_behind_snapshot(AppendEntries& message, const RaftLog& log) const;
-    /// G5: the answer to a leader of a past term has a last index that nobody set.
+    /// G5: libraft's response to a leader of an older term has an uninitialized last index. Makes it a plain rejection.
     void answer_stale_leader(AppendEntriesResult& result) const;
-    /// G6: a configuration may be proposed only when an entry of the leader's own term is
-    /// committed, or two leaders' changes can have majorities without a common member.
+    /// G6: a leader may change the configuration only after committing an entry of its own term. Otherwise changes by
+    /// two leaders can have disjoint majorities.
     bool may_change_configuration(RaftTerm term_of_commit, RaftTerm own_term) const;
-    /// G7: with two voters the removal of one leaves it to the other alone; a group that has three
-    /// keeps three.
+    /// G7: returns false if a change would reduce the voters below three. With two voters, removing one would leave the
+    /// decision to the other alone.
     bool may_reduce_voters(std::size_t before, std::size_t after) const;
-    /// G8: where a term differs, the leader goes back behind the whole term in one step rather than
-    /// entry by entry.
+    /// G8: on a term conflict, makes the leader skip back over the whole conflicting term instead of entry by entry.
     void improve_hint(AppendEntriesResult& result, const AppendEntries& refused, const RaftLog& log,
                       RaftIndex commit) const;
-    /// G9: entries were made durable up to (index, term): up to where the core may hear of it.
-    /// Nothing when they were replaced meanwhile, are known already, or a snapshot is being
-    /// installed.
+    /// G9: returns the index to report to libraft as durable after a write that ended at (index, term). Returns
+    /// `nullopt` if the entries were overwritten meanwhile or already reported, or a snapshot is being installed.
     std::optional<RaftIndex> durable_index(RaftIndex index, RaftTerm term, RaftIndex known,
                                            const RaftLog& log, bool installing) const;
-    /// G10: a leader proposes a configuration only when the one before is committed. A follower
-    /// that gets both before it hears of the commit has to tell the core of the first, at the
-    /// returned index: it goes back to the last it was told of when the second is cut off again.
+    /// G10: a new configuration implies that the previous one is committed. Returns the index of the previous one if a
+    /// follower has not learned of that commit yet. libraft must be told, because it rolls back to the last
+    /// configuration reported as committed if the new one is truncated.
     std::optional<RaftIndex> implied_configuration(const AppendEntries& part, const RaftLog& log,
                                                    RaftIndex uncommitted) const;
-    /// G11: who may vote is the candidate's configuration's to say. The core refuses to when its
-    /// own configuration, which may be older, calls it a standby or spare; if the group waits for
-    /// just this vote it waits for ever.
+    /// G11: the candidate's configuration decides who may vote, but libraft refuses to vote if its own, possibly older,
+    /// configuration lists it as a standby or spare. That can block elections forever. Returns whether to treat this
+    /// replica as a voter for a vote request.
     bool votes_as_voter(const RaftConfiguration& own, RaftNode self) const;
-    /// G12: while it sends a snapshot the core goes back to that snapshot's end for a member that
-    /// may be further already, and then counts as under way what is behind, and sends nothing more.
-    /// A member that confirms something has confirmed all that it ever has to this leader.
+    /// G12: while sending a snapshot, libraft can move a follower's progress back to the snapshot's index, treat the
+    /// later entries as in flight, and stop sending. Raises an acknowledged index to the highest one `known` from that
+    /// follower.
     void confirm_what_is_known(AppendEntriesResult& result, RaftIndex known) const;
-    /// G13: a lone voter leads from its start on, in the term it finds. Entries of that term that
-    /// went out before it lost them in a crash may be at members without a vote: it has to begin a
-    /// new one.
+    /// G13: a sole voter becomes leader at startup without a new term. Non-voters may hold entries of that term that it
+    /// lost in a crash. Returns whether the replica must therefore start a new term.
     bool begins_new_term(const RaftConfiguration& members, RaftNode self) const;
-    /// G14: the core knows the terms of its entries and of its snapshot's last, not that of the
-    /// entry before its first. A member whose log ends just there, or behind it while the core
-    /// sends a snapshot, needs no snapshot but entries. Unless it has another entry there.
+    /// G14: libraft does not know the term of the entry before its first, so it sends a snapshot to a follower whose
+    /// log ends there. It also keeps sending one to a follower that has advanced further. Returns entries to send
+    /// instead, or `nullopt` if the follower's log conflicts or is too short.
     std::optional<AppendEntries> entries_instead(const RaftAnswers& answers, const RaftLog& log,
                                                  RaftIndex commit) const;
-    /// G15: at each tick the core takes members for gone that have not answered since the tick
-    /// before, and tells these of entries with heartbeats only. Since when it is to look for
-    /// answers instead. `timer`: where its election timer begins.
+    /// G15: at each tick, libraft treats followers that have not responded since the previous tick as unreachable, and
+    /// sends them entries only with heartbeats. Returns the time since which responses should count instead. `timer` is
+    /// the start of its election timer.
     RaftMillis answered_since(RaftMillis timer, RaftMillis now, RaftMillis election_timeout) const;
-    /// G16: while it sends a snapshot the core's heartbeats begin behind the newest one, and it
-    /// minds only refusals of what begins behind the one it `sent`. The same refusal for its ears,
-    /// if it is such a one.
+    /// G16: while sending a snapshot, libraft bases heartbeats on the `newest` snapshot but reacts only to rejections
+    /// at the index of the one it `sent`. Returns the rejection translated to that index, or `nullopt` if this does not
+    /// apply.
     std::optional<AppendEntriesResult> refusal_of_snapshot(const AppendEntriesResult& refusal,
                                                            RaftIndex sent, RaftIndex newest) const;
-    /// G17: the core looks up what kind of election a vote is for before it looks whether it stands
-    /// for any. A follower has a pointer there instead: for one in 256 a late answer raised its
-    /// term. Only candidates hear of votes.
+    /// G17: libraft reads candidate state from a union before checking that it is a candidate. On a follower that
+    /// memory holds a pointer, so one in 256 late vote responses raised the term. Returns whether to deliver vote
+    /// responses.
     bool hears_votes(bool is_candidate) const { return is_candidate || !on(17); }
 
   private:

@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// The end of a group's log as it lies in memory: the entries behind (or a little before) the last
-/// snapshot. Not thread-safe.
+/// The in-memory tail of a group's log: the entries after the last snapshot, and possibly some before it. Not
+/// thread-safe.
 class RaftLog {
   public:
     RaftLog() = default;
@@ -16,19 +16,20 @@ class RaftLog {
 
     RaftIndex first_index() const { return first_; }
     RaftIndex last_index() const { return first_ + entries_.size() - 1; }
-    /// nullptr when it is not in memory.
+    /// Returns the entry at `index`, or nullptr if it is not in memory.
     const RaftEntry* at(RaftIndex index) const;
-    /// 0 when it is neither in memory, nor the one before, nor the snapshot's last.
+    /// Returns the term at `index`. It is known for entries in memory, the entry before them and the snapshot's last
+    /// entry; otherwise returns 0.
     RaftTerm term_at(RaftIndex index) const;
-    /// The first entry in memory of the term that the entry at `index` has. REQUIRES: at(index).
+    /// Returns the first index in memory with the same term as the entry at `index`. REQUIRES: at(index).
     RaftIndex start_of_term_at(RaftIndex index) const;
     const RaftSnapshot& snapshot() const { return snapshot_; }
 
-    /// Replaces everything from `first` on. REQUIRES: no gap.
+    /// Replaces all entries from index `first` on. REQUIRES: first_index() <= first <= last_index() + 1.
     void append(RaftIndex first, const std::vector<RaftEntry>& entries);
-    /// The snapshot stands for the whole log: another member's, which replaces ours.
+    /// Discards the whole log in favour of a snapshot received from another member.
     void reset_to(RaftSnapshot snapshot);
-    /// Our own snapshot: entries up to `trailing` before its end are forgotten.
+    /// Records a local snapshot and discards the entries it covers, except for the last `trailing`.
     void compact(RaftSnapshot snapshot, RaftIndex trailing);
 
   private:

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// Entries that follow (prev_index, prev_term); without entries a heartbeat.
+/// Replicates the entries that follow (prev_index, prev_term). Without entries it is a heartbeat.
 struct AppendEntries {
     RaftIndex prev_index = 0;
     RaftTerm prev_term = 0;
@@ -15,8 +15,8 @@ struct AppendEntries {
     bool operator==(const AppendEntries&) const = default;
 };
 
-/// `rejected` 0: everything up to last_index is durable here. Otherwise the prev_index that did not
-/// fit, and last_index is where to try next.
+/// If `rejected` is 0, the follower has durably stored all entries up to `last_index`. Otherwise `rejected` is the
+/// prev_index that did not match, and `last_index` is a hint for where to retry.
 struct AppendEntriesResult {
     RaftIndex rejected = 0;
     RaftIndex last_index = 0;
@@ -47,15 +47,15 @@ struct InstallSnapshot {
     bool operator==(const InstallSnapshot&) const = default;
 };
 
-/// The receiver is to stand for election at once: leadership is handed over to it.
+/// Makes the receiver start an election immediately, to complete a leadership transfer.
 struct TimeoutNow {
     RaftIndex last_index = 0;
     RaftTerm last_term = 0;
     bool operator==(const TimeoutNow&) const = default;
 };
 
-/// What one member of a group tells another. The order of the alternatives is their number on the
-/// wire: never change it.
+/// A message between two replicas of a Raft group. The position of each alternative in Body is its type number on the
+/// wire and must never change.
 struct RaftMessage {
     using Body = std::variant<AppendEntries, AppendEntriesResult, RequestVote, RequestVoteResult,
                               InstallSnapshot, TimeoutNow>;
@@ -69,8 +69,8 @@ struct RaftMessage {
 
 /// Version(u8) body(u8) group(u64) from(u64) to(u64) term(u64), then the body's fields in order.
 std::string encode_message(const RaftMessage& message);
-/// Survives any input. What it returns is sound in itself: entries of falling terms, unknown kinds,
-/// configurations that do not decode and indexes that overflow are refused.
+/// Decodes and validates a message. Safe for untrusted input: rejects decreasing entry terms, unknown entry kinds,
+/// invalid configurations and indexes that could overflow.
 Result<RaftMessage> decode_message(std::string_view bytes);
 
 }  // namespace aerolith

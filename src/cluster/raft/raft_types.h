@@ -7,10 +7,10 @@
 
 namespace aerolith {
 
-using RaftIndex = std::uint64_t;   ///< of an entry; the first has 1
-using RaftTerm = std::uint64_t;    ///< the first has 1
-using RaftNode = std::uint64_t;    ///< of a member, never 0; 0 is nobody
-using RaftMillis = std::uint64_t;  ///< of the monotonic clock
+using RaftIndex = std::uint64_t;  ///< position in the log, starting at 1
+using RaftTerm = std::uint64_t;  ///< starts at 1
+using RaftNode = std::uint64_t;  ///< node id; 0 means no node
+using RaftMillis = std::uint64_t;  ///< milliseconds on the monotonic clock
 inline std::int64_t nanos(RaftMillis millis) {
     return static_cast<std::int64_t>(millis) * 1'000'000;
 }
@@ -18,7 +18,7 @@ using RaftBytes = std::shared_ptr<const std::string>;
 
 enum class RaftEntryKind : std::uint8_t {
     kCommand = 1,
-    kBarrier = 2,       ///< says nothing; a leader commits one to learn what is committed
+    kBarrier = 2,  ///< a no-op; a leader commits one to learn the commit index
     kConfiguration = 3  ///< data: an encoded RaftConfiguration
 };
 
@@ -32,7 +32,7 @@ struct RaftEntry {
     }
 };
 
-/// kStandby gets the log and has no vote, kSpare is known and gets nothing.
+/// A standby receives the log but does not vote. A spare is listed as a member but receives nothing.
 enum class RaftRole : std::uint8_t { kStandby = 0, kVoter = 1, kSpare = 2 };
 
 struct RaftMember {
@@ -43,14 +43,14 @@ struct RaftMember {
 
 using RaftConfiguration = std::vector<RaftMember>;
 
-/// What a vote or a new term is lost without.
+/// The term and vote, which must be durable before the replica sends any message that depends on them.
 struct RaftHardState {
     RaftTerm term = 0;
     RaftNode voted_for = 0;
     bool operator==(const RaftHardState&) const = default;
 };
 
-/// Everything up to an index. `data` is the state machine's, or says where its state can be had.
+/// Describes the state up to a log index. `data` is opaque to Raft: the state itself, or where to fetch it.
 struct RaftSnapshot {
     RaftIndex index = 0;
     RaftTerm term = 0;

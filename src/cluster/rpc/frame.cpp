@@ -34,11 +34,11 @@ Result<std::optional<proto::Envelope>> FrameReader::next() {
     for (std::size_t i = 0; i < kFrameHeaderBytes; ++i)
         size = size << 8 | static_cast<unsigned char>(left[i]);
     if (size > limit_)
-        return error(SqlState::kProtocolViolation, "a frame of {} bytes is too long", size);
+        return error(SqlState::kProtocolViolation, "a frame of {} bytes from another node is too long", size);
     if (left.size() < kFrameHeaderBytes + size) return std::optional<proto::Envelope>();
     std::optional<proto::Envelope> envelope(std::in_place);
     if (!envelope->ParseFromArray(left.data() + kFrameHeaderBytes, static_cast<int>(size)))
-        return Error(SqlState::kProtocolViolation, "a frame is malformed");
+        return Error(SqlState::kProtocolViolation, "a frame from another node is malformed");
     taken_ += kFrameHeaderBytes + size;
     return envelope;
 }

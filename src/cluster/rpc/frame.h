@@ -13,22 +13,23 @@ namespace aerolith {
 /// frame = length of the envelope (4 bytes, big-endian), envelope (rpc/envelope.proto)
 inline constexpr std::size_t kFrameHeaderBytes = 4;
 inline constexpr std::size_t kMaxEnvelopeBytes = 256 * 1024 * 1024;
-/// What a message or a request may have, so that its envelope fits.
+/// The largest message or request body that still fits into an envelope.
 inline constexpr std::size_t kMaxPeerBodyBytes = kMaxEnvelopeBytes - 1024;
 
 /// REQUIRES: the envelope is not longer than kMaxEnvelopeBytes.
 std::string encode_frame(const proto::Envelope& envelope);
 
-/// Cuts a stream of bytes into envelopes.
+/// Splits a byte stream into envelopes.
 class FrameReader {
   public:
     void append(std::string_view bytes);
-    /// Nothing while the next one is incomplete; 08P01 when it is none, or longer than the limit.
+    /// Returns the next envelope, or `nullopt` if it is incomplete. Fails with 08P01 if it is malformed or exceeds the
+    /// limit.
     Result<std::optional<proto::Envelope>> next();
     void set_limit(std::size_t bytes) { limit_ = bytes; }
 
   private:
-    /// A buffer grown beyond it by one long frame is given back.
+    /// A buffer that a long frame has grown beyond this size is freed once it is empty.
     static constexpr std::size_t kKeptBytes = 1024 * 1024;
 
     std::string bytes_;

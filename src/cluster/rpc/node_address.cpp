@@ -9,8 +9,7 @@ Result<NodeAddress> parse_node_address(std::string_view text) {
     constexpr std::size_t kMaxHostBytes = 253;
     std::size_t colon = text.rfind(':');
     auto refuse = [&] {
-        return error(SqlState::kInvalidParameterValue, "\"{}\" is not an address of a node", text)
-            .hint("Write host:port.");
+        return error(SqlState::kInvalidParameterValue, "invalid node address \"{}\"", text).hint("Use the format host:port.");
     };
     if (colon == std::string_view::npos) return refuse();
     std::string_view host = text.substr(0, colon);

@@ -10,7 +10,7 @@
 
 namespace aerolith {
 
-/// Where a node listens for other nodes: "10.0.0.3:7433", "db3.example.org:7433", "[::1]:7433".
+/// The address on which a node listens for its peers: "10.0.0.3:7433", "db3.example.org:7433", "[::1]:7433".
 struct NodeAddress {
     std::string host;
     std::uint16_t port = 0;
@@ -19,6 +19,7 @@ struct NodeAddress {
 
 using AddressBook = std::map<RaftNode, NodeAddress>;
 
+/// Parses "host:port". Fails with 22023 if the text is malformed.
 Result<NodeAddress> parse_node_address(std::string_view text);
 std::string to_string(const NodeAddress& address);
 

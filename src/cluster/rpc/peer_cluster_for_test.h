@@ -15,7 +15,7 @@
 
 namespace aerolith {
 
-/// Certificates and free ports of nodes on loopback; everything is gone with it.
+/// Test fixture: temporary certificates and free loopback ports for a number of nodes.
 class PeerClusterForTest {
   public:
     explicit PeerClusterForTest(RaftNode nodes, const std::string& cluster = "test")
@@ -64,7 +64,7 @@ class PeerClusterForTest {
     AddressBook book_;
 };
 
-/// Answers in ways the request asks for, and keeps what it got.
+/// Test handler that records messages, and responds as the text of each request directs.
 class PeerHandlerForTest final : public PeerHandler {
   public:
     void received(RaftNode from, std::string_view message) override {
@@ -100,7 +100,7 @@ class PeerHandlerForTest final : public PeerHandler {
     std::vector<std::string> messages_;
 };
 
-/// A node: a network and its handler.
+/// A test node: a started network and its handler.
 struct PeerForTest {
     PeerForTest(const PeerNetworkOptions& options, const AddressBook& book) : network(options) {
         network.serve(PeerService::kLeader, handler);

@@ -8,11 +8,11 @@ namespace aerolith {
 
 namespace {
 
-/// Reads before others of the thread get a turn.
+/// Number of reads before yielding to the thread's other connections.
 constexpr int kReadsPerTurn = 64;
-/// Bytes already sent that may stay in front of the queue.
+/// Sent bytes that may remain at the front of the output buffer before it is compacted.
 constexpr std::size_t kSentBytesKept = 1024 * 1024;
-/// Longer frames would keep the thread that sends them.
+/// Writing a longer frame directly would delay the sending thread too much.
 constexpr std::size_t kDirectBytes = 32 * 1024;
 
 }  // namespace
@@ -63,7 +63,7 @@ void PeerConnection::read_some() {
             case IoStatus::kWantWrite:
                 return await(Socket::wait_write);
             case IoStatus::kClosed:
-                return fail(why.empty() ? "it closed the connection" : why);
+                return fail(why.empty() ? "the peer closed the connection" : why);
         }
     }
     if (owner_) io_.post([self] { self->read_some(); });
@@ -105,7 +105,7 @@ std::optional<std::size_t> PeerConnection::write_directly(std::string_view frame
     std::lock_guard lock(mutex_);
     if (frame.size() > kDirectBytes || is_closed_ || !output_.empty()) return {};
     output_ = frame;
-    (void)drain();  // what went wrong write_some() will meet again
+    (void)drain();  // write_some() hits any error again
     if (output_.empty()) return frame.size();
     const std::size_t left = sent_;
     output_.erase(0, std::exchange(sent_, 0));
@@ -145,8 +145,8 @@ void PeerConnection::write_some() {
     const std::string why = status == IoStatus::kClosed ? tls_.failure() : "";
     lock.unlock();
     if (written > 0) owner_->written(written);
-    if (status == IoStatus::kClosed) return fail(why.empty() ? "it closed the connection" : why);
-    // What waits for something to read goes on from read_some().
+    if (status == IoStatus::kClosed) return fail(why.empty() ? "the peer closed the connection" : why);
+    // A TLS write that needs input is resumed by read_some().
     if (status == IoStatus::kWantWrite) await(Socket::wait_write);
 }
 

@@ -12,55 +12,55 @@
 
 namespace aerolith {
 
-/// One TLS connection between two nodes: envelopes in, frames out. Lives on its io thread, but for
-/// write_directly().
+/// A TLS connection between two nodes, which writes encoded frames and delivers received envelopes. All methods except
+/// write_directly() must be called on its I/O thread.
 class PeerConnection final : public std::enable_shared_from_this<PeerConnection> {
   public:
     using Socket = boost::asio::ip::tcp::socket;
 
-    /// Called on the io thread. May close the connection from within.
+    /// Receives the connection's events on the I/O thread. A callback may close the connection.
     class Owner {
       public:
         virtual ~Owner() = default;
-        /// The certificates were exchanged; nothing was received before.
+        /// Called when the TLS handshake has completed, before any envelope is delivered.
         virtual Status secured(const TlsSubject& peer) = 0;
-        /// An error closes the connection.
+        /// Called for each envelope. Returning an error closes the connection.
         virtual Status received(proto::Envelope& envelope) = 0;
-        /// So many bytes have come, whether they end a frame or not.
+        /// Called after each read, whether or not it completes a frame.
         virtual void heard(std::size_t bytes) = 0;
-        /// So many bytes have left the queue.
+        /// Called when `bytes` of queued output have been written to the socket.
         virtual void written(std::size_t bytes) = 0;
-        /// Once, unless it was the owner who closed it.
+        /// Called once when the connection ends, unless the owner closed it.
         virtual void closed(const std::string& why) = 0;
     };
 
-    /// `scratch` is shared by the connections of the thread: reads land there.
+    /// `scratch` is the read buffer, shared by all connections of the I/O thread.
     PeerConnection(IoExecutor& io, std::span<char> scratch, std::shared_ptr<TlsContext> context,
                    TlsSide side, Socket socket, Owner& owner);
 
     void start();
-    /// Queues frames, and writes them once the tasks at hand have run: what is queued in one turn
-    /// of the loop leaves together.
+    /// Queues frames and writes them after the currently pending tasks, so that frames queued in one event loop
+    /// iteration are sent together.
     void queue(std::string_view frames);
-    /// Queues and writes at once.
+    /// Queues frames and starts writing immediately.
     void write(std::string_view frames);
-    /// From any thread, which saves the way to the io thread: writes the frame now, unless others
-    /// wait to be sent or it is long. How much has left; the rest follows and is told of by
-    /// written(). Nothing: it was not taken. REQUIRES: it has been secured().
+    /// Writes a frame from any thread, avoiding a hop to the I/O thread. Returns the number of bytes written; the rest
+    /// is queued and reported through Owner::written(). Returns `nullopt` without taking the frame if it is long, other
+    /// output is queued, or the connection is closed. REQUIRES: the handshake has completed.
     std::optional<std::size_t> write_directly(std::string_view frame);
-    /// The owner hears no more of it.
+    /// Closes the connection. The owner gets no further callbacks.
     void close();
 
     FrameReader& frames() { return frames_; }
     std::size_t unsent_bytes() const;
-    /// When the peer's last bytes arrived, or it last took some for which there had been no room.
+    /// Returns the monotonic time of the peer's last activity: sending bytes, or unblocking a full send buffer.
     std::int64_t heard_nanos() const { return heard_; }
 
   private:
     void read_some();
     Status take_input(std::string_view bytes);
     void write_some();
-    /// Writes what the socket takes. REQUIRES: mutex_.
+    /// Writes as much as the socket accepts. REQUIRES: mutex_ is held.
     IoStatus drain();
     void await(Socket::wait_type what);
     void fail(const std::string& why);
@@ -71,13 +71,13 @@ class PeerConnection final : public std::enable_shared_from_this<PeerConnection>
     Owner* owner_;  // nullptr once closed
     FrameReader frames_;
     mutable std::mutex mutex_;
-    TlsSession tls_;          // under mutex_, as is what goes through it
+    TlsSession tls_;  // under mutex_
     std::string output_;      // under mutex_
     std::size_t sent_ = 0;    // under mutex_
     bool is_closed_ = false;  // under mutex_
     bool secured_ = false;
-    bool reading_ = false;  // waits to be readable
-    bool writing_ = false;  // waits to be writable
+    bool reading_ = false;  // waiting for the socket to be readable
+    bool writing_ = false;  // waiting for the socket to be writable
     bool flush_posted_ = false;
     std::int64_t heard_;
 };

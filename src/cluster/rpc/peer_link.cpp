@@ -23,7 +23,7 @@ void PeerLink::start() {
 
 void PeerLink::stop() {
     stopped_ = true;
-    lose("this node disconnects");
+    lose("this node is disconnecting");
 }
 
 void PeerLink::dial() {
@@ -77,9 +77,9 @@ void PeerLink::watch() {
     bool up = connected();
     std::int64_t since = up ? connection_->heard_nanos() : attempt_began_;
     std::chrono::nanoseconds silent(shared_.io.clock().monotonic_nanos() - since);
-    // Twice: this thread may have been too busy to hear it.
+    // Require two consecutive checks, because this thread may have been too busy to read.
     bool suspected = std::exchange(suspected_, silent > shared_.options.silence);
-    if (suspected && suspected_) return lose("it does not answer");
+    if (suspected && suspected_) return lose("the peer is not responding");
     arm_watch();
     if (!up) return;
     proto::Envelope envelope;
@@ -149,13 +149,13 @@ void PeerLink::give_up(PeerService service) {
         }
     }
     for (const auto& [id, call] : calls) send_cancel(id, CancelReason::kUserRequest);
-    fail(std::move(calls), "no longer wait for");
+    fail(std::move(calls), "stopped waiting for a response from");
 }
 
 Status PeerLink::secured(const TlsSubject& peer) {
     RaftNode node = TRY(identify(peer, shared_.options));
     if (node != peer_)
-        return error(SqlState::kProtocolViolation, "its certificate is of node {}", node);
+        return error(SqlState::kProtocolViolation, "the peer presented the certificate of node {}", node);
     connection_->write(encode_frame(make_hello(shared_.options)));
     return {};
 }
@@ -164,7 +164,7 @@ Status PeerLink::received(proto::Envelope& envelope) {
     PeerCounters::add(counters_->frames_received, 1);
     if (!connected()) {
         if (!envelope.has_hello())
-            return Error(SqlState::kProtocolViolation, "it does not begin with Hello");
+            return Error(SqlState::kProtocolViolation, "the peer's first message is not Hello");
         return greeted(envelope.hello());
     }
     switch (envelope.body_case()) {
@@ -176,7 +176,7 @@ Status PeerLink::received(proto::Envelope& envelope) {
                 (shared_.io.clock().monotonic_nanos() - pinged_at_) / 1000);
             return {};
         default:
-            return Error(SqlState::kProtocolViolation, "it sent what is no answer");
+            return Error(SqlState::kProtocolViolation, "the peer sent an unexpected message instead of a response");
     }
 }
 
@@ -187,7 +187,7 @@ Status PeerLink::greeted(const proto::Hello& hello) {
     if (hello.refusal() == static_cast<std::uint32_t>(PeerRefusal::kRemoved))
         shared_.options.told_of_removal();
     if (hello.refusal() != 0)
-        return error(SqlState::kInsufficientPrivilege, "it says that this node {}",
+        return error(SqlState::kInsufficientPrivilege, "the peer reports that this node {}",
                      reason_of(static_cast<PeerRefusal>(std::min(hello.refusal(), 255u))));
     version_.store(hello.version_max());
     delay_ = shared_.options.redial_min;
@@ -203,7 +203,7 @@ Status PeerLink::greeted(const proto::Hello& hello) {
 
 void PeerLink::answered(proto::Response& response) {
     std::shared_ptr<Call> call = forget(response.id());
-    if (!call) return;  // given up
+    if (!call) return;  // the caller has stopped waiting
     if (response.has_failure()) {
         call->answer = decode_remote_error(response.failure());
     } else {
@@ -259,7 +259,7 @@ void PeerLink::post_flush() {
 
 bool PeerLink::has_room(const std::string& frame) const {
     DEBUG_ASSERT(is_held(mutex_));
-    // A single one is always taken, however long.
+    // An empty queue accepts one frame of any size.
     return queued_bytes_ == 0 || queued_bytes_ + frame.size() <= shared_.options.outbox_bytes;
 }
 
@@ -288,7 +288,7 @@ Error PeerLink::not_connected() const {
 Result<std::string> PeerLink::call(PeerService service, std::string request, Deadline deadline,
                                    CancelToken* cancel) {
     if (request.size() > kMaxPeerBodyBytes)
-        return error(SqlState::kProgramLimitExceeded, "a request of {} bytes is too long",
+        return error(SqlState::kProgramLimitExceeded, "a request of {} bytes to another node is too long",
                      request.size());
     if (!connected()) return not_connected();
     proto::Envelope envelope;
@@ -309,7 +309,7 @@ Result<std::string> PeerLink::call(PeerService service, std::string request, Dea
         std::lock_guard lock(mutex_);
         if (!open_) return not_connected();
         if (!has_room(frame))
-            return error(SqlState::kInsufficientResources, "too much waits to be sent to node {}",
+            return error(SqlState::kInsufficientResources, "the send queue to node {} is full",
                          peer_);
         calls_.emplace(id, call);
         is_first = push(std::move(frame));

@@ -10,24 +10,23 @@
 
 namespace aerolith {
 
-/// This node's way to one peer: dials, and dials again, sends messages and requests, and gets the
-/// answers. The peer's own messages and requests come in on a connection it has dialled
-/// (PeerSession).
+/// The outgoing connection to one peer. Connects and reconnects with backoff, sends messages and requests, and receives
+/// the responses. The peer's own messages and requests arrive on a separate connection (PeerSession).
 ///
-/// Threading: what goes out may be queued from any thread; the connection lives on the io thread.
+/// Messages may be sent from any thread. The connection itself is managed on the I/O thread.
 class PeerLink final : public PeerConnection::Owner, public std::enable_shared_from_this<PeerLink> {
   public:
     PeerLink(PeerShared& shared, RaftNode peer, NodeAddress address);
 
     const NodeAddress& address() const { return address_; }
 
-    /// On the io thread. After stop() everything fails at once, and nothing is dialled any more.
+    /// start() and stop() run on the I/O thread. After stop(), calls fail immediately and the link does not reconnect.
     void start();
     void stop();
 
-    /// From any thread.
+    /// This and the following public methods are thread-safe; see PeerNetwork for their contracts.
     bool connected() const;
-    /// Of the connection: the newest version of the cluster that the peer's program speaks.
+    /// Returns the newest cluster version that the connected peer's binary supports.
     std::uint32_t version() const { return version_.load(); }
     void send(PeerService service, std::string message);
     Result<std::string> call(PeerService service, std::string request, Deadline deadline,
@@ -48,7 +47,7 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     void dialled(const boost::system::error_code& failure, std::uint64_t attempt);
     void arm_watch();
     void watch();
-    /// Ends the connection or the attempt at one, and tries again later.
+    /// Closes the connection or aborts the connection attempt, and schedules a reconnect.
     void lose(const std::string& why);
     void fail_calls();
     void fail(Calls calls, std::string_view why);
@@ -62,9 +61,8 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     Status greeted(const proto::Hello& hello);
     void answered(proto::Response& response);
 
-    /// Sends a frame at once or queues it for the connection; whether post_flush() is to follow,
-    /// without mutex_, which the io thread wants at once. REQUIRES: mutex_ is held and the peer is
-    /// connected.
+    /// Writes a frame directly or queues it. Returns whether the caller must call post_flush() after releasing mutex_.
+    /// REQUIRES: mutex_ is held and the peer is connected.
     bool push(std::string frame);
     void post_flush();
     /// REQUIRES: mutex_ is held.
@@ -78,18 +76,18 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     const NodeAddress address_;
     const std::shared_ptr<PeerCounters> counters_;
 
-    // The io thread's.
+    // Accessed only on the I/O thread.
     Tcp::resolver resolver_;
     std::shared_ptr<Tcp::socket> dialling_;
     std::shared_ptr<PeerConnection> connection_;
-    std::uint64_t attempt_ = 0;  // answers to earlier ones are ignored
+    std::uint64_t attempt_ = 0;  // results of earlier attempts are ignored
     std::int64_t attempt_began_ = 0;
     std::chrono::nanoseconds delay_;
     TimerId timer_ = 0;
     bool stopped_ = false;
-    bool suspected_ = false;  // of being gone
+    bool suspected_ = false;  // the peer was silent at the last check
     std::int64_t pinged_at_ = 0;
-    std::string reported_;  // of this failure the operator has heard
+    std::string reported_;  // the last failure that was logged
 
     std::atomic<std::uint64_t> next_call_{1};
     mutable std::mutex mutex_;

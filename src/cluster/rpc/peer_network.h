@@ -11,69 +11,68 @@
 
 namespace aerolith {
 
-/// What a frame between nodes is for. On the wire: never change, never reuse.
+/// Selects the handler of a message or request. Sent between nodes: never change or reuse a value.
 enum class PeerService : std::uint8_t {
-    kRaft = 1,       ///< messages of consensus groups
-    kLeader = 2,     ///< what a group's leader decides: snapshots, locks, commits, sequences
-    kMembers = 3,    ///< joining, leaving, asking for the state of the cluster
-    kSessions = 4,   ///< what clients do at other nodes, and how to stop them
-    kFragments = 5,  ///< parts of plans that other nodes run
-    kParts = 6,      ///< parts of transactions on their way to the groups of their shards
-    kDigests = 7,    ///< hashes of rows on their way to the log
-    kRows = 8,       ///< rows that not all nodes have
+    kRaft = 1,  ///< Raft messages of all groups
+    kLeader = 2,  ///< requests to the leader: snapshots, locks, commits, sequences
+    kMembers = 3,  ///< membership changes and snapshot transfer
+    kSessions = 4,  ///< listing and cancelling sessions on other nodes
+    kFragments = 5,  ///< query plan fragments that run on other nodes
+    kParts = 6,  ///< transaction parts sent to the leaders of their groups
+    kDigests = 7,  ///< row digests sent to the leader
+    kRows = 8,  ///< access to rows that only some nodes store
     kReadQuorum = 9  ///< byzantine mode: how far the members' logs are certified
 };
 
-/// Why this node does not listen to another. On the wire: never change, never reuse.
+/// The reason why a node rejects a peer. Sent between nodes: never change or reuse a value.
 enum class PeerRefusal : std::uint8_t { kRemoved = 1, kQuarantined = 2, kConvicted = 3 };
 
 using PeerRefusals = std::map<RaftNode, PeerRefusal>;
 
-/// "has been removed from the cluster": behind the name of a node.
+/// Returns the reason as a phrase to follow a node's name, such as "has been removed from the cluster".
 std::string_view reason_of(PeerRefusal refusal);
 
-/// The other nodes, as those see them who have something to tell or to ask. Thread-safe.
+/// Interface for sending one-way messages and RPCs to the other nodes. Thread-safe.
 class PeerNetwork {
   public:
     virtual ~PeerNetwork() = default;
 
-    /// Arrives once and in the order of sending, or not at all. Never waits: what a slow or absent
-    /// peer cannot take is dropped.
+    /// Sends a one-way message, delivered at most once and in order. Never blocks: the message is dropped if the peer
+    /// is disconnected or too slow.
     virtual void send(RaftNode to, PeerService service, std::string message) = 0;
-    /// Parks the calling fiber (or blocks its thread) until the answer or the deadline. A
-    /// cancellation is passed on, and the answer awaited all the same: it says what was done.
-    /// 08006 when the peer is not there, or goes away before it answers: it may have acted.
+    /// Sends a request and blocks the calling fiber or thread until the response or the deadline. A cancellation is
+    /// forwarded to the peer, and the call still waits for the response, which reports what was done. Fails with 08006
+    /// if the peer is not connected, disconnects or times out; it may still have executed the request.
     virtual Result<std::string> call(RaftNode to, PeerService service, std::string request,
                                      Deadline deadline, CancelToken* cancel = nullptr) = 0;
-    /// Nobody waits any longer for what was asked of the peer: these calls end with 08006. For a
-    /// peer that may hang and need not answer any more.
+    /// Fails all pending calls to this service of the peer with 08006. Used when a peer may hang and its responses are
+    /// no longer needed.
     virtual void give_up(RaftNode peer, PeerService service) = 0;
     virtual bool connected(RaftNode peer) const = 0;
-    /// Where the nodes that have dialled this one listen, by their own account.
+    /// Returns the listen addresses announced by the nodes that have connected to this one.
     virtual AddressBook introduced() const { return {}; }
-    /// The newest version of the cluster that the peer's program speaks; 0: it is not connected.
+    /// Returns the newest cluster version that the peer's binary supports, or 0 if it is not connected.
     virtual std::uint32_t version_of(RaftNode /*peer*/) const { return 0; }
-    /// Peers whose programs do not speak this version are refused from now on.
+    /// Rejects future connections with peers whose binaries do not support this cluster version.
     virtual void require_version(std::uint32_t /*version*/) {}
-    /// From now on nothing is heard from these nodes, and no others are refused. Their connections
-    /// end.
+    /// Replaces the set of rejected peers, and closes their incoming connections.
     virtual void refuse(const PeerRefusals& /*nodes*/) {}
 };
 
-/// The receiving side of one service.
+/// Handles the incoming messages and requests of one PeerService.
 class PeerHandler {
   public:
     virtual ~PeerHandler() = default;
 
-    /// On a thread of the network, in the order of arrival; must be short.
+    /// Handles a one-way message. Runs on a network thread in arrival order, and must return quickly.
     virtual void received(RaftNode from, std::string_view message) = 0;
-    /// On a fiber of its own, which may wait; `cancel` when the caller has given up or is gone.
+    /// Handles a request on its own fiber, and may block. `cancel` fires if the caller cancels or disconnects.
     virtual Result<std::string> called(RaftNode from, std::string_view request,
                                        CancelToken& cancel) = 0;
-    /// Part of something long has come: the peer is alive, whatever it has not said yet. On a
-    /// thread of the network, now and then.
+    /// Called periodically on a network thread while bytes arrive from the peer, so that a peer sending a long message
+    /// is known to be alive.
     virtual void heard(RaftNode /*from*/) {}
-    /// Nothing more comes over the old connection.
+    /// Called when the peer's connection has closed. Nothing more arrives over it.
     virtual void disconnected(RaftNode peer) = 0;
 };
 

@@ -127,7 +127,7 @@ TEST_SUITE("peer network refuses") {
         PeerForTest one(reports.watch(cluster.options(1)), swapped);
         PeerForTest three(cluster, 3);
         CHECK(reports.mentions("could not connect to node 2"));
-        CHECK(reports.mentions("its certificate is of node 3"));
+        CHECK(reports.mentions("the peer presented the certificate of node 3"));
         CHECK(!one.network.connected(2));
     }
 
@@ -145,7 +145,7 @@ TEST_SUITE("peer network refuses") {
         CHECK(eventually([&] { return one.handler.cancelled.load() == 1; }));
         CHECK(at_one.mentions("refused a connection from 127.0.0.1"));
         CHECK(at_one.mentions("node 2 is in quarantine"));
-        CHECK(at_two.mentions("it says that this node is in quarantine"));
+        CHECK(at_two.mentions("the peer reports that this node is in quarantine"));
         CHECK(!two.network.connected(1));
         CHECK(!two.call(1, "again").ok());
         CHECK(three.call(1, "another").ok());
@@ -160,7 +160,7 @@ TEST_SUITE("peer network refuses") {
         PeerNetworkOptions liar = cluster.options(2);
         liar.self = 3;
         PeerForTest two(liar, {{1, cluster.book().at(1)}});
-        CHECK(reports.mentions("it says it is node 3, but its certificate is of node 2"));
+        CHECK(reports.mentions("claims to be node 3, but presented the certificate of node 2"));
         CHECK(!two.network.connected(1));
     }
 
@@ -180,9 +180,9 @@ TEST_SUITE("peer network refuses") {
             raw.send(encode_frame(hello));
             raw.read_all();
         }
-        CHECK(reports.mentions("it says it is of another cluster"));
+        CHECK(reports.mentions("the peer belongs to another cluster"));
         CHECK(reports.mentions(
-            fmt::format("it speaks versions {0} to {0}", newest_cluster_version() + 1)));
+            fmt::format("the peer supports cluster versions {0} to {0}", newest_cluster_version() + 1)));
     }
 
     TEST_CASE("a node that supports only older versions") {
@@ -196,7 +196,7 @@ TEST_SUITE("peer network refuses") {
         raw.send(encode_frame(hello));
         raw.read_all();
         CHECK(
-            reports.mentions(fmt::format("it speaks versions 1 to {}", kOldestClusterVersion - 1)));
+            reports.mentions(fmt::format("the peer supports cluster versions 1 to {}", kOldestClusterVersion - 1)));
     }
 
     TEST_CASE("a version mismatch, which the dialling node also reports") {
@@ -207,7 +207,7 @@ TEST_SUITE("peer network refuses") {
         PeerForTest one(upgraded, {});
         PeerForTest two(reports.watch(cluster.options(2)), cluster.book());
         CHECK(reports.mentions(
-            fmt::format("it speaks versions {} to", newest_cluster_version() + 1)));
+            fmt::format("the peer supports cluster versions {} to", newest_cluster_version() + 1)));
         CHECK(!two.network.connected(1));
     }
 
@@ -235,7 +235,7 @@ TEST_SUITE("peer network refuses") {
         boost::asio::write(garbage, boost::asio::buffer(std::string(2000, 'x')));
         CHECK(reports.mentions("refused a connection"));
         Tcp::socket silent = dial(io, one.network.port());
-        CHECK(reports.mentions("it says nothing"));
+        CHECK(reports.mentions("timed out waiting for the peer"));
         PeerForTest two(cluster, 2);
         CHECK(eventually([&] { return one.network.connected(2); }));
     }

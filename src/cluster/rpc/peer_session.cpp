@@ -33,9 +33,9 @@ void PeerSession::watch() {
     timer_ = 0;
     std::chrono::nanoseconds silent(shared_.io.clock().monotonic_nanos() -
                                     connection_->heard_nanos());
-    // Twice: this thread may have been too busy to hear it.
+    // Require two consecutive checks, because this thread may have been too busy to read.
     bool suspected = std::exchange(suspected_, silent > shared_.options.silence);
-    if (!admitted_ || (suspected && suspected_)) return end("it says nothing");
+    if (!admitted_ || (suspected && suspected_)) return end("timed out waiting for the peer");
     timer_ = shared_.io.schedule_after(shared_.options.ping,
                                        [self = shared_from_this()] { self->watch(); });
 }
@@ -78,9 +78,9 @@ void PeerSession::disconnect_handlers() {
 Status PeerSession::secured(const TlsSubject& peer) {
     node_ = TRY(identify(peer, shared_.options));
     if (node_ == shared_.options.self)
-        return error(SqlState::kProtocolViolation, "its certificate is of this node, {}", node_);
+        return error(SqlState::kProtocolViolation, "the peer presented a certificate with this node's own number, {}", node_);
     counters_ = shared_.counters_of(node_);
-    connection_->frames().set_limit(1024);  // until it has said Hello
+    connection_->frames().set_limit(1024);  // until Hello has been received
     return {};
 }
 
@@ -88,7 +88,7 @@ Status PeerSession::received(proto::Envelope& envelope) {
     PeerCounters::add(counters_->frames_received, 1);
     if (!admitted_) {
         if (!envelope.has_hello())
-            return Error(SqlState::kProtocolViolation, "it does not begin with Hello");
+            return Error(SqlState::kProtocolViolation, "the peer's first message is not Hello");
         return greeted(envelope.hello());
     }
     switch (envelope.body_case()) {
@@ -106,7 +106,7 @@ Status PeerSession::received(proto::Envelope& envelope) {
             return {};
         }
         default:
-            return Error(SqlState::kProtocolViolation, "it sent what nobody asked for");
+            return Error(SqlState::kProtocolViolation, "the peer sent an unexpected message");
     }
 }
 
@@ -118,7 +118,7 @@ Status PeerSession::greeted(const proto::Hello& hello) {
     }
     TRY(check_hello(hello, node_, shared_.options));
     if (Status same = check_replication(hello, shared_.options); !same.ok()) {
-        // It may have to follow this node to another mode.
+        // Reply anyway, because the peer may need to switch to this node's mode.
         connection_->write(encode_frame(make_hello(shared_.options)));
         return same;
     }
@@ -128,12 +128,12 @@ Status PeerSession::greeted(const proto::Hello& hello) {
     connection_->frames().set_limit(kMaxEnvelopeBytes);
     keeper_.admitted(*this);
     admitted_ = true;
-    // Last: whoever gets it is admitted.
+    // Sent last, so that a peer that receives it knows it has been admitted.
     connection_->write(encode_frame(make_hello(shared_.options)));
     return {};
 }
 
-/// It dials again and again: the operator hears of it once.
+/// A rejected peer keeps reconnecting, so the rejection is logged only once.
 Error PeerSession::refuse(PeerRefusal why) {
     connection_->write(encode_frame(make_refusal(shared_.options, why)));
     is_known_to_be_refused_ = !shared_.refusals_reported.insert(node_).second;
@@ -141,7 +141,7 @@ Error PeerSession::refuse(PeerRefusal why) {
 }
 
 Status PeerSession::take_message(proto::Message& message) {
-    // A service that a later version has is none of ours.
+    // Ignore unknown services, which a newer version may have added.
     if (PeerHandler* handler = shared_.handler(message.service()))
         handler->received(node_, message.body());
     return {};
@@ -157,20 +157,20 @@ Status PeerSession::take_request(proto::Request& request) {
     }
     if (requests_.size() >= kMaxRequests) {
         answer(request.id(), error(SqlState::kInsufficientResources,
-                                   "node {} has too many requests of node {} to answer",
+                                   "node {} has too many concurrent requests from node {}",
                                    shared_.options.self, node_));
         return {};
     }
     auto running = std::make_shared<Running>();
     if (!requests_.emplace(request.id(), running).second)
-        return Error(SqlState::kProtocolViolation, "it used the number of a request twice");
+        return Error(SqlState::kProtocolViolation, "the peer reused a request id");
     if (request.timeout_micros() > 0) arm_timeout(*running, request.timeout_micros());
     run(request.id(), *handler, std::move(*request.mutable_body()), std::move(running));
     return {};
 }
 
 void PeerSession::arm_timeout(Running& running, std::uint64_t micros) {
-    // The caller itself cancels when its time is over: this is for one that does not.
+    // The caller normally cancels at its deadline. This timer covers a caller that does not.
     constexpr std::chrono::microseconds kGrace = std::chrono::milliseconds(500);
     constexpr std::uint64_t kMaxMicros = std::uint64_t{1} << 42;
     std::chrono::microseconds delay(std::min(micros, kMaxMicros));
@@ -199,7 +199,7 @@ void PeerSession::run(std::uint64_t id, PeerHandler& handler, std::string reques
 void PeerSession::answer(std::uint64_t id, Result<std::string> outcome) {
     if (!connection_) return;
     if (outcome.ok() && outcome->size() > kMaxPeerBodyBytes)
-        outcome = error(SqlState::kProgramLimitExceeded, "an answer of {} bytes is too long",
+        outcome = error(SqlState::kProgramLimitExceeded, "a response of {} bytes to another node is too long",
                         outcome->size());
     proto::Envelope envelope;
     proto::Response& response = *envelope.mutable_response();
@@ -212,7 +212,7 @@ void PeerSession::answer(std::uint64_t id, Result<std::string> outcome) {
     shared_.options.before_words();
     PeerCounters::add(counters_->frames_sent, 1);
     connection_->queue(encode_frame(envelope));
-    if (connection_->unsent_bytes() > kMaxUnsentBytes) end("it does not read its answers");
+    if (connection_->unsent_bytes() > kMaxUnsentBytes) end("the peer is not reading its responses");
 }
 
 Status PeerSession::take_cancel(const proto::Cancel& cancel) {
@@ -220,8 +220,8 @@ Status PeerSession::take_cancel(const proto::Cancel& cancel) {
     if (found == requests_.end()) return {};  // answered meanwhile
     if (cancel.reason() == 0 ||
         cancel.reason() > static_cast<std::uint32_t>(CancelReason::kShutdown))
-        return Error(SqlState::kProtocolViolation, "it cancels for an unknown reason");
-    // Kept: cancelling may let the request end.
+        return Error(SqlState::kProtocolViolation, "the peer cancelled a request with an unknown reason code");
+    // Hold a reference, because cancelling may end the request.
     std::shared_ptr<Running> running = found->second;
     running->cancel.cancel(static_cast<CancelReason>(cancel.reason()));
     return {};

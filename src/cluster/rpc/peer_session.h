@@ -9,15 +9,16 @@
 
 namespace aerolith {
 
-/// A connection that a peer has dialled: takes its messages and requests, sends the answers. Lives
-/// on the io thread.
+/// An incoming connection from a peer. Dispatches its messages and requests, and sends the responses. Used only on the
+/// I/O thread.
 class PeerSession final : public PeerConnection::Owner,
                           public std::enable_shared_from_this<PeerSession> {
   public:
+    /// Owns the sessions and is notified of their start and end.
     class Keeper {
       public:
         virtual ~Keeper() = default;
-        /// The peer has said who it is. An earlier session of the same node is over.
+        /// Called when the peer has been authenticated. Replaces any earlier session of the same node.
         virtual void admitted(PeerSession& session) = 0;
         virtual void ended(PeerSession& session) = 0;
     };
@@ -25,20 +26,20 @@ class PeerSession final : public PeerConnection::Owner,
     PeerSession(PeerShared& shared, Keeper& keeper, PeerConnection::Socket socket);
 
     void start();
-    /// Ends it as if the peer had gone.
+    /// Closes the session as if the peer had disconnected.
     void end(const std::string& why);
 
-    /// 0 until it is admitted.
+    /// Returns the peer's node id, or 0 before its certificate has been checked.
     RaftNode node() const { return node_; }
     bool is_admitted() const { return admitted_; }
-    /// Where it says that it listens; nothing if it does not.
+    /// Returns the listen address that the peer announced, or `nullopt` if it sent none.
     const std::optional<NodeAddress>& listens() const { return listens_; }
 
   private:
-    /// What one peer may have running here at the same time.
+    /// Limit on concurrent requests from one peer.
     static constexpr std::size_t kMaxRequests = 8192;
     static constexpr std::int64_t kHeardEveryNanos = 20'000'000;
-    /// Answers that a peer may leave unread.
+    /// The session is closed if the peer leaves more than this many response bytes unread.
     static constexpr std::size_t kMaxUnsentBytes = 256 * 1024 * 1024;
 
     struct Running : std::enable_shared_from_this<Running> {
@@ -69,10 +70,10 @@ class PeerSession final : public PeerConnection::Owner,
     std::string address_;
     std::shared_ptr<PeerConnection> connection_;
     RaftNode node_ = 0;
-    std::shared_ptr<PeerCounters> counters_;  // from secured() on
+    std::shared_ptr<PeerCounters> counters_;  // set by secured()
     std::optional<NodeAddress> listens_;
     bool admitted_ = false;
-    bool suspected_ = false;  // of being gone
+    bool suspected_ = false;  // the peer was silent at the last check
     bool is_known_to_be_refused_ = false;
     std::int64_t told_heard_ = 0;
     TimerId timer_ = 0;

@@ -40,22 +40,22 @@ std::string_view reason_of(PeerRefusal refusal) {
         case PeerRefusal::kQuarantined:
             return "is in quarantine";
         case PeerRefusal::kConvicted:
-            return "is proven to have lied";
+            return "is proven to be Byzantine";
     }
-    return "is refused";
+    return "is rejected for an unknown reason";
 }
 
 Result<RaftNode> node_of_certificate(const TlsSubject& subject, const std::string& cluster) {
     constexpr std::string_view kPrefix = "node-";
     if (subject.organization != cluster)
-        return error(SqlState::kProtocolViolation, "its certificate is of cluster \"{}\"",
+        return error(SqlState::kProtocolViolation, "the peer's certificate belongs to cluster \"{}\"",
                      subject.organization);
     const std::string& name = subject.common_name;
     RaftNode node = 0;
     if (name.starts_with(kPrefix))
         std::from_chars(name.data() + kPrefix.size(), name.data() + name.size(), node);
     if (node == 0 || node_common_name(node) != name)
-        return error(SqlState::kProtocolViolation, "its certificate names no node but \"{}\"",
+        return error(SqlState::kProtocolViolation, "the peer's certificate has common name \"{}\", which is not a node name",
                      name);
     return node;
 }
@@ -70,11 +70,11 @@ Status check_replication(const proto::Hello& hello, const PeerNetworkOptions& op
     std::optional<Replication> theirs = replication_of_signed_name(hello.replication());
     const auto first = replication_mode_of(hello.first_replication());
     if (!theirs || !first)
-        return Error(SqlState::kProtocolViolation, "its mode of replication is unknown");
+        return Error(SqlState::kProtocolViolation, "the peer uses an unknown replication mode");
     theirs->first = *first;
     if (theirs == options.replication) return {};
     if (options.replicates_otherwise) options.replicates_otherwise(*theirs);
-    return error(SqlState::kProtocolViolation, "its mode of replication is \"{}\", not {}",
+    return error(SqlState::kProtocolViolation, "the peer uses replication mode \"{}\", but this node uses \"{}\"",
                  hello.replication(), signed_name(options.replication));
 }
 
@@ -82,7 +82,7 @@ Status check_peer_version(const proto::Hello& hello, const PeerNetworkOptions& o
     const std::uint32_t least = min_peer_version(options);
     if (hello.version_min() > newest_cluster_version() || hello.version_max() < least)
         return error(SqlState::kProtocolViolation,
-                     "it speaks versions {} to {} of the protocol between nodes, not {} to {}",
+                     "the peer supports cluster versions {} to {}, but this node supports {} to {}",
                      hello.version_min(), hello.version_max(), least, newest_cluster_version());
     return {};
 }
@@ -90,10 +90,10 @@ Status check_peer_version(const proto::Hello& hello, const PeerNetworkOptions& o
 Status check_hello(const proto::Hello& hello, RaftNode node, const PeerNetworkOptions& options) {
     if (hello.node() != node)
         return error(SqlState::kProtocolViolation,
-                     "it says it is node {}, but its certificate is of node {}", hello.node(),
+                     "the peer claims to be node {}, but presented the certificate of node {}", hello.node(),
                      node);
     if (hello.cluster() != options.cluster)
-        return Error(SqlState::kProtocolViolation, "it says it is of another cluster");
+        return Error(SqlState::kProtocolViolation, "the peer belongs to another cluster");
     return {};
 }
 

@@ -24,38 +24,37 @@ struct PeerNetworkOptions {
     std::string cluster;
     RaftNode self = 0;
     NodeAddress listen;
-    /// PEM files: the cluster's authority, this node's certificate and key.
+    /// PEM files of the cluster's certificate authority, and of this node's certificate and private key.
     std::string authority_file;
     std::string certificate_file;
     std::string key_file;
-    /// How long the io thread looks for work after the last one before sleeping. A little saves 10
-    /// us of a round trip on idle cores; on busy ones, who sleeps is woken sooner than who yields.
+    /// How long the I/O thread busy-polls before sleeping. Polling saves about 10 us per round trip on idle cores, but
+    /// on busy cores a sleeping thread is scheduled sooner than one that yields.
     std::chrono::microseconds poll{0};
-    /// What may wait for one peer before more is refused.
+    /// Limit on bytes queued for one peer. Beyond it, messages are dropped and calls fail.
     std::size_t outbox_bytes = 16 * 1024 * 1024;
-    /// A peer that says nothing for `silence` is given up; each side hears something every `ping`.
+    /// Each link sends a ping every `ping`. A connection that is silent for `silence` is closed.
     std::chrono::milliseconds ping{500};
     std::chrono::milliseconds silence{3000};
     std::chrono::milliseconds redial_min{10};
     std::chrono::milliseconds redial_max{500};
-    /// Told what an operator wants to know, on the io thread (kLog, kWarning).
+    /// Writes to the server log, with severity kLog or kWarning. Called on the I/O thread.
     std::function<void(Severity, const std::string&)> report;
     Replication replication;
-    /// Told how a peer replicates that does so otherwise, and is refused; on the io thread.
+    /// Called on the I/O thread with the replication mode of a peer that is rejected for using a different one.
     std::function<void(const Replication&)> replicates_otherwise;
-    /// Called whenever a peer says that this node has been removed; on the io thread.
+    /// Called on the I/O thread whenever a peer reports that this node has been removed.
     std::function<void()> told_of_removal = [] {};
-    /// Called before a peer is asked something, and before it is answered; on any thread, must be
-    /// short.
+    /// Called before each request or response is sent. Runs on any thread and must return quickly.
     std::function<void()> before_words = [] {};
     /// The cluster version, which peers must support; 0 until it is known. See cluster_version.h.
     std::shared_ptr<std::atomic<std::uint32_t>> least_version =
         std::make_shared<std::atomic<std::uint32_t>>(0);
-    /// Told a peer's certificate, before anything comes from it; on the io thread.
+    /// Called on the I/O thread with a peer's verified certificate, before any of its messages is handled.
     std::function<void(RaftNode, const TlsSubject&)> identified;
 };
 
-/// What the connections of one network share.
+/// State shared by all connections of one TlsPeerNetwork.
 struct PeerShared {
     static constexpr std::size_t kScratchBytes = 64 * 1024;
 
@@ -68,7 +67,7 @@ struct PeerShared {
     void report(Severity severity, const std::string& text) const {
         if (options.report) options.report(severity, text);
     }
-    /// nullptr when nobody serves it.
+    /// Returns the handler of a service, or nullptr if there is none.
     PeerHandler* handler(std::uint32_t service) const {
         return service < handlers.size() ? handlers[service] : nullptr;
     }
@@ -96,22 +95,23 @@ struct PeerShared {
     std::array<PeerHandler*, 16> handlers{};
     std::unique_ptr<char[]> scratch;
     std::size_t running_requests = 0;     // io thread
-    std::function<void()> requests_done;  // io thread; called when there is none, from stop() on
-    IoExecutor io;                        // last: what it still holds uses the others
+    // I/O thread; after stop(), called once no request is running
+    std::function<void()> requests_done;
+    IoExecutor io;  // declared last: its pending tasks use the other members
 };
 
 proto::Envelope make_hello(const PeerNetworkOptions& options);
-/// Says that the node that gets it is not listened to, and why.
+/// Returns a Hello that informs the receiver that it is rejected, and why.
 proto::Envelope make_refusal(const PeerNetworkOptions& options, PeerRefusal why);
-/// The node that a certificate of the cluster names.
+/// Returns the node id in a certificate. Fails with 08P01 if it belongs to another cluster or names no node.
 Result<RaftNode> node_of_certificate(const TlsSubject& subject, const std::string& cluster);
 /// Fails with 08P01 if this node and the sender of `hello` support no common cluster version.
 Status check_peer_version(const proto::Hello& hello, const PeerNetworkOptions& options);
-/// The Hello of the node whose certificate was shown.
+/// Fails with 08P01 unless `hello` names this cluster and `node`, the id from the peer's certificate.
 Status check_hello(const proto::Hello& hello, RaftNode node, const PeerNetworkOptions& options);
-/// Nodes of different modes do not talk to each other.
+/// Fails with 08P01 if the peer uses a different replication mode.
 Status check_replication(const proto::Hello& hello, const PeerNetworkOptions& options);
-/// Whom the certificate names, who has thereby shown its key.
+/// Like node_of_certificate(), and also calls `options.identified`. Call after the TLS handshake.
 Result<RaftNode> identify(const TlsSubject& subject, const PeerNetworkOptions& options);
 
 }  // namespace aerolith

@@ -5,14 +5,14 @@
 
 namespace aerolith {
 
-/// What has gone to and come from one peer since this node started, over both connections.
+/// Traffic to and from one peer since this node started, summed over both connections.
 struct PeerTraffic {
     std::uint64_t frames_sent = 0, bytes_sent = 0;
     std::uint64_t frames_received = 0, bytes_received = 0;
-    std::uint64_t round_trip_micros = 0;  ///< of the last ping; 0: there was none
+    std::uint64_t round_trip_micros = 0;  ///< of the last ping; 0 if there was none
 };
 
-/// Counted on the network's threads, read on any.
+/// The live counters behind PeerTraffic. Updated by the network's threads and readable from any thread.
 struct PeerCounters {
     std::atomic<std::uint64_t> frames_sent{0}, bytes_sent{0};
     std::atomic<std::uint64_t> frames_received{0}, bytes_received{0};

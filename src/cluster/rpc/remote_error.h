@@ -5,9 +5,9 @@
 
 namespace aerolith {
 
-/// An error as an answer to a request. Texts are cut where they would not fit.
+/// Converts an error for sending in a response. Each string is truncated to 1 MB.
 proto::Failure encode_remote_error(const Error& error);
-/// What a peer sent; a SQLSTATE unknown here becomes XX000.
+/// Converts an error received from a peer. An unknown SQLSTATE becomes XX000.
 Error decode_remote_error(const proto::Failure& failure);
 
 }  // namespace aerolith

@@ -77,7 +77,7 @@ void TlsPeerNetwork::accept() {
                 accepted(std::move(socket));
                 return accept();
             }
-            // Out of descriptors, most likely: connections that end will give some back.
+            // Most likely out of file descriptors. Retry after some connections have closed.
             shared_.io.schedule_after(std::chrono::milliseconds(100), [this] {
                 if (!stopping_) accept();
             });
@@ -94,7 +94,7 @@ void TlsPeerNetwork::accepted(PeerConnection::Socket socket) {
 
 void TlsPeerNetwork::admitted(PeerSession& session) {
     auto earlier = admitted_.find(session.node());
-    if (earlier != admitted_.end()) earlier->second->end("it has connected anew");
+    if (earlier != admitted_.end()) earlier->second->end("the peer has opened a new connection");
     admitted_[session.node()] = &session;
     if (!session.listens()) return;
     std::unique_lock lock(links_mutex_);
@@ -130,7 +130,7 @@ void TlsPeerNetwork::shut_down(Event& done) {
     }
     for (auto& [node, link] : links) link->stop();
     std::vector<std::shared_ptr<PeerSession>> sessions(sessions_.begin(), sessions_.end());
-    for (auto& session : sessions) session->end("this node disconnects");
+    for (auto& session : sessions) session->end("this node is disconnecting");
     shared_.requests_done = [&done] { done.set(); };
     if (shared_.running_requests == 0) done.set();
 }
@@ -148,7 +148,7 @@ void TlsPeerNetwork::send(RaftNode to, PeerService service, std::string message)
 Result<std::string> TlsPeerNetwork::call(RaftNode to, PeerService service, std::string request,
                                          Deadline deadline, CancelToken* cancel) {
     const std::shared_ptr<PeerLink> way = link(to);
-    if (!way) return error(SqlState::kConnectionFailure, "node {} is not known here", to);
+    if (!way) return error(SqlState::kConnectionFailure, "could not contact node {}: its address is not known", to);
     shared_.options.before_words();
     return way->call(service, std::move(request), deadline, cancel);
 }
@@ -178,8 +178,7 @@ void TlsPeerNetwork::refuse(const PeerRefusals& nodes) {
             if (found == admitted_.end()) continue;
             shared_.report(
                 Severity::kWarning,
-                fmt::format("node {} is not listened to any more: it {}", node, reason_of(why)));
-            found->second->end("it is refused");
+                fmt::format("rejecting all messages from node {}: it {}", node, reason_of(why))); found->second->end("the peer is rejected");
         }
     });
 }

@@ -12,34 +12,33 @@
 
 namespace aerolith {
 
-/// The other nodes over TCP, TLS 1.3 with certificates of the cluster's authority on both sides.
+/// Implements PeerNetwork over TCP with mutual TLS 1.3, using certificates from the cluster's authority.
 ///
-/// Between two nodes there are two connections: each side dials one for its own messages and
-/// requests, on which the answers come back. What goes to a peer, from whatever thread, arrives and
-/// begins to be handled in the order of sending; what is sent in one turn of the io thread's loop
-/// leaves in one write. `called` starts on the io thread, in a fiber; who computes for long moves
-/// elsewhere (Fiber::move_to).
+/// Each pair of nodes has two connections: each node opens one for its own messages and requests, and receives the
+/// responses on it. Messages to a peer arrive and start being handled in the order in which they were sent, from any
+/// thread. Those sent in one event loop iteration are written together. PeerHandler::called() starts in a fiber on the
+/// I/O thread; a handler that computes for long must move to another thread with Fiber::move_to().
 ///
-/// While a peer is not connected, messages to it are dropped and calls fail at once with 08006.
-/// When more than `outbox_bytes` wait for it, messages are dropped and calls fail with 53000. A
-/// deadline that passes is 08006 too: the peer may have acted. `disconnected` is told when the
-/// peer's own connection has ended; of its requests that still run the tokens are cancelled.
+/// While a peer is not connected, messages to it are dropped and calls fail immediately with 08006. When more than
+/// `outbox_bytes` are queued for it, messages are dropped and calls fail with 53000. A call that times out also fails
+/// with 08006, and the peer may have executed it. When a peer's incoming connection closes, its running requests are
+/// cancelled and PeerHandler::disconnected() is called.
 class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Keeper {
   public:
     explicit TlsPeerNetwork(PeerNetworkOptions options);
     ~TlsPeerNetwork() override;
 
-    /// Before start(); handlers live until stop() has returned.
+    /// Registers the handler of a service. REQUIRES: called before start(); `handler` lives until stop() has returned.
     void serve(PeerService service, PeerHandler& handler);
-    /// Whom to dial; this node itself may be among them. Exchangeable while it runs.
+    /// Sets the peers to connect to, ignoring this node's own entry. May be called while running.
     void set_peers(const AddressBook& peers);
-    /// Listens and dials.
+    /// Starts listening and connects to the peers.
     Status start();
-    /// Everything under way fails with 08006, requests of others are cancelled and waited for.
-    /// Nothing is called afterwards. Not from the io thread.
+    /// Fails pending calls with 08006, then cancels incoming requests and waits for them. No handler runs afterwards.
+    /// Must not be called on the I/O thread.
     void stop();
 
-    /// The port it listens on. REQUIRES: started.
+    /// Returns the port on which the node listens. REQUIRES: start() has succeeded.
     std::uint16_t port() const {
         DEBUG_ASSERT(port_ != 0);
         return port_;
@@ -56,11 +55,11 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Keeper {
         shared_.options.least_version->store(version);
     }
     void refuse(const PeerRefusals& nodes) override;
-    /// Of every peer that there has been.
+    /// Returns the traffic counters of every peer seen since the start.
     std::map<RaftNode, PeerTraffic> traffic() const;
 
   private:
-    /// Connections from outside that have not yet said who they are.
+    /// Limit on incoming connections that have not completed the handshake.
     static constexpr std::size_t kMaxStrangers = 128;
     using Links = std::map<RaftNode, std::shared_ptr<PeerLink>>;
 
@@ -82,7 +81,7 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Keeper {
     Links links_;
     AddressBook introduced_;
 
-    // The io thread's.
+    // Accessed only on the I/O thread.
     std::unordered_set<std::shared_ptr<PeerSession>> sessions_;
     std::map<RaftNode, PeerSession*> admitted_;
 };

@@ -11,7 +11,7 @@ constexpr std::uint32_t kMaxCertificates = 16;
 constexpr std::uint32_t kMaxCertificateLinks = 1u << 20;
 
 Error malformed_certificate() {
-    return Error(SqlState::kProtocolViolation, "malformed certificate");
+    return Error(SqlState::kProtocolViolation, "malformed quorum certificate");
 }
 
 Status read_head(ByteReader& reader, Digest& digest) {

@@ -9,62 +9,64 @@
 
 namespace aerolith {
 
-/// How high a certificate is: by its term first, then by its index.
+/// Orders quorum certificates: by term, then by index.
 using CertificateRank = std::pair<RaftTerm, RaftIndex>;
 
-/// What shows anybody that a quorum has the log up to an index: statements of one term and kind
-/// that cover it. They may be about longer logs; the links lead from the head to theirs.
+/// A quorum certificate: proof that a quorum has the log up to `index`. It consists of attestations of one term and
+/// kind. They may refer to longer logs, to whose heads `links` lead from `head`.
 struct Certificate {
-    RaftTerm term = 0;  ///< of the statements, and of the entry at the index; 0: of nothing
+    RaftTerm term = 0;  ///< of the attestations and of the entry at `index`; 0 if empty
     RaftIndex index = 0;
     Digest head{};
     std::vector<SignedStatement> statements;
-    std::vector<ChainLink> links;  ///< behind the index; their heads are not said
+    std::vector<ChainLink> links;  ///< follow `index`; their heads are not encoded
 
     CertificateRank rank() const { return {term, index}; }
 };
 
-/// In whose name and by whose keys statements are judged.
+/// Verifies quorum certificates, using a group's signing context and the nodes' public keys.
 struct StatementJudge {
     ReplicationMode mode = ReplicationMode::kUnsigned;
     const Digest& context;
     const Signatures& signatures;
 
-    /// How many voters of `members` have said it.
+    /// Returns how many voters of `members` have a valid attestation of this kind in the certificate.
     std::size_t count_signers(const Certificate& certificate, StatementKind kind,
                               const RaftConfiguration& members) const;
-    /// Whether that is enough of them.
+    /// Returns whether those signers form a quorum of `members`.
     bool certifies(const Certificate& certificate, StatementKind kind,
                    const RaftConfiguration& members) const;
 };
 
-/// By what a leader shows its followers that it leads its term: votes of a quorum, and a
-/// certificate that is as high as any the voters had.
+/// A leader's proof that it was elected, like PBFT's NEW-VIEW message: the votes of a quorum, and a base certificate
+/// that ranks at least as high as any that those voters had.
 struct NewTerm {
     RaftTerm term = 0;
     RaftNode leader = 0;
     std::vector<SignedStatement> votes;
     Certificate base;
 };
-/// Whether voters enough of `members` have elected the leader, and none of them had a higher
-/// certificate. The base itself is to be judged by whoever knows its members.
+/// Returns whether a quorum of `members` voted for the leader without having a certificate above the base. Does not
+/// verify the base; the caller must do so with the configuration at its index.
 bool is_elected(const StatementJudge& judge, const NewTerm& new_term,
                 const RaftConfiguration& members);
 
-/// What goes along with a frame in byzantine mode.
+/// The proofs that accompany a RaftFrame in byzantine mode.
 struct Backing {
-    CertificateRank highest;  ///< the sender's; unsigned, and so only a hint
+    CertificateRank highest;  ///< of the sender's best certificate; unsigned, so only a hint
     std::vector<Certificate> certificates;
     std::optional<NewTerm> new_term;
-    std::optional<Certificate> snapshot;  ///< CERTACKs for the snapshot in the frame
-    std::string snapshot_members;         ///< who judges them, encoded
-    /// Where entries in the frame are to follow, for a term says little of a liar's log.
+    std::optional<Certificate> snapshot;  ///< confirmations of the snapshot in the frame
+    std::string snapshot_members;  ///< the encoded configuration for verifying them
+    /// The chain head at the prev_index of each AppendEntries in the frame. Index and term alone do not identify an
+    /// entry of a Byzantine leader.
     std::vector<std::pair<RaftIndex, Digest>> previous;
 };
 
 void encode_certificate(std::string& bytes, const Certificate& certificate);
-/// Both survive any input.
+/// Decodes a certificate. Safe for untrusted input; does not verify it.
 Result<Certificate> decode_certificate(ByteReader& reader);
+/// Decodes a Backing. Safe for untrusted input; does not verify it.
 Result<Backing> decode_backing(std::string_view bytes);
 std::string encode_backing(const Backing& backing);
 

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::uint8_t kEvidenceVersion = 2;
 
-/// The head that `longer` implies at the index of `shorter`.
+/// Returns the head that `longer` implies at the index of `shorter`, or nullptr if the links do not connect them.
 const Digest* implied_head(const Evidence& evidence, const Statement& shorter,
                            const Statement& longer) {
     if (shorter.index + evidence.links.size() != longer.index) return nullptr;
@@ -43,7 +43,7 @@ bool are_two_acks(const Statement& first, const Statement& second) {
            first.index == second.index && first.head != second.head;
 }
 
-/// Whoever confirms a certificate has it on disk, and shows the highest with every later vote.
+/// An honest member stores a certificate before confirming it, and reports its highest in every later vote.
 bool hides_certificate(const Statement& confirmed, const Statement& vote) {
     return confirmed.kind == StatementKind::kCertAck && vote.kind == StatementKind::kVote &&
            confirmed.signer == vote.signer && confirmed.term < vote.term &&
@@ -112,7 +112,7 @@ std::optional<std::string> contradiction(const Digest& context, const Evidence& 
     if (!evidence.entries.empty()) return contradiction_in_log(evidence);
     const Statement& first = evidence.first.statement;
     const Statement& second = evidence.second.statement;
-    // An acknowledgement names the segment it is for; the segment is the leader's.
+    // An acknowledgement includes the hash of the leader's segment that it answers.
     if (first.kind == StatementKind::kAck && second.kind == StatementKind::kSegment &&
         first.term == second.term && first.index == second.index && first.head != second.head &&
         first.about == statement_hash(context, second))
@@ -153,7 +153,7 @@ std::string encode_evidence(const Evidence& evidence) {
 Result<Evidence> decode_evidence(std::string_view bytes) {
     ByteReader reader(bytes);
     if (TRY(reader.get<std::uint8_t>()) != kEvidenceVersion)
-        return Error(SqlState::kProtocolViolation, "evidence of an unknown version");
+        return Error(SqlState::kProtocolViolation, "evidence against a node has an unknown format version");
     Evidence evidence;
     evidence.first = TRY(decode_statement(reader));
     evidence.second = TRY(decode_statement(reader));
@@ -164,7 +164,7 @@ Result<Evidence> decode_evidence(std::string_view bytes) {
     TRY(read_digest(evidence.implied));
     const auto count = TRY(reader.get<std::uint32_t>());
     if (count > Evidence::kMaxLinks)
-        return Error(SqlState::kProtocolViolation, "evidence is too long");
+        return Error(SqlState::kProtocolViolation, "evidence against a node has too many hash chain links");
     for (std::uint32_t i = 0; i < count; ++i) {
         ChainLink link;
         link.term = TRY(reader.get<RaftTerm>());

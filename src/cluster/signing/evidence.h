@@ -8,35 +8,35 @@
 
 namespace aerolith {
 
-/// Two statements of one signer that no honest member makes both of, or a log that no honest leader
-/// signs. Whoever has the cluster's keys can judge it.
+/// Proof that a node is Byzantine: two attestations by it that contradict each other, or a signed log that no honest
+/// leader would sign. It can be verified with the nodes' public keys alone.
 struct Evidence {
     static constexpr std::uint32_t kMaxLinks = 1u << 16;
     static constexpr std::size_t kMaxEntryBytes = 256u << 10;
 
     SignedStatement first, second;
-    /// Two segments of different length: the head the longer one implies at the shorter one's
-    /// index, and the links from there to its end.
+    /// For two segments of different length: the chain head that the longer one implies at the shorter one's index.
+    /// `links` lead from there to the longer one's head.
     Digest implied{};
     std::vector<ChainLink> links;
-    /// If the lie is in the content of the log, `second` is a segment, `links` lead to it from
-    /// `implied`, and these are entries of those links, beginning with the first link's. One entry
-    /// contradicts the kCommitted statement `first`. Two entries have timestamps that do not rise.
+    /// Set if the fault is in the content of the log. Then `second` is a segment, `links` lead to it from `implied`,
+    /// and these are the data of entries among those links, starting with the first link. A single entry contradicts
+    /// the kCommitted attestation `first`; two entries have timestamps that do not increase.
     std::vector<std::string> entries{};
 
     RaftNode accused() const { return first.statement.signer; }
 };
 
-/// Returns Statement::about for the kCommitted statement of a commit.
+/// Returns Statement::about for the kCommitted attestation of a commit.
 Digest name_of_commit(const Origin& origin);
 
-/// What the statements contradict each other in; nothing when they do not.
+/// Returns a description of the misbehaviour, or `nullopt` if the evidence shows none. Does not check signatures.
 std::optional<std::string> contradiction(const Digest& context, const Evidence& evidence);
-/// The same, and both are genuine.
+/// Returns whether the evidence shows a contradiction and both signatures are valid.
 bool convicts(const Digest& context, const Signatures& signatures, const Evidence& evidence);
 
 std::string encode_evidence(const Evidence& evidence);
-/// Survives any input.
+/// Decodes evidence. Safe for untrusted input; does not verify it.
 Result<Evidence> decode_evidence(std::string_view bytes);
 
 }  // namespace aerolith

@@ -8,45 +8,46 @@
 
 namespace aerolith {
 
-/// An entry as the chain has it.
+/// The representation of one log entry in the hash chain.
 struct ChainLink {
     RaftTerm term = 0;
     RaftEntryKind kind = RaftEntryKind::kCommand;
     Digest content{};  ///< hash of the entry's data
-    Digest head{};     ///< of the chain up to and with the entry
+    Digest head{};  ///< chain hash up to and including the entry
 };
 
 /// head(i) = H(head(i-1), i, term, kind, H(data)).
 Digest extend_chain(const Digest& head, RaftIndex index, RaftTerm term, RaftEntryKind kind,
                     const Digest& content);
 
-/// The hashes of a group's log: one head says what every entry up to its index is, and so also who
-/// was a member when. Reaches back as far as the log in memory. Not thread-safe.
+/// The hash chain over a group's log. The head at an index commits to every entry up to it, including all configuration
+/// changes. Covers the same range as the in-memory log. Not thread-safe.
 class HashChain {
   public:
-    /// Where the chain of a group begins: before its first entry, or that of its founder's log.
+    /// Returns the initial head of a group's chain. `index` precedes the first entry; it is not 0 if the founder had a
+    /// log before.
     static Digest genesis(const Digest& context, RaftIndex index);
 
-    /// Begins anew behind the index.
+    /// Clears the chain and restarts it after `index`, with the given term and head.
     void reset(RaftIndex index, RaftTerm term, const Digest& head);
     /// Replaces everything from `first` on. REQUIRES: base_index() < first <= last_index() + 1.
     void append(RaftIndex first, std::span<const RaftEntry> entries);
-    /// What lies below is not asked for any more.
+    /// Discards the links before index `first`.
     void forget_below(RaftIndex first);
-    /// The links that entries behind `prev` would be, given its head.
+    /// Returns the links that `entries` would have after index `prev` with head `head`, without appending them.
     std::vector<ChainLink> links(RaftIndex prev, Digest head, std::span<const RaftEntry> entries);
 
     RaftIndex base_index() const { return base_index_; }
     RaftIndex last_index() const { return base_index_ + links_.size(); }
-    /// From base_index() to last_index(); else nullptr.
+    /// Returns the head at an index from base_index() to last_index(); otherwise nullptr.
     const Digest* head_at(RaftIndex index) const;
-    /// The same; else 0.
+    /// Returns the term at an index from base_index() to last_index(); otherwise 0.
     RaftTerm term_at(RaftIndex index) const;
-    /// Behind base_index(); else nullptr.
+    /// Returns the link at an index after base_index() and up to last_index(); otherwise nullptr.
     const ChainLink* at(RaftIndex index) const;
 
   private:
-    /// Entries are hashed when they are judged and appended thereafter.
+    /// A hash computed by links(), cached for the append() that usually follows.
     struct Judged {
         RaftBytes data;
         Digest content;

@@ -21,7 +21,7 @@ Digest inner_node(const Digest& left, const Digest& right) {
 
 }  // namespace
 
-// The last node of a level of odd length goes up as it is.
+// The last node of a level of odd length is promoted unchanged.
 MerkleTree::MerkleTree(std::span<const Digest> leaves) {
     DEBUG_ASSERT(!leaves.empty());
     std::vector<Digest> level;

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// Where a leaf is in a tree, and the hashes beside its way up to the root.
+/// A Merkle inclusion proof: the position of a leaf, and the sibling hashes on its path to the root.
 struct MerklePath {
     std::uint32_t leaf = 0;
     std::uint32_t leaves = 1;
@@ -15,8 +15,8 @@ struct MerklePath {
     bool operator==(const MerklePath&) const = default;
 };
 
-/// A tree of hashes over leaves, so that one signature of its root signs them all (RFC 6962,
-/// section 2.1: leaves and inner nodes are hashed differently).
+/// A Merkle tree, which lets one signature of the root cover all leaves. Leaves and inner nodes are hashed with
+/// different prefixes, as in RFC 6962, section 2.1.
 class MerkleTree {
   public:
     /// REQUIRES: at least one leaf.
@@ -29,7 +29,7 @@ class MerkleTree {
     std::vector<std::vector<Digest>> levels_;
 };
 
-/// What the root must be if the leaf is where the path says. Nothing when the path cannot be one.
+/// Computes into `root` the root hash implied by `leaf` and `path`. Returns false if the path is malformed.
 bool leads_to(const MerklePath& path, const Digest& leaf, Digest& root);
 
 }  // namespace aerolith

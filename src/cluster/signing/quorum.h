@@ -9,22 +9,22 @@
 
 namespace aerolith {
 
-/// The newest statement of each member about how far it has a log, all of one kind. A quorum of
-/// those of a term about one log is a certificate of everything that they all cover.
+/// Collects each member's newest attestation of one kind. A quorum of them from one term and about the same log
+/// certifies every index that they all cover.
 class QuorumOfStatements {
   public:
-    /// Whether the statement is about the log that we have; called for indexes that we have.
+    /// Returns whether an attestation matches the local log.
     using Agrees = std::function<bool(const Statement&)>;
 
-    /// REQUIRES: genuine.
+    /// Keeps the attestation if it is its signer's newest. REQUIRES: its signature has been verified.
     void add(const SignedStatement& statement);
-    /// The newest of the member in the term.
+    /// Returns the member's newest attestation if it is from `term`; otherwise nullptr.
     const SignedStatement* of(RaftNode member, RaftTerm term) const;
-    /// The highest index that a quorum of the voters covers, `own` being what this node itself
-    /// does; 0: none.
+    /// Returns the highest index that a quorum of the voters has attested in `term`, or 0. `own` is the index to count
+    /// for `self`.
     RaftIndex covered(ReplicationMode mode, const RaftConfiguration& members, RaftTerm term,
                       RaftNode self, RaftIndex own, const Agrees& agrees) const;
-    /// Those of others than `except` that cover the index.
+    /// Returns the attestations of `term` that reach `index` and satisfy `agrees`, except that of node `except`.
     std::vector<const SignedStatement*> covering(RaftTerm term, RaftIndex index, RaftNode except,
                                                  const Agrees& agrees) const;
 

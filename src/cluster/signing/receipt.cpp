@@ -15,7 +15,7 @@ Error invalid(fmt::format_string<Arguments...> text, Arguments&&... arguments) {
                  fmt::format(text, std::forward<Arguments>(arguments)...));
 }
 
-/// Heads from the entry on; the first is the entry's.
+/// Returns the chain heads, starting with the entry's.
 std::vector<Digest> heads_of(const Receipt& receipt) {
     RaftIndex index = receipt.index;
     std::vector<Digest> heads{extend_chain(receipt.previous_head, index, receipt.entry.term,
@@ -30,18 +30,18 @@ Status check_acknowledgement(const Receipt& receipt, const std::vector<Digest>& 
     const StatementKind kind = receipt.replication.mode == ReplicationMode::kByzantine
                                    ? StatementKind::kCertAck
                                    : StatementKind::kAck;
-    if (said.kind != kind) return invalid("a statement is no acknowledgement");
-    if (said.term != term) return invalid("the acknowledgements are of different terms");
+    if (said.kind != kind) return invalid("the receipt contains a signature that is not an acknowledgement");
+    if (said.term != term) return invalid("the acknowledgements in the receipt are from different terms");
     if (said.index < receipt.index || said.index - receipt.index >= heads.size() ||
         heads[said.index - receipt.index] != said.head)
-        return invalid("node {} acknowledged another log", said.signer);
+        return invalid("node {} acknowledged a log that does not match the receipt", said.signer);
     if (said.configuration != digest_of(encode_configuration(receipt.members)))
-        return invalid("node {} acknowledged with other members", said.signer);
-    if (!is_voter(receipt.members, said.signer)) return invalid("node {} has no vote", said.signer);
+        return invalid("node {} acknowledged a member list that does not match the receipt", said.signer);
+    if (!is_voter(receipt.members, said.signer)) return invalid("the receipt is signed by node {}, which is not a voter", said.signer);
     return {};
 }
 
-/// Certified together with an entry of the acknowledgements' term, as commits are.
+/// As for Raft commits, an entry is certified only together with one from the acknowledgements' term.
 bool has_entry_of_term(const Receipt& receipt, RaftIndex last, RaftTerm term) {
     if (last < receipt.index) return false;
     return last == receipt.index ? receipt.entry.term == term
@@ -53,15 +53,15 @@ bool has_entry_of_term(const Receipt& receipt, RaftIndex last, RaftTerm term) {
 Result<std::vector<RaftNode>> verify_receipt(const Receipt& receipt,
                                              const std::string& authority_pem) {
     if (TRY(cluster_of_authority(authority_pem)) != receipt.cluster)
-        return invalid("the authority is not that of cluster \"{}\"", receipt.cluster);
+        return invalid("the CA certificate does not belong to cluster \"{}\"", receipt.cluster);
     if (!receipt.data.empty() && digest_of(receipt.data) != receipt.entry.content)
-        return invalid("the data are not what the hash is of");
-    if (receipt.acknowledgements.empty()) return invalid("nobody has acknowledged the entry");
+        return invalid("the entry data in the receipt does not match its hash");
+    if (receipt.acknowledgements.empty()) return invalid("the receipt contains no acknowledgements");
     std::map<RaftNode, PublicKey> keys;
     for (const auto& [node, pem] : receipt.certificates) {
         const NodeCertificate certificate = TRY(read_node_certificate(pem, authority_pem));
         if (certificate.node != node || certificate.cluster != receipt.cluster)
-            return invalid("the certificate of node {} is another's", node);
+            return invalid("the certificate given for node {} belongs to another node or cluster", node);
         keys[node] = certificate.key;
     }
     const NodeSignatures signatures(SigningKey::from_seed({}), std::move(keys));
@@ -73,12 +73,12 @@ Result<std::vector<RaftNode>> verify_receipt(const Receipt& receipt,
     for (const SignedStatement& ack : receipt.acknowledgements) {
         TRY(check_acknowledgement(receipt, heads, ack.statement, term));
         if (!is_genuine(context, signatures, ack))
-            return invalid("the signature of node {} is not genuine", ack.statement.signer);
+            return invalid("the signature of node {} is invalid", ack.statement.signer);
         covered[ack.statement.signer] = ack.statement.index;
     }
     const std::size_t quorum = quorum_of(receipt.replication.mode, count_voters(receipt.members));
     if (covered.size() < quorum)
-        return invalid("{} of {} members have acknowledged the entry, not {}", covered.size(),
+        return invalid("only {} of {} voters have acknowledged the entry, but a quorum is {}", covered.size(),
                        count_voters(receipt.members), quorum);
     RaftIndex certified = UINT64_MAX;
     std::vector<RaftNode> signers;
@@ -93,9 +93,9 @@ Result<std::vector<RaftNode>> verify_receipt(const Receipt& receipt,
 }
 
 Result<RowWrite> row_of_receipt(const Receipt& receipt) {
-    if (!receipt.row) return invalid("the receipt is of no row");
+    if (!receipt.row) return invalid("the receipt does not contain a row proof");
     if (receipt.data.empty() || receipt.entry.kind != RaftEntryKind::kCommand)
-        return invalid("the receipt does not show the entry");
+        return invalid("the receipt does not contain the data of a transaction");
     return proven_write(receipt.data, *receipt.row);
 }
 

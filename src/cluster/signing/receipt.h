@@ -6,36 +6,35 @@
 
 namespace aerolith {
 
-/// What convinces somebody who trusts a cluster's authority, and has nothing but its certificate,
-/// that an entry is in the log of a group: the entry's hash, the links of the chain from it to
-/// what a quorum of the members has signed, and their certificates.
+/// An offline proof that an entry is in a group's log, verifiable with only the certificate of the cluster's authority.
+/// It has the entry's hash, the hash chain from there to heads signed by a quorum, and the signers' X.509 certificates.
 struct Receipt {
-    /// Longer entries are shown by their hash alone.
+    /// Longer entries are represented only by their hash.
     static constexpr std::size_t kMaxData = 1u << 20;
 
     std::string cluster;
     std::uint64_t group = 0;
-    Replication replication;  ///< as it was signed
+    Replication replication;  ///< the mode at the time of signing
     RaftIndex index = 0;
-    ChainLink entry;   ///< its head is not said: it follows
-    std::string data;  ///< empty: not shown
+    ChainLink entry;  ///< its head is omitted and recomputed
+    std::string data;  ///< the entry's data; empty if omitted
     Digest previous_head{};
-    std::vector<ChainLink> links;  ///< behind the entry
+    std::vector<ChainLink> links;  ///< the links after the entry
     RaftConfiguration members;
     std::vector<SignedStatement> acknowledgements;
     std::map<RaftNode, std::string> certificates;  ///< PEM
-    std::optional<RowProof> row;                   ///< of a row that the entry's transaction wrote
+    std::optional<RowProof> row;  ///< set if the receipt is for one row
 };
 
 std::string receipt_to_json(const Receipt& receipt);
-/// Survives any input.
+/// Parses a receipt without verifying it. Safe for untrusted input.
 Result<Receipt> receipt_from_json(std::string_view json);
 
-/// The members that vouch for the entry, and for the row in it; an error says what does not hold.
-/// Needs no cluster.
+/// Verifies a receipt, including its row proof, without contacting the cluster. Returns the nodes that signed it. The
+/// error names the check that failed.
 Result<std::vector<RaftNode>> verify_receipt(const Receipt& receipt,
                                              const std::string& authority_pem);
-/// What became of the receipt's row. REQUIRES: the receipt has been verified.
+/// Returns the write that the receipt's row proof shows. REQUIRES: the receipt has been verified.
 Result<RowWrite> row_of_receipt(const Receipt& receipt);
 
 }  // namespace aerolith

@@ -1,4 +1,4 @@
-// A receipt as JSON: numbers, hexadecimal texts, and certificates in PEM form.
+// The JSON form of a receipt. Binary values are hexadecimal strings, and X.509 certificates are PEM.
 #include <simdjson.h>
 
 #include "cluster/raft/raft_configuration.h"
@@ -11,7 +11,7 @@ namespace {
 constexpr std::string_view kFormat = "aerolith receipt 1";
 
 Error malformed_receipt() {
-    return Error(SqlState::kInvalidParameterValue, "this is not a receipt");
+    return Error(SqlState::kInvalidParameterValue, "the input is not a valid receipt");
 }
 
 int digit_of(char letter) {

@@ -94,7 +94,7 @@ TEST_SUITE("receipt") {
     TEST_CASE("it says how often the mode was changed, and holds for no other time") {
         Signed made;
         made.receipt.replication = {ReplicationMode::kCrash, 2};
-        CHECK(made.failure() == "the signature of node 1 is not genuine");
+        CHECK(made.failure() == "the signature of node 1 is invalid");
         made.receipt.acknowledgements.clear();
         made.acknowledge(1, 9);
         made.acknowledge(2, 10);
@@ -117,7 +117,7 @@ TEST_SUITE("receipt") {
         CHECK(made.failure() == "the transaction did not write the row");
         made.receipt.row->key = "one";
         made.receipt.data.clear();
-        CHECK(made.failure() == "the receipt does not show the entry");
+        CHECK(made.failure() == "the receipt does not contain the data of a transaction");
         Signed other;
         other.receipt.row = RowProof{"t", "one", 0, {}};
         CHECK(!other.failure().empty());
@@ -131,7 +131,7 @@ TEST_SUITE("receipt") {
         const Receipt read = receipt_from_json(receipt_to_json(made.receipt)).value();
         CHECK(row_of_receipt(read).value().row == "row of a part");
         made.receipt.row->writes = writes_of("there", "another row");
-        CHECK(made.failure() == "the entry does not name the parts with the row");
+        CHECK(made.failure() == "the transaction parts in the row proof do not match the log entry");
         made.receipt.row->group = 0;
         CHECK(made.failure() == "the transaction did not write the row");
         made.receipt.row->key = "here";
@@ -151,7 +151,7 @@ TEST_SUITE("receipt") {
         made.receipt.row->key = "forged";
         CHECK(made.failure() == "the transaction did not write the row");
         made.receipt.row->writes = second;
-        CHECK(made.failure() == "the entry does not name the parts with the row");
+        CHECK(made.failure() == "the transaction parts in the row proof do not match the log entry");
         made.receipt.row->writes = first;
         CHECK(made.failure() == "the transaction did not write the row");
     }
@@ -196,15 +196,15 @@ TEST_SUITE("receipt") {
     TEST_CASE("what is missing or false is said") {
         Signed made;
         made.receipt.data = "x";
-        CHECK(made.failure() == "the data are not what the hash is of");
+        CHECK(made.failure() == "the entry data in the receipt does not match its hash");
         made.receipt.entry.content = digest_of("x");
-        CHECK(made.failure() == "node 1 acknowledged another log");
+        CHECK(made.failure() == "node 1 acknowledged a log that does not match the receipt");
         Signed few;
         few.receipt.acknowledgements.pop_back();
-        CHECK(few.failure() == "1 of 3 members have acknowledged the entry, not 2");
+        CHECK(few.failure() == "only 1 of 3 voters have acknowledged the entry, but a quorum is 2");
         Signed twice;
         twice.receipt.acknowledgements.back() = twice.receipt.acknowledgements.front();
-        CHECK(twice.failure() == "1 of 3 members have acknowledged the entry, not 2");
+        CHECK(twice.failure() == "only 1 of 3 voters have acknowledged the entry, but a quorum is 2");
         Signed later;
         later.receipt.acknowledgements.clear();
         later.acknowledge(1, 9, 3);
@@ -212,17 +212,17 @@ TEST_SUITE("receipt") {
         CHECK(later.failure() == "the entry was not certified in the term of the acknowledgements");
         Signed elsewhere;
         elsewhere.receipt.group = 2;
-        CHECK(elsewhere.failure() == "the signature of node 1 is not genuine");
+        CHECK(elsewhere.failure() == "the signature of node 1 is invalid");
         Signed foreign;
         const CertificatePair other = make_cluster_authority("test", 10).value();
         CHECK(verify_receipt(foreign.receipt, other.certificate_pem).error().message() ==
-              "a node's certificate is not of this authority");
+              "node certificate was not issued by this cluster's CA");
         Signed swapped;
         swapped.receipt.certificates[1] = swapped.nodes.at(3).certificate_pem;
-        CHECK(swapped.failure() == "the certificate of node 1 is another's");
+        CHECK(swapped.failure() == "the certificate given for node 1 belongs to another node or cluster");
         Signed smaller;
         smaller.receipt.members.pop_back();
-        CHECK(smaller.failure() == "node 1 acknowledged with other members");
+        CHECK(smaller.failure() == "node 1 acknowledged a member list that does not match the receipt");
     }
 }
 

@@ -11,7 +11,7 @@ Error not_proven(std::string message) {
     return Error(SqlState::kInvalidParameterValue, std::move(message));
 }
 
-/// The entry of the transaction without what is wrapped around it.
+/// Returns the WriteTransaction entry without its wrappers.
 Result<std::string_view> unwrapped(std::string_view entry) {
     for (;;) {
         ByteReader reader(entry);
@@ -29,7 +29,7 @@ Result<std::string_view> unwrapped(std::string_view entry) {
             case CommandKind::kWriteTransaction:
                 return entry;
             default:
-                return not_proven("the entry is not a transaction's");
+                return not_proven("the log entry does not contain a transaction");
         }
     }
 }
@@ -40,16 +40,16 @@ Result<WriteTransaction> transaction_in(std::string_view entry) {
     return WriteTransaction::decode(reader);
 }
 
-/// The group's parts that the entry names, from the first on.
+/// Checks that the proof's writes are a prefix of the group's parts that the entry references.
 Status check_parts(const std::vector<PartName>& parts, const RowProof& proof) {
     std::string_view rest = proof.writes;
     for (const PartName& part : parts) {
         if (part.group != proof.group || rest.empty()) continue;
         if (part.bytes > rest.size() || digest_of(rest.substr(0, part.bytes)) != part.digest)
-            return not_proven("the entry does not name the parts with the row");
+            return not_proven("the transaction parts in the row proof do not match the log entry");
         rest.remove_prefix(part.bytes);
     }
-    if (!rest.empty()) return not_proven("the entry does not name the parts with the row");
+    if (!rest.empty()) return not_proven("the transaction parts in the row proof do not match the log entry");
     return {};
 }
 

@@ -10,29 +10,30 @@
 
 namespace aerolith {
 
-/// What shows, with the entry of a transaction, that the transaction wrote a row.
+/// Together with a transaction's log entry, proves that the transaction wrote a row.
 struct RowProof {
-    std::string table;  ///< its name; nobody vouches for it: the key begins with the table's number
+    /// The table's name, which is not verified; the key starts with the table's id
+    std::string table;
     std::string key;
-    /// Of the parts in which the row is; 0: it is in the entry.
+    /// The group whose transaction parts contain the row; 0 if the row is in the entry itself.
     std::uint64_t group = 0;
-    /// The group's parts, from the transaction's first on as far as the row goes: one may begin in
+    /// The concatenated parts of that group, from the transaction's first up to the row, because a part may start in
     /// the middle of a write. The entry has their hashes.
     std::string writes;
 };
 
-/// What a transaction made of a row.
+/// A transaction's write to one row.
 struct RowWrite {
     Timestamp commit;
     bool deleted = false;
-    /// As it is stored (row_codec.h); of a row that was deleted the key it moved to, or nothing.
+    /// The stored row (row_codec.h). For a deleted row, the key it moved to, or empty.
     std::string row;
 };
 
-/// What the transaction of the entry wrote under the key; the error when it did not, or the parts
-/// are not its own. Survives any input.
+/// Returns the write to `proof.key` by the entry's transaction. Fails if there is none or the parts do not match the
+/// entry. Safe for untrusted input.
 Result<RowWrite> proven_write(std::string_view entry, const RowProof& proof);
-/// When the entry's transaction was committed; nothing when the entry is something else.
+/// Returns the commit timestamp of the entry's transaction, or `nullopt` if the entry is not a transaction.
 std::optional<Timestamp> commit_of(std::string_view entry);
 
 }  // namespace aerolith

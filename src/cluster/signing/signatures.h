@@ -11,29 +11,28 @@
 
 namespace aerolith {
 
-/// This node's signature, and the judgement over others'. Thread-safe.
+/// Signs with this node's key and verifies the signatures of other nodes. Thread-safe.
 class Signatures {
   public:
     virtual ~Signatures() = default;
     virtual Ed25519Signature sign(std::string_view bytes) const = 0;
-    /// In PEM form, of a node that is known; empty when there is none.
+    /// Returns the node's X.509 certificate as PEM, or an empty string if it is not known.
     virtual std::string certificate_of(RaftNode) const { return {}; }
-    /// False too for a node whose key is not known (yet).
+    /// Returns whether `signature` is the node's signature of `bytes`. Returns false if its key is not known yet.
     virtual bool is_of(RaftNode node, std::string_view bytes,
                        const Ed25519Signature& signature) const = 0;
 };
 
-/// Ed25519, by the keys of the nodes' certificates. What was found genuine lately is known: members
-/// sign several statements in one go.
+/// Implements Signatures with Ed25519 and the keys of the nodes' X.509 certificates. Caches recent successful
+/// verifications, because several attestations share one signature.
 class NodeSignatures final : public Signatures {
   public:
     explicit NodeSignatures(const SigningKey& own, std::map<RaftNode, PublicKey> keys = {})
         : own_(own), keys_(std::move(keys)) {}
 
-    /// A node has shown a certificate of the cluster's authority with this key.
+    /// Records a node's key and certificate. The caller must have verified them against the cluster's authority.
     void learn(RaftNode node, const PublicKey& key, std::string certificate_pem);
     std::optional<PublicKey> key_of(RaftNode node) const;
-    /// Empty when it is not known.
     std::string certificate_of(RaftNode node) const override;
 
     Ed25519Signature sign(std::string_view bytes) const override { return own_.sign(bytes); }

@@ -1,4 +1,4 @@
-// What a member's own log is, and what of it is certified.
+// Tracking the local log and its certified prefix.
 #include "cluster/signing/signing_gate.h"
 #include "common/assert.h"
 
@@ -93,7 +93,7 @@ bool SigningGate::agrees(const Statement& statement) const {
     return head && *head == statement.head;
 }
 
-/// How far this node's own acknowledgement goes in the term.
+/// Returns the index that this replica has acknowledged in the current term.
 RaftIndex SigningGate::own_index() const {
     if (leads_) return durable_;
     return own_ack_ && own_ack_->statement.term == term_ ? own_ack_->statement.index : 0;
@@ -120,13 +120,13 @@ CertificateStatus SigningGate::certificate() const {
     return status;
 }
 
-/// As in Raft, entries of earlier terms are certified only together with one of the own term.
+/// As in Raft, entries of earlier terms are certified only together with one of the current term.
 void SigningGate::certify() {
     if (has_two_phases()) return certify_in_two_phases();
     RaftIndex covered =
         acks_.covered(options_.replication.mode, members(), term_, self_, own_index(),
                       [this](const Statement& ack) { return agrees(ack); });
-    // Of what is judged before it is appended, other members decide from a configuration on.
+    // Stop before a configuration entry that is not appended yet, because it changes the quorum.
     const auto changes =
         std::ranges::find(judged_, RaftEntryKind::kConfiguration, &ChainLink::kind);
     if (changes != judged_.end())

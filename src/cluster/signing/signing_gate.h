@@ -11,146 +11,149 @@ namespace aerolith {
 
 struct SigningOptions {
     Replication replication{ReplicationMode::kUnsigned};
-    /// Names the cluster in what is signed.
+    /// The cluster name, which is included in every signature.
     std::string cluster;
     /// REQUIRES: not null, unless the mode is kUnsigned.
     std::shared_ptr<const Signatures> signatures;
     SigningGuards guards;
 };
 
-/// From where a log in memory goes on.
+/// The position and chain head that precede the first entry of a log.
 struct ChainAnchor {
     RaftIndex index = 0;
     RaftTerm term = 0;
     Digest head{};
 };
 
-/// How far a member knows its log to be certified, and by whom.
+/// The index up to which a replica knows its log to be certified, and the nodes that signed it.
 struct CertificateStatus {
     RaftIndex index = 0;
     RaftTerm term = 0;
     Digest head{};
     std::vector<RaftNode> signers;
-    /// Of messages and statements that were not backed, or not genuine.
+    /// The number of messages and attestations rejected for a missing or invalid proof.
     std::uint64_t refused = 0;
 };
 
-/// What stands between one member's consensus core and the others: what the core says leaves with
-/// signed statements that back it, and what others say reaches the core only when theirs do.
+/// Adds signatures to Raft. It sits between a replica's RaftCore and the network: outgoing messages get signed
+/// attestations (Statement), and incoming messages reach the core only if their attestations are valid. See
+/// docs/internals/signing.md.
 ///
-/// A leader signs a segment for what it sends, a follower an acknowledgement of what is durable,
-/// a voter its vote. A quorum of acknowledgements of one log is a certificate; nothing is applied
-/// without. Statements of one signer that contradict each other are evidence against it.
+/// A leader signs a *segment* for the entries it sends, a follower an *acknowledgement* of its durable entries, and a
+/// voter its vote. A quorum of acknowledgements of the same log is a *certificate*, and no entry is applied without
+/// one. Contradictory attestations by one signer are *evidence* against it.
 ///
-/// In byzantine mode members confirm the certificates that they have on disk, and nothing is
-/// applied that no quorum has confirmed; who leads is decided by certificates alone.
+/// Byzantine mode adds a second phase: members sign a *confirmation* of each certificate that they have stored, and an
+/// entry is applied only once a quorum has confirmed it. Elections compare certificates instead of logs.
 ///
-/// Values in, values out, like RaftCore. Not thread-safe.
+/// Like RaftCore, it does no I/O. Not thread-safe.
 class SigningGate {
   public:
     SigningGate(SigningOptions options, std::uint64_t group, RaftNode self);
 
-    // --- The log, as the core and the disk have it
-    /// `applied` is taken for certified.
+    // --- Tracking the local log
+    /// Restarts the hash chain with `entries` after `anchor`. The log up to `applied` counts as certified.
     void begin(const ChainAnchor& anchor, const RaftConfiguration& members, RaftIndex members_index,
                std::span<const RaftEntry> entries, const ChainAnchor& applied);
     void set_term(RaftTerm term, bool leads);
     void appended(const RaftAppend& append);
     void durable(RaftIndex index, RaftTerm term);
     void forget_below(RaftIndex first) { chain_.forget_below(first); }
-    /// The certificates that the disk has, in byzantine mode; after begin().
+    /// Loads the output of certificates_to_store() in byzantine mode. Call after begin().
     Status restore(std::string_view certificates);
-    /// What is to be stored of them with term and vote; empty: nothing.
+    /// Returns the encoded certificates to persist with the term and vote; empty if there are none.
     std::string certificates_to_store();
-    /// Up to where it can be shown to a member that knows nothing that the log is confirmed.
+    /// Returns the index up to which this replica can prove to a new member that the log is confirmed.
     RaftIndex provable() const { return confirmation_.index; }
-    /// Whether the highest certificate is neither on disk nor on its way there.
+    /// Returns whether the highest certificate still has to be passed to certificates_to_store().
     bool wants_stored() const { return wants_stored_; }
+    /// Reports that the certificates have become durable.
     void stored() { is_storing_ = false; }
     ChainAnchor anchor() const;
     ChainAnchor genesis(RaftIndex index) const;
-    /// nullptr when the log in memory does not reach it.
+    /// Returns the chain head at `index`, or nullptr if it is outside of the in-memory log.
     const Digest* head_at(RaftIndex index) const { return chain_.head_at(index); }
     const ChainLink* link_at(RaftIndex index) const { return chain_.at(index); }
     RaftIndex last_index() const { return chain_.last_index(); }
 
-    // --- From others
+    // --- Incoming messages
+    /// Verifies and records the attestations of a frame. Call before admit().
     void take(const std::vector<SignedStatement>& statements);
-    /// The member says that it knows of a certificate up to here.
+    /// Records that `member` claims to know a certificate up to `index`.
     void certified_at(RaftNode member, RaftIndex index) { told_[member] = index; }
-    /// An encoded Backing, or nothing.
+    /// Processes the encoded Backing of a frame. `bytes` may be empty.
     void take_backing(RaftNode from, std::string_view bytes);
-    /// False: it is not backed, or not yet, and the core must not see it. A commit is lowered to
-    /// what is certified. REQUIRES: the log is as the core has it.
+    /// Returns whether the core may receive the message; false if its proof is invalid or it is held back. Lowers its
+    /// commit index to the certified index. REQUIRES: all appends of the core have been passed to appended().
     bool admit(RaftMessage& message);
-    /// What was held back and is backed now: the core's.
+    /// Returns the held-back messages that may now be passed to the core.
     std::vector<RaftMessage> released() { return std::exchange(released_, {}); }
-    /// What the core has to receive before the message that was just admitted, to give up entries
-    /// that it takes for the same.
+    /// Returns synthetic messages that the core must receive before the one just admitted. They make it discard entries
+    /// that have the leader's index and term but different content.
     std::vector<RaftMessage> forerunners();
-    /// To a leader whose log this one is not: for it, not for the core.
+    /// Returns rejections to send directly to a leader whose log differs from the local one.
     std::vector<RaftMessage> replies() { return std::exchange(replies_, {}); }
 
-    // --- To others
-    /// No answer claims more than is known to be the leader's log too.
+    // --- Outgoing messages
+    /// Caps an acknowledgement at the index up to which the local log is known to match the leader's.
     void bound(RaftMessage& message) const;
-    /// What has to be signed for the message to leave.
+    /// Queues the attestations that the message needs for sign().
     void prepare(const RaftMessage& message);
-    /// What has to be signed whether a message leaves or not.
+    /// Queues the attestations that are due regardless of any message.
     void prepare_own();
-    /// Signs what has been prepared, once for all.
+    /// Signs all queued attestations with a single signature.
     void sign();
-    /// Whether there is something to sign, to store or to release.
+    /// Returns whether there is something to sign, store or release.
     bool is_busy() const { return wants_stored_ || !released_.empty() || wants_own(); }
-    /// What goes along with the message.
+    /// Appends to `statements` the signed attestations to send with the message.
     void accompany(const RaftMessage& message, std::vector<SignedStatement>& statements) const;
 
-    /// For the message of a frame, or a frame without; empty when it needs none.
+    /// Returns the encoded Backing for a frame with these messages, if any. Empty except in byzantine mode.
     std::string backing(RaftNode to, std::span<const RaftMessage> messages);
-    /// Whether a member has to be told more than messages have taken along.
+    /// Returns whether `member` needs a certificate or confirmation that no message has carried yet.
     bool has_news_for(RaftNode member) const;
-    /// The own confirmation, for its leader.
+    /// Appends this replica's confirmation, for its leader.
     void add_confirmation(std::vector<SignedStatement>& statements);
-    /// A snapshot that nobody could believe yet must wait.
+    /// Returns false for a snapshot whose confirmation cannot be proven yet.
     bool may_leave(const RaftMessage& message) const;
 
-    /// Nothing beyond it may be applied.
+    /// Returns the highest index that may be applied; UINT64_MAX in an unsigned group.
     RaftIndex certified() const;
     /// Returns the end of the highest certificate, which no quorum may have confirmed yet.
     RaftIndex highest_certified() const { return std::max(certified_, confirmed_); }
-    /// Returns a segment of the term, as both statements, with the links from the entry at `first`
-    /// to its end, which is at or after `last`. Returns nullopt if this member has no such segment.
+    /// Returns evidence in which both attestations are a segment of `term` that ends at or after `last`, with the links
+    /// from index `first` to its end. Returns `nullopt` if this replica has no such segment.
     std::optional<Evidence> signed_range(RaftTerm term, RaftIndex first, RaftIndex last) const;
-    /// What leaders and voters have said lately, for other members to hold against what they heard.
+    /// Returns recent attestations to gossip, so that other replicas can detect equivocation.
     std::vector<SignedStatement> heard_lately() const;
-    /// Another member's evidence, which may be none.
+    /// Verifies the evidence and, if it is valid, convicts the accused node.
     void accuse(Evidence evidence);
-    /// REQUIRES: it convicts.
+    /// Convicts the accused node. REQUIRES: the evidence has been verified.
     void convict(Evidence evidence);
-    /// Who has lied: nobody listens to it any more.
+    /// Returns the nodes proven to be Byzantine, whose messages are ignored.
     const std::map<RaftNode, Evidence>& convicted() const { return convicted_; }
     CertificateStatus certificate() const;
-    /// For an entry of the log in memory that is certified; by as few members as suffice. Nothing
-    /// when too few acknowledgements of the term are known here yet.
+    /// Builds a receipt for a certified entry of the in-memory log, with a minimal quorum of signers. Returns `nullopt`
+    /// if too few acknowledgements of the current term are known yet.
     std::optional<Receipt> receipt(RaftIndex index, const RaftEntry& entry);
     const Digest& context() const { return context_; }
     bool signs() const { return options_.replication.mode != ReplicationMode::kUnsigned; }
+    /// Returns whether the group is in byzantine mode.
     bool has_two_phases() const { return options_.replication.mode == ReplicationMode::kByzantine; }
 
   private:
     using Place = std::tuple<RaftTerm, RaftIndex, RaftNode>;
 
     bool admit_entries(RaftMessage& message, AppendEntries& append);
-    /// Entries that the log has already, with other content under the same term or below what is
-    /// certified, are refused.
+    /// Returns false if the links would replace a certified entry, or an entry of the same term with different content.
     bool keeps_certified(RaftIndex first, const std::vector<ChainLink>& links) const;
     bool admit_acknowledgement(const RaftMessage& message, const AppendEntriesResult& result);
 
     // --- Byzantine mode: certificates
     void certify_in_two_phases();
-    /// Up to where a quorum has said so, each index judged by its own members.
+    /// Returns the highest index that a quorum has attested, using the configuration in effect at each index.
     RaftIndex covered_by(const QuorumOfStatements& said, RaftIndex own) const;
-    /// That what the snapshot stands for is confirmed.
+    /// Returns a proof that the log is confirmed up to a snapshot's `index`, or `nullopt`.
     std::optional<Certificate> proof_of(RaftIndex index) const;
     void add_later_signers(Certificate& proof) const;
     std::optional<Certificate> assemble(const QuorumOfStatements& said,
@@ -161,13 +164,13 @@ class SigningGate {
     bool certifies(const Certificate& certificate, StatementKind kind,
                    const RaftConfiguration& members) const;
     const RaftConfiguration& configuration_at(RaftIndex index) const;
-    /// Of the own statement, if it is of the term: how far it goes.
+    /// Returns the index of this replica's attestation if it is from the current term; otherwise 0.
     RaftIndex reach_of(const std::optional<SignedStatement>& own) const;
     RaftIndex acknowledgeable() const;
     bool wants_own() const;
     bool wants_confirmation() const;
     bool may_acknowledge(RaftIndex index) const;
-    /// What the core may be shown of acknowledgements.
+    /// Returns the highest acknowledged index that may be reported to the core.
     RaftIndex shown_limit() const;
     void release_results();
     bool hold_result(RaftMessage& message, AppendEntriesResult& result);
@@ -178,7 +181,7 @@ class SigningGate {
     Statement vote_for(RaftNode candidate) const;
     void accept_new_term();
     NewTerm own_new_term() const;
-    /// Whether the leader's entries may replace what they differ from.
+    /// Returns whether the leader's entries may replace conflicting local entries.
     bool may_replace(const RaftMessage& message, RaftIndex prev, std::span<const RaftEntry> entries,
                      const std::vector<ChainLink>& links);
     bool follows(const RaftMessage& message, const AppendEntries& append);
@@ -194,7 +197,7 @@ class SigningGate {
         return false;
     }
     void take_segment(const SignedStatement& segment);
-    /// The leader's segment says another head than the chain that the same leader has signed.
+    /// Convicts a leader whose segment contradicts a longer chain that it has also signed.
     void compare_with_chain(const SignedStatement& segment);
     void note(const SignedStatement& statement);
     void compare_with_votes(const Statement& said,
@@ -217,55 +220,55 @@ class SigningGate {
     std::uint64_t group_;
     RaftNode self_;
     Digest context_;
-    Digest origin_;  // of the hash chain
+    Digest origin_;  // seeds the hash chain
     HashChain chain_;
-    std::map<RaftIndex, RaftConfiguration> members_;  // by where in the log; never empty
+    std::map<RaftIndex, RaftConfiguration> members_;  // by log index; never empty
     RaftTerm term_ = 0;
-    bool leads_ = false;  // in that term
+    bool leads_ = false;  // in term_
     RaftIndex durable_ = 0;
     RaftIndex certified_ = 0;
     RaftIndex confirmed_ = 0;  // byzantine mode
-    ChainAnchor applied_;      // at the beginning
-    /// Entries that are being judged, behind what the chain has.
+    ChainAnchor applied_;  // as passed to begin()
+    /// Links of received entries that are being verified and are not in chain_ yet.
     RaftIndex judged_from_ = 0;
     std::vector<ChainLink> judged_;
 
     QuorumOfStatements acks_;
-    std::map<Place, SignedStatement> segments_;                       // by who says to lead
+    std::map<Place, SignedStatement> segments_;  // by term, index and claimed leader
     std::map<std::pair<RaftTerm, RaftNode>, SignedStatement> votes_;  // by voter
     std::optional<SignedStatement> own_ack_;
     std::map<RaftNode, RaftIndex> told_;
     std::vector<Statement> prepared_;
     std::map<RaftNode, Evidence> convicted_;
-    /// What each has said lately, to hold against what it says next.
+    /// Recent attestations of each signer, kept to detect equivocation.
     std::map<std::tuple<RaftNode, StatementKind, RaftTerm, RaftIndex>, SignedStatement> said_;
     std::uint64_t refused_ = 0;
 
     // Byzantine mode.
-    Certificate certificate_;  // the highest of what the log has
+    Certificate certificate_;  // the highest that matches the local log
     bool wants_stored_ = false;
     bool is_storing_ = false;
     QuorumOfStatements certacks_;
     std::optional<SignedStatement> own_certack_;
-    std::map<RaftTerm, RaftIndex> starts_;   // the first entries of terms
-    std::map<RaftNode, Certificate> heard_;  // higher ones, of logs that this one is not
-    /// CERTACKs for snapshots that may come, and whose they have to be.
+    std::map<RaftTerm, RaftIndex> starts_;  // first index of each term
+    std::map<RaftNode, Certificate> heard_;  // higher certificates that do not match the local log
+    /// By sender: the confirmations for an expected snapshot, and the encoded configuration for verifying them.
     std::map<RaftNode, std::pair<Certificate, std::string>> snapshots_;
     std::map<RaftNode, CertificateRank> highest_;
-    std::optional<NewTerm> new_term_;  // as somebody who says to lead says
-    ChainAnchor accepted_;             // its base, in the term
-    Certificate base_;                 // the own, as leader
+    std::optional<NewTerm> new_term_;  // received from a claimed leader; unverified
+    ChainAnchor accepted_;  // base of the verified NewTerm
+    Certificate base_;  // base of this replica's own NewTerm
     RaftNode leader_ = 0;
     std::vector<RaftMessage> released_;
     std::map<RaftNode, RaftMessage> held_votes_;
     std::map<RaftNode, RaftMessage> held_results_;
-    std::map<RaftNode, RaftIndex> shown_;       // of them, to the core
-    std::map<RaftNode, CertificateRank> sent_;  // to members, as leader
+    std::map<RaftNode, RaftIndex> shown_;  // index last released to the core
+    std::map<RaftNode, CertificateRank> sent_;  // highest certificate sent to each member
     RaftIndex certack_sent_ = 0;
-    Certificate confirmation_;              // CERTACKs for the last that was confirmed
-    std::map<RaftIndex, Digest> previous_;  // of the frame that is being received
-    RaftIndex matched_ = 0;                 // up to here the log is the leader's,
-    RaftTerm matched_in_ = 0;               // in this term
+    Certificate confirmation_;  // quorum of confirmations for the last confirmed index
+    std::map<RaftIndex, Digest> previous_;  // Backing::previous of the current frame
+    RaftIndex matched_ = 0;  // the log matches the leader's up to here
+    RaftTerm matched_in_ = 0;  // the term of that leader
     std::vector<RaftMessage> forerunners_;
     std::vector<RaftMessage> replies_;
     bool is_replacing_ = false;

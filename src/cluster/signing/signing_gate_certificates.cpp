@@ -1,9 +1,9 @@
-// Byzantine mode: certificates are kept, confirmed and shown to others.
+// Byzantine mode: storing, confirming and distributing certificates.
 #include "cluster/signing/signing_gate.h"
 
 namespace aerolith {
 
-/// Those of before the mode was changed would outrank what has been written since.
+/// Ignores certificates from before a mode change, which would outrank the entries written since.
 Status SigningGate::restore(std::string_view bytes) {
     if (!has_two_phases() || bytes.empty()) return {};
     ByteReader reader(bytes);
@@ -66,7 +66,7 @@ void SigningGate::certify_in_two_phases() {
     release_results();
 }
 
-/// By those whose logs go least beyond the index, for few links.
+/// Chooses the signers whose logs extend least beyond the index, to minimize the links.
 std::optional<Certificate> SigningGate::assemble(const QuorumOfStatements& said,
                                                  const std::optional<SignedStatement>& own,
                                                  RaftIndex index) const {
@@ -102,7 +102,7 @@ std::optional<Certificate> SigningGate::proof_of(RaftIndex index) const {
     return proof;
 }
 
-/// Who has confirmed it since the quorum: a member that was away may know only these as voters.
+/// Adds signers beyond the original quorum, because a returning member may know only those as voters.
 void SigningGate::add_later_signers(Certificate& proof) const {
     if (proof.term != term_) return;
     auto add = [&](const SignedStatement& each) {
@@ -125,7 +125,7 @@ void SigningGate::adopt(Certificate certificate) {
                   [this](const auto& each) { return each.second.rank() <= certificate_.rank(); });
 }
 
-/// Certificates of others, as far as this log is the one that they are about.
+/// Adopts received certificates that match the local log.
 void SigningGate::adopt_heard() {
     for (auto each = heard_.begin(); each != heard_.end();) {
         const Certificate& heard = each->second;
@@ -154,13 +154,13 @@ bool SigningGate::certifies(const Certificate& certificate, StatementKind kind,
         certificate, kind, members);
 }
 
-/// Up to where this member has to acknowledge its log; 0: nowhere. In a term that is its entries
-/// only: what came before is covered by them.
+/// Returns the index that this replica should acknowledge now, or 0. Only entries of the current term are acknowledged;
+/// they cover the earlier ones.
 RaftIndex SigningGate::acknowledgeable() const {
     return reach_of(own_ack_) < durable_ && may_acknowledge(durable_) ? durable_ : 0;
 }
 
-/// The own vote is shown in the new term's first messages, a confirmation is of the own term.
+/// A leader needs its own signed vote for the first messages of its term.
 bool SigningGate::wants_own() const {
     if (!has_two_phases()) return false;
     return acknowledgeable() != 0 || wants_confirmation() ||
@@ -184,16 +184,16 @@ void SigningGate::prepare_own() {
     if (leads_ && !votes_.contains({term_, self_})) prepared_.push_back(vote_for(self_));
 }
 
-/// What lies before the term's first entry decides nothing, whoever has it; what is confirmed has
-/// been decided.
+/// Acknowledgements of entries before the current term cannot commit anything, and confirmed entries are already
+/// decided, so both are safe to report.
 RaftIndex SigningGate::shown_limit() const {
     const auto start = starts_.find(term_);
     const RaftIndex before = start == starts_.end() ? chain_.last_index() : start->second - 1;
     return std::max(before, std::min(certified(), chain_.last_index()));
 }
 
-/// The core commits by majorities, so it hears of an acknowledgement when it is confirmed. Whoever
-/// does not acknowledge is not heard of, so a leader that nobody believes gives up.
+/// The core commits on a simple majority, so an acknowledgement is reported to it only once confirmed. Responses
+/// without a signed acknowledgement are dropped, so that a leader whom no follower accepts steps down.
 bool SigningGate::hold_result(RaftMessage& message, AppendEntriesResult& result) {
     if (result.rejected != 0) return true;
     const RaftIndex limit = shown_limit();
@@ -250,7 +250,7 @@ std::string SigningGate::backing(RaftNode to, std::span<const RaftMessage> messa
     if (!has_two_phases()) return {};
     Backing backing;
     backing.highest = certificate_.rank();
-    bool is_quiet = true;  // nothing under way that would repeat itself
+    bool is_quiet = true;  // only heartbeats, so resending is cheap
     for (const RaftMessage& message : messages) {
         if (const auto* install = std::get_if<InstallSnapshot>(&message.body)) {
             backing.snapshot = proof_of(install->snapshot.index);

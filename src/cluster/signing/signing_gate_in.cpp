@@ -1,15 +1,15 @@
-// What others say: is it backed?
+// Verification of incoming messages and attestations.
 #include "cluster/signing/signing_gate.h"
 
 namespace aerolith {
 
 namespace {
-constexpr std::size_t kRemembered = 4096;  // statements
+constexpr std::size_t kRemembered = 4096;  // attestations
 constexpr std::size_t kSegments = 1024;
 constexpr std::size_t kVotes = 256;
-/// No group gets through so many terms while a member looks away.
+/// No honest group advances by this many terms while a member is away.
 constexpr RaftTerm kTermsAhead = 1u << 20;
-/// What a signer says one thing about: a term's vote, a log up to an index.
+/// Returns the key under which an honest signer makes only one attestation: a term's vote, or the log up to an index.
 std::tuple<RaftNode, StatementKind, RaftTerm, RaftIndex> matter_of(const Statement& said) {
     const bool is_vote = said.kind == StatementKind::kVote;
     return {said.signer, said.kind, said.term, is_vote ? 0 : said.index};
@@ -65,7 +65,7 @@ void SigningGate::convict(Evidence evidence) {
     convicted_.try_emplace(accused, std::move(evidence));
 }
 
-/// Keeps it, and holds it against what the same signer has said before.
+/// Records the attestation and compares it with earlier ones of the same signer.
 void SigningGate::note(const SignedStatement& statement) {
     const Statement& said = statement.statement;
     const auto [place, is_new] = said_.try_emplace(matter_of(said), statement);
@@ -91,7 +91,7 @@ void SigningGate::note(const SignedStatement& statement) {
     }
 }
 
-/// Confirmations and votes of one signer.
+/// Compares a signer's confirmations with its votes.
 void SigningGate::compare_with_votes(
     const Statement& said, const std::function<void(const SignedStatement&)>& hold_against) const {
     if (said.kind != StatementKind::kVote && said.kind != StatementKind::kCertAck) return;
@@ -108,7 +108,7 @@ void SigningGate::take_segment(const SignedStatement& segment) {
     const Statement& said = segment.statement;
     const auto place = segments_.try_emplace({said.term, said.index, said.signer}, segment).first;
     compare_with_chain(segment);
-    // A member that is far behind needs the oldest, made anew, at once.
+    // Never evict the new segment: a lagging member needs it now, even if it is the oldest.
     while (segments_.size() > kSegments)
         segments_.erase(place == segments_.begin() ? std::next(place) : segments_.begin());
 }
@@ -146,11 +146,11 @@ std::optional<Evidence> SigningGate::signed_range(RaftTerm term, RaftIndex first
 }
 
 bool SigningGate::admit(RaftMessage& message) {
-    if (!signs() || message.term < term_) return true;  // the core refuses terms past
+    if (!signs() || message.term < term_) return true;  // the core rejects old terms
     if (message.term > term_ + kTermsAhead) return refuse();
     const bool of_leader = std::holds_alternative<AppendEntries>(message.body) ||
                            std::holds_alternative<InstallSnapshot>(message.body);
-    if (of_leader && leads_ && message.term == term_) return refuse();  // somebody voted twice
+    if (of_leader && leads_ && message.term == term_) return refuse();  // two leaders in one term
     if (auto* append = std::get_if<AppendEntries>(&message.body))
         return admit_entries(message, *append);
     if (auto* result = std::get_if<AppendEntriesResult>(&message.body)) {
@@ -174,19 +174,19 @@ bool SigningGate::admit_entries(RaftMessage& message, AppendEntries& append) {
         matched_in_ = message.term;
         leader_ = message.from;
     }
-    // Statements of the term are judged by it before the core gets there.
+    // Verify attestations in the message's term, which the core has not reached yet.
     const RaftTerm before = std::exchange(term_, message.term);
     const bool led = std::exchange(leads_, false);
     RaftIndex prev = append.prev_index;
     std::span<const RaftEntry> entries(append.entries);
-    if (prev < chain_.base_index()) {  // what lies below is certified
+    if (prev < chain_.base_index()) {  // earlier entries are certified
         const auto skipped = std::min<RaftIndex>(chain_.base_index() - prev, entries.size());
         entries = entries.subspan(skipped);
         prev += skipped;
     }
     const bool fits = prev == append.prev_index ? chain_.term_at(prev) == append.prev_term
                                                 : prev == chain_.base_index();
-    // A log that differs where this one is certified.
+    // The leader's log conflicts with a certified local entry.
     const bool differs = guards(SigningGuards::kCertified) && !fits && chain_.head_at(prev) &&
                          prev <= (has_two_phases() ? confirmed_ : certified_);
     bool backed = !differs;
@@ -230,7 +230,7 @@ bool SigningGate::keeps_certified(RaftIndex first, const std::vector<ChainLink>&
 bool SigningGate::admit_acknowledgement(const RaftMessage& message,
                                         const AppendEntriesResult& result) {
     if (result.rejected != 0 || message.term > term_) return true;
-    if (result.last_index < chain_.base_index()) return true;  // says nothing about a commit
+    if (result.last_index < chain_.base_index()) return true;  // cannot advance the commit index
     const SignedStatement* ack = acks_.of(message.from, message.term);
     return (ack && ack->statement.index >= result.last_index && agrees(ack->statement)) || refuse();
 }

@@ -1,4 +1,4 @@
-// What this member says: what backs it?
+// Signing of outgoing messages.
 #include <set>
 
 #include "cluster/signing/signing_gate.h"
@@ -33,12 +33,12 @@ const SignedStatement* SigningGate::segment(RaftTerm term, RaftIndex index, Raft
     return found == segments_.end() ? nullptr : &found->second;
 }
 
-/// Whether the own acknowledgement covers the index.
+/// Returns whether this replica's acknowledgement covers the index.
 bool SigningGate::has_said(RaftIndex index) const {
     return own_ack_ && own_ack_->statement.term == term_ && own_ack_->statement.index >= index;
 }
 
-/// A message of a term past is backed by nothing: the log it was about may be gone.
+/// A message of an earlier term gets no attestation, because the log that it refers to may have been replaced.
 void SigningGate::prepare(const RaftMessage& message) {
     if (!signs() || message.term != term_) return;
     auto want = [this](const Statement& statement) {
@@ -52,7 +52,7 @@ void SigningGate::prepare(const RaftMessage& message) {
     if (const auto* append = std::get_if<AppendEntries>(&message.body)) {
         if (!append->entries.empty()) want_segment(append->prev_index + append->entries.size());
         const RaftIndex commit = std::min(append->commit, certified_);
-        // What covers entries of earlier terms only makes no certificate, however far it reaches.
+        // An acknowledgement that ends at an entry of an earlier term cannot form a certificate.
         const bool backed = has_said(commit) && known_term(own_ack_->statement.index) == term_;
         if (!has_two_phases() && told_[message.to] < commit && !backed && durable_ >= commit)
             want(acknowledgement(durable_, self_));
@@ -125,7 +125,7 @@ void SigningGate::accompany(const RaftMessage& message,
     }
 }
 
-/// Of each leader of late the newest, for who was lied to may hear of it in a later term only.
+/// Includes the newest segment of each recent leader, because equivocation may come to light only in a later term.
 std::vector<SignedStatement> SigningGate::heard_lately() const {
     std::vector<SignedStatement> heard;
     std::set<std::pair<RaftTerm, RaftNode>> leaders;
@@ -143,7 +143,7 @@ std::vector<SignedStatement> SigningGate::heard_lately() const {
     return heard;
 }
 
-/// As many statements as make a quorum together with the receiver's own.
+/// Adds just enough attestations to form a quorum together with the receiver's own.
 void SigningGate::add_certificate(RaftIndex index, RaftNode to,
                                   const std::function<void(const SignedStatement&)>& add) const {
     const QuorumOfStatements& all = has_two_phases() ? certacks_ : acks_;

@@ -1,4 +1,4 @@
-// What convinces others that an entry is in the log.
+// Building receipts, which prove to outsiders that an entry is in the log.
 #include "cluster/signing/signing_gate.h"
 
 namespace aerolith {
@@ -21,7 +21,7 @@ std::optional<Receipt> SigningGate::receipt(RaftIndex index, const RaftEntry& en
     });
     std::ranges::sort(acks, {}, [](const SignedStatement* ack) { return ack->statement.index; });
     const std::size_t quorum = quorum_of(options_.replication.mode, count_voters(members()));
-    // The entry that they certify is of their term.
+    // The acknowledgements must end at an entry of their own term.
     while (acks.size() > quorum && chain_.term_at(acks.front()->statement.index) != term_)
         acks.erase(acks.begin());
     if (acks.size() < quorum || chain_.term_at(acks.front()->statement.index) != term_)

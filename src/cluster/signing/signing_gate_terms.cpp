@@ -1,4 +1,4 @@
-// Byzantine mode: who leads a term, and what its log has to begin with.
+// Byzantine mode: elections, and the prefix that a new leader's log must contain.
 #include "cluster/signing/signing_gate.h"
 
 namespace aerolith {
@@ -27,9 +27,9 @@ Statement SigningGate::vote_for(RaftNode candidate) const {
     return said;
 }
 
-/// Votes go by certificates instead of the ends of logs, which the core compares: so it is shown
-/// one like ours, or none. Where nobody has a certificate, what was committed before the mode was
-/// changed is in the log that goes furthest.
+/// Elections compare certificates, but the core compares log ends. The request is therefore rewritten to a log equal to
+/// the local one, or to an empty log. If neither side has a certificate it is left alone, because the longest log has
+/// everything committed before the mode change.
 void SigningGate::judge_candidate(const RaftMessage& message, RequestVote& request) const {
     const auto told = highest_.find(message.from);
     const bool is_high = told != highest_.end() && told->second >= certificate_.rank();
@@ -38,8 +38,8 @@ void SigningGate::judge_candidate(const RaftMessage& message, RequestVote& reque
     request.last_term = is_high ? chain_.term_at(chain_.last_index()) : 0;
 }
 
-/// The core takes a majority of votes for enough, so it sees them when they are a quorum. One that
-/// shows a higher certificate than ours is none.
+/// The core would accept a simple majority, so votes are held back until they form a quorum. A vote with a higher
+/// certificate than the candidate's does not count.
 bool SigningGate::hold_vote(const RaftMessage& message) {
     const auto vote = votes_.find({message.term, message.from});
     if (vote == votes_.end() || vote->second.statement.candidate != self_) return refuse();
@@ -57,7 +57,7 @@ bool SigningGate::hold_vote(const RaftMessage& message) {
     return true;
 }
 
-/// Its own part too, though it is no voter any more: members count who is.
+/// Includes this replica's own vote even if it is no longer a voter; the receivers decide which votes count.
 NewTerm SigningGate::own_new_term() const {
     NewTerm own{term_, self_, {}, base_};
     for (auto vote = votes_.lower_bound({term_, 0});
@@ -70,8 +70,8 @@ NewTerm SigningGate::own_new_term() const {
     return own;
 }
 
-/// As soon as the log reaches up to the base. The voters are those of the log that the leader was
-/// elected with.
+/// Verifies the pending NewTerm once the local log reaches its base, using the configuration under which the leader was
+/// elected.
 void SigningGate::accept_new_term() {
     if (!new_term_ || new_term_->term != term_ || accepted_.term == term_) return;
     const auto start = starts_.find(term_);
@@ -95,8 +95,8 @@ void SigningGate::accept_new_term() {
     new_term_.reset();
 }
 
-/// Only entries of the own term are acknowledged, and behind what its leader's log has to begin
-/// with. A certificate of the term says as much: others have looked at that.
+/// Only entries of the current term are acknowledged, and only after the leader's NewTerm has been verified. A
+/// certificate of the term also suffices, since its signers have verified the NewTerm.
 bool SigningGate::may_acknowledge(RaftIndex index) const {
     if (chain_.term_at(index) != term_) return false;
     if (leads_ || !guards(SigningGuards::kNewTerm)) return true;
@@ -116,7 +116,7 @@ bool SigningGate::may_replace(const RaftMessage& message, RaftIndex prev,
     }
     if (first == prev + 1 + links.size()) return true;
     if (guards(SigningGuards::kCertified) && first <= confirmed_) return false;
-    // What is acknowledged in a term only grows, and is the log's end.
+    // Within a term the log only grows.
     if (chain_.term_at(chain_.last_index()) == message.term) return false;
     if (first <= certificate_.index && guards(SigningGuards::kCertified) &&
         !has_higher_base(message, prev, entries, links))
@@ -125,8 +125,8 @@ bool SigningGate::may_replace(const RaftMessage& message, RaftIndex prev,
     return true;
 }
 
-/// The core knows entries by index and term, of which a liar may have made two. It gives up its own
-/// for one of another term, which the true one then replaces.
+/// The core identifies entries by index and term, which a Byzantine leader may have used twice. A dummy entry of
+/// another term makes the core drop its own, and the real entry then replaces the dummy.
 void SigningGate::replace_from(const RaftMessage& message, RaftIndex first) {
     AppendEntries other{first - 1, chain_.term_at(first - 1), 0, {}};
     other.entries.push_back(
@@ -140,8 +140,8 @@ std::vector<RaftMessage> SigningGate::forerunners() {
     return std::exchange(forerunners_, {});
 }
 
-/// Whether the log up to where the entries are to follow is the leader's. If not, the leader hears
-/// so: it goes back to what is certified here, or confirmed.
+/// Returns whether the local log matches the leader's at prev_index. If not, queues a rejection that sends the leader
+/// back to the certified or confirmed index.
 bool SigningGate::follows(const RaftMessage& message, const AppendEntries& append) {
     const Digest* own = chain_.head_at(append.prev_index);
     const auto told = previous_.find(append.prev_index);
@@ -163,8 +163,8 @@ void SigningGate::bound(RaftMessage& message) const {
             std::min(result->last_index, std::max(matched_in_ == term_ ? matched_ : 0, confirmed_));
 }
 
-/// For certified entries the others come all at once: there must be no moment at which this log
-/// has neither.
+/// Certified entries may be replaced only by a message that includes all entries up to a higher certificate, so that
+/// the log always matches one of the two.
 bool SigningGate::has_higher_base(const RaftMessage& message, RaftIndex prev,
                                   std::span<const RaftEntry> entries,
                                   const std::vector<ChainLink>& links) {
@@ -182,7 +182,7 @@ bool SigningGate::has_higher_base(const RaftMessage& message, RaftIndex prev,
         return configuration_at(prev);
     };
     const StatementJudge judge{options_.replication.mode, context_, *options_.signatures};
-    // What a quorum has acknowledged since shows by itself that ours was given up.
+    // A higher certificate by itself proves that the local one was superseded.
     const auto heard = heard_.find(message.from);
     if (heard != heard_.end() && heard->second.term <= message.term && is_higher(heard->second) &&
         judge.certifies(heard->second, StatementKind::kAck,
@@ -205,7 +205,8 @@ bool SigningGate::has_higher_base(const RaftMessage& message, RaftIndex prev,
 
 namespace {
 
-/// Who was a member where all statements reach: as the links say, or as it was at their beginning.
+/// Returns the configuration at the index that all attestations reach: `encoded` if the links contain a configuration
+/// change, otherwise `at_beginning`.
 std::optional<RaftConfiguration> members_of(const Certificate& proof, const std::string& encoded,
                                             const RaftConfiguration& at_beginning) {
     RaftIndex reached = UINT64_MAX;
@@ -224,8 +225,7 @@ std::optional<RaftConfiguration> members_of(const Certificate& proof, const std:
 
 }  // namespace
 
-/// A state that is taken over replaces everything, so a quorum must have confirmed it, and it must
-/// be further than what is certified here.
+/// A snapshot replaces all data, so it must be confirmed by a quorum and be ahead of the local certificate.
 bool SigningGate::is_confirmed(const RaftMessage& message, const InstallSnapshot& install) const {
     const RaftSnapshot& snapshot = install.snapshot;
     const auto found = snapshots_.find(message.from);
@@ -238,8 +238,8 @@ bool SigningGate::is_confirmed(const RaftMessage& message, const InstallSnapshot
         return false;
     const StatementJudge judge{options_.replication.mode, context_, *options_.signatures};
     if (!judge.certifies(proof, StatementKind::kCertAck, *judges)) return false;
-    // Of those whom this member knows, one at least that does not lie; also when they have become
-    // one more since, and so endure another liar.
+    // Require at least one honest signer among the voters known here, even if the group has since grown by one member
+    // and tolerates one more fault.
     const std::size_t known = count_voters(members());
     return known == 0 || judge.count_signers(proof, StatementKind::kCertAck, members()) > known / 3;
 }

@@ -4,21 +4,21 @@
 
 namespace aerolith {
 
-/// What the gate refuses, and what nodes check of transactions. Tests switch one off to see that
-/// it is needed.
+/// Switches for the individual checks of signed replication and of byzantine-mode transactions. All are on by default;
+/// tests turn one off to show that it is needed.
 class SigningGuards {
   public:
     enum Guard {
-        kSegments,      ///< entries without their leader's segment, or off the chain
-        kCertificates,  ///< to apply what no quorum has acknowledged
-        kSignatures,    ///< statements that are not their signer's
-        kCertified,     ///< another log where ours is certified
-        kEvidence,      ///< to forget what was said before
-        kSecondPhase,   ///< byzantine mode: to answer when there is no more than a certificate
-        kNewTerm,       ///< byzantine mode: leaders whose log lacks what their voters had certified
+        kSegments,  ///< entries must match a segment signed by their leader
+        kCertificates,  ///< only entries acknowledged by a quorum are applied
+        kSignatures,  ///< attestations must have a valid signature
+        kCertified,  ///< certified entries are not replaced
+        kEvidence,  ///< contradictory attestations convict their signer
+        kSecondPhase,  ///< byzantine mode: only confirmed entries are applied
+        kNewTerm,  ///< byzantine mode: a leader's log must include its voters' certificates
         // Transactions in byzantine mode
         kOwnEntry,     ///< a commit succeeds only when its node has applied the entry
-        kOwnDigest,    ///< and the entry has the digest of what the node has sent
+        kOwnDigest,  ///< that entry must have the digest of what the node sent
         kAbandonment,  ///< a commit fails only when its ticket is used up
         kTickets,      ///< an entry without a valid ticket is rejected
         kVersions,     ///< a write must name the newest version of its row

@@ -10,7 +10,7 @@ constexpr std::uint8_t kStatementVersion = 1;
 constexpr std::size_t kMaxSiblings = 32;
 
 Error malformed() {
-    return Error(SqlState::kProtocolViolation, "malformed signed statement");
+    return Error(SqlState::kProtocolViolation, "malformed signed attestation");
 }
 
 template <std::size_t size>
@@ -53,7 +53,7 @@ Result<Statement> read_plain(ByteReader& reader) {
     return statement;
 }
 
-/// What is signed: the root, and how many leaves it has.
+/// Returns the bytes to sign: the number of leaves and the Merkle root.
 std::string signed_bytes(const Digest& root, std::uint32_t leaves) {
     std::string bytes("aerolith statements ");
     append_little(bytes, leaves);

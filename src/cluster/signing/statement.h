@@ -8,40 +8,40 @@
 
 namespace aerolith {
 
-/// On the wire and in proofs: never change.
+/// What an attestation asserts. Sent between nodes and stored in proofs: never change a value.
 enum class StatementKind : std::uint8_t {
-    kSegment = 1,    ///< a leader: in my term the log up to index has this head
-    kAck = 2,        ///< a member: up to index, with this head, it is durable here, in this term
-    kVote = 3,       ///< a voter: my vote of the term is the candidate's; this is where my log ends
-    kCertAck = 4,    ///< a member: that a quorum has acknowledged index and head is durable here
-    kCommitted = 5,  ///< a leader: in my term the entry at index is the commit that `about` names
+    kSegment = 1,  ///< by a leader: in this term, the log up to `index` has this head
+    kAck = 2,  ///< by a member: it has durably stored the log up to `index` with this head
+    kVote = 3,  ///< by a voter: it votes for `candidate`, and its log ends at `index`
+    kCertAck = 4,  ///< by a member: it has durably stored a certificate for `index` and `head`
+    kCommitted = 5,  ///< by a leader: the entry at `index` is the commit identified by `about`
 };
 
-/// What a member of a group says of its log and can be held to. A head says everything before it
-/// too, the configurations included.
+/// An attestation: a claim by a group member about its log in one term, for which its signature makes it accountable.
+/// `head` commits to all entries up to `index`, including the configurations.
 struct Statement {
     StatementKind kind = StatementKind::kSegment;
     RaftNode signer = 0;
     RaftTerm term = 0;
     RaftIndex index = 0;
     Digest head{};
-    Digest configuration{};       ///< kAck, kCertAck: hash of the members at the index
-    Digest about{};               ///< kAck: hash of the leader's segment with this index, or zeros
+    Digest configuration{};  ///< kAck, kCertAck: hash of the configuration at `index`
+    /// kAck: hash of the leader's segment at `index`, or zeros. kCommitted: see name_of_commit().
+    Digest about{};
     RaftNode candidate = 0;       ///< kVote
-    RaftTerm certified_term = 0;  ///< kVote: the newest certificate the voter has: its term, its
-    RaftIndex certified_index = 0;  ///< index
-    Digest certified_head{};        ///< and its head
+    RaftTerm certified_term = 0;  ///< kVote: term of the voter's highest certificate
+    RaftIndex certified_index = 0;  ///< kVote: index of that certificate
+    Digest certified_head{};  ///< kVote: head of that certificate
     bool operator==(const Statement&) const = default;
 };
 
-/// Hash of the statement in a group's context (signing_context()), so that it says nothing
-/// elsewhere.
+/// Returns the hash of an attestation bound to a signing_context(), so that it cannot be replayed in another group.
 Digest statement_hash(const Digest& context, const Statement& statement);
 
-/// Of a cluster's group in a mode.
+/// Returns the hash that binds signatures to one cluster, group and replication mode.
 Digest signing_context(std::string_view cluster, std::uint64_t group, std::string_view mode);
 
-/// A statement as one leaf of what its signer signed in one go.
+/// An attestation with its Merkle path, and the signature of the batch that it belongs to.
 struct SignedStatement {
     Statement statement;
     MerklePath path;
@@ -49,13 +49,15 @@ struct SignedStatement {
     bool operator==(const SignedStatement&) const = default;
 };
 
+/// Signs a batch of attestations with a single signature over the root of their Merkle tree.
 std::vector<SignedStatement> sign_statements(const Digest& context, const Signatures& signatures,
                                              const std::vector<Statement>& statements);
+/// Returns whether the Merkle path and signature are valid. Returns false if the signer's key is not known.
 bool is_genuine(const Digest& context, const Signatures& signatures,
                 const SignedStatement& statement);
 
 void encode_statement(std::string& bytes, const SignedStatement& statement);
-/// Survives any input.
+/// Decodes a signed attestation. Safe for untrusted input; does not verify it.
 Result<SignedStatement> decode_statement(class ByteReader& reader);
 
 }  // namespace aerolith

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// Rows on their way to an aggregate.
+/// A chunk of input rows with their group numbers and evaluated arguments.
 struct AggregateFeed::Input {
     Chunk rows;
     std::vector<std::uint32_t> groups;
@@ -151,7 +151,7 @@ Status AggregateFeed::update(const std::vector<Vector>& arguments,
     return check_state_memory(arena_.bytes_reserved());
 }
 
-/// Sorted rows with their keys, which begin with the number of the group.
+/// Receives the sorted rows. The last column is the sort key, which starts with the group number.
 struct AggregateFeed::Sorted final : RowSink {
     Sorted(AggregateFeed& feed, const std::vector<std::byte*>& states)
         : feed(feed), states(states) {}

@@ -5,20 +5,21 @@
 
 namespace aerolith {
 
-/// Brings rows to the states of one aggregate: filters, drops duplicates, sorts.
+/// Feeds input rows to the states of one aggregate call, applying its FILTER, DISTINCT and ORDER BY.
 class AggregateFeed {
   public:
     AggregateFeed(const AggregateStep& step, Arena& arena, ExecContext& context)
         : step_(step), arena_(arena), context_(context) {}
 
-    /// Row i belongs to groups[i], whose states are states[groups[i]].
+    /// Aggregates a chunk. Row i belongs to group groups[i], whose states are at states[groups[i]].
     Status add(const Chunk& rows, const std::vector<std::uint32_t>& groups,
                const std::vector<std::byte*>& states);
-    /// After the last row: what waited to be sorted.
+    /// Aggregates the rows that were buffered for sorting. Call after the last add().
     Status finish(const std::vector<std::byte*>& states);
 
+    /// Returns the memory used by the hash set of DISTINCT values.
     std::size_t bytes() const { return seen_ ? seen_->bytes() : 0; }
-    /// No more memory for values seen: others are sorted out on disk.
+    /// Stops the hash set of DISTINCT values from growing. New values are deduplicated by an external sort instead.
     void freeze() { frozen_ = true; }
 
   private:
@@ -26,8 +27,8 @@ class AggregateFeed {
     struct Sorted;
     Status filter(Input& input) const;
     Status evaluate_arguments(Input& input) const;
-    /// Values that a group has not seen yet; those that cannot be remembered go to the sorter.
     static void drop_nulls(Input& input);
+    /// Keeps only the rows whose values are new to their group. Once frozen, new values go to the sorter.
     Status drop_duplicates(Input& input);
     Status sort_later(const Input& input, const Selection& rows);
     Status update(const std::vector<Vector>& arguments, const std::vector<std::uint32_t>& groups,
@@ -40,7 +41,7 @@ class AggregateFeed {
     bool frozen_ = false;
     std::unique_ptr<ExternalSorter> sorter_;
     KeyBatch sort_keys_;
-    std::vector<std::byte*> targets_;  // by row of the chunk at hand
+    std::vector<std::byte*> targets_;  // state of each row in the current chunk
 };
 
 }  // namespace aerolith

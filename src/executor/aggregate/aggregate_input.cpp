@@ -21,7 +21,7 @@ AggregateInput::AggregateInput(const PhysicalAggregate& node, ExecContext& conte
     }
 }
 
-/// Puts the values of the groups beside the rows, so that they are computed once.
+/// Computed keys are appended to the rows so that they are evaluated only once.
 Result<std::vector<Vector>> AggregateInput::group_values(Chunk& rows) const {
     TRY(context_.eval.check_interrupts());
     std::vector<Vector> values;

@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// One part of a divided pipeline.
+/// Adapts one work unit of a parallel pipeline to the Operator interface.
 class PartOperator final : public Operator {
   public:
     PartOperator(ParallelPipeline::Worker& worker, std::size_t part)
@@ -85,13 +85,13 @@ class AggregateOperator final : public Operator {
         return push_all_groups(input_, std::move(table), target, context_.eval, statistics_);
     }
 
-    /// A table per worker, combined at the end. If one does not fit, the input is read again and
-    /// partitioned. Returns false, with nothing pushed, if the input cannot be divided.
+    /// Aggregates into one table per worker and combines the tables at the end. If a table overflows, the input is read
+    /// again and partitioned. Returns false, with nothing pushed, if the input cannot be split.
     Result<bool> run_parallel(PushTarget& target) {
         struct Partial {
             Partial(const PhysicalAggregate& node, ExecContext& context)
                 : input(node, context), table(input.new_table(0)) {}
-            /// Another node sends groups.
+            /// A remote worker delivers partial aggregates, a local one delivers input rows.
             Status take(ParallelPipeline::Worker& worker, std::size_t part) {
                 if (worker.remote) {
                     PartialTarget groups(input, *table);
@@ -117,8 +117,7 @@ class AggregateOperator final : public Operator {
                 TRY(partial.take(*worker, part));
                 if (!partial.overflows(*worker)) return {};
                 overflow.store(true, std::memory_order_relaxed);
-                return Error(SqlState::kInternalError,
-                             "the groups of a worker do not fit its memory");
+                return Error(SqlState::kInternalError, "hash table of a parallel aggregation worker exceeded its memory limit");
             };
         }
         Status status =

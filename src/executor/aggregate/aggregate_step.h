@@ -8,29 +8,29 @@
 
 namespace aerolith {
 
-/// One aggregate of the select list, ready to run.
+/// One aggregate call with its compiled argument, FILTER and ORDER BY expressions.
 struct AggregateStep {
     const AggregateSpec* spec = nullptr;
-    std::shared_ptr<const OwnAggregate> own;  // null: built in
+    std::shared_ptr<const OwnAggregate> own;  // null for a built-in aggregate
     const AggregateCall* call = nullptr;
     Type result;
     std::vector<Type> argument_types;
     std::vector<EvaluatorPtr> arguments;
     EvaluatorPtr filter;
     std::vector<EvaluatorPtr> order;
-    /// ORDER BY, then (with DISTINCT) the arguments.
+    /// Encodes the ORDER BY keys, followed by the arguments if the call has DISTINCT.
     KeyEncoder order_encoder{{}};
     KeyEncoder argument_encoder{{}};
     std::size_t state_offset = 0;
 
-    /// The order its rows come in matters: they wait until all are in.
+    /// Returns true if the input order matters, so that all rows must be buffered and sorted first.
     bool sorted() const {
         return !call->order.empty() ||
                (call->distinct && depends_on_input_order(*spec, result.oid));
     }
 };
 
-/// The steps of an aggregation and the size of one group's states.
+/// The aggregate calls of one plan node, and the memory layout of their states within a group.
 class AggregateSteps {
   public:
     AggregateSteps(const std::vector<ExprPtr>& aggregates, ExecContext& context);
@@ -39,7 +39,7 @@ class AggregateSteps {
     const AggregateStep& operator[](std::size_t i) const { return steps_[i]; }
     auto begin() const { return steps_.begin(); }
     auto end() const { return steps_.end(); }
-    /// Fresh states of one group.
+    /// Allocates and initializes the states of one group in `arena`.
     std::byte* new_states(Arena& arena) const;
 
   private:

@@ -14,7 +14,7 @@ std::uint64_t bits_of(const T& value) {
     return bits;
 }
 
-/// Whatever lies behind a NULL is packed too: it only makes more words of one group.
+/// The arbitrary payload of a NULL is packed too. That is harmless: it only gives a group more than one word.
 void pack_values(const Vector& values, unsigned at, std::vector<std::uint64_t>& words) {
     const bool is_decimal = values.decimal_form().has_value();
     const VectorView view = is_decimal ? values.decimals() : values.view();
@@ -78,7 +78,7 @@ bool GroupCache::find(const std::vector<Vector>& values, std::size_t rows, std::
                       std::vector<std::uint32_t>& groups, Selection& unknown) {
     std::size_t slots = std::bit_ceil(std::max<std::size_t>(group_count * 4, 256));
     if (group_count == 0 || slots > most_slots_ || !pack(values, rows)) return false;
-    // Many entries of a dictionary may be of one group.
+    // Many dictionary entries may map to one group, so the cache can fill up with few groups.
     if (used_ * 2 >= slots_.size() && slots_.size() * 2 <= std::min(most_slots_, 4 * kVectorSize))
         slots = std::max(slots, slots_.size() * 2);
     if (slots > slots_.size()) clear(slots);

@@ -6,17 +6,18 @@
 
 namespace aerolith {
 
-/// Finds the groups of rows whose values fit one word together, texts by their codes in a
-/// dictionary, without making their keys. Equal words are the same group; several may be one.
+/// Maps rows to group numbers without encoding their keys. Applies if all key columns together pack into one 64-bit
+/// word, with strings represented by their dictionary codes. Equal words belong to the same group, but one group may
+/// have several words.
 class GroupCache {
   public:
     explicit GroupCache(std::size_t most_bytes) : most_slots_(most_bytes / sizeof(Slot)) {}
 
-    /// Sets `groups` of the rows that it knows, and names the others. false: it is of no use for
-    /// these values, or for so many groups.
+    /// Sets groups[row] for each cached row and appends the other rows to `unknown`. Returns false if the cache does
+    /// not apply: the values do not pack into a word, or `group_count` is 0 or too large.
     bool find(const std::vector<Vector>& values, std::size_t rows, std::size_t group_count,
               std::vector<std::uint32_t>& groups, Selection& unknown);
-    /// Of a row that the last find() did not know.
+    /// Caches the group of a row that the last find() reported as unknown.
     void learn(std::uint32_t row, std::uint32_t group);
 
   private:
@@ -25,11 +26,11 @@ class GroupCache {
         std::uint64_t word;
         std::uint32_t group;
     };
-    /// What the bits of a column mean.
+    /// How a column is packed. The cache is cleared when this changes.
     struct Column {
         Vector dictionary;
         bool has_nulls = false;
-        int scale = -1;  // of decimals
+        int scale = -1;  // -1 unless the column is decimal
     };
 
     bool pack(const std::vector<Vector>& values, std::size_t rows);
@@ -38,7 +39,7 @@ class GroupCache {
 
     const std::size_t most_slots_;
     std::vector<Column> columns_;
-    std::vector<std::uint64_t> words_;  // by row
+    std::vector<std::uint64_t> words_;  // packed key of each row
     std::vector<Slot> slots_;
     int shift_ = 0;
     std::size_t used_ = 0;

@@ -7,8 +7,8 @@
 namespace aerolith {
 namespace {
 
-/// The first rows of runs of one integer, as rows in the order of a key have them; false: there are
-/// too many for it to pay.
+/// Finds the first row of each run of equal values in a single integer column, as in input sorted by the key. Returns
+/// false for other keys, or if the runs are too short to pay off.
 bool find_runs(const std::vector<Vector>& values, std::size_t rows, Selection& firsts) {
     if (values.size() != 1 || values[0].has_nulls() || rows == 0) return false;
     const VectorView view = values[0].view();
@@ -115,7 +115,7 @@ Result<bool> GroupTable::push_to_one_group(Chunk& rows) {
     return true;
 }
 
-/// Rows of known groups.
+/// REQUIRES: groups_ holds the group of every row.
 Status GroupTable::feed(const Chunk& rows) {
     for (AggregateFeed& feed : feeds_) TRY(feed.add(rows, groups_, states_));
     freeze_when_full();
@@ -170,7 +170,7 @@ Status GroupTable::combine(std::unique_ptr<GroupTable> other) {
     return {};
 }
 
-/// Of as many groups as the chunk has rows.
+/// Appends the key values of `out.size` groups, starting at `begin`.
 void GroupTable::gather_values(std::size_t begin, Chunk& out) const {
     if (value_slots_.empty()) return;
     Selection rows(out.size);
@@ -207,7 +207,7 @@ Status GroupTable::combine_states(const Chunk& rows, const KeyBatch& keys) {
     return check_state_memory(arena_->bytes_reserved());
 }
 
-/// A vector of groups, fewer when their states are long.
+/// Serializes up to kVectorSize groups, fewer if their states are large.
 Chunk GroupTable::states_from(std::size_t begin) const {
     Chunk out;
     out.size = std::min(kVectorSize, states_.size() - begin);
@@ -238,7 +238,7 @@ Status GroupTable::emit_states(PushTarget& target) {
     return {};
 }
 
-/// A vector of groups, fewer when their results are long.
+/// Finalizes up to kVectorSize groups, fewer if their results are large.
 Result<Chunk> GroupTable::results_from(std::size_t begin) {
     std::size_t count = std::min(kVectorSize, states_.size() - begin);
     std::vector<Vector> results;

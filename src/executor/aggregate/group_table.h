@@ -7,33 +7,34 @@
 
 namespace aerolith {
 
-/// Groups with their values and aggregate states. When the memory of one hash is used up no new
-/// groups are taken: the rows of others are divided among partitions, to be aggregated later.
+/// The hash table of a hash aggregation: groups with their key values and aggregate states. Once it exceeds
+/// `hash_mem_bytes` it accepts no new groups, and spills their rows to partitions that are aggregated later.
 class GroupTable final : public KeyedTarget {
   public:
-    /// `value_slots`: where in a row the values of its group are.
+    /// `value_slots` are the input columns that hold the group keys. `level` is the recursion depth of spilling.
     GroupTable(const AggregateSteps& steps, const std::vector<Type>& group_types,
                const std::vector<std::uint32_t>& value_slots, int level, ExecContext& context);
 
     Result<bool> push(Chunk& rows, const KeyBatch& keys) override;
-    /// The same, given the `values` of the rows' groups: keys are made where they are needed.
+    /// Like push(), but takes the values of the group keys and encodes them only where the GroupCache misses. `keys` is
+    /// scratch space.
     Result<bool> push_values(Chunk& rows, std::vector<Vector> values, const KeyEncoder& encoder,
                              KeyBatch& keys);
     std::uint64_t wanted() const override { return UINT64_MAX; }
-    /// For an aggregation without GROUP BY.
+    /// Adds all rows to the single group of an aggregation without GROUP BY.
     Result<bool> push_to_one_group(Chunk& rows);
     void add_empty_group();
     std::size_t size() const { return states_.size(); }
-    /// Adds the groups of another table of the same aggregation. REQUIRES: all aggregates can be
-    /// combined.
+    /// Merges another table of the same aggregation into this one. REQUIRES: every aggregate has a combine function.
     Status combine(std::unique_ptr<GroupTable> other);
-    /// Adds rows of another node's groups: their values, then the states as bytes (emit_states).
+    /// Merges partial aggregates from another node, in the format of emit_states().
     Status combine_states(const Chunk& rows, const KeyBatch& keys);
-    /// REQUIRES: all states can travel.
+    /// Pushes one row per group: the key values, then each state serialized as bytea. REQUIRES: every aggregate's state
+    /// can be serialized.
     Status emit_states(PushTarget& target);
-    /// Has no room for new groups.
+    /// Returns true if the table has reached its memory limit.
     bool full() const { return frozen_; }
-    /// Pushes a row per group. false: the target wants no more.
+    /// Pushes one result row per group. Returns false if `target` needs no more rows.
     Result<bool> emit(PushTarget& target);
 
     Partitions& spilled() { return spilled_; }
@@ -55,13 +56,13 @@ class GroupTable final : public KeyedTarget {
     KeyTable keys_;
     GroupCache cache_;
     std::unique_ptr<Arena> arena_ = std::make_unique<Arena>();
-    std::vector<std::unique_ptr<Arena>> taken_over_;  // with states of other tables
+    std::vector<std::unique_ptr<Arena>> taken_over_;  // hold the states of merged tables
     std::vector<std::byte*> states_;
     RowStore values_;
     std::vector<AggregateFeed> feeds_;
     bool frozen_ = false;
     Partitions spilled_;
-    std::vector<std::uint32_t> groups_;  // of the rows of the chunk at hand
+    std::vector<std::uint32_t> groups_;  // group of each row in the current chunk
 };
 
 }  // namespace aerolith

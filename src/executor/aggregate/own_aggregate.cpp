@@ -12,7 +12,7 @@ struct OwnAggregate::State {
     bool is_initial = true;
     bool is_null = true;
     Datum datum;
-    // Where its bytes lie; a longer value gets twice the room.
+    // Buffer for a variable-length state. It at least doubles when it grows.
     char* room = nullptr;
     std::size_t room_size = 0;
 
@@ -83,9 +83,7 @@ Status OwnAggregate::resolve(Oid aggregate, const Expr& call, EvalContext& eval)
         result_for_arguments(transition_->signature, types, *catalog_) != state.oid ||
         (final_ &&
          result_for_arguments(final_->signature, final_types, *catalog_) != call.type.oid))
-        return error(SqlState::kDatatypeMismatch,
-                     "the functions of aggregate {} do not take the types of this call",
-                     routine->descriptor.name);
+        return error(SqlState::kDatatypeMismatch, "support functions of aggregate {} do not accept the argument types of this call", routine->descriptor.name);
     for (Oid type : final_types.subspan(1))
         final_extras_.push_back(Vector::constant(Value::null({type})));
 
@@ -122,7 +120,8 @@ Status OwnAggregate::add_row(State& state, std::span<const Vector> arguments, st
         if (std::ranges::any_of(arguments, [&](const Vector& each) { return each.is_null(row); }))
             return {};
         if (before.is_null()) {
-            // The first value is the first state; the function may have become strict since.
+            // The first non-null input becomes the state. The type is checked because the function may have been made
+            // strict after the aggregate was created.
             if (state.is_initial && !arguments.empty() &&
                 is_binary_coercible(arguments[0].type().oid, before.type().oid, *catalog_))
                 state.set(arguments[0], row, arena);

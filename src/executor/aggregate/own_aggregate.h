@@ -6,14 +6,14 @@
 
 namespace aerolith {
 
-/// One call of an aggregate that CREATE AGGREGATE has made, in the form of a built-in one: its
-/// functions are called for one row after the other. Has to outlive its states.
+/// Adapts one call of a user-defined aggregate (CREATE AGGREGATE) to the interface of built-in aggregates. The
+/// transition function is called row by row. Must outlive the states that it initializes.
 class OwnAggregate {
   public:
-    /// Null: `function` is built in. What is wrong with the call is said when it is run.
+    /// Returns nullptr if `function` is built in. Errors in resolving the call are deferred until it is executed.
     static std::shared_ptr<const OwnAggregate> of(const AggregateFunction& function,
                                                   const Expr& call, const ExecContext& context);
-    /// Of all of them, but for `initialise`.
+    /// The spec shared by all user-defined aggregates. Use initialise() below in place of its `initialise`.
     static const AggregateSpec kSpec;
     void initialise(std::byte* state) const;
 
@@ -26,11 +26,11 @@ class OwnAggregate {
     Status finish(const State& state, EvalContext& eval, Vector& out, std::size_t row) const;
     Value value_of(const State& state) const;
 
-    CatalogPtr catalog_;  // has the functions
+    CatalogPtr catalog_;  // keeps the functions alive
     Status resolved_;
     const ScalarFunction* transition_ = nullptr;
     const ScalarFunction* final_ = nullptr;
-    Value initial_;  // has the type of the state
+    Value initial_;  // also carries the state's type
     Physical physical_ = Physical::kBytes;
     std::vector<Vector> final_extras_;
 };

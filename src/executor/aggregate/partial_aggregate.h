@@ -4,12 +4,12 @@
 
 namespace aerolith {
 
-/// What an aggregation of a part passes on: the values of the groups, then the state of each
-/// aggregate as bytes.
+/// Returns the column types of a partial aggregation's output: the group keys, then one bytea per aggregate for its
+/// serialized state.
 std::vector<Type> partial_types(const PhysicalAggregate& node);
 
-/// Aggregates the child's rows as far as the memory of one hash goes and pushes what it has, then
-/// goes on: a group may come several times.
+/// The first phase of a two-phase aggregation. Whenever its hash table is full, it pushes the serialized states and
+/// starts a new table, so a group may be emitted more than once.
 class PartialAggregate final : public Operator {
   public:
     PartialAggregate(const PhysicalAggregate& node, ExecContext& context);
@@ -20,7 +20,7 @@ class PartialAggregate final : public Operator {
     AggregateInput input_;
 };
 
-/// Takes such rows into the groups of a table.
+/// Merges the output of a PartialAggregate into a GroupTable.
 class PartialTarget final : public RowSink {
   public:
     PartialTarget(const AggregateInput& input, GroupTable& table) : input_(input), table_(table) {}

@@ -10,7 +10,7 @@
 namespace aerolith {
 namespace {
 
-/// The first phase of one thread.
+/// Per-thread state of the first phase, which partitions the input.
 struct Partitioner final : RowSink {
     Partitioner(const PhysicalAggregate& node, ExecContext& context)
         : input(node, context), partitions(context.temp, 0, context.hash_mem_bytes) {}
@@ -29,7 +29,7 @@ struct Partitioner final : RowSink {
     Selection all;
 };
 
-/// The second phase of one thread.
+/// Per-thread state of the second phase, which aggregates partitions.
 struct PartitionAggregator {
     PartitionAggregator(const PhysicalAggregate& node, const ExecContext& statement,
                         EvalContext& eval)
@@ -88,7 +88,7 @@ Result<bool> run_partitioned_aggregate(const PhysicalAggregate& node, ExecContex
     WorkerEval eval(context.eval, stop);
     std::deque<PartitionAggregator> threads;
     while (threads.size() < pipeline.workers().size()) threads.emplace_back(node, context, eval);
-    // The groups of a few partitions at a time wait for the target.
+    // Process a few partitions at a time, which bounds the results buffered for the target.
     const std::size_t wave = 2 * threads.size();
     for (std::size_t first = 0; first < rows.size(); first += wave) {
         std::deque<RowSpool> groups;

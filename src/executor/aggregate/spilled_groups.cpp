@@ -4,7 +4,7 @@ namespace aerolith {
 
 Result<bool> push_all_groups(const AggregateInput& input, std::unique_ptr<GroupTable> table,
                              PushTarget& target, EvalContext& eval, AggregateUsage& usage) {
-    // Rows whose groups found no room, with the level of the table that they need.
+    // Spilled partitions that remain to be aggregated, each with its recursion level.
     std::vector<std::pair<RowRun, int>> pending;
     for (;;) {
         Partitions& spilled = table->spilled();

@@ -11,7 +11,7 @@ Status check_state_memory(std::size_t bytes) {
     if (bytes <= kMost) return {};
     return Error(SqlState::kOutOfMemory, "out of memory")
         .detail(
-            fmt::format("The states of the aggregates would take more than {} MB.", kMost >> 20));
+            fmt::format("Aggregate states would need more than {} MB.", kMost >> 20));
 }
 
 }  // namespace aerolith

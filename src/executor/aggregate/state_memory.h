@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Fails when the states of a statement's groups, which stay in memory whatever work_mem says, take
-/// more than a quarter of the machine's memory.
+/// Fails with SQLSTATE 53200 if `bytes` of aggregate states exceed a quarter of the machine's memory. States cannot be
+/// spilled, so work_mem does not limit them.
 Status check_state_memory(std::size_t bytes);
 
 }  // namespace aerolith

@@ -9,10 +9,10 @@
 namespace aerolith {
 namespace {
 
-/// The first batch is small: most scans that stop early stop there, and so few rows are looked up
-/// before a segment is found.
+/// The first batch is small: most scans that stop early stop within it, and few rows are fetched individually before a
+/// segment is looked for.
 constexpr std::size_t kFirstNamedRows = 64;
-/// Where fewer of a table's rows are wanted, its segments are not worth building.
+/// Segments are built only for scans that read at least this fraction of the table.
 constexpr double kShareWorthSegments = 0.005;
 
 class BitmapScan final : public Operator {
@@ -30,7 +30,7 @@ class BitmapScan final : public Operator {
         const bool is_part = context_.scope && context_.scope->source == &node_;
         const KeySpan span =
             is_part ? *context_.part : KeySpan::of_prefix(index_prefix(node_.table->storage));
-        // A worker's parts mostly follow each other: its search goes on.
+        // A worker's key ranges are usually ascending, so its index search can be continued.
         if (!is_part || !rows_ || span.start < searched_to_)
             rows_ = TRY(SearchedRows::open(node_, context_));
         searched_to_ = span.end;
@@ -44,7 +44,7 @@ class BitmapScan final : public Operator {
     }
 
   private:
-    /// What rows are asked.
+    /// A set of filter conditions with the scans that evaluate them.
     struct Conditions {
         Conditions(const PhysicalScan& scan, const std::vector<ExprPtr>& exprs,
                    ExecContext& context)
@@ -56,7 +56,8 @@ class BitmapScan final : public Operator {
         std::optional<SegmentScan> segments;
     };
 
-    /// SERIALIZABLE has to note all that was searched for, which the stages skip.
+    /// Top-N search by rank. Not used under SERIALIZABLE, which must record reads of the whole search, while the stages
+    /// skip some of it.
     Status push_highest(const KeySpan& span, PushTarget& target) {
         const PostingParts* index = rows_->index_to_narrow();
         std::unique_ptr<ImpactOrder> order;
@@ -72,7 +73,7 @@ class BitmapScan final : public Operator {
         return order->wants_others() ? push_named(span, false, target, order.get()) : Status();
     }
 
-    /// `order`: leaves out rows, and is the target in its stages.
+    /// If `order` is set, rows that it has already seen are skipped. During a stage it is also `target`.
     Status push_named(const KeySpan& span, bool is_part, PushTarget& target,
                       ImpactOrder* order = nullptr) {
         const bool is_stage = &target == order;
@@ -104,7 +105,7 @@ class BitmapScan final : public Operator {
         return {};
     }
 
-    /// SERIALIZABLE would take all rows of a segment for read.
+    /// Under SERIALIZABLE, reading a segment would count as reading all of its rows.
     std::optional<SegmentRequest> wanted_segments() const {
         if (context_.transaction.isolation() == IsolationLevel::kSerializable) return std::nullopt;
         return segment_request(node_, context_);
@@ -117,7 +118,7 @@ class BitmapScan final : public Operator {
                                                 {std::string(key), span.end});
     }
 
-    /// false: the target wants no more.
+    /// Returns false if the target needs no more rows.
     Result<bool> push_some(std::span<const std::string_view> keys, SegmentPiece& piece,
                            PushTarget& target) {
         const std::optional<Timestamp> through = rows_->exact_through();
@@ -153,7 +154,7 @@ class BitmapScan final : public Operator {
         if (exact_through == kAlways) return sure_.rows.push(chunk, target);
         if (!exact_through || !rows_->is_costly() || may_be_away(*node_.table))
             return unsure_.rows.push(chunk, target);
-        // Rows that have not been written since the runs were need not be asked again.
+        // Rows not modified since the posting runs were written need no recheck.
         const Timestamp through = std::min(*exact_through, context_.snapshot.timestamp);
         std::vector<bool> is_sure;
         for (std::size_t i = 0; i < batch_.size(); ++i) {
@@ -176,7 +177,7 @@ class BitmapScan final : public Operator {
 
     const PhysicalScan& node_;
     TableFormatPtr format_;
-    Conditions unsure_, sure_;  // for those that are known to meet what was searched for
+    Conditions unsure_, sure_;  // sure_ skips the recheck of index conditions
     ExecContext& context_;
     ScanCounter counter_;
     std::unique_ptr<SearchedRows> rows_;

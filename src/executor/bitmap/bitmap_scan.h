@@ -5,7 +5,8 @@
 
 namespace aerolith {
 
-/// Reads the rows that indexes name, in the order of the table. REQUIRES: node.search.
+/// Returns an operator that finds row keys in one or more indexes and reads those rows in key order. REQUIRES:
+/// node.search is set.
 OperatorPtr make_bitmap_scan(const PhysicalScan& node, ExecContext& context);
 
 }  // namespace aerolith

@@ -9,11 +9,11 @@
 namespace aerolith {
 namespace {
 
-/// Beyond these it costs less to rank all rows.
+/// Beyond these limits it is cheaper to rank all rows.
 constexpr std::size_t kMostLexemes = 6, kMostStages = 4096, kMostStagesRead = 512;
 constexpr std::uint64_t kMostRanksKept = 10'000;
 
-/// The bytes of those that the lexeme has in any row, and of the least.
+/// Returns the impact bytes that the lexeme has in any row, plus that of the lowest impact.
 Result<std::set<std::uint8_t>> impacts_under(const std::string& prefix, const PostingParts& index,
                                              ExecContext& context) {
     std::set<std::uint8_t> impacts{fts::Impact().byte()};
@@ -78,7 +78,8 @@ std::optional<std::vector<SearchedRows::FurtherTerm>> ImpactOrder::next_stage() 
     if (is_full() || next_ + 1 == stages_.size() || next_ == kMostStagesRead || !wants_others())
         return std::nullopt;
     const Stage& stage = stages_[next_++];
-    // One position of one lexeme has only its weight, and no other positions rank nearly as that.
+    // The rank of a single occurrence of a single lexeme depends only on its weight, and no other set of positions
+    // ranks within this tolerance of it.
     constexpr double kNearly = 1 - 1e-4;
     const bool are_tied = terms_.size() == 1 && stage.impacts[0].positions() == 1;
     tied_rank_ = are_tied && ranked_.first_wins_tie ? std::optional(stage.greatest_rank * kNearly)

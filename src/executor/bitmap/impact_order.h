@@ -12,31 +12,34 @@
 
 namespace aerolith {
 
-/// Divides a ranked search into stages by the impacts that the query's lexemes have in the index.
-/// The stage whose rows may rank highest comes first, and none comes whose rows cannot reach those
-/// that are there: Fagin's threshold algorithm. The rows pass it on their way to the sort.
+/// Splits a ranked full-text search with a LIMIT into stages, one per combination of the impacts that the query's
+/// lexemes have in the index. Stages run in descending order of their highest possible rank, and stop once no remaining
+/// stage can reach the current top N (Fagin's threshold algorithm). Rows pass through this object on their way to the
+/// sort, so that it can track the top ranks.
 class ImpactOrder final : public PushTarget {
   public:
-    /// Null: there is nothing to be gained.
+    /// Returns nullptr if staging does not apply or would not pay off.
     static Result<std::unique_ptr<ImpactOrder>> open(const BitmapSearch& search,
                                                      const PostingParts& index,
                                                      ExecContext& context, PushTarget& target);
 
-    /// The terms that the rows of the next stage have besides; nothing: there is none.
+    /// Advances to the next stage and returns the additional terms that its rows must have, or nullopt if no stage is
+    /// left to run.
     std::optional<std::vector<SearchedRows::FurtherTerm>> next_stage();
-    /// After the last: whether any of the rows that were in no stage may be wanted.
+    /// Returns true if rows outside the stages run so far could still be in the result. Call after the last stage.
     bool wants_others() const {
         return is_full() || !is_out_of_reach(stages_[next_].greatest_rank);
     }
-    /// Whether the stage is to be broken off, as there is no room to note more rows.
+    /// Returns true if the set of seen rows has used up work_mem. The current stage must then be abandoned.
     bool is_full() const { return room_ == 0; }
-    /// Where so many may well be all that is wanted of the stage.
+    /// If all rows of the stage tie in rank, returns the number of rows that will probably suffice; otherwise nullopt.
     std::optional<std::uint64_t> likely_enough() const {
         return tied_rank_ ? std::optional(most_) : std::nullopt;
     }
-    /// Whether the rest of the stage would lose a tie to rows that have come.
+    /// Returns true if the remaining rows of the stage would lose the tie against rows already pushed.
     bool has_enough() const { return unbeaten_ >= most_; }
-    /// Those that were not given before, until the next call. `notes`: they count as given.
+    /// Returns the keys that have not been seen before, valid until the next call. If `notes` is true, marks them as
+    /// seen.
     std::span<const std::string_view> unseen(std::span<const std::string_view> keys, bool notes);
 
     Result<bool> push(Chunk& chunk) override;
@@ -44,7 +47,7 @@ class ImpactOrder final : public PushTarget {
 
   private:
     struct Stage {
-        std::vector<fts::Impact> impacts;  // by lexeme; the least stands for any
+        std::vector<fts::Impact> impacts;  // per lexeme; the lowest impact matches any
         double greatest_rank = 0;
     };
     ImpactOrder(const RankedSearch& ranked, ExecContext& context, PushTarget& target);
@@ -56,10 +59,11 @@ class ImpactOrder final : public PushTarget {
     PushTarget& target_;
     const EvaluatorPtr rank_;
     std::uint64_t most_ = 0;
-    std::vector<SearchedRows::FurtherTerm> terms_;  // of the lexemes, without the byte of an impact
-    std::vector<Stage> stages_;  // the last is that of any impacts, and is not given out
+    std::vector<SearchedRows::FurtherTerm> terms_;  // per lexeme, without the impact byte
+    std::vector<Stage> stages_;  // the last stage matches any impact and is never returned
     std::size_t next_ = 0;
-    /// Of a stage whose rows all have one rank, a little below it; and how many have reached that.
+    /// If all rows of the stage have the same rank: a value slightly below that rank. `unbeaten_` counts the rows that
+    /// have reached it.
     std::optional<double> tied_rank_;
     std::uint64_t unbeaten_ = 0;
     std::priority_queue<float, std::vector<float>, std::greater<>> highest_;

@@ -3,9 +3,9 @@
 namespace aerolith {
 namespace {
 
-/// A look-up costs as much as passing so many rows in a scan.
+/// A point lookup costs as much as skipping this many rows in a scan.
 constexpr std::size_t kRowsPerLookup = 12;
-/// A scan is tried with so many rows, and for at least as many keys.
+/// Batch size of a trial scan, and the minimum number of keys for trying one.
 constexpr std::size_t kRowsOfTrial = 128;
 
 }  // namespace
@@ -39,7 +39,7 @@ Status NamedRows::pick_from_scan(KeyValueBatch& batch, std::size_t max_rows) {
             if (at_ == keys_.size() || keys_[at_] != scanned_.key(i)) continue;
             batch.add(keys_[at_++], scanned_.value(i));
         }
-        // Long rows come fewer at a time, and cost more to pass.
+        // Wide rows arrive in smaller batches and cost more to skip, so compare with the full batch size.
         may_be_close_ = (at_ - first) * kRowsPerLookup >= kRowsOfTrial;
     }
     return {};

@@ -5,11 +5,11 @@
 
 namespace aerolith {
 
-/// The rows of some keys of a table, as far as the statement's snapshot has them. They are looked
-/// up one by one, and where they lie close together picked out of a scan.
+/// A cursor over the rows with the given keys that are visible in the statement's snapshot. Uses a range scan where the
+/// keys are dense, and point lookups otherwise.
 class NamedRows final : public ScanCursor {
   public:
-    /// The keys ascend, and outlive it.
+    /// REQUIRES: `keys` is ascending and outlives the cursor.
     NamedRows(const RelationDescriptor& table, std::span<const std::string_view> keys,
               ExecContext& context);
 
@@ -22,7 +22,7 @@ class NamedRows final : public ScanCursor {
     const RelationDescriptor& table_;
     const std::span<const std::string_view> keys_;
     ExecContext& context_;
-    std::size_t at_ = 0;  // of keys_
+    std::size_t at_ = 0;  // next index into keys_
     bool may_be_close_;
     std::optional<RowsAhead> ahead_;
     KeyValueBatch scanned_;

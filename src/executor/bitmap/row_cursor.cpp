@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// Each skips to where another has come, until all stand at the same row.
+/// Leapfrog intersection: each cursor seeks to the position of another until all are at the same row.
 class CommonRows final : public RowCursor {
   public:
     explicit CommonRows(std::vector<RowCursorPtr> parts) : parts_(std::move(parts)) {}
@@ -21,7 +21,7 @@ class CommonRows final : public RowCursor {
                 ++at;
                 continue;
             }
-            // Who was able to skip is asked first from now on: it tends to be the rarest.
+            // The cursor that skipped ahead goes first from now on: it tends to be the most selective.
             std::swap(parts_[0], parts_[at]);
             at = 1;
         }
@@ -46,7 +46,7 @@ class UnitedRows final : public RowCursor {
         auto is_behind = [](const RowCursorPtr& left, const RowCursorPtr& right) {
             return compare_short(left->row(), right->row()) > 0;
         };
-        // Those that have not begun stand at an empty row, before all.
+        // Cursors that have not started have an empty row, which sorts first.
         while (!heap_.empty() &&
                (heap_[0]->row().empty() || compare_short(heap_[0]->row(), row) < 0)) {
             std::ranges::pop_heap(heap_, is_behind);
@@ -64,7 +64,7 @@ class UnitedRows final : public RowCursor {
     std::vector<RowCursorPtr> heap_;
 };
 
-/// No row before that of the n-th cursor, in the order of their rows, can be named by n cursors.
+/// With the cursors sorted by position, no row before that of the n-th cursor can be matched by n of them.
 class QuorumRows final : public RowCursor {
   public:
     QuorumRows(std::size_t minimum, std::vector<RowCursorPtr> parts)
@@ -116,7 +116,7 @@ void RowKeys::add(std::string_view row) {
 void RowKeys::add(std::span<const std::uint64_t> rows, std::size_t width) {
     const auto prefix = load_little<std::uint32_t>(prefix_.data());
     std::size_t end = bytes_.size();
-    // Each is stored as eight bytes, of which the next key overwrites those that are too many.
+    // Each row is stored as eight bytes. The next key overwrites the excess.
     bytes_.resize(end + rows.size() * (sizeof prefix + width) + 8);
     for (char* bytes = bytes_.data(); const std::uint64_t row : rows) {
         store_little(bytes + end, prefix);
@@ -139,7 +139,7 @@ Result<bool> RowCursor::read(std::string& position, std::optional<std::string_vi
         if (!TRY(seek(position))) return false;
         if (end && compare_short(row_, *end) >= 0) break;
         out.add(row_);
-        // The least above it.
+        // The smallest key greater than row_.
         position.resize(row_.size() + 1);
         position[row_.copy(position.data(), row_.size())] = '\0';
     }

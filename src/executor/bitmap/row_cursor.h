@@ -10,17 +10,18 @@
 
 namespace aerolith {
 
-/// Storage keys of some rows of a table, side by side.
+/// A list of storage keys of one table's rows, stored contiguously.
 class RowKeys {
   public:
     explicit RowKeys(std::string prefix) : prefix_(std::move(prefix)) {}
     const std::string& prefix() const { return prefix_; }
     std::size_t size() const { return ends_.size(); }
     void clear();
+    /// Appends the key that consists of the table's prefix and `row`.
     void add(std::string_view row);
-    /// Rows that are the last `width` bytes of big-endian numbers.
+    /// Appends one key per number. Its suffix is the last `width` bytes of the number in big-endian order.
     void add(std::span<const std::uint64_t> rows, std::size_t width);
-    /// Until it changes.
+    /// Returns the keys. They are valid until the list is modified.
     std::span<const std::string_view> keys();
 
   private:
@@ -30,38 +31,38 @@ class RowKeys {
     std::vector<std::string_view> keys_;
 };
 
-/// Goes through the rows that an index names, in the order of their keys. A row is its key without
-/// the table's prefix.
+/// Iterates in key order over the rows that an index search matches. A row is identified by its storage key without the
+/// table's prefix.
 class RowCursor {
   public:
     virtual ~RowCursor() = default;
-    /// To the first row that is not below `row`, which may be where it is, but never back; false:
-    /// there is none, and it is not asked again. `row` is none that this cursor has given out.
+    /// Moves to the first row >= `row`. The cursor may stay in place but never moves backward. Returns false if there
+    /// is no such row, after which the cursor must not be used. `row` must not point into this cursor's own row().
     virtual Result<bool> seek(std::string_view row) = 0;
-    /// Instead: adds rows from `position` on, which moves behind them, and below `end`, until `out`
-    /// has so many. false: there are no more, beyond `end` neither.
+    /// Bulk alternative to seek(). Appends the rows in [`position`, `end`) until `out` holds `most` keys, and advances
+    /// `position` past them. Returns false if the cursor is exhausted, including beyond `end`.
     virtual Result<bool> read(std::string& position, std::optional<std::string_view> end,
                               std::size_t most, RowKeys& out);
-    /// Until it moves.
+    /// Returns the current row, valid until the cursor moves.
     std::string_view row() const { return row_; }
 
   protected:
     std::string_view row_;
 };
-/// Null stands for all rows of the table.
+/// A null pointer stands for all rows of the table.
 using RowCursorPtr = std::unique_ptr<RowCursor>;
 
-/// Those that all of them name.
+/// Returns the intersection of the cursors.
 RowCursorPtr common_rows(std::vector<RowCursorPtr> parts);
-/// Those that any of them names.
+/// Returns the union of the cursors.
 RowCursorPtr united_rows(std::vector<RowCursorPtr> parts);
-/// Those that at least `minimum` of them name. REQUIRES: it is at least 1, and no part is null.
+/// Returns the rows that at least `minimum` of the cursors match. REQUIRES: minimum >= 1, and no cursor is null.
 RowCursorPtr rows_of_at_least(std::size_t minimum, std::vector<RowCursorPtr> parts);
 
-/// Rows that come in another order, and are sorted first.
+/// A cursor over rows that are collected in any order and sorted on the first seek().
 class GatheredRows final : public RowCursor {
   public:
-    /// Takes its bytes from `room`; false: there are not so many.
+    /// Adds a row and subtracts its size from the memory budget `room`. Returns false if the budget is too small.
     bool add(std::string_view row, std::size_t& room);
     Result<bool> seek(std::string_view row) override;
 

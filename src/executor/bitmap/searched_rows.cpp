@@ -29,7 +29,7 @@ Result<TermQuery> query_of_operand(const TermCondition& condition, const Value& 
     return query;
 }
 
-/// With the parameters of the moment.
+/// Builds the query from the current parameter values.
 Result<TermQuery> term_query_of(const TermCondition& condition, ExecContext& context) {
     if (condition.op) {
         const Value operand = TRY(evaluate_scalar(*condition.operand, context));
@@ -46,7 +46,7 @@ Result<TermQuery> term_query_of(const TermCondition& condition, ExecContext& con
     return query;
 }
 
-/// What is left to ask of rows that have the term.
+/// Simplifies `query` for rows that are known to have `term`.
 TermQuery given_term(TermQuery query, const std::string& term) {
     if (query.kind == TermQuery::Kind::kTerm)
         return query.term == term ? TermQuery::all_rows() : query;
@@ -152,7 +152,7 @@ Result<RowCursorPtr> SearchedRows::open_range(const PhysicalScan& range) {
 
 Result<std::span<const std::string_view>> SearchedRows::read(const KeySpan& span,
                                                              std::size_t most) {
-    // The end of the table has another prefix, and ends no row.
+    // The end key of the whole table has a different prefix and excludes no row.
     const std::optional<std::string_view> end =
         span.end.starts_with(keys_.prefix()) ? std::optional(posted_row(span.end)) : std::nullopt;
     if (position_ < posted_row(span.start)) position_ = posted_row(span.start);

@@ -10,32 +10,36 @@
 
 namespace aerolith {
 
-/// The keys of the rows that a search names, with the parameters of the moment. What would have to
-/// be sorted in more than work_mem names all rows instead.
+/// The keys of the rows that a bitmap scan's index search matches, for the current parameter values. If the keys would
+/// have to be sorted in more than work_mem, the result degrades to all rows of the table.
 class SearchedRows {
   public:
+    /// An additional index term that narrows a search.
     struct FurtherTerm {
         std::string term;
-        std::string implied;  ///< whichever row has the first has this one
+        std::string implied;  ///< every row that has `term` also has this term
     };
 
     static Result<std::unique_ptr<SearchedRows>> open(const PhysicalScan& scan,
                                                       ExecContext& context);
-    /// Of a search by terms alone: those of its rows that have some more. This outlives them.
+    /// Returns the subset of the rows that also have the terms `more`. This object must outlive the result. REQUIRES:
+    /// the search consists of inverted-index terms only.
     Result<std::unique_ptr<SearchedRows>> narrowed(std::span<const FurtherTerm> more);
-    /// Of such a search, if narrowed() costs little; else null.
+    /// Returns the inverted index if narrowed() is cheap, otherwise nullptr. Has the same precondition as narrowed().
     const PostingParts* index_to_narrow() const;
 
     static constexpr Timestamp kAlways{UINT64_MAX};
 
+    /// Returns true if the search does not restrict the rows, so the whole table must be scanned.
     bool are_all() const { return are_all_; }
-    /// Rows that it names and that were last written up to then meet the conditions; nothing: all
-    /// have to be asked again.
+    /// Returns a timestamp such that matched rows last written at or before it need no recheck of the index conditions.
+    /// Returns nullopt if every row must be rechecked.
     std::optional<Timestamp> exact_through() const { return exact_through_; }
+    /// Returns true if rechecking the index conditions is expensive.
     bool is_costly() const { return is_costly_; }
 
-    /// The next ones in the span, at most so many; they stay until the next call.
-    /// REQUIRES: !are_all(); the span is the one of the last call, or lies behind that.
+    /// Returns the next keys in `span`, at most `most`. They are valid until the next call.
+    /// REQUIRES: !are_all(), and `span` is the span of the previous call or comes after it.
     Result<std::span<const std::string_view>> read(const KeySpan& span, std::size_t most);
 
   private:
@@ -51,9 +55,9 @@ class SearchedRows {
     ExecContext& context_;
     RowKeys keys_;
     std::size_t room_;
-    std::list<Terms> terms_;  // that cursors read
+    std::list<Terms> terms_;  // referenced by the cursors
     KeptTerms kept_;          // for narrowed()
-    RowCursorPtr rows_;       // null at their end
+    RowCursorPtr rows_;  // null when exhausted
     bool are_all_ = false, is_costly_ = false;
     std::optional<Timestamp> exact_through_;
     std::string position_;

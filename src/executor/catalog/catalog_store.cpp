@@ -47,7 +47,7 @@ Status add_row(std::string_view key, std::string_view row, Catalog& catalog) {
             catalog.add(std::make_shared<const RelationDescriptor>(TRY(decode_relation(row))));
             break;
         case ObjectClass::kStatistics:
-            // Those of a type that is gone are of no use; ANALYZE makes new ones.
+            // Ignore statistics that refer to a dropped type. ANALYZE will replace them.
             if (Result<TableStatistics> statistics = decode_statistics(row); statistics.ok())
                 catalog.set_statistics(
                     parsed.oid, std::make_shared<const TableStatistics>(std::move(*statistics)));
@@ -79,7 +79,7 @@ using CatalogRows = std::vector<std::pair<std::string, std::string>>;
 
 Status add_rows(const CatalogRows& rows, Catalog& catalog) {
     std::vector<Oid> added;
-    CatalogRows typed;  // what needs the types of the others
+    CatalogRows typed;  // decoded last: they refer to types in other rows
     for (const auto& [key, row] : rows) {
         const DescriptorKey parsed = TRY(parse_descriptor_key(key));
         if (parsed.object_class == ObjectClass::kFunction ||
@@ -120,7 +120,7 @@ Status check_changeable(ObjectClass object_class, Oid oid) {
 
 Result<DescriptorKey> parse_descriptor_key(std::string_view key) {
     if (key.size() != kDescriptorKeySize)
-        return Error(SqlState::kDataCorrupted, "catalog key is damaged");
+        return Error(SqlState::kDataCorrupted, "catalog descriptor key is corrupt: invalid length");
     return DescriptorKey{static_cast<ObjectClass>(key[8]), load_big<Oid>(key.data() + 9)};
 }
 
@@ -213,7 +213,7 @@ Result<std::shared_ptr<Catalog>> CatalogStore::load(Timestamp now) {
     return catalog;
 }
 
-// All that has changed goes before any of it comes again: objects may have exchanged their names.
+// Remove all changed objects before adding any back, because two objects may have swapped names.
 
 Result<std::shared_ptr<Catalog>> CatalogStore::load(Timestamp now, const Catalog& older,
                                                     std::span<const std::string> keys) {
@@ -287,8 +287,9 @@ Status CatalogStore::release_name(ObjectClass object_class, Oid parent, std::str
     return transaction_.erase(key);
 }
 
-/// Nobody who has not waited for the lock of a table knows what became of it. Statistics are made
-/// of rows, not of what was known before.
+/// Locks a descriptor row and fails with 40001 if it changed after `read_at_`. A transaction that did not wait for the
+/// object's lock may hold a stale descriptor. Statistics are exempt because they are computed from table rows, not from
+/// their previous version.
 Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view key) {
     TRY(transaction_.lock_row(key, RowLockMode::kUpdate));
     if (object_class == ObjectClass::kStatistics) return {};
@@ -299,7 +300,7 @@ Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view k
     conflict_ = latest.commit;
     return Error(SqlState::kSerializationFailure,
                  "could not serialize access due to concurrent update")
-        .detail("Another transaction has changed the definition meanwhile.");
+        .detail("Another transaction changed the object's definition concurrently.");
 }
 
 Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view bytes) {
@@ -324,7 +325,7 @@ Status CatalogStore::put(const RelationDescriptor& relation) {
     TRY(write(ObjectClass::kRelation, relation.oid, encode_descriptor(relation)));
     return relation.has_rows() ? retain_rows(relation) : Status();
 }
-/// Storages that the table has had keep what they have until they are removed.
+/// Applies the retention option to the table's current storage. Former storage keeps its retention until it is removed.
 Status CatalogStore::retain_rows(const RelationDescriptor& table) {
     const std::string_view option = table.option("retention");
     if (option.empty() && !TRY(has_retention(transaction_, database_, table.storage))) return {};

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-// Catalog rows, in the ordered store like any table's. On disk: never change.
+// Catalog rows are stored in the ordered key-value store, like table rows. This on-disk format must not change.
 //
 //   descriptors  index 1: database (u32 BE, 0 for shared objects) class (u8) object (u32 BE)
 //                -> descriptor
@@ -18,6 +18,7 @@ inline constexpr IndexId kDescriptorIndex = 1;
 inline constexpr IndexId kNameIndex = 2;
 inline constexpr IndexId kFirstUserIndex = 16384;
 
+/// The class byte of a catalog key, which identifies the kind of object.
 enum class ObjectClass : char {
     kDatabase = 'd',
     kRole = 'u',
@@ -33,51 +34,55 @@ constexpr ObjectClass class_of(const Descriptor&) {
     return static_cast<ObjectClass>(Descriptor::kClass);
 }
 
-/// Class and OID at the end of a descriptor's key.
+/// The object class and OID encoded at the end of a descriptor key.
 struct DescriptorKey {
     ObjectClass object_class;
     Oid oid;
 };
-/// Fails with XX001 if the key has the wrong length.
+/// Decodes a descriptor key. Fails with XX001 if the key has the wrong length.
 Result<DescriptorKey> parse_descriptor_key(std::string_view key);
 
-/// Adds what a table's definition may name to a catalog that may be another cluster's. Its types do not
-/// become known to the process, where their OIDs may mean others: nothing can be bound to it.
+/// Decodes a catalog row into `catalog` if a table definition can refer to the object (a database, role, schema,
+/// relation, type or trigger function), and ignores other rows. `catalog` may describe another cluster, so its types
+/// are not registered in this process, where the same OIDs may denote other types. Statements cannot be bound against
+/// such a catalog.
 Status decode_apart(std::string_view key, std::string_view row, Catalog& catalog);
 
-/// Whether it is the key of that database's descriptor, or of that name among those of databases.
+/// Returns true if `key` is the descriptor key of `database` or the name-index key of the database name `name`.
 bool is_key_of_database(std::string_view key, Oid database, std::string_view name);
 
-/// Reads and changes catalog rows through a transaction, so that DDL commits, rolls back and locks
-/// like data.
+/// Reads and writes catalog rows through a transaction, so that DDL commits, rolls back and takes row locks like any
+/// data change.
 class CatalogStore {
   public:
     CatalogStore(Transaction& transaction, Oid database)
         : transaction_(transaction), database_(database) {}
 
-    /// Everything committed by now and the transaction's own changes: PostgreSQL's catalog reads do
-    /// not follow the statement's snapshot either.
+    /// Loads the whole catalog, including all changes committed by `now` and the transaction's own changes. As in
+    /// PostgreSQL, catalog reads do not use the statement's snapshot.
     Result<std::shared_ptr<Catalog>> load(Timestamp now);
 
-    /// The same, made of an older one. `keys`: at least those of all rows that have changed since.
+    /// Loads the catalog as of `now` incrementally, by copying `older` and rereading `keys`. `keys` must include every
+    /// catalog row that has changed since `older` was read.
     Result<std::shared_ptr<Catalog>> load(Timestamp now, const Catalog& older,
                                           std::span<const std::string> keys);
-    /// `catalog` with what the transaction has written under these keys.
+    /// Returns a copy of `catalog` with the transaction's uncommitted writes to `keys` applied.
     Result<std::shared_ptr<Catalog>> with_own_changes(const Catalog& catalog,
                                                       std::span<const std::string> keys);
-    /// Whether the key is that of a descriptor which the catalog of this database has.
+    /// Returns true if `key` is the descriptor key of a shared object or of an object in `database`.
     static bool is_in_catalog(std::string_view key, Oid database);
-    /// Of the descriptors among these keys; ascending, each once.
+    /// Returns the OIDs of this catalog's descriptor keys among `keys`, sorted and without duplicates.
     std::vector<Oid> objects_at(std::span<const std::string> keys) const;
 
-    /// The descriptors that are put from here on are made of those of a catalog read then. One that
-    /// somebody else has changed since is not put or erased: 40001.
+    /// Sets the read timestamp of the catalog on which later writes are based. put() and erase() fail with 40001 if
+    /// another transaction changed the descriptor after that timestamp.
     void set_read_at(std::uint64_t timestamp) { read_at_ = timestamp; }
-    /// When that was, if it was why something was not put or erased since this was asked last.
+    /// Returns and clears the commit timestamp of the concurrent change that last made put() or erase() fail with
+    /// 40001. Returns nullopt if there was no conflict since the previous call.
     std::optional<Timestamp> take_conflict() { return std::exchange(conflict_, std::nullopt); }
 
-    /// Takes a name for the transaction: false when another object has it. Waits for a transaction
-    /// that is taking or giving up the same name.
+    /// Reserves `name` for the object `oid`. Returns false if another object has that name. Waits for any transaction
+    /// that is reserving or releasing the same name.
     Result<bool> claim_name(ObjectClass object_class, Oid parent, std::string_view name, Oid oid);
     Status release_name(ObjectClass object_class, Oid parent, std::string_view name);
 
@@ -94,7 +99,7 @@ class CatalogStore {
     /// Keys of the descriptors that were put or erased, in that order, undone ones included.
     std::span<const std::string> changes() const { return changes_; }
 
-    /// Where the descriptors of the database's objects of a class lie.
+    /// Returns the key span that holds this database's descriptors of `object_class`.
     KeySpan descriptors_of(ObjectClass object_class) const;
     /// Returns the key of one descriptor.
     std::string descriptor_key(ObjectClass object_class, Oid oid) const;

@@ -13,7 +13,7 @@ Error no_object(Oid object) {
 }
 
 Result<std::int32_t> page_of(std::string_view key) {
-    if (key.size() != 16) return Error(SqlState::kDataCorrupted, "key of a page is damaged");
+    if (key.size() != 16) return Error(SqlState::kDataCorrupted, "large object page key is corrupt: invalid length");
     return load_big<std::int32_t>(key.data() + 12);
 }
 
@@ -168,7 +168,7 @@ Result<std::string> LargeObjectStore::read(const Snapshot& snapshot, Oid object,
             bytes += page.substr(skipped, static_cast<std::size_t>(end - at));
         return {};
     }));
-    // What comes behind a hole at the end belongs to it.
+    // If the range ends in a hole, pad with zeros up to the size of the object.
     const std::int64_t have = static_cast<std::int64_t>(bytes.size());
     if (have < end - offset) {
         const std::int64_t last = TRY(this->size(snapshot, object));
@@ -216,7 +216,7 @@ Status LargeObjectStore::erase_pages(Oid object, std::int64_t first_page) {
     return {};
 }
 
-/// The page that the end lies in stays, if only with nothing in it: it says where the end is.
+/// The last page is kept even if it is empty, because it determines the size of the object.
 Status LargeObjectStore::resize(Oid object, std::int64_t size) {
     Transaction& transaction = context_.transaction();
     TRY(lock_pages(object));

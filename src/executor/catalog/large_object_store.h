@@ -9,12 +9,12 @@ namespace aerolith {
 
 class StatementContext;
 
-// Large objects are rows of the system, which all nodes have. On disk: never change.
+// Large objects are stored as system rows, which are replicated to every node. This on-disk format must not change.
 //
 //   objects  index 4: database (u32 BE) object (u32 BE) -> descriptor
 //   pages    index 5: database (u32 BE) object (u32 BE) page (u32 BE) -> up to 2,048 bytes
 //
-// Bytes before the end of the last page that no page has are zeros.
+// Objects are sparse: bytes before the end of the last page that no page stores read as zeros.
 inline constexpr IndexId kLargeObjectIndex = 4;
 inline constexpr IndexId kLargeObjectPageIndex = 5;
 
@@ -28,30 +28,32 @@ class LargeObjectStore {
         : LargeObjectStore(context, context.database()) {}
     LargeObjectStore(CatalogView& context, Oid database) : context_(context), database_(database) {}
 
-    /// Everything committed by now, and all that the transaction has written.
+    /// Returns a snapshot that sees all committed data and all of the transaction's own writes.
     Snapshot now() const;
 
-    /// 42704: there is none.
+    /// Returns the descriptor of `object`. Fails with 42704 if the object does not exist.
     Result<LargeObjectDescriptor> get(const Snapshot& snapshot, Oid object);
     Result<std::optional<LargeObjectDescriptor>> find(const Snapshot& snapshot, Oid object);
-    /// To change it: its newest descriptor, which nobody else changes until the transaction ends.
+    /// Locks the descriptor of `object` until the transaction ends and returns its latest version. Fails with 42704 if
+    /// the object does not exist.
     Result<LargeObjectDescriptor> lock(Oid object);
-    /// One of the current role, without bytes. An `object` of 0 takes an OID that is free.
+    /// Creates an empty large object owned by the current role and returns its OID. If `object` is 0, allocates an
+    /// unused OID. Fails with 23505 if `object` already exists.
     Result<Oid> create(Oid object, StatementContext& statement);
-    /// REQUIRES: lock()
+    /// Stores the descriptor. REQUIRES: the caller has called lock() on the object.
     Status put(const LargeObjectDescriptor& object);
     Status erase(Oid object);
     Status for_each(const std::function<Status(const LargeObjectDescriptor&)>& use);
 
     Result<std::int64_t> size(const Snapshot& snapshot, Oid object);
-    /// Fewer bytes than asked for only at the end.
+    /// Reads up to `size` bytes at `offset`. Returns fewer bytes only at the end of the object.
     Result<std::string> read(const Snapshot& snapshot, Oid object, std::int64_t offset,
                              std::int64_t size);
-    /// Those who write to an object, or drop it, wait for each other.
+    /// Writes `bytes` at `offset`. Blocks while another transaction is writing to or dropping the object.
     Status write(Oid object, std::int64_t offset, std::string_view bytes);
-    /// Cuts it off, or adds zeros.
+    /// Truncates the object to `size` bytes, or extends it with zeros.
     Status resize(Oid object, std::int64_t size);
-    /// `page` counts from 0.
+    /// Callback of for_each_page(). Page numbers start at 0.
     using UsePage = std::function<Status(Oid object, std::int32_t page, std::string_view bytes)>;
     Status for_each_page(const UsePage& use);
 

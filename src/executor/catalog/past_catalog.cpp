@@ -11,7 +11,7 @@ bool had_index(const RelationDescriptor* then, IndexId storage) {
            });
 }
 
-/// Null: the same.
+/// Returns a copy of `newest` marked for an older snapshot, or nullptr if it needs no marks.
 RelationPtr with_marks(const RelationDescriptor& newest, const RelationDescriptor* then) {
     std::shared_ptr<RelationDescriptor> marked;
     const bool has_other_rows = !then || then->storage != newest.storage;
@@ -33,7 +33,7 @@ RelationPtr with_marks(const RelationDescriptor& newest, const RelationDescripto
     return marked;
 }
 
-/// Rows of another storage have the types and lie in the order they had then.
+/// Rows in the old storage have the column types and key order that the table had at that time.
 RelationPtr as_it_was(const RelationDescriptor& newest, const RelationDescriptor* then) {
     if (!then || newest.storage == then->storage) return with_marks(newest, then);
     auto past = std::make_shared<RelationDescriptor>(newest);
@@ -70,16 +70,13 @@ Status check_has_past(const RelationDescriptor& table, const Catalog& newest, co
     if (!table.has_rows()) return {};
     if (!then.relation(table.oid)) {
         if (!table.parents.empty()) return {};
-        return error(SqlState::kUndefinedTable, "table \"{}\" did not exist then", table.name)
-            .hint("UNDROP TABLE ... AS brings back one that had its name.");
+        return error(SqlState::kUndefinedTable, "table \"{}\" did not exist at the requested time", table.name).hint("Use UNDROP TABLE ... AS to restore a dropped table that had this name.");
     }
     std::vector<Oid> children;
     for (const Oid child : newest.children(table.oid))
         if (then.relation(child)) children.push_back(child);
     if (std::ranges::is_permutation(children, then.children(table.oid))) return {};
-    return error(SqlState::kFeatureNotSupported,
-                 "table \"{}\" had other partitions or children then", table.name)
-        .hint("Read them one by one. UNDROP TABLE brings back one that was dropped.");
+    return error(SqlState::kFeatureNotSupported, "table \"{}\" had different partitions or child tables at the requested time", table.name).hint("Query each partition or child table separately. Use UNDROP TABLE to restore a dropped one.");
 }
 
 CatalogPtr for_older_snapshot(const CatalogPtr& newest, const Catalog& then) {

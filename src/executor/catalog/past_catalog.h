@@ -6,17 +6,18 @@
 
 namespace aerolith {
 
-/// The newest catalog for a transaction whose snapshot is older: indexes that `then`, the catalog
-/// of the snapshot's time, has not are marked as too new to be read.
+/// Adapts the newest catalog for a transaction with an older snapshot. `then` is the catalog as of that snapshot.
+/// Indexes that are missing from `then` are marked `too_new`, so that they are not read.
 CatalogPtr for_older_snapshot(const CatalogPtr& newest, const Catalog& then);
 
-/// The same for a statement that only reads: tables that were truncated or written anew since have
-/// the rows they had, unless the transaction itself `has_written` to them.
+/// Like for_older_snapshot(), but for a read-only statement. Tables that were truncated or rewritten after `then` point
+/// to their old storage, unless `has_written` reports that the transaction has written to them.
 CatalogPtr for_past(const CatalogPtr& newest, const Catalog& then,
                     const std::function<bool(const RelationDescriptor&)>& has_written);
 
-/// For who has asked for that moment. 42P01: the table was not there; 0A000: other tables than now were its
-/// children. One that was made since is merely empty.
+/// Checks that a query can read `table` at the past timestamp of the catalog `then`. Fails with 42P01 if the table did
+/// not exist yet, and with 0A000 if it had different children. A child table created later is not an error and reads as
+/// empty.
 Status check_has_past(const RelationDescriptor& table, const Catalog& newest, const Catalog& then);
 
 }  // namespace aerolith

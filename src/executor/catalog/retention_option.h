@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// Of WITH (retention = ...): an interval, a month being 30 days; empty: zero. 22023: it is none, or out
-/// of range.
+/// Parses the value of the table option `retention`, an interval in which a month counts as 30 days. Returns zero for
+/// an empty string. Fails with 22023 unless the value is a positive interval of at most 3,660 days.
 Result<std::chrono::milliseconds> parse_retention(std::string_view text);
 
 }  // namespace aerolith

@@ -26,7 +26,7 @@ Result<std::vector<Value>> get_values(ByteReader& in, const std::function<Oid(Oi
     if (map_type) type = map_type(type);
     const TypeInfo* info = find_type(type);
     if (count > 0 && !info)
-        return error(SqlState::kDataCorrupted, "statistics name unknown type {}", type);
+        return error(SqlState::kDataCorrupted, "table statistics refer to unknown type OID {}", type);
     FormatSettings settings;
     for (std::uint32_t i = 0; i < count; ++i) {
         std::string bytes;
@@ -66,7 +66,7 @@ Result<TableStatistics> decode_statistics(std::string_view bytes,
     ByteReader in(bytes);
     TableStatistics statistics;
     if (TRY(in.get<std::uint8_t>()) != kStatisticsFormat)
-        return Error(SqlState::kDataCorrupted, "statistics have an unknown format");
+        return Error(SqlState::kDataCorrupted, "table statistics are stored in an unknown format");
     statistics.rows = TRY(in.get<double>());
     statistics.bytes = TRY(in.get<double>());
     auto count = TRY(in.get<std::uint32_t>());

@@ -9,10 +9,11 @@
 
 namespace aerolith {
 
-/// Stored form of ANALYZE's results: format byte, counts, then per column its numbers and values in
-/// text form.
+/// Serializes the results of ANALYZE: a format byte, the row and byte counts, then the statistics of each column with
+/// its values in text form.
 std::string encode_statistics(const TableStatistics& statistics);
-/// `map_type`, if given, replaces the OID of each stored type.
+/// Decodes the output of encode_statistics(). If `map_type` is set, it translates each stored type OID. Fails with
+/// XX001 for an unknown format or type.
 Result<TableStatistics> decode_statistics(std::string_view bytes,
                                           const std::function<Oid(Oid)>& map_type = {});
 

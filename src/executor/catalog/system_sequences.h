@@ -5,16 +5,16 @@
 
 namespace aerolith {
 
-/// Gives OIDs, and the numbers of storages.
+/// The sequence that allocates OIDs and storage ids.
 inline constexpr SequenceId kOidSequence{1, 0};
 inline constexpr SequenceOptions kOidOptions{
     .start = kFirstUserOid, .max = UINT32_MAX, .cycle = true};
 
-/// Gives blocks of ids for rows without a primary key.
+/// The sequence that allocates blocks of row ids for tables without a primary key.
 inline constexpr SequenceId kRowIdSequence{2, 0};
 inline constexpr SequenceOptions kRowIdOptions{.increment = 4096};
 
-/// Holds timeline_of() of backups.
+/// The sequence that stores the backup timeline number returned by timeline_of().
 inline constexpr SequenceId kTimelineSequence{3, 0};
 
 // Sequence 4 holds the history floor (txn/history_floor.h).

@@ -11,26 +11,26 @@
 
 namespace aerolith {
 
-/// PostgreSQL 15 manual, 28.2 "The Cumulative Statistics System". Nodes tell each other the numbers:
-/// new ones go at the end.
+/// The cumulative statistics counters (PostgreSQL 15 manual, 28.2 "The Cumulative Statistics System"). The enumerator
+/// values are sent between nodes, so add new ones at the end.
 enum class Count : std::uint8_t {
     kScans,
-    kReturned,  ///< rows that sequential scans of a table have read; entries of an index
-    kFetched,   ///< rows that bitmap scans of a table have read; rows through an index
+    kReturned,  ///< table: rows read by sequential scans; index: entries read
+    kFetched,  ///< table: rows read by bitmap scans; index: rows fetched
     kInserted,
     kUpdated,
     kDeleted,
-    kGrowth,   ///< rows more than its statistics say
-    kChanged,  ///< rows since they were gathered
+    kGrowth,  ///< rows gained since the row count in the table's statistics
+    kChanged,  ///< rows modified since the last ANALYZE
     kVacuums,
     kAnalyses,
     kAutoAnalyses,
-    // Microseconds of Unix: the latest counts.
+    // Timestamps in microseconds since the Unix epoch. They are merged by taking the maximum.
     kLastVacuum,
     kLastAnalysis,
     kLastAutoAnalysis,
     kLastReset,
-    // Of databases.
+    // Per-database counters.
     kCommits,
     kRollbacks,
     kDeadlocks,
@@ -41,12 +41,13 @@ enum class Count : std::uint8_t {
     kEnd
 };
 
-/// Some of them, a bit for each.
+/// A set of counters, one bit per Count.
 using CountSet = std::uint32_t;
 constexpr CountSet bit_of(Count count) {
     return CountSet{1} << static_cast<unsigned>(count);
 }
 
+/// The value of every counter for one object. add() sums counters and keeps the later of two timestamps.
 struct Counts {
     std::int64_t operator[](Count count) const { return values[static_cast<std::size_t>(count)]; }
     void add(Count count, std::int64_t amount);
@@ -55,28 +56,28 @@ struct Counts {
     std::array<std::int64_t, static_cast<std::size_t>(Count::kEnd)> values{};
 };
 
-/// A table or an index; with no relation the database itself.
+/// Identifies a table or an index, or the database itself if `relation` is invalid.
 struct CountedObject {
     Oid database = kInvalidOid, relation = kInvalidOid;
     auto operator<=>(const CountedObject&) const = default;
 };
 using CountsByObject = std::map<CountedObject, Counts>;
 
-/// What a database has of its relations as well.
+/// The counters of relations that are also included in their database's totals.
 inline constexpr CountSet kRowCounts = bit_of(Count::kReturned) | bit_of(Count::kFetched) |
                                        bit_of(Count::kInserted) | bit_of(Count::kUpdated) |
                                        bit_of(Count::kDeleted);
 
-/// What one node has counted since it started; the cluster's numbers are the sums of its nodes'.
-/// Thread-safe: threads count in stripes of their own.
+/// The counters that one node has accumulated since it started. Cluster-wide values are the sums over all nodes.
+/// Thread-safe; striped by CPU to avoid contention.
 class CountTable {
   public:
     using Amounts = std::initializer_list<std::pair<Count, std::int64_t>>;
 
     void add(const CountedObject& object, Amounts amounts);
-    /// Without a relation: of the database and all in it.
+    /// Zeroes the counters in `which`. If `object` is a database, also zeroes those of all its relations.
     void reset(const CountedObject& object, CountSet which);
-    /// What was dropped leaves its kRowCounts to its database.
+    /// Removes the counters of a dropped object. A relation's kRowCounts are added to its database.
     void forget(const CountedObject& object);
     CountsByObject read() const;
     Counts read(const CountedObject& object) const;

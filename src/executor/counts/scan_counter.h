@@ -7,21 +7,21 @@
 
 namespace aerolith {
 
-/// Counts the runs and rows of a scan, and tells the node when it ends: under the table, or the
-/// indexes that EXPLAIN names.
+/// Counts the executions and rows of a scan and adds them to the node's CountTable on destruction. They are attributed
+/// to the table or to the indexes that EXPLAIN shows.
 class ScanCounter {
   public:
     ScanCounter(const PhysicalScan& scan, const ExecContext& context);
-    /// Needs neither of them any more.
+    /// Does not access `scan` or `context`, which may already be destroyed.
     ~ScanCounter();
     ScanCounter(const ScanCounter&) = delete;
 
-    /// A scan that is divided is one, however many parts it has.
+    /// Counts one execution. A parallel scan counts once, however many key ranges it has.
     void begin_run() {
         const bool is_part = context_.scope && context_.scope->source == &scan_;
         runs_ += !is_part || context_.partition == 0;
     }
-    /// Before conditions are asked of them.
+    /// Counts rows read, before filtering.
     void read(std::size_t rows) { rows_ += static_cast<std::int64_t>(rows); }
 
   private:

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// Counts of a relation that all nodes are to begin anew.
+/// A request to zero some counters of a relation on every node.
 struct CountReset {
     Oid database = kInvalidOid, relation = kInvalidOid;
     CountSet which = 0;
@@ -17,32 +17,33 @@ struct CountReset {
     }
 };
 
-/// What a session's transaction has done to tables. Rows written count whatever becomes of it; how
-/// tables have grown and changed, only as far as it commits. One fiber at a time.
+/// Accumulates the statistics counters of a session's current transaction. Inserted, updated and deleted rows count
+/// even if they are rolled back; kGrowth and kChanged count only committed changes. Used by one fiber at a time.
 class TransactionCounts {
   public:
     TransactionCounts(CountTable& node, Oid database) : node_(node), database_(database) {}
 
-    /// `change`: kInserted, kUpdated or kDeleted.
+    /// Records written rows. `change` is kInserted, kUpdated or kDeleted.
     void wrote(Oid table, Count change, std::int64_t rows);
-    /// Of the same, so far.
+    /// Returns the number of rows recorded by wrote() for `table` and `change` in this transaction.
     std::int64_t written(Oid table, Count change) const;
     std::int64_t all_written() const;
     /// Returns by how many rows this node's committed transactions have grown the table since it was counted.
     std::int64_t growth(Oid table) const { return node_.read({database_, table})[Count::kGrowth]; }
 
-    /// Its statistics are new, by ANALYZE.
+    /// Records an ANALYZE of the table. `by_itself` is true for an automatic one.
     void analyzed(Oid table, bool by_itself);
-    /// `is_counted`: its statistics have its number of rows anew.
+    /// Records a VACUUM of the table. `is_counted` is true if it updated the row count in the table's statistics.
     void vacuumed(Oid table, bool is_counted);
-    /// `known_rows`: what its statistics say.
+    /// Records a TRUNCATE. `known_rows` is the row count in the table's statistics.
     void truncated(Oid table, std::int64_t known_rows);
 
-    /// Savepoints by their position, from 0.
+    /// Opens a savepoint. roll_back_to() and release() identify savepoints by their zero-based position.
     void add_savepoint() { ++depth_; }
     void roll_back_to(std::size_t position);
     void release(std::size_t position);
-    /// Gives all to the node. What it returns has been done here, and is for the other nodes.
+    /// Adds the transaction's counters to the node's CountTable. Returns the resets that were applied locally, which
+    /// the caller must send to the other nodes.
     std::vector<CountReset> end(bool committed);
 
   private:
@@ -52,15 +53,16 @@ class TransactionCounts {
     struct Effect {
         void follow_with(const Effect& later);
 
-        CountSet resets = 0;  // come first
+        CountSet resets = 0;  // applied before the two deltas
         std::int64_t growth = 0, changed = 0;
     };
 
     CountTable& node_;
     const Oid database_;
-    std::size_t depth_ = 0;  // savepoints
+    std::size_t depth_ = 0;  // number of open savepoints
     boost::container::flat_map<Oid, Written> written_;
-    boost::container::flat_map<std::pair<std::size_t, Oid>, Effect> effects_;  // by depth
+    // Keyed by savepoint depth and table
+    boost::container::flat_map<std::pair<std::size_t, Oid>, Effect> effects_;
 };
 
 }  // namespace aerolith

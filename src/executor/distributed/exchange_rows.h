@@ -11,29 +11,30 @@
 
 namespace aerolith {
 
-/// Rows divided by their keys: a run for each partition, of rows with their keys.
+/// Rows hash-partitioned by their join keys: one run per partition, each row stored with its key.
 struct PartitionedRows {
     std::vector<RowRun> partitions;
-    KeyFilter keys;  ///< that they have, if it was asked for
+    KeyFilter keys;  ///< Bloom filter of their keys, if requested
 };
-/// Runs something that pushes rows, and divides these as the node says.
+/// Calls `run` and partitions the rows that it pushes by the keys of `node`, applying `filtering`.
 Result<PartitionedRows> partition_rows(const PhysicalExchange& node, const KeyFiltering& filtering,
                                        ExecContext& context,
                                        const std::function<Status(PushTarget&)>& run);
 
-/// What this node has made of one side of a partitioned join, by the part of the plan it is of.
-/// Thread-safe.
+/// The partitioned rows that this node has produced for one side of a partitioned join, indexed by the number of the
+/// part (work unit) that produced them. Thread-safe.
 class ExchangeRows {
   public:
-    /// `filter_bytes`: of a filter of all their keys; 0: none.
+    /// `filter_bytes` is the size of the Bloom filter over all keys, or 0 for no filter.
     explicit ExchangeRows(std::size_t filter_bytes) : keys_(filter_bytes) {}
 
     void add(std::uint32_t part, PartitionedRows rows);
     KeyFilter keys() const;
-    /// The partition's rows that are of these parts. 08006: some part is not here.
+    /// Returns the rows of `partition` that the given parts produced. Fails with SQLSTATE 08006 if a part is not on
+    /// this node.
     Result<std::vector<RowRun>> take(std::size_t partition,
                                      const std::vector<std::uint32_t>& parts) const;
-    /// The same for another node, about kAnswerBytes at a time.
+    /// Like take(), but serializes the rows for another node, about kAnswerBytes per call.
     Result<PartitionRows> read(const FetchPartition& request) const;
 
   private:

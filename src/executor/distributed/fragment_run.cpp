@@ -15,7 +15,7 @@ namespace aerolith {
 namespace {
 
 Error damaged_fragment() {
-    return Error(SqlState::kProtocolViolation, "fragment from another node is damaged");
+    return Error(SqlState::kProtocolViolation, "received an invalid plan fragment from another node");
 }
 
 FormatSettings format_of(const OpenFragment& request) {
@@ -29,7 +29,7 @@ FormatSettings format_of(const OpenFragment& request) {
     format.time_zone_name = request.time_zone;
     format.fixed_offset_seconds = request.seconds_east;
     if (request.named_zone) {
-        // As the setting is read: UTC and CET are zones there, not abbreviations.
+        // Resolve the name as the TimeZone setting does, where UTC and CET are zones, not abbreviations.
         const std::optional<Zone> zone = find_setting_zone(format.time_zone_name);
         if (zone) format.time_zone = zone->named;
     }
@@ -43,7 +43,7 @@ bool is_valid(const OpenFragment& request) {
            request.extra_float_digits <= 3 && request.filter_bytes <= KeyFilter::kMostBytes;
 }
 
-/// Node by node, parents first.
+/// Visits the plan in pre-order.
 void each_node(const PhysicalNode& node, const std::function<void(const PhysicalNode&)>& visit) {
     visit(node);
     for (const PhysicalPtr& child : node.children) each_node(*child, visit);
@@ -83,7 +83,7 @@ struct FragmentRun::Part {
         : rows(types, temp, memory) {}
     RowSpool rows;
     std::size_t next_page = 0;
-    std::uint64_t kept = 0;  // by an exchange
+    std::uint64_t kept = 0;  // rows kept by an exchange
     std::vector<NodeMeasurement> measurements;
 };
 
@@ -144,7 +144,7 @@ Status FragmentRun::find_source() {
     return {};
 }
 
-/// Tables that are not as the asking node knows them are refused: it then does without this node.
+/// Rejects the plan if a table definition differs from the coordinator's. The coordinator then runs without this node.
 Status FragmentRun::decode(CancelToken& cancel) {
     TRY(cancel.check());
     parameters_ = TRY(decode_values(request_.parameters));
@@ -153,8 +153,7 @@ Status FragmentRun::decode(CancelToken& cancel) {
         TRY(decode_plan(request_.plan, [&](Oid oid, std::uint64_t digest) -> Result<RelationPtr> {
             RelationPtr relation = catalog->relation(oid);
             if (relation && relation_digest(*relation) == digest) return relation;
-            return Error(SqlState::kProtocolViolation,
-                         "table is not known here as it is elsewhere");
+            return Error(SqlState::kProtocolViolation, "cannot run plan fragment: a table definition differs between nodes");
         }));
     if (encode_plan(*plan_) != request_.plan) return damaged_fragment();
     request_.plan.clear();
@@ -180,7 +179,7 @@ std::unique_ptr<ExecContext> FragmentRun::make_context(EvalContext& eval) {
     return context;
 }
 
-/// Whoever sent the rows had room for a hash table of them.
+/// Memory is not limited here: the coordinator has already fit these rows into a hash table.
 Status FragmentRun::build_joins(const PhysicalNode& node, ExecContext& context) {
     if (&node == scope_.source) return {};
     if (node.kind == PlanKind::kHashJoin) {

@@ -11,21 +11,21 @@
 
 namespace aerolith {
 
-/// What a node runs other nodes' fragments with.
+/// The local services that a node needs to run plan fragments for other nodes.
 struct FragmentHost {
     TransactionManager& transactions;
     RowIdSource& row_ids;
     TempDirectory& temp;
     WorkerPool& workers;
-    ClusterNode* cluster;  ///< null: nobody asks
-    /// The catalog of a database as committed now.
+    ClusterNode* cluster;  ///< null: no other node sends fragments
+    /// Returns the latest committed catalog of a database.
     std::function<Result<CatalogPtr>(Oid database)> catalog;
     CountTable* counts = nullptr;
 };
 
-/// A fragment of another node's plan, run here part by part. It reads at the snapshot of the
-/// statement it belongs to, which the collector of old versions spares as long as the fragment is
-/// open. Thread-safe; runs on fibers.
+/// Executes a fragment of another node's plan, one part (key range or partition) at a time. It reads at the snapshot of
+/// the originating statement, which is protected from garbage collection while the fragment is open. Thread-safe; must
+/// be called on fibers.
 class FragmentRun {
   public:
     static Result<std::shared_ptr<FragmentRun>> create(RaftNode owner, OpenFragment request,
@@ -33,16 +33,18 @@ class FragmentRun {
                                                        FragmentService& service);
     ~FragmentRun();
 
-    /// Before the first part. Waits until the snapshot is visible here.
+    /// Decodes the plan and builds its hash joins. Blocks until the snapshot is visible on this node. Call once, before
+    /// run().
     Status prepare(CancelToken& cancel);
-    /// All rows of the part are made before the first are answered.
+    /// Runs one part to completion, buffers its rows and returns the first batch.
     Result<PartRows> run(const RunPart& request, CancelToken& cancel);
+    /// Returns the next batch of rows of a part that has been run.
     Result<PartRows> fetch(std::uint32_t part);
-    /// What stays here, if the fragment is a side of a partitioned join.
+    /// Returns the rows kept on this node if the fragment is one side of a partitioned join.
     const std::shared_ptr<ExchangeRows>& exchange_rows() const { return exchange_rows_; }
-    /// What runs or waits ends soon.
+    /// Interrupts all running and waiting calls. Does not wait for them to return.
     void cancel();
-    /// The span that its parts belong to, if any.
+    /// Returns the parent trace span of the fragment's parts, if any.
     TraceContext trace() {
         const std::lock_guard lock(mutex_);
         return trace_;
@@ -77,17 +79,17 @@ class FragmentRun {
     Snapshot snapshot_;
     std::vector<Value> parameters_;
     PhysicalPtr plan_;
-    std::vector<Type> types_;  // of the rows that go back
+    std::vector<Type> types_;  // of the result rows
     ParallelScope scope_;
     std::vector<std::unique_ptr<HashJoinBuild>> builds_;
-    std::vector<PublishedFilter> filters_;  // of these
+    std::vector<PublishedFilter> filters_;  // published by builds_
     std::unique_ptr<RemotePartitions> partitions_;
     KeyFiltering filtering_;
     const std::shared_ptr<ExchangeRows> exchange_rows_;
 
     std::mutex mutex_;
     TraceContext trace_;
-    std::map<std::uint32_t, std::shared_ptr<Part>> parts_;  // with rows to be fetched
+    std::map<std::uint32_t, std::shared_ptr<Part>> parts_;  // parts with unfetched rows
 };
 
 }  // namespace aerolith

@@ -6,11 +6,11 @@
 namespace aerolith {
 namespace {
 
-/// A peer that opens more at once has lost count of them.
+/// A peer that has more open at once must be leaking them.
 constexpr std::size_t kMostFragments = 4096;
 
 Error no_such_fragment() {
-    return Error(SqlState::kProtocolViolation, "no such fragment is open");
+    return Error(SqlState::kProtocolViolation, "requested plan fragment is not open on this node");
 }
 
 template <class Request>
@@ -30,7 +30,7 @@ std::string encode_answer(const Answer& answer) {
 
 }  // namespace
 
-/// While it lives the service does not end.
+/// Registers a running request, so that the service waits for it before stopping.
 class FragmentService::Call {
   public:
     explicit Call(FragmentService& service) : service_(service) {
@@ -94,7 +94,7 @@ void FragmentService::close(const std::function<bool(const Key&)>& which) {
         closed.push_back(std::move(at->second));
         at = runs_.erase(at);
     }
-    // What they hold may take long to give back.
+    // Freeing their resources can take long, so it is left to a worker.
     if (!closed.empty()) host_->workers.post([closed = std::move(closed)] {});
 }
 
@@ -153,10 +153,11 @@ Result<std::string> FragmentService::open(RaftNode from, OpenFragment request,
     RunPtr run = TRY(FragmentRun::create(from, std::move(request), *host_, *this));
     {
         std::lock_guard lock(mutex_);
-        // Whoever gave up has sent its cancellation before it says that the fragment is closed.
+        // A coordinator that gives up sends its cancellation before the close message, so this check catches a close
+        // that has already arrived.
         TRY(cancel.check());
         if (ending_ || runs_.size() >= kMostFragments)
-            return Error(SqlState::kCannotConnectNow, "node runs no more fragments now");
+            return Error(SqlState::kCannotConnectNow, "cannot open plan fragment: the node is stopping or has too many open fragments");
         if (!runs_.emplace(key, run).second) return no_such_fragment();
     }
     bool threw = false;
@@ -169,13 +170,13 @@ Result<std::string> FragmentService::open(RaftNode from, OpenFragment request,
 Result<std::string> FragmentService::called(RaftNode from, std::string_view bytes,
                                             CancelToken& cancel) {
     Call call(*this);
-    if (!call.admitted()) return Error(SqlState::kCannotConnectNow, "node runs no fragments now");
+    if (!call.admitted()) return Error(SqlState::kCannotConnectNow, "node is not accepting plan fragments");
     FieldReader reader(bytes);
     std::uint8_t version = 0;
     FragmentRequest kind{};
     reader(version, kind);
     if (version != kFragmentVersion)
-        return Error(SqlState::kProtocolViolation, "fragment is of another version");
+        return Error(SqlState::kProtocolViolation, "plan fragment request has an unsupported protocol version");
     Fiber::current()->move_to(host_->workers);
     StatementUse use{cancel};
     return metered(use, [&] { return answer(from, kind, reader, cancel); });
@@ -212,7 +213,7 @@ Result<std::string> FragmentService::answer(RaftNode from, FragmentRequest kind,
             return encode_answer(KeptKeys{run->exchange_rows()->keys().encode()});
         }
         default:
-            return Error(SqlState::kProtocolViolation, "unknown request between nodes");
+            return Error(SqlState::kProtocolViolation, "received an unknown plan fragment request from another node");
     }
 }
 

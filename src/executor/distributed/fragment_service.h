@@ -6,19 +6,21 @@
 
 namespace aerolith {
 
-/// Runs parts of other nodes' plans. Serves PeerService::kFragments.
+/// Runs plan fragments on behalf of other nodes. Serves PeerService::kFragments. Thread-safe.
 class FragmentService final : public PeerHandler {
   public:
-    /// Nothing is run before start() and after stop(), which waits for what runs.
+    /// Requests are accepted only between start() and stop(). stop() waits for running requests.
     void start(FragmentHost host);
     void stop();
-    /// Ends all that is open, and waits for what runs.
+    /// Cancels and closes all open fragments and waits for running requests.
     void end_all();
 
-    /// Lets other nodes fetch what this node has made for a plan of its own, which has that number.
+    /// Lets other nodes fetch the exchange rows that this node has produced for its own fragment `number`, until
+    /// withdraw().
     void publish(RaftNode self, std::uint64_t number, std::shared_ptr<ExchangeRows> rows);
     void withdraw(RaftNode self, std::uint64_t number);
-    /// What this node has made of a side of a join in a plan of `owner`.
+    /// Returns the exchange rows that this node has produced for fragment `number` of node `owner`. Fails with SQLSTATE
+    /// 08P01 if there is no such fragment.
     Result<std::shared_ptr<ExchangeRows>> exchange_rows(RaftNode owner, std::uint64_t number) const;
 
     void received(RaftNode from, std::string_view message) override;

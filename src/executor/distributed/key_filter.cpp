@@ -9,7 +9,7 @@ namespace {
 
 constexpr double kBytesPerKey = 1.5;
 constexpr std::size_t kLeastBytes = 1024;
-/// Any odd numbers do: each word of a block takes other bits of the hash.
+/// Arbitrary odd multipliers, so that each word of a block uses different bits of the hash.
 constexpr std::uint32_t kFactors[] = {0x9e3779b1, 0x85ebca77, 0xc2b2ae3d, 0x27d4eb2f,
                                       0x165667b1, 0xd3a2646d, 0xfd7046c5, 0xb55a4f09};
 
@@ -23,7 +23,7 @@ std::size_t KeyFilter::bytes_for(double keys) {
 
 Result<KeyFilter> KeyFilter::decode(std::string_view bytes) {
     if (bytes.size() > kMostBytes || bytes.size() % sizeof(Block) != 0)
-        return Error(SqlState::kProtocolViolation, "filter of keys is damaged");
+        return Error(SqlState::kProtocolViolation, "received an invalid Bloom filter from another node");
     KeyFilter filter(bytes.size());
     if (!bytes.empty()) std::memcpy(filter.blocks_.data(), bytes.data(), bytes.size());
     return filter;

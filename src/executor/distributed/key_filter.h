@@ -9,25 +9,26 @@
 
 namespace aerolith {
 
-/// A Bloom filter of the hashes of keys, in blocks that take one look into memory each (Putze,
-/// Sanders, Singler 2007). Each key that was added is found, and about one in a hundred others.
+/// A blocked Bloom filter over key hashes, with one memory access per lookup (Putze, Sanders, Singler 2007). The false
+/// positive rate is about 1%.
 class KeyFilter {
   public:
     static constexpr std::size_t kMostBytes = 4u << 20;
-    /// What one for so many keys takes; 0: more than it would be worth.
+    /// Returns the filter size in bytes for `keys` keys, or 0 if that would exceed kMostBytes.
     static std::size_t bytes_for(double keys);
 
-    /// `bytes` as bytes_for() says, or 0: one that nothing can be added to.
+    /// Creates an empty filter, which ignores add() and passes every key.
     KeyFilter() = default;
+    /// `bytes` is a result of bytes_for(). 0 creates an empty filter.
     explicit KeyFilter(std::size_t bytes) : blocks_(bytes / sizeof(Block)) {}
-    /// Survives any input.
+    /// Parses the output of encode(). Safe on untrusted input; fails with SQLSTATE 08P01 on an invalid size.
     static Result<KeyFilter> decode(std::string_view bytes);
     std::string encode() const;
 
     bool is_empty() const { return blocks_.empty(); }
     void add(std::uint64_t hash);
     bool may_have(std::uint64_t hash) const;
-    /// Also the keys of the other, which is as large. False: it is not.
+    /// Merges the keys of `other` into this filter. Returns false, and does nothing, if the sizes differ.
     [[nodiscard]] bool add_all(const KeyFilter& other);
 
   private:
@@ -41,10 +42,10 @@ class KeyFilter {
     std::vector<Block> blocks_;
 };
 
-/// What one side of a partitioned join does with the keys of its rows.
+/// How one side of a partitioned join uses Bloom filters.
 struct KeyFiltering {
-    KeyFilter partners;            ///< rows with other keys are not kept; empty: all are
-    std::size_t filter_bytes = 0;  ///< of a filter of the kept ones' keys; 0: none
+    KeyFilter partners;  ///< rows that fail this filter are dropped; empty: none are
+    std::size_t filter_bytes = 0;  ///< size of the filter to build from the kept rows; 0: none
 };
 
 }  // namespace aerolith

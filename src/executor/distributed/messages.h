@@ -10,36 +10,36 @@
 
 namespace aerolith {
 
-// What a node that wants a part of a plan run says to the one that runs it. A request is
-// version(u8) kind(u8) and the fields in their order. Never change or reuse a kind; fields change
-// with the version.
+// The protocol between a query's coordinator and the nodes that run its plan fragments. A request is version(u8)
+// kind(u8) followed by its fields in order. Never change or reuse a kind; changing fields requires a new version.
 //
-// Rows are fetched: an answer has at most about kAnswerBytes of them, and says whether there are
-// more. So nobody is sent more than was asked for, and a part's rows wait, within work_mem and else
-// on disk, where they were made. Several parts under way at a node keep it and the network busy.
+// Rows are pulled: a response holds at most about kAnswerBytes of rows and indicates whether more remain. This provides
+// flow control. Unfetched rows stay on the node that produced them, in memory up to work_mem and on disk beyond.
+// Several parts are in flight per node to keep it and the network busy.
 //
-// The rows of a partitioned join's sides stay at the nodes that made them. Whoever joins a
-// partition fetches it from all of them.
+// The input rows of a partitioned join stay on the nodes that produced them. The node that joins a partition fetches it
+// from all of them.
 
 enum class FragmentRequest : std::uint8_t {
-    kOpen = 1,   ///< the plan, and all that its parts share
-    kRun = 2,    ///< runs it over a part
-    kFetch = 3,  ///< the next rows of a part
-    kClose = 4,  ///< not answered; ends what runs
+    kOpen = 1,  ///< sends the plan and the state shared by its parts
+    kRun = 2,  ///< runs the plan over one part
+    kFetch = 3,  ///< fetches the next rows of a part
+    kClose = 4,  ///< cancels running parts; has no response
     kFetchPartition = 5,
     kFetchKeys = 6,
-    kTrace = 7,  ///< not answered: the span that its parts belong to
+    kTrace = 7,  ///< sets the parent trace span; has no response
 };
 
 inline constexpr std::uint8_t kFragmentVersion = 3;
 inline constexpr std::size_t kAnswerBytes = 1 << 20;
 
-/// Parts of one side of a partitioned join whose rows a node has.
+/// The parts of one join input whose rows are stored on one node.
 struct ExchangeShare {
     std::uint64_t node = 0;
     std::vector<std::uint32_t> parts;
     void fields(auto& archive) { archive(node, parts); }
 };
+/// The locations of all rows of one input of a partitioned join.
 struct ExchangeSide {
     std::uint64_t fragment = 0;
     std::vector<ExchangeShare> shares;
@@ -48,24 +48,24 @@ struct ExchangeSide {
 
 struct OpenFragment {
     static constexpr FragmentRequest kKind = FragmentRequest::kOpen;
-    std::uint64_t fragment = 0;  ///< given by the asking node, never twice
+    std::uint64_t fragment = 0;  ///< unique id, assigned by the coordinator
     Timestamp snapshot;
     Oid database = kInvalidOid;
-    std::int32_t process_id = 0;  ///< whose statement it is
+    std::int32_t process_id = 0;  ///< of the coordinating session
     std::string plan;
-    std::uint64_t row_bound = 0;  ///< of a sort on top
+    std::uint64_t row_bound = 0;  ///< row limit if the plan's root is a sort
     std::string parameters;
-    std::vector<std::string> shipped;  ///< rows, for each join in the plan
+    std::vector<std::string> shipped;  ///< build-side rows of each join in the plan
     std::vector<ExchangeSide> sides;   ///< left and right, if the plan's source is a join
-    /// Of an exchange on top: rows with other keys than this KeyFilter's are not kept; and how
-    /// large a filter of the kept ones' keys is to be.
+    /// If the plan's root is an exchange: an encoded KeyFilter that rows must pass to be kept. `filter_bytes` is the
+    /// size of the filter to build from the keys of the kept rows.
     std::string partners;
     std::uint64_t filter_bytes = 0;
     std::uint64_t work_mem = 0;
     std::uint64_t hash_mem = 0;
-    std::int64_t temp_file_limit = 0;  ///< in kB; negative: none
-    bool measures = false;
-    // Of the session, what expressions that may travel can depend on.
+    std::int64_t temp_file_limit = 0;  ///< in kB; negative: unlimited
+    bool measures = false;  ///< collect statistics for EXPLAIN ANALYZE
+    // Session state on which shipped expressions can depend.
     std::int64_t transaction_time = 0;
     std::int64_t statement_time = 0;
     DateStyle date_style = DateStyle::kIso;
@@ -74,7 +74,7 @@ struct OpenFragment {
     ByteaOutput bytea_output = ByteaOutput::kHex;
     std::int32_t extra_float_digits = 0;
     std::string time_zone;
-    std::int32_t seconds_east = 0;  ///< of UTC, in a zone that is no named one
+    std::int32_t seconds_east = 0;  ///< UTC offset, unless `named_zone`
     bool named_zone = false;
 
     void fields(auto& archive) {
@@ -88,7 +88,7 @@ struct OpenFragment {
 struct RunPart {
     static constexpr FragmentRequest kKind = FragmentRequest::kRun;
     std::uint64_t fragment = 0;
-    std::uint32_t part = 0;  ///< a number for what is between the keys, or a partition's
+    std::uint32_t part = 0;  ///< id of the key range, or the partition number
     std::string start, end;
     void fields(auto& archive) { archive(fragment, part, start, end); }
 };
@@ -100,30 +100,30 @@ struct FetchRows {
     void fields(auto& archive) { archive(fragment, part); }
 };
 
-/// Asked by any node that runs a fragment of the same plan.
+/// Requests the rows of one join partition. May come from any node that runs a fragment of the same plan.
 struct FetchPartition {
     static constexpr FragmentRequest kKind = FragmentRequest::kFetchPartition;
-    std::uint64_t owner = 0;  ///< whose plan it is
+    std::uint64_t owner = 0;  ///< the coordinator node
     std::uint64_t fragment = 0;
     std::uint32_t partition = 0;
     std::vector<std::uint32_t> parts;
-    std::uint64_t first_block = 0;  ///< where the last answer ended
+    std::uint64_t first_block = 0;  ///< `next_block` of the previous response
     void fields(auto& archive) { archive(owner, fragment, partition, parts, first_block); }
 };
 struct PartitionRows {
-    std::uint64_t next_block = 0;  ///< 0: there are no more
-    std::string rows;              ///< pieces as of encode_rows(), the key last
+    std::uint64_t next_block = 0;  ///< 0: no more rows
+    std::string rows;  ///< encode_rows() batches; the key is the last column
     void fields(auto& archive) { archive(next_block, rows); }
 };
 
-/// Of the rows that a fragment with an exchange on top keeps; answered with KeptKeys.
+/// Requests the Bloom filter of the rows that an exchange fragment has kept. The response is KeptKeys.
 struct FetchKeys {
     static constexpr FragmentRequest kKind = FragmentRequest::kFetchKeys;
     std::uint64_t fragment = 0;
     void fields(auto& archive) { archive(fragment); }
 };
 struct KeptKeys {
-    std::string filter;  ///< a KeyFilter
+    std::string filter;  ///< an encoded KeyFilter
     void fields(auto& archive) { archive(filter); }
 };
 
@@ -140,20 +140,20 @@ struct TraceFragment {
     void fields(auto& archive) { archive(fragment, parent); }
 };
 
-/// Of one plan node over one part.
+/// EXPLAIN ANALYZE statistics of one plan node for one part.
 struct NodeMeasurement {
     std::uint64_t rows = 0, loops = 0;
     std::int64_t nanoseconds = 0, first_row_nanoseconds = 0;
     void fields(auto& archive) { archive(rows, loops, nanoseconds, first_row_nanoseconds); }
 };
 
-/// To kRun and kFetch.
+/// The response to kRun and kFetch.
 struct PartRows {
     bool last = false;
-    std::string rows;                           ///< pieces as of encode_rows()
-    std::uint64_t kept = 0;                     ///< rows of an exchange, which stay there
-    std::int64_t nanoseconds = 0;               ///< the part took, in the answer to kRun
-    std::vector<NodeMeasurement> measurements;  ///< in the last, parents first
+    std::string rows;  ///< encode_rows() batches
+    std::uint64_t kept = 0;  ///< rows that an exchange kept on the node
+    std::int64_t nanoseconds = 0;  ///< run time of the part; only for kRun
+    std::vector<NodeMeasurement> measurements;  ///< in pre-order; only if `last`
     void fields(auto& archive) { archive(last, rows, kept, nanoseconds, measurements); }
 };
 

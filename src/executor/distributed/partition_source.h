@@ -8,22 +8,23 @@
 
 namespace aerolith {
 
-/// Where those who join partitions get them from. Thread-safe.
+/// Supplies the input partitions to the workers of a partitioned join. Thread-safe.
 class PartitionSource {
   public:
     virtual ~PartitionSource() = default;
-    /// Rows with their keys; `side` 0 is the left one. Waits: for fibers only, in a cluster.
+    /// Returns the rows of one partition with their keys. `side` is 0 for the left input and 1 for the right. In a
+    /// cluster it waits for the network and must be called on a fiber.
     virtual Result<std::vector<RowRun>> take(std::size_t side, std::size_t partition,
                                              ExecContext& context) = 0;
 };
 
-/// The rows of a partition that a node has made for the plan of `owner`. Those of another node are
-/// brought into a temporary file here.
+/// Returns the rows of `partition` that `share.node` has produced for a fragment of coordinator `owner`. Rows from
+/// another node are copied into a local temporary file.
 Result<std::vector<RowRun>> take_share(RaftNode owner, std::uint64_t fragment,
                                        const ExchangeShare& share, std::size_t partition,
                                        const std::vector<Type>& types, ExecContext& context);
 
-/// Of a fragment that this node runs for another: the sides lie where the request says.
+/// The partition source of a fragment that runs for another node. The request lists where the rows are stored.
 class RemotePartitions final : public PartitionSource {
   public:
     RemotePartitions(RaftNode owner, const PhysicalNode& join, std::vector<ExchangeSide> sides)
@@ -38,7 +39,7 @@ class RemotePartitions final : public PartitionSource {
     const std::vector<ExchangeSide> sides_;
 };
 
-/// Of the rows that a node keeps of this node's fragment.
+/// Fetches the Bloom filter of the rows that `node` has kept for one of this node's fragments.
 Result<KeyFilter> fetch_keys(RaftNode node, std::uint64_t fragment, ExecContext& context);
 
 }  // namespace aerolith

@@ -10,7 +10,7 @@
 namespace aerolith {
 namespace {
 
-/// A node that is this far behind is no help.
+/// Timeout for opening a fragment. A node that lags by more than this is of no use.
 constexpr std::chrono::seconds kOpening{2};
 
 }  // namespace
@@ -78,7 +78,7 @@ Status RemoteFragment::open() {
     if (opened_.load(std::memory_order_acquire)) return {};
     std::lock_guard lock(opening_);
     if (opened_.load(std::memory_order_relaxed)) return {};
-    if (lost()) return Error(SqlState::kConnectionFailure, "node is lost");
+    if (lost()) return Error(SqlState::kConnectionFailure, "cannot open plan fragment: the remote node is unavailable");
     asked_.store(true, std::memory_order_relaxed);
     TRY(call(order_.request, Deadline::after(kOpening * failure_timeout_scale)));
     if (context_.trace)
@@ -93,7 +93,7 @@ void RemoteFragment::stop() {
     if (opened_.load(std::memory_order_acquire)) close();
 }
 
-// It may have been opened after it was stopped.
+// Close again: the fragment may have been opened after stop().
 RemoteFragment::~RemoteFragment() {
     if (asked_.load(std::memory_order_relaxed)) close();
 }

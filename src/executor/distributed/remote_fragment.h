@@ -12,28 +12,32 @@
 
 namespace aerolith {
 
-/// What is the same at all nodes that run a fragment.
+/// A serialized request to open a fragment, identical for all nodes that run it.
 struct FragmentOrder {
     std::uint64_t fragment = 0;
-    std::string request;      // OpenFragment
-    std::vector<Type> types;  // of the rows that come back
+    std::string request;  // an encoded OpenFragment
+    std::vector<Type> types;  // of the result rows
 };
+/// Returns a fresh fragment id. Ids start at a random value in each process. Thread-safe.
 std::uint64_t new_fragment_number();
 
+/// The inputs of order_fragment().
 struct FragmentParts {
     std::uint64_t number = 0;
     const PhysicalNode& plan;
-    std::uint64_t bound = 0;           ///< rows wanted of a sort on top
-    std::vector<std::string> shipped;  ///< for each join that looks rows up
-    std::vector<ExchangeSide> sides;   ///< of one that is partitioned
-    const KeyFiltering& filtering;     ///< of an exchange on top
+    std::uint64_t bound = 0;  ///< row limit if the root is a sort
+    std::vector<std::string> shipped;  ///< build-side rows of each hash join
+    std::vector<ExchangeSide> sides;  ///< inputs of a partitioned join
+    const KeyFiltering& filtering;  ///< used if the root is an exchange
 };
+/// Serializes a fragment together with the statement's snapshot, parameters and settings.
 FragmentOrder order_fragment(FragmentParts parts, ExecContext& context);
 
-/// Errors of the node and the way to it, not of the values it saw: elsewhere it may go well.
+/// Returns true if the error comes from the node or the network rather than from the data, so the work may succeed on
+/// another node.
 bool concerns_node(const Error& error);
 
-/// A fragment at one other node. Several fibers may have parts run at a time.
+/// The coordinator's handle to a fragment on one other node. Several fibers may call run() concurrently.
 class RemoteFragment {
   public:
     RemoteFragment(const FragmentOrder& order, RaftNode node, ExecContext& context);
@@ -46,14 +50,15 @@ class RemoteFragment {
         std::uint64_t rows = 0, bytes = 0;
         std::int64_t nanoseconds = 0;
     };
-    /// Has a part run there and collects its rows.
+    /// Runs one part on the node and appends its rows to `rows`. Opens the fragment on first use.
     Result<PartResult> run(std::size_t part, const KeySpan& span, RowSpool& rows,
                            EvalContext& eval);
-    /// For the rows of one part.
+    /// Returns an empty spool for the rows of one part.
     RowSpool new_spool() const;
-    /// The node is gone, or cannot do it: an error of run() then says nothing of the query.
+    /// Returns true if the node is unreachable or unable to run the fragment. An error from run() is then not an error
+    /// of the query.
     bool lost() const { return lost_.load(std::memory_order_relaxed); }
-    /// Ends what runs there.
+    /// Closes the fragment on the node, which cancels its running parts.
     void stop();
     RaftNode node() const { return node_; }
 

@@ -13,7 +13,7 @@ Status push_chunks(std::string_view in, const std::vector<Type>& types, PushTarg
     while (!in.empty()) {
         const std::size_t count = encoded_row_count(in);
         if (count == 0 || count > kVectorSize)
-            return Error(SqlState::kProtocolViolation, "rows from another node are damaged");
+            return Error(SqlState::kProtocolViolation, "received corrupt rows from another node");
         Chunk chunk;
         for (const Type& type : types) chunk.columns.emplace_back(type, count);
         TRY(decode_rows(in, chunk));

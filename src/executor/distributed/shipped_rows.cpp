@@ -6,7 +6,7 @@ namespace aerolith {
 
 Status ShippedRows::run(PushTarget& target) {
     if (!context_.shipped || node_.number >= context_.shipped->size())
-        return Error(SqlState::kProtocolViolation, "plan from another node lacks its rows");
+        return Error(SqlState::kProtocolViolation, "plan fragment from another node is missing its input rows");
     return push_chunks((*context_.shipped)[node_.number], node_.types, target);
 }
 

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Rows that came with a fragment.
+/// Produces the rows that the coordinator sent along with a fragment.
 class ShippedRows final : public Operator {
   public:
     ShippedRows(const PhysicalShippedRows& node, ExecContext& context)

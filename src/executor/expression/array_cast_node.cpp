@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-/// A cast of arrays: that of their elements, a batch of them at a time.
+/// Casts an array by casting its elements in batches.
 class ArrayCastNode final : public Evaluator {
   public:
     ArrayCastNode(const Expr& expr, ExecContext& context)

@@ -84,7 +84,7 @@ class AnyAllNode final : public Evaluator {
         if (array.is_constant() && !array.is_null(0)) {
             if (hashed_ && TRY(hashed_->evaluate(scalar, chunk.size, array, out, context_.eval)))
                 return out;
-            // What fails may be an entry that no row has.
+            // Errors are ignored here: they may come from a dictionary entry that no row uses.
             if (const std::size_t entries = scalar.dictionary_size();
                 entries > 0 && entries < chunk.size && is_pure() &&
                 by_element(scalar.dictionary(), array.at(0).as<std::string_view>(), entries, out)
@@ -203,7 +203,7 @@ class SubscriptNode final : public Evaluator {
         out.set_value(row, array_element(parts[0].at(row).as<std::string_view>(), subscripts));
     }
 
-    /// A bound of a slice that is left out is a NULL of type void.
+    /// An omitted slice bound is a NULL of type void.
     static bool is_given(const Vector& part) { return part.type().oid != type_oid::kVoid; }
 
     void slice_row(const std::vector<Vector>& parts, std::size_t row, Vector& out) {

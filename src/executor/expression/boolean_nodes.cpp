@@ -4,7 +4,7 @@
 namespace aerolith {
 namespace {
 
-/// NOT, IS [NOT] NULL, IS [NOT] TRUE / FALSE / UNKNOWN: one boolean out of one value.
+/// Evaluates NOT, IS [NOT] NULL and IS [NOT] TRUE / FALSE / UNKNOWN.
 class BooleanNode final : public Evaluator {
   public:
     enum class Test : std::uint8_t {

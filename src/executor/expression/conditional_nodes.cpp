@@ -1,8 +1,8 @@
 #include "executor/expression/nodes.h"
 #include "types/type_info.h"
 
-/// Expressions that evaluate only what they have to, row by row: AND, OR, CASE, COALESCE. Each
-/// keeps the rows still undecided and evaluates the next part over just those, so that
+/// Short-circuiting expressions: AND, OR, CASE, COALESCE. Each evaluates its next operand only for the rows that are
+/// still undecided, so that
 ///   CASE WHEN x <> 0 THEN 1 / x END
 /// never divides by zero.
 namespace aerolith {
@@ -22,8 +22,7 @@ Chunk rows_of(const Chunk& chunk, const Rows& rows) {
     return part;
 }
 
-/// Copies values of `part` to the named rows of `out`, without copying bytes: the part stays alive
-/// with it.
+/// Copies the values of `part` to the given rows of `out`. String data is not copied: `out` keeps `part` alive.
 void scatter(const Vector& part, const Rows& rows, Vector& out) {
     VectorView view = part.view();
     out.keep_alive(part);

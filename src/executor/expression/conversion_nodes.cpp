@@ -4,7 +4,7 @@
 namespace aerolith {
 namespace {
 
-/// A cast through the text form: prints with one type, reads with another.
+/// An I/O conversion cast: prints with the source type and parses with the target type.
 class InOutNode final : public Evaluator {
   public:
     InOutNode(const Expr& expr, ExecContext& context)
@@ -41,7 +41,7 @@ class InOutNode final : public Evaluator {
     }
 
   private:
-    static constexpr std::size_t kSlowText = 1024;  // of a number: milliseconds, growing squared
+    static constexpr std::size_t kSlowText = 1024;  // printing a number takes quadratic time
 
     const TypeInfo& from_;
     const TypeInfo& to_;

@@ -14,12 +14,12 @@ std::optional<Vector> DictionaryCall::values(const ScalarFunction& function, Eva
         for (const Vector& argument : arguments)
             arguments_.push_back(&argument == &*coded ? argument.dictionary() : argument);
     }
-    // Never much more work than the rows would have been.
+    // Wait for as many rows as entries, so that this never costs much more than evaluating per row.
     const std::size_t entries = coded->dictionary_size();
     rows_ += count;
     if (rows_ >= entries && !std::exchange(is_tried_, true)) {
         Vector all(result);
-        // What fails may be an entry that no row has.
+        // Errors are ignored here: they may come from a dictionary entry that no row uses.
         if (call_function(function, context, arguments_, entries, all).ok()) {
             values_ = all.flatten(entries);
             values_->seal_as_dictionary(entries);

@@ -50,7 +50,7 @@ SelectionPtr true_rows(const Vector& truth, std::size_t count) {
     auto selection = std::make_shared<Selection>(count);
     const VectorView view = truth.view();
     std::uint32_t* next = selection->data();
-    // Without a branch on the value, which nobody could predict.
+    // Branch-free, because the values are unpredictable.
     auto gather = [&](auto is_true) {
         for (std::uint32_t row = 0; row < count; ++row) {
             *next = row;
@@ -207,7 +207,7 @@ EvaluatorPtr make_node(const Expr& expr, ExecContext& context) {
 
 EvaluatorPtr make_evaluator(const Expr& expr, ExecContext& context) {
     using enum ExprKind;
-    // The other nodes that cost much notice constant arguments themselves.
+    // The other expensive nodes detect constant arguments themselves.
     constexpr ExprKind kRowByRow[] = {kInOut,  kTypmod, kCase,  kCoalesce, kMinMax,
                                       kNullIf, kRow,    kField, kSubscript};
     EvaluatorPtr node = make_node(expr, context);

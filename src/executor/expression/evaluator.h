@@ -8,37 +8,38 @@
 
 namespace aerolith {
 
-/// A bound expression made ready to run: evaluates over a chunk, a batch at a time. Owned by one
-/// operator; the vectors it returns are valid as long as they are held.
+/// The executable form of a bound expression, evaluated one chunk at a time. Owned by one operator. Returned vectors
+/// stay valid as long as the caller holds them.
 class Evaluator {
   public:
     virtual ~Evaluator() = default;
-    /// One value per row of the chunk; a constant vector where the value is the same for all.
+    /// Returns one value per row of `chunk`. The result may be a constant vector if all values are equal.
     virtual Result<Vector> evaluate(const Chunk& chunk) = 0;
 };
 
 using EvaluatorPtr = std::unique_ptr<Evaluator>;
 
+/// Compiles an expression. `expr` and `context` must outlive the result.
 EvaluatorPtr make_evaluator(const Expr& expr, ExecContext& context);
 std::vector<EvaluatorPtr> make_evaluators(const std::vector<ExprPtr>& exprs, ExecContext& context);
 
-/// Value of an expression without slots.
+/// Evaluates an expression that references no input columns.
 Result<Value> evaluate_scalar(const Expr& expr, ExecContext& context);
 
-/// Conditions that must all hold.
+/// A conjunction of filter conditions.
 class Predicate {
   public:
     Predicate(const std::vector<ExprPtr>& conditions, ExecContext& context);
     bool empty() const { return conditions_.empty(); }
     bool is_volatile() const { return pace_.is_volatile(); }
-    /// Keeps the rows that meet all conditions; later ones see only those that met the earlier.
+    /// Removes the rows that fail a condition. Each condition is evaluated only for rows that passed the earlier ones.
     Status filter(Chunk& chunk) const;
-    /// Passes on the rows that meet all conditions. Volatile ones are not asked about rows that the
-    /// target does not want.
+    /// Pushes the rows that meet all conditions to `target`. Volatile conditions are not evaluated for rows beyond
+    /// those that `target` needs. Returns false if `target` needs no more rows.
     Result<bool> push(Chunk& chunk, PushTarget& target) const;
-    /// Rows of the chunk that meet them.
+    /// Returns the positions of the rows that meet all conditions.
     Result<SelectionPtr> matching(const Chunk& chunk) const;
-    /// Those that meet one of them.
+    /// Returns the positions of the rows that meet the condition with the given index.
     Result<SelectionPtr> matching_one(std::size_t condition, const Chunk& chunk) const;
 
   private:
@@ -46,7 +47,7 @@ class Predicate {
     RowPace pace_;
 };
 
-/// A chunk of one row without columns: what constant expressions are evaluated over.
+/// Returns a chunk with one row and no columns, the input for evaluating constant expressions.
 const Chunk& single_row();
 
 }  // namespace aerolith

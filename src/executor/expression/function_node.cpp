@@ -67,8 +67,8 @@ class FunctionNode final : public Evaluator {
         return out_;
     }
 
-    /// Without room for a whole vector, and nothing is kept: in a plan, whose operators may outlive the
-    /// statement (operators/renewable.h), and the first time, which mostly is the only one.
+    /// Evaluates one row without allocating or retaining a full vector. Used within a plan, whose operators may outlive
+    /// the statement (operators/renewable.h), and for the first call, which is usually the only one.
     Result<Vector> call_for_one() {
         Vector value(type_, kFewRows);
         Status status = call_function(function_, context_.eval, arguments_, 1, value);
@@ -77,7 +77,7 @@ class FunctionNode final : public Evaluator {
         return value;
     }
 
-    /// The values are smaller than what they come from: half the rows at a time.
+    /// The results are smaller than the arguments, so evaluating half the rows at a time saves memory.
     Result<Vector> evaluate_halves(const Chunk& chunk) {
         Vector all(type_, chunk.size);
         std::size_t half = chunk.size / 2;
@@ -89,7 +89,7 @@ class FunctionNode final : public Evaluator {
         return all;
     }
 
-    /// Nobody wants fewer rows: all of them, as long as the machine has the memory.
+    /// No caller will retry with fewer rows, so evaluate row by row, up to an eighth of the machine's memory.
     Status call_in_pieces(std::size_t count) {
         static const std::size_t kMost = machine_memory_bytes() / 8;
         Vector all(type_, count);
@@ -104,8 +104,7 @@ class FunctionNode final : public Evaluator {
             copy_rows(out_, 0, 1, all, row);
             if (all.heap().bytes_reserved() > kMost)
                 return Error(SqlState::kOutOfMemory, "out of memory")
-                    .detail(fmt::format("The values of {} rows would take more than {} MB.", count,
-                                        kMost >> 20));
+                    .detail(fmt::format("The function results for {} rows would need more than {} MB.", count, kMost >> 20));
         }
         out_ = std::move(all);
         return {};
@@ -116,7 +115,7 @@ class FunctionNode final : public Evaluator {
     const ScalarFunction& function_;
     bool was_called_ = false;
     bool volatile_;
-    bool slices_;  // what it makes of long values is short
+    bool slices_;  // fixed-size result of large arguments
     bool by_entries_;
     Type type_;
     DictionaryCall dictionary_;

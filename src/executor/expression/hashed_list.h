@@ -25,7 +25,7 @@ class HashedList {
 
     const KeyEncoder encoder_;
     const bool is_negated_;
-    /// The array of the last call, the values that were compared with it, and its elements.
+    /// The array of the last call. `compared_` counts the values compared with it, and `elements_` is its hash table.
     Vector array_;
     std::size_t compared_ = 0;
     std::unique_ptr<KeyTable> elements_;

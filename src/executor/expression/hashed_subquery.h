@@ -7,14 +7,15 @@
 
 namespace aerolith {
 
-/// x IN (SELECT ...): the values of the subquery as a set, on disk where it does not fit.
+/// Evaluates `x IN (SELECT ...)` with a hash set of the subquery's values, which spills to disk if it does not fit in
+/// memory.
 class HashedSubquery {
   public:
     HashedSubquery(const PhysicalSubquery& subquery, ExecContext& context);
 
-    /// Takes all rows of the subquery.
+    /// Runs the subquery and builds the set, replacing any earlier one.
     Status build(Operator& subquery);
-    /// Of each row: true, false, or NULL where a NULL on either side leaves it open.
+    /// Returns true or false for each row, or NULL if a NULL on either side makes the result unknown.
     Result<Vector> evaluate(const Chunk& chunk);
 
   private:

@@ -4,11 +4,11 @@
 
 namespace aerolith {
 
-/// One maker per expression kind; the list in evaluator.cpp names them all.
-/// As make_evaluators(), for a parent that keeps no pointer into the values after it has evaluated
-/// itself. A long variable, such as a PL/pgSQL array, is then not copied for each evaluation.
+/// Like make_evaluators(), for a parent that keeps no pointer into its arguments after evaluation. A large variable,
+/// such as a PL/pgSQL array, is then not copied for each evaluation.
 std::vector<EvaluatorPtr> make_argument_nodes(const std::vector<ExprPtr>& exprs,
                                               ExecContext& context);
+/// One factory per expression kind follows. make_evaluator() dispatches to them.
 EvaluatorPtr make_constant_node(const Expr& expr);
 EvaluatorPtr make_slot_node(const Expr& expr);
 EvaluatorPtr make_parameter_node(const Expr& expr, ExecContext& context);

@@ -8,8 +8,8 @@
 
 namespace aerolith {
 
-/// How many rows a step works out together. One that calls volatile functions is not to call them
-/// for rows that nobody wants, nor before what the rows before have caused (ExecContext::in_turn).
+/// Chooses how many rows an operator evaluates at once. Volatile functions must not be called for rows that the target
+/// will not consume, nor, with ExecContext::in_turn, before the side effects of the preceding rows have happened.
 class RowPace {
   public:
     RowPace(bool is_volatile, const ExecContext& context)
@@ -22,7 +22,7 @@ class RowPace {
                   context) {}
 
     bool is_volatile() const { return is_volatile_; }
-    /// At least one of the `left` rows. REQUIRES: left > 0.
+    /// Returns the size of the next batch, between 1 and `left`. REQUIRES: left > 0.
     std::size_t next(const PushTarget& target, std::size_t left) const {
         if (!is_volatile_) return left;
         return in_turn_ ? 1
@@ -36,7 +36,7 @@ class RowPace {
     static bool is_data_exception(const Error& failure) {
         return code_of(failure.diagnostic()).starts_with("22");
     }
-    /// Calls `step(Chunk&)` for one part after another, until it says false.
+    /// Calls `step(Chunk&)` for successive batches of `rows`. Stops and returns false when `step` returns false.
     template <typename Step>
     Result<bool> each_part(Chunk& rows, const PushTarget& target, Step step) const {
         for (std::size_t from = 0; from < rows.size;) {

@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// An evaluation that is repeated with fewer rows when its values take too much memory. REQUIRES:
-/// repeating it is harmless.
+/// Marks a scope whose evaluation the caller will repeat with fewer rows if the values need too much memory. REQUIRES:
+/// repeating the evaluation has no side effects.
 class SlicedAttempt {
   public:
     explicit SlicedAttempt(ExecContext& context)
@@ -18,7 +18,7 @@ class SlicedAttempt {
     SlicedAttempt(const SlicedAttempt&) = delete;
     SlicedAttempt& operator=(const SlicedAttempt&) = delete;
 
-    /// Whether fewer rows are wanted; asked after a failure.
+    /// Call after a failed evaluation. Returns true if it should be retried with fewer rows.
     bool failed() { return std::exchange(context_.needs_slices, false); }
 
   private:
@@ -26,6 +26,7 @@ class SlicedAttempt {
     bool outer_;
 };
 
+/// Returns the rows [from, to) of `chunk` without copying values.
 inline Chunk rows_between(const Chunk& chunk, std::size_t from, std::size_t to) {
     Selection rows(to - from);
     std::iota(rows.begin(), rows.end(), static_cast<std::uint32_t>(from));

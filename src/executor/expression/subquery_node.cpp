@@ -164,8 +164,8 @@ class SubqueryNode final : public Evaluator {
         return Value::of<std::string_view>(type_, bytes);
     }
 
-    /// One outer row against the subquery's as they come. ANY: true if any comparison is true, else
-    /// NULL if any is unknown. ALL: the same for false.
+    /// Compares one outer row with the subquery's rows as they arrive. ANY is true if any comparison is true, else NULL
+    /// if any is unknown. ALL is the same with false.
     struct Comparison final : PushTarget {
         Comparison(SubqueryNode& node, const Chunk& outer, std::size_t row)
             : node(node),
@@ -228,7 +228,7 @@ class SubqueryNode final : public Evaluator {
     OperatorPtr tree_;
     bool done_ = false;
     Value value_;
-    // Of ANY and ALL: the rows to compare with.
+    // For ANY and ALL: the rows to compare with.
     std::unique_ptr<HashedSubquery> hashed_;
     std::unique_ptr<RowSpool> rows_;
 };

@@ -4,8 +4,7 @@
 namespace aerolith {
 namespace {
 
-/// A function of VARIADIC "any" called with VARIADIC array: every row's elements become arguments
-/// of their own.
+/// Calls a VARIADIC "any" function with a VARIADIC array by expanding each row's elements into separate arguments.
 class VariadicNode final : public Evaluator {
   public:
     VariadicNode(const Expr& expr, ExecContext& context)

@@ -9,8 +9,8 @@ namespace aerolith {
 
 class TempSpace;
 
-/// Foreign-key checks and AFTER triggers that wait for the end of a statement or transaction, in order. The
-/// newest are in memory, the others in pages of a temporary file. Not thread-safe.
+/// A FIFO queue of the foreign key checks and AFTER triggers that wait for the end of a statement or transaction. The
+/// newest events are in memory and older ones in a temporary file. Not thread-safe.
 class EventQueue {
   public:
     EventQueue();
@@ -27,12 +27,12 @@ class EventQueue {
     Status bound_memory(TempSpace& temp, std::size_t bytes) {
         return recent_bytes_ > bytes ? spill(temp) : Status();
     }
-    /// Moves all events of `other` to the end, within the same bound.
+    /// Moves all events of `other` to the end of this queue, applying bound_memory(temp, bytes).
     Status append(EventQueue other, TempSpace& temp, std::size_t bytes);
 
-    /// Removes and returns some of the first events; at least one unless the queue is empty.
+    /// Removes and returns a batch of events from the front. The batch is empty only if the queue is.
     Result<std::vector<ForeignKeyEvent>> pop_batch();
-    /// Returns copies of some events from `first` on. REQUIRES: first < size()
+    /// Returns copies of a batch of events that starts at position `first`. REQUIRES: first < size().
     Result<std::vector<ForeignKeyEvent>> read_batch(std::size_t first) const;
     /// Removes all events but the first `count`.
     void truncate(std::size_t count);

@@ -65,7 +65,7 @@ class Exclusion {
         return qualified_operator(name, type, type, queries_.catalog());
     }
 
-    /// The columns of the index as k1, k2 ...
+    /// Returns a query that selects the index columns as k1, k2, ...
     std::string keys_of(std::string_view first, const std::string& from) const {
         std::vector<std::string> keys;
         keys.reserve(index_.columns.size());

@@ -2,15 +2,16 @@
 
 #include "executor/foreign_keys/foreign_keys.h"
 
-/// Exclusion constraints that no unique index keeps. Who writes a row claims its values of the columns
-/// that are compared by = until its transaction ends, and then looks for a row in conflict with it; so
-/// of two such writers the second sees the row of the first.
+/// Enforces exclusion constraints that are not backed by a unique index. A writer locks the row's values in the columns
+/// compared with = until its transaction ends, and then searches for a conflicting row. Of two such writers, the second
+/// therefore sees the row of the first.
 namespace aerolith {
 
-/// 23P01. `row`: the values of the constraint's `columns` in a row that was written.
+/// Fails with SQLSTATE 23P01 if a written row conflicts with another. `row` holds its values for the constraint's
+/// `columns`.
 Status check_exclusion(const ForeignKeyUse& use, const std::vector<Value>& row,
                        InternalQueries& queries, const FormatSettings& settings);
-/// The same for all rows, of a new constraint.
+/// Validates a new constraint against all existing rows. Fails with SQLSTATE 23P01.
 Status verify_exclusion(const ForeignKeyUse& use, InternalQueries& queries,
                         const FormatSettings& settings);
 

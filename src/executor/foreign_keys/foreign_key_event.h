@@ -9,21 +9,21 @@ namespace aerolith {
 
 struct TriggerEvent;
 
-/// What a row change means for a foreign key: the values to look up in the table referred to, or
-/// those that rows may still refer to. Of a deferrable unique key: values that only one row may have.
+/// Work that a row change queues for the end of the statement or transaction: a key to look up in the referenced table,
+/// a removed key that rows may still reference, a deferrable unique key to check for duplicates, or an AFTER trigger.
 struct ForeignKeyEvent {
     enum class Kind : std::uint8_t {
         kReferencing,
         kReferencedDelete,
         kReferencedUpdate,
         kUnique,
-        kTrigger,  // `trigger` only
+        kTrigger,  // uses only `trigger`
     } kind = Kind::kReferencing;
     ForeignKeyUse use;
     std::vector<Value> key;      // in the order of the constraint's columns
-    std::vector<Value> new_key;  // kReferencedUpdate: what the key became
+    std::vector<Value> new_key;  // kReferencedUpdate: the updated key
     std::shared_ptr<const TriggerEvent> trigger = {};
-    RelationPtr partition = {};  // of the table referred to: the one whose row has changed
+    RelationPtr partition = {};  // partition of the referenced table that holds the changed row
 };
 
 }  // namespace aerolith

@@ -28,7 +28,7 @@ bool same_values(const std::vector<Value>& left, const std::vector<Value>& right
     return true;
 }
 
-/// PostgreSQL passes on what looks different, though it compares as equal.
+/// Like PostgreSQL, propagate a key change if the binary image differs, even if the values compare equal.
 bool same_images(const std::vector<Value>& left, const std::vector<Value>& right) {
     return std::ranges::equal(left, right, same_image);
 }
@@ -56,7 +56,7 @@ Status ForeignKeyWatch::add_referencing(const ForeignKeyUse& use, std::vector<Va
             .table(use.table_schema, use.table->name)
             .constraint(constraint.name);
     }
-    // Many rows of a statement refer to the same one: a look-up serves them all.
+    // Many rows of a statement reference the same key, and one lookup serves them all.
     std::string once = fmt::format("{}:", constraint.oid);
     for (const Value& value : key) type_info(value.type().oid).encode_key(value.datum(), once);
     constexpr std::size_t kBytesPerKey = 128;

@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// Notes, for the end of the statement, what its row changes mean for foreign keys. Chunks hold the
-/// live columns.
+/// Queues the foreign key events caused by a statement's row changes, to be processed at the end of the statement.
+/// Chunks contain the table's live (not dropped) columns.
 class ForeignKeyWatch {
   public:
     ForeignKeyWatch(const PhysicalModify& node, ExecContext& context)
@@ -15,17 +15,17 @@ class ForeignKeyWatch {
     Status inserted(const Chunk& rows);
     Status updated(const Chunk& before, const Chunk& after);
     void deleted(const Chunk& rows);
-    /// A row has left its partition for another one, or with `after` null for none.
+    /// Records that an UPDATE moved a row to another partition. `after` is null if the row was not inserted into any.
     void moved(const Chunk& before, const Chunk* after);
 
   private:
-    /// Neither the session nor the table wants to know.
+    /// Returns true if foreign key enforcement is disabled for the session or the table.
     bool is_asleep() const {
         return !context_.keeps_foreign_keys || node_.table->triggers_disabled;
     }
-    /// The columns that are referred to, as the changed table numbers them.
+    /// Returns the referenced columns, numbered as in the modified table.
     std::vector<std::int16_t> referenced_columns(const ForeignKeyUse& use) const;
-    /// `after`: null of rows that are deleted.
+    /// `after` is null for deleted rows.
     void add_referenced(const ForeignKeyUse& use, const Chunk& before, const Chunk* after);
     Status add_referencing(const ForeignKeyUse& use, std::vector<Value> key);
 

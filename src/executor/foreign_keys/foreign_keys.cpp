@@ -15,7 +15,7 @@
 namespace aerolith {
 namespace {
 
-/// Keys are not inherited, but hold for all partitions.
+/// Constraints do not extend to inheritance children, but do cover all partitions.
 std::string table_name(const std::string& schema, const RelationDescriptor& table) {
     return (table.partition_key ? "" : "ONLY ") + quoted_name(schema) + "." +
            quoted_name(table.name);
@@ -81,7 +81,7 @@ struct Check {
         return TRY(queries.run_as_owner(table, sql, event.key)) > 0;
     }
 
-    /// "(a, b)=(1, 2) ", or nothing where the user may not see it.
+    /// Returns "(a, b)=(1, 2) ", or an empty string if the user may not see the values.
     std::string shown_key(const RelationDescriptor& of,
                           const std::vector<std::int16_t>& columns) const {
         if (!queries.may_show(of.oid, columns)) return {};
@@ -119,7 +119,7 @@ struct Check {
         return missing();
     }
 
-    /// One after the other, so that who comes second sees the row of the first.
+    /// The lock serializes checks of the same key, so the second transaction sees the row of the first.
     Status unique() const {
         std::string key = index_prefix(table.find_index(constraint.index)->storage);
         for (const Value& value : event.key) append_key_value(value.type().oid, value.datum(), key);
@@ -200,7 +200,7 @@ struct Check {
     }
 };
 
-/// Whether the event is a check only, which a deferred constraint may put off.
+/// Returns true if the event is only a check, which a deferred constraint may postpone.
 bool can_wait(const ForeignKeyEvent& event) {
     const ConstraintDescriptor& constraint = event.use.constraint();
     switch (event.kind) {
@@ -247,12 +247,12 @@ Status settle_foreign_key(const ForeignKeyEvent& event, InternalQueries& queries
 
 namespace {
 
-/// The constraints of a statement's events, held once each.
+/// Locks the tables of each constraint once per statement.
 class HeldKeys {
   public:
     explicit HeldKeys(InternalQueries& queries) : queries_(queries) {}
 
-    /// False: the event's constraint is gone.
+    /// Refreshes the event's descriptors. Returns false if its constraint has been dropped.
     Result<bool> renew(ForeignKeyEvent& event) {
         const auto [held, is_new] = held_.try_emplace(event.use.constraint().oid);
         if (is_new) {

@@ -16,21 +16,22 @@ struct StatementChanges;
 struct TriggerBatch;
 struct TriggerCall;
 
-/// What became of a row that a trigger was asked about.
+/// The result of firing a trigger.
 struct TriggerOutcome {
-    bool was_called = false;  // its WHEN may not hold
+    bool was_called = false;  // false if its WHEN condition did not hold
     std::optional<std::vector<Value>> row;
 };
 
-/// Statements the system runs for itself, within the transaction of the one being run.
+/// Runs the SQL statements that the executor generates for constraints and triggers, in the transaction of the current
+/// statement.
 class InternalQueries {
   public:
     virtual ~InternalQueries() = default;
     virtual const Catalog& catalog() = 0;
     /// Returns an expression of `table` as SQL for these queries.
     virtual Result<std::string> sql_of(const BoundTree& tree, const RelationDescriptor& table) = 0;
-    /// Waits for who changes the constraint's tables, and puts in place what they are now. False:
-    /// there is no such constraint any more.
+    /// Locks the constraint's tables, waiting for concurrent DDL, and refreshes the descriptors in `use`. Returns false
+    /// if the constraint has been dropped.
     virtual Result<bool> hold(ForeignKeyUse& use) = 0;
     /// Runs a check or an action of a foreign key as the owner of `table`, with that role's
     /// privileges, on all rows of the table. Returns the number of rows returned or changed. Sees
@@ -38,8 +39,8 @@ class InternalQueries {
     virtual Result<std::uint64_t> run_as_owner(const RelationDescriptor& table,
                                                std::string_view sql,
                                                std::vector<Value> parameters) = 0;
-    /// The same for a query that locks what it finds: returns whether it found a row, above READ
-    /// COMMITTED among those that the transaction sees.
+    /// Like run_as_owner(), for a query with a locking clause. Returns whether it found a row. Above READ COMMITTED,
+    /// only rows visible in the transaction's snapshot count.
     virtual Result<bool> finds_and_locks(const RelationDescriptor& table, std::string_view sql,
                                          std::vector<Value> parameters) = 0;
     /// Runs a SELECT that validates a constraint, as the current role. It may read all of `tables`;
@@ -48,34 +49,37 @@ class InternalQueries {
     virtual Result<std::uint64_t> inspect(std::vector<Oid> tables, std::string_view sql,
                                           std::vector<Value> parameters,
                                           std::vector<Value>* first_row = nullptr) = 0;
-    /// `outer`: of the statement that it stands in. It sees none of the transaction's writes.
+    /// Runs an AS OF SYSTEM TIME subquery of the statement `outer` and pushes its rows to `target`. The subquery sees
+    /// none of the transaction's writes.
     virtual Status run_past(const PastQuery& query, const ExecContext& outer,
                             PushTarget& target) = 0;
     /// Calls `work`. Inside the action of a foreign key whose owner the caller cannot become, only
     /// pg_catalog is searched meanwhile, so that the caller's functions cannot run as the owner.
     virtual Status with_safe_search_path(const std::function<Status()>& work) = 0;
-    /// Waits for who has claimed the key, until the end of the transaction.
+    /// Locks `key` until the end of the transaction, waiting for any other transaction that holds it.
     virtual Status claim(std::string_view key) = 0;
-    /// What the statements run so far mean for foreign keys: settled behind what is settled now.
+    /// Removes and returns the events queued by the internal statements run so far. They are processed after the events
+    /// that are already pending.
     virtual EventQueue take_events() = 0;
-    /// Whether checks of this constraint wait for the end of the transaction.
+    /// Returns true if checks of this constraint are deferred to the end of the transaction.
     virtual bool is_deferred(const ConstraintDescriptor& constraint) = 0;
     /// Returns whether a change of the table's rows has left a deferred check or trigger.
     virtual bool has_deferred_events(Oid table) = 0;
-    /// Fails with 42501 in a security-restricted operation: the caller's role would run the event.
+    /// Queues the event for the end of the transaction. Fails with SQLSTATE 42501 in a security-restricted operation,
+    /// because the event would then run with the caller's role.
     virtual Status defer(ForeignKeyEvent event) = 0;
-    /// Whether an error may tell the user what is in these columns of a table.
+    /// Returns true if an error message may reveal the values of these columns to the current user.
     virtual bool may_show(Oid relation, std::span<const std::int16_t> columns) = 0;
     /// Calls the trigger's function if its WHEN holds.
     virtual Result<TriggerOutcome> fire(const TriggerCall& call) = 0;
-    /// See Triggers::before_quietly(). The rows are these, not those of `call`.
+    /// Implements Triggers::before_quietly(). Uses the rows `before` and `after`, not those in `call`.
     virtual Chunk fire_quietly(const TriggerCall& call, const Chunk* before,
                                const Chunk& after) = 0;
     virtual bool is_deferred(const TriggerDescriptor& trigger) = 0;
 
     /// The changes of the statement whose foreign key actions run now; the actions add to them.
     std::shared_ptr<StatementChanges> trigger_state;
-    /// Of the outermost statement whose triggers fire now; null at the leader.
+    /// The batch of the outermost statement whose triggers are firing. Null on the leader.
     TriggerBatch* trigger_batch = nullptr;
 };
 
@@ -84,14 +88,15 @@ class InternalQueries {
 std::string qualified_operator(std::string_view name, Type left, Type right,
                                const Catalog& catalog);
 
-/// Checks and actions of the statement's changes, at its end; those that wait go to the
-/// transaction.
+/// Runs the foreign key checks, referential actions and AFTER triggers queued by a statement. Call at the end of the
+/// statement. Deferred events are moved to the transaction.
 Status settle_foreign_keys(ExecContext& context);
-/// One event; `at_commit`: of a deferred constraint.
+/// Processes one event. `at_commit` is true for the check of a deferred constraint.
 Status settle_foreign_key(const ForeignKeyEvent& event, InternalQueries& queries,
                           const FormatSettings& settings, bool at_commit);
 
-/// 23503, or 23505 of a deferrable key, when rows that exist break the constraint.
+/// Validates a new constraint against the existing rows. Fails with SQLSTATE 23503 for a foreign key, 23505 for a
+/// deferrable unique key and 23P01 for an exclusion constraint.
 Status verify_foreign_key(const ForeignKeyUse& use, InternalQueries& queries,
                           const FormatSettings& settings);
 

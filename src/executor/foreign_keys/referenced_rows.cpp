@@ -8,8 +8,7 @@ namespace {
 
 constexpr std::size_t kMostAhead = 4096;
 
-/// Nothing when the constraint is not about the columns that the table's rows lie by, or compares
-/// values of another type with them.
+/// Returns nullopt unless the constraint references exactly the table's primary key, with values of the same types.
 std::optional<std::string> referenced_row_key(const ForeignKeyEvent& event) {
     if (event.kind != ForeignKeyEvent::Kind::kReferencing) return std::nullopt;
     const RelationDescriptor& table = *event.use.referenced;

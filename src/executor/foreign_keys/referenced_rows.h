@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// Where another node decides about locks: asks for those of the rows that the events' checks will
-/// look for together, as far as none has to be waited for. The checks find them taken.
+/// If locks are managed by another node, acquires in batches the KEY SHARE locks that the checks of `events` will need,
+/// which saves a round trip per check. Stops at the first lock that would block.
 void lock_referenced_ahead(std::span<const ForeignKeyEvent> events, ExecContext& context);
 
 }  // namespace aerolith

@@ -31,8 +31,8 @@ class InvertedWriter final : public IndexWriter {
         TRY(read_terms(after, new_terms_));
         if (!before && TRY(add_pending(posted_row(after->key)))) return {};
         const Terms had = old_terms_.sorted(), has = new_terms_.sorted();
-        // What is only in a run is not erased. To look costs less than to erase, but at another
-        // node; and a row with one posting in the tail mostly has all there.
+        // Postings that are only in a run are not erased. Checking the tail is cheaper than erasing, unless the table
+        // is remote. A row with one posting in the tail usually has all of them there.
         bool erases_all = is_away_;
         for (std::string_view term : had) {
             if (stays && std::ranges::binary_search(has, term)) continue;
@@ -67,7 +67,7 @@ class InvertedWriter final : public IndexWriter {
         return row ? terms_.read(*row, list) : Status();
     }
 
-    /// All searches read all of the pending list: serializable writers would be in each other's way.
+    /// Every search reads the whole pending list, so SERIALIZABLE writers would all conflict.
     bool may_pend() const {
         const std::string_view fast = option("fastupdate");
         return context_.folder && index_.valid && !table_.temporary &&
@@ -75,7 +75,7 @@ class InvertedWriter final : public IndexWriter {
                (fast.empty() || parse_boolean_word(fast).value_or(true));
     }
 
-    /// The terms that were read last; false: they are for the tail.
+    /// Adds new_terms_ to the pending list. Returns false if they must go to the tail instead.
     Result<bool> add_pending(std::string_view row) {
         constexpr double kBytesOfPosting = 16;
         if (new_terms_.size() == 0 || !may_pend()) return false;
@@ -98,14 +98,14 @@ class InvertedWriter final : public IndexWriter {
         return gathered_->add(new_terms_, posted_row(row.key));
     }
 
-    /// Empty: the index does not have it.
+    /// Returns an empty string if the option is not set.
     std::string_view option(std::string_view name) const {
         for (std::string_view each : index_.options)
             if (each.substr(0, each.find('=')) == name) return each.substr(name.size() + 1);
         return {};
     }
 
-    /// In bytes: the index's own, else the session's.
+    /// Returns the index's gin_pending_list_limit in bytes, or else the session's.
     double pending_limit() const {
         const std::string_view own = option("gin_pending_list_limit");
         if (own.empty()) return static_cast<double>(context_.pending_list_bytes);

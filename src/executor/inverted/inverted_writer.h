@@ -4,8 +4,9 @@
 
 namespace aerolith {
 
-/// Writes the terms that differ to the tail; a load of more than gin_pending_list_limit becomes a
-/// run. It locks nothing: the row's lock orders the changes of its postings.
+/// Returns a writer that maintains an inverted (GIN) index. Changed terms go to the index's tail, and new rows may go
+/// to its pending list. A bulk load larger than gin_pending_list_limit is written as a run. Takes no locks: the row
+/// lock orders the changes to a row's postings.
 std::unique_ptr<IndexWriter> make_inverted_writer(const IndexedTable& table,
                                                   const IndexDescriptor& index);
 

@@ -9,13 +9,13 @@ namespace {
 
 using Numbers = std::span<const std::uint64_t>;
 
-/// Fast where it is near the front.
+/// Galloping lower bound, fast when the result is near the front.
 Numbers::iterator first_from(Numbers numbers, std::uint64_t least) {
     std::size_t step = 16;
     for (; step < numbers.size() && numbers[step] < least; step *= 2)
         numbers = numbers.subspan(step);
     if (numbers.empty()) return numbers.end();
-    // Without a branch, which could not be foreseen.
+    // Branch-free, because the comparisons are unpredictable.
     auto first = numbers.begin();
     for (auto left = static_cast<std::ptrdiff_t>(std::min(step, numbers.size())); left > 1;
          left -= left / 2)
@@ -23,7 +23,7 @@ Numbers::iterator first_from(Numbers numbers, std::uint64_t least) {
     return first + (*first < least);
 }
 
-/// Lists that are made of others do no more at once, as few may be wanted.
+/// Limits the work that a union or intersection does at once, because the caller may need only a few rows.
 Numbers some_of(Numbers numbers) {
     return numbers.first(std::min<std::size_t>(numbers.size(), 1024));
 }
@@ -32,12 +32,13 @@ std::optional<std::uint64_t> number_behind(std::uint64_t number) {
     return number < UINT64_MAX ? std::optional(number + 1) : std::nullopt;
 }
 
-/// Ascending numbers, some at a time.
+/// An ascending list of row numbers, read in batches.
 class NumberList {
   public:
     virtual ~NumberList() = default;
 
-    /// The next ones from there on, until the next call; none: it has no more. Never back.
+    /// Returns the next numbers >= `least`, valid until the next call, or an empty span at the end. Never moves
+    /// backward.
     Result<Numbers> from(std::uint64_t least) {
         while (!has_ended_ && (rest_.empty() || rest_.back() < least)) {
             numbers_.clear();
@@ -49,8 +50,8 @@ class NumberList {
     }
 
   protected:
-    /// Appends some that it has not given before, or none, or has `rest_` show another's; false: there are
-    /// none from there on.
+    /// Appends zero or more new numbers to `numbers_`, or points `rest_` at another list's numbers. Returns false if
+    /// there are no numbers >= `least`.
     virtual Result<bool> fill(std::uint64_t least) = 0;
     std::vector<std::uint64_t> numbers_;
     Numbers rest_;
@@ -60,18 +61,18 @@ class NumberList {
 };
 using NumberListPtr = std::unique_ptr<NumberList>;
 
-/// A number as a row, in its last `width` bytes.
+/// Converts between row numbers and row keys, which are their last `width` big-endian bytes.
 class RowBytes {
   public:
     explicit RowBytes(std::size_t width) : width_(width) {}
     std::size_t width() const { return width_; }
     std::uint64_t greatest() const { return UINT64_MAX >> (64 - 8 * width_); }
-    /// Until the next call.
+    /// The result is valid until the next call.
     std::string_view of(std::uint64_t number) {
         store_little(bytes_, byte_swap(number));
         return {bytes_ + 8 - width_, width_};
     }
-    /// Of the first row that is not below the bytes; nothing: all are.
+    /// Returns the smallest number whose key is >= `bound`, or nullopt if there is none.
     std::optional<std::uint64_t> first_from(std::string_view bound) const {
         if (bound.empty()) return 0;
         const std::uint64_t number = number_of_bytes(bound.substr(0, width_));
@@ -108,7 +109,7 @@ class KnownNumbers final : public NumberList {
     Result<bool> fill(std::uint64_t) override { return false; }
 };
 
-/// OR of two, as far as both are known.
+/// The union of two lists. Each step merges up to the point to which both have been read.
 class UnitedNumbers final : public NumberList {
   public:
     UnitedNumbers(NumberListPtr left, NumberListPtr right)
@@ -136,7 +137,7 @@ class UnitedNumbers final : public NumberList {
     std::optional<std::uint64_t> next_ = 0;
 };
 
-/// AND: numbers of the list that is sparsest hereabouts are looked for in the next sparsest, those that it has in the
+/// Intersection: the numbers of the locally sparsest list are looked up in the next sparsest, the survivors in the
 /// third, and so on ("small versus small", Demaine, Lopez-Ortiz and Munro 2001).
 class CommonNumbers final : public NumberList {
   public:
@@ -221,7 +222,7 @@ class NumberedRows final : public RowCursor {
     RowBytes bytes_;
 };
 
-/// A balanced tree of them.
+/// Builds a balanced tree of two-way unions.
 NumberListPtr unite_numbers(std::span<NumberListPtr> lists) {
     if (lists.size() == 1) return std::move(lists[0]);
     const std::size_t half = lists.size() / 2;
@@ -238,7 +239,7 @@ struct NumberListMaker {
         return unite_numbers(lists);
     }
 
-    /// Nothing: there is no room.
+    /// Returns nullopt if the list does not fit in the cache.
     Result<std::optional<std::vector<std::uint64_t>>> read_whole(const std::string& term) const {
         std::optional<std::vector<std::uint64_t>> all(std::in_place);
         const NumberListPtr list = read(term);

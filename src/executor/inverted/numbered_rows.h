@@ -7,17 +7,19 @@
 
 namespace aerolith {
 
-/// The bytes that each row of the table has in postings, if that is so few that it is a number; else 0.
+/// Returns the width in bytes of the table's row keys in postings if it is fixed and at most 8, so that a key can be
+/// treated as an integer. Returns 0 otherwise.
 std::size_t row_number_bytes(const RelationDescriptor& table);
 
-/// The rows of whole terms, for who searches one index many times at one snapshot.
+/// A cache of complete posting lists, for repeated searches of one index at one snapshot.
 struct KeptTerms {
-    std::size_t room = 0;  ///< in bytes; a term that does not fit is read each time
+    std::size_t room = 0;  ///< bytes left; a term that does not fit is read each time
     std::map<std::string, std::optional<std::vector<std::uint64_t>>> rows = {};
 };
 
-/// As open_term_rows(), several times as fast: lists are decoded and merged a block at a time.
-/// REQUIRES: the query has no prefix and is neither all_rows() nor no_rows(); `width` as above.
+/// Like open_term_rows(), but several times faster for integer row keys: lists are decoded and merged a block at a
+/// time. `width` is the result of row_number_bytes(). `kept` may be null.
+/// REQUIRES: the query has no prefix term and is neither all_rows() nor no_rows().
 Result<RowCursorPtr> open_numbered_rows(const TermQuery& query, const PostingParts& index,
                                         std::size_t width, KeptTerms* kept, ExecContext& context);
 

@@ -11,12 +11,12 @@ namespace {
 Result<PendingState> hold_pending_state(IndexId storage, Transaction& transaction) {
     if (TRY(PendingState::lock(storage, WaitPolicy::kSkipLocked, transaction)) ==
         LockOutcome::kNotAvailable)
-        return Error(SqlState::kLockNotAvailable, "the index is being worked on");
+        return Error(SqlState::kLockNotAvailable, "could not merge the pending list: another transaction is maintaining the index");
     TRY(transaction.begin_statement());
     return PendingState::latest(storage, transaction);
 }
 
-/// Takes them from the state.
+/// Removes the chosen runs from `state` and returns them.
 std::vector<PendingState::Run> runs_to_merge(std::uint64_t postings, PendingState& state) {
     // A transaction holds the result in memory.
     constexpr std::uint64_t kMostPostings = 16'000'000;
@@ -35,7 +35,7 @@ std::vector<PendingState::Run> runs_to_merge(std::uint64_t postings, PendingStat
     return taken;
 }
 
-/// Erases them as it goes. Between two batches it holds nothing of the store.
+/// Erases each block as it is read. Holds no storage cursor between batches.
 BlockSource take_blocks(const PostingPart& run, ExecContext& context) {
     constexpr std::size_t kBlocksAtOnce = 64;
     return
@@ -55,7 +55,7 @@ BlockSource take_blocks(const PostingPart& run, ExecContext& context) {
         };
 }
 
-/// Each of its postings once; how many they are.
+/// Writes the postings in order, without duplicates, and returns their number.
 Result<std::uint64_t> sort_pending(const PendingPostings& pending, PostingBlockWriter& out) {
     RunBuilder builder(SIZE_MAX);
     pending.for_each_row([&](std::string_view row, const TermList& terms) {

@@ -4,24 +4,26 @@
 
 namespace aerolith {
 
-// A round over the pending list of an index (pending_list.h) has three steps:
-//   turn     a transaction closes the open epoch, and opens the next or none
-//   wait     for all who may have read the state before that: they have the table locked
-//   fold     a transaction puts a run in the place of the closed epochs' entries
-// Each may be left undone, or be done by another node, at any time. The transactions are READ
-// COMMITTED, and give 55P03 where another is at the index.
+// Merging the pending list of an index (pending_list.h) into a run takes three steps:
+// 1. turn_pending() closes the open epoch and optionally opens the next.
+// 2. await_pending_writers() waits for all transactions that may have read the old state. They hold a lock on the
+// table.
+// 3. fold_pending() replaces the entries of the closed epochs with a run.
+// Any step may be skipped, or be done by another node, at any time. The transactions are READ COMMITTED and fail with
+// SQLSTATE 55P03 if another one is working on the index.
 
-/// The end of the epochs that are closed now; 0: none of them is left. While earlier ones still are,
-/// an open epoch stays open.
+/// Closes the open epoch, and opens a new one if `stays_open`. If `stays_open` and earlier closed epochs are still
+/// unmerged, the open epoch is kept instead. Returns the end of the closed epochs, or 0 if there are none.
 Result<std::uint64_t> turn_pending(IndexId storage, bool stays_open, Transaction& transaction);
 
+/// Blocks until the transactions that are writing to `table` have finished.
 Status await_pending_writers(Oid table, Transaction& transaction);
 
-/// Those before `end_epoch`. The newest runs of earlier folds go into the new one when they are some
-/// and no larger, so that their number grows with the logarithm of their size.
+/// Replaces the entries of the epochs before `end_epoch` with a run. The newest runs of earlier merges are merged into
+/// it if there are several of similar or smaller size, so the number of runs grows logarithmically.
 Status fold_pending(IndexId storage, std::uint64_t end_epoch, ExecContext& context);
 
-/// Puts one run in the place of all. REQUIRES: nobody adds to the pending list, and it is empty.
+/// Merges all runs of the index into one. REQUIRES: the pending list is empty and no transaction adds to it.
 Status merge_runs(IndexId storage, ExecContext& context);
 
 }  // namespace aerolith

@@ -87,7 +87,7 @@ bool PendingFolder::step() {
     return false;
 }
 
-/// It waits while it holds nothing, so nobody ever waits for it for long.
+/// Holds no locks while it waits, so it never blocks other transactions for long.
 Status PendingFolder::run_round(const Index& index, bool stays_open) {
     std::uint64_t end_epoch = 0;
     TRY(in_transaction(index, [&](ExecContext& context) -> Status {
@@ -97,7 +97,7 @@ Status PendingFolder::run_round(const Index& index, bool stays_open) {
     if (end_epoch == 0) return {};
     const std::unique_ptr<SessionSlot> slot = node_.transactions.attach_session(0, &stop_);
     slot->set_database(index.database);
-    // Meanwhile no other index is folded.
+    // Bound the wait, because no other index is merged meanwhile.
     slot->set_lock_timeout(2 * pace_.every);
     TRY(await_pending_writers(index.table, *node_.transactions.begin(*slot)));
     TRY(in_transaction(index, [&](ExecContext& context) {
@@ -115,8 +115,8 @@ Status PendingFolder::in_transaction(const Index& index,
     const std::unique_ptr<Transaction> transaction = node_.transactions.begin(*slot);
     if (TRY(transaction->lock_relation(index.table, RelationLockMode::kAccessShare,
                                        WaitPolicy::kSkipLocked)) == LockOutcome::kNotAvailable)
-        return Error(SqlState::kLockNotAvailable, "the table is being altered");
-    // DROP DATABASE locks no table: the snapshot keeps its keys from going before ours are there.
+        return Error(SqlState::kLockNotAvailable, "could not merge the pending list: the table is being altered");
+    // DROP DATABASE locks no table. The pinned snapshot keeps its keys from being purged before ours are written.
     const Snapshot snapshot = TRY(transaction->begin_statement());
     transaction->pin(snapshot);
     if (!has_valid_index(*TRY(node_.catalog(index.database)), index)) return {};

@@ -9,15 +9,16 @@
 
 namespace aerolith {
 
-/// Opens the pending lists of the indexes to which this node's sessions add many rows one by one,
-/// folds them, and closes them when that ends (pending_fold.h). Thread-safe.
+/// Background service that manages the pending lists of inverted indexes (pending_fold.h). It opens a list when this
+/// node's sessions insert many rows one by one, merges it into runs periodically, and closes it when the load ends.
+/// Thread-safe.
 class PendingFolder {
   public:
     struct Node {
         TransactionManager& transactions;
         RowIdSource& row_ids;
         TempSpace& temp;
-        /// As it is committed now.
+        /// Returns the latest committed catalog of a database.
         std::function<Result<CatalogPtr>(Oid database)> catalog;
     };
     struct Index {
@@ -26,8 +27,8 @@ class PendingFolder {
         auto operator<=>(const Index&) const = default;
     };
 
-    /// A list stays open while `busy` postings come from round to round. The next is due after
-    /// `every`, or as soon as `folded` have come: each search reads all of the list.
+    /// A list stays open while at least `busy` postings arrive per round. The next round starts after `every`, or as
+    /// soon as `folded` postings have arrived, because every search reads the whole list.
     struct Pace {
         std::size_t busy = 4'096, folded = 32'768;
         std::chrono::milliseconds every{1000};
@@ -36,18 +37,19 @@ class PendingFolder {
     PendingFolder(Node node, Pace pace, Runtime& runtime);
     ~PendingFolder();
 
-    /// A session has a new row with so many terms. Whether the pending list may take it, if it is
-    /// open: it has no more than `most` of this node's postings, however far behind folds are.
+    /// Reports a new row with `postings` terms, and returns true if it may go to the pending list. The list never holds
+    /// more than `most` postings from this node, however far merging lags.
     bool admits(const Index& index, std::size_t postings, std::size_t most);
-    /// At the start: the node may have ended while lists of the database were open.
+    /// Schedules the database's pending lists to be closed. Call at startup: the node may have stopped while they were
+    /// open.
     void close_left_lists(Oid database, const Catalog& catalog);
-    /// Since the start.
+    /// Returns the number of merges since startup.
     std::uint64_t folds() const { return folds_.load(std::memory_order_relaxed); }
 
   private:
     struct Traffic {
         std::size_t offered = 0;   // postings since the last round
-        std::size_t admitted = 0;  // and not yet folded
+        std::size_t admitted = 0;  // postings admitted and not yet merged
         bool is_open = false;
         bool is_unfinished = false;  // a round has failed
         std::int64_t last_round = 0;
@@ -57,7 +59,7 @@ class PendingFolder {
     }
     bool step();
     Status run_round(const Index& index, bool stays_open);
-    /// `work` is not called when the index is gone.
+    /// Runs `work` in a new transaction. Does not call it if the index has been dropped.
     Status in_transaction(const Index& index, const std::function<Status(ExecContext&)>& work);
 
     const Node node_;

@@ -12,7 +12,7 @@ std::string PendingState::key(IndexId storage) {
     return posting_prefix(storage, PostingKind::kRunEntry).append(8, '\xFF');
 }
 
-/// All but its runs.
+/// Decodes all fields except the runs.
 static Result<PendingState> take_epochs(std::string_view& bytes) {
     PendingState state;
     std::uint64_t is_open = 0;
@@ -159,7 +159,7 @@ void PendingPostings::sort(std::vector<Posting>& postings) {
     });
 }
 
-/// To sort all costs as much as going through them some dozen times.
+/// Sorting all postings costs as much as a few dozen linear searches.
 void PendingPostings::find(std::string_view beginning, KeyValueBatch& out) {
     constexpr std::size_t kSearchesBeforeSorting = 32;
     stop_point();

@@ -8,10 +8,11 @@
 
 namespace aerolith {
 
-// While an index gets many new rows one by one, each takes one key in its pending list instead of
-// one for each term in the tail, and the list is folded into runs all the time (pending_fold.h).
-// Entries belong to an epoch, so that readers need not pass the deletions of those that are gone.
+// While an index receives many single-row inserts, each row is written as one key in the pending list instead of one
+// key per term in the tail. The list is continuously merged into runs (pending_fold.h). Entries belong to an epoch, so
+// that readers need not scan the tombstones of merged entries.
 
+/// The persistent state of an index's pending list.
 /// On disk, as varints: first_epoch end_epoch is_open { number exact_through postings }*
 struct PendingState {
     struct Run {
@@ -20,34 +21,36 @@ struct PendingState {
         std::uint64_t postings;
     };
 
-    /// Those that may have entries.
+    /// The epochs in [first_epoch, end_epoch) may have entries.
     std::uint64_t first_epoch = 0, end_epoch = 0;
-    /// The last of them takes new ones.
+    /// True if the last epoch accepts new entries.
     bool is_open = false;
-    /// That folds have made, the oldest first. They have no entries of their own.
+    /// The runs created by merges, oldest first. They have no kRunEntry keys.
     std::vector<Run> runs;
 
     std::uint64_t end_of_closed() const { return end_epoch - is_open; }
 
     static std::string key(IndexId storage);
     static Result<PendingState> decode(std::string_view bytes);
-    /// As it is now, whatever the snapshot.
+    /// Reads the latest state, regardless of the transaction's snapshot.
     static Result<PendingState> latest(IndexId storage, Transaction& transaction);
-    /// The same of the epoch that takes new entries; nothing: none does.
+    /// Returns the epoch that accepts new entries in the latest state, or nullopt if the list is closed.
     static Result<std::optional<std::uint64_t>> open_epoch(IndexId storage,
                                                            Transaction& transaction);
-    /// Who changes it or its runs has its key locked.
+    /// Locks the state's key. Required for changing the state or its runs.
     static Result<LockOutcome> lock(IndexId storage, WaitPolicy policy, Transaction& transaction);
     Status put(IndexId storage, Transaction& transaction) const;
 };
 
+/// Returns the key range of the entries of the epochs in [first_epoch, end_epoch).
 KeySpan pending_span(IndexId storage, std::uint64_t first_epoch, std::uint64_t end_epoch);
 
-/// REQUIRES: the row is new, and the epoch was the open one when the table was locked already.
+/// Adds a row with its terms to the pending list.
+/// REQUIRES: the row is new, and `epoch` was read as the open epoch after the table was locked.
 Status put_pending(IndexId storage, std::uint64_t epoch, std::string_view row,
                    const TermList& terms, ExecContext& context);
 
-/// The entries of some epochs, in memory. One thread at a time.
+/// An in-memory copy of the pending-list entries of some epochs. Not thread-safe.
 class PendingPostings {
   public:
     static Result<std::shared_ptr<PendingPostings>> read(KeySpan epochs, Transaction& transaction,
@@ -55,18 +58,19 @@ class PendingPostings {
 
     std::size_t size() const { return postings_.size(); }
     Timestamp exact_through() const { return exact_through_; }
-    /// Those whose terms begin so, each once and in their order, as the keys and values of a tail without prefix.
+    /// Replaces `out` with the postings whose terms start with `beginning`, sorted and without duplicates. They have
+    /// the format of tail keys and values, without the index prefix.
     void find(std::string_view beginning, KeyValueBatch& out);
-    /// Of the entries that it was read from.
+    /// Deletes the pending-list entries that this object was read from.
     Status erase_keys(Transaction& transaction) const;
-    /// Each once, ascending.
+    /// Calls `visit` once per row, in key order.
     void for_each_row(
         const std::function<void(std::string_view row, const TermList& terms)>& visit) const;
 
   private:
     struct Posting {
         std::string_view term, row;
-        std::uint64_t head = 0;  // of the term, once it is sorted
+        std::uint64_t head = 0;  // first 8 bytes of the term; set by sort()
         bool operator==(const Posting&) const = default;
     };
     Status add(std::string_view entry);

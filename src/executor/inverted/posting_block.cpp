@@ -13,10 +13,10 @@ namespace aerolith {
 namespace {
 
 constexpr std::size_t kPostingBlockBytes = 1024, kPostingBlockRows = 2048;
-/// Of a pack. Its highs are less than twice their number, and each has a one.
+/// Size limits of a pack. The high parts sum to less than twice their count, and each adds a terminating one.
 constexpr std::size_t kMostLowBytes = kRowsOfPack * 4, kMostHighBytes = kRowsOfPack * 3 / 8;
 
-/// Where the bytes begin that are taken for a number.
+/// Returns the offset of the trailing bytes that are treated as a number.
 std::size_t row_number_start(std::string_view row) {
     return row.size() - std::min<std::size_t>(row.size(), 7);
 }
@@ -26,7 +26,7 @@ std::size_t row_number_start(std::string_view row) {
     return number_of_bytes(row);
 }
 
-/// Carries from the last byte on, as far as there is something to carry.
+/// Adds to the trailing number, propagating the carry from the last byte.
 [[gnu::always_inline]] inline void add_to_row_number(std::string& row, std::int64_t difference) {
     if (row.size() >= 8) {
         constexpr std::uint64_t kNumber = UINT64_MAX >> 8;
@@ -62,7 +62,7 @@ void append_posted_row(std::string& out, std::string_view before, std::string_vi
     append_sized(out, row.substr(shared));
 }
 
-/// Keeps so many bytes of the text, and appends those that follow in the input.
+/// Truncates `text` to `shared` bytes and appends the length-prefixed string that follows in `in`.
 bool take_rest(std::string_view& in, std::uint64_t shared, std::string& text) {
     std::string_view rest;
     if (shared > text.size() || !take_sized(in, rest)) return false;
@@ -71,12 +71,13 @@ bool take_rest(std::string_view& in, std::uint64_t shared, std::string& text) {
     return true;
 }
 
-/// `out` gets `before` plus the steps so far, for each. Gives how many bits its highs have; 0: they do not end.
+/// Writes `before` plus the running sum of the steps to `out`. Returns the length of the high parts in bits, or 0 if
+/// they are not terminated.
 VECTORISED std::size_t decode_pack(const char* lows, std::size_t count, std::size_t bits,
                                    std::uint64_t least, std::uint64_t before,
                                    std::uint64_t* __restrict out) {
     const char* highs = lows + (count * bits + 7) / 8;
-    // Where the n-th one stands, less n, is the sum of the highs so far.
+    // The position of the n-th one bit, minus n, is the sum of the high parts so far.
     const std::uint64_t unit = std::uint64_t{1} << bits, each = least - unit;
     std::uint64_t sum = before + unit;
     for (std::size_t word = 0, bit = 0; word < kMostHighBytes; word += 8, sum += 64 * unit) {
@@ -102,8 +103,7 @@ VECTORISED std::size_t decode_pack(const char* lows, std::size_t count, std::siz
 }  // namespace
 
 Error damaged_postings() {
-    return Error(SqlState::kIndexCorrupted, "entry of an inverted index is damaged")
-        .hint("Please REINDEX it.");
+    return Error(SqlState::kIndexCorrupted, "inverted index contains a corrupt entry").hint("Please REINDEX it.");
 }
 
 void PostingBlockWriter::add(std::string_view term, std::span<const std::string_view> rows) {

@@ -11,23 +11,23 @@
 
 namespace aerolith {
 
-// Postings in the order of their terms and rows, about a kilobyte of them. On disk: never change.
+// A block holds about 1 KB of postings, sorted by term and row. This is an on-disk format: never change it.
 //
-//   block = size first-row group*                      numbers are varints, 7 bits a byte
-//   group = shared size rest-of-term size row*         shared: bytes as in the term before
-//   row   = zigzag(difference) << 1                    the row before, with another number in its
-//                                                      last 7 bytes
+//   block = size first-row group*                      numbers are varints, 7 bits per byte
+//   group = shared size rest-of-term size row*         shared: prefix length common with the previous term
+//   row   = zigzag(difference) << 1                    the previous row, with `difference` added to the number
+//                                                      in its last 7 bytes
 //         | shared << 1 | 1, size, rest-of-row
-//         | 00 count (u8) bits (u8) least lows highs   not as the first: a pack of up to 64 rows, each
-//                                                      a step above the last
-// Steps less `least` are Rice codes: `lows` has so many bits of each, `highs` for the rest as many
-// zeros and a one. Both fill whole bytes, from the lowest bit on.
-// A group's first row is told from the block's first, so groups are skipped without being read.
-// Rows of an integer key take about a byte.
+//         | 00 count (u8) bits (u8) least lows highs   never first: a pack of up to 64 rows, each a step
+//                                                      (delta) above the previous one
+// In a pack, the steps minus `least` are Rice-coded: `lows` holds the low `bits` bits of each, and `highs` holds the
+// rest in unary (zeros followed by a one). Both are padded to whole bytes and filled from the lowest bit.
+// A group's first row is encoded relative to the block's first row, so groups can be skipped without decoding. Rows
+// with an integer key take about one byte.
 
 inline constexpr std::size_t kRowsOfPack = 64;
 
-/// XX002
+/// Returns the error for a corrupt inverted index (SQLSTATE XX002).
 Error damaged_postings();
 
 struct PostingBlock {
@@ -35,11 +35,12 @@ struct PostingBlock {
     std::string bytes;
 };
 
-/// Cuts postings into blocks.
+/// Encodes a sorted stream of postings into blocks.
 class PostingBlockWriter {
   public:
-    /// REQUIRES: each comes behind the one before.
+    /// Appends postings of one term. REQUIRES: postings are added in ascending (term, row) order.
     void add(std::string_view term, std::span<const std::string_view> rows);
+    /// Completes the last block, and removes and returns all blocks.
     std::vector<PostingBlock> finish();
     std::size_t complete_blocks() const { return blocks_.size(); }
     /// Removes and returns the complete blocks; finish() returns only the later ones.
@@ -53,30 +54,30 @@ class PostingBlockWriter {
     void end_block();
 
     std::vector<PostingBlock> blocks_;
-    std::size_t rows_ = 0;              // of the block
-    std::vector<std::uint32_t> steps_;  // not yet in the group
+    std::size_t rows_ = 0;  // in the current block
+    std::vector<std::uint32_t> steps_;  // deltas not yet written to group_
     std::string block_, group_;         // group_: only its rows
     std::string first_row_, term_, row_;
 };
 
-/// Goes through a block, which outlives it. Whatever the bytes are it reads none beyond them; where
-/// they make no sense it ends, and status() says so.
+/// Iterates over the postings of a block, which must outlive the reader. Never reads out of bounds: on corrupt input
+/// the iteration ends and status() returns an error.
 class PostingBlockReader {
   public:
-    /// An empty one.
+    /// Creates a reader with no postings.
     PostingBlockReader() = default;
     void open(std::string_view block);
-    /// As a block of this one posting.
+    /// Opens a virtual block that contains only this posting.
     void open_single(std::string_view term, std::string_view row);
 
-    /// To the next term, before its first row; false: there is none.
+    /// Moves to the next term, before its first row. Returns false at the end of the block.
     bool next_term();
-    /// false: the term has no more.
+    /// Moves to the term's next row. Returns false if there is none.
     bool next_row();
-    /// The same for the next one that is not below `row`.
+    /// Moves to the term's next row that is >= `row`. Returns false if there is none.
     bool next_row_from(std::string_view row);
-    /// All rows that the term has left, as big-endian numbers. REQUIRES: `width` is from 1 to 8; a row
-    /// of another is damage. It is before the term's first row.
+    /// Appends all rows of the term, interpreted as big-endian integers. A row that is not `width` bytes long counts as
+    /// corruption. REQUIRES: 1 <= width <= 8, and the reader is before the term's first row.
     void append_numbers(std::size_t width, std::vector<std::uint64_t>& out);
     std::string_view term() const { return term_; }
     std::string_view row() const { return row_; }
@@ -84,14 +85,14 @@ class PostingBlockReader {
 
   private:
     bool fail();
-    /// Takes a pack from `rows_`: how many rows it has, whose numbers go to `out`; 0: it is damaged.
+    /// Decodes a pack from `rows_` into `out`. Returns its number of rows, or 0 if it is corrupt.
     std::size_t unpack(std::uint64_t before, std::uint64_t* out);
-    /// To that row of the pack, counted from 1.
+    /// Moves to the given row of the pack, counted from 1.
     void step_to(std::size_t row);
 
     std::string_view rest_, rows_, first_row_;
     std::string term_, row_;
-    std::array<std::uint64_t, 1 + kRowsOfPack> sums_;  // of the first steps of the pack
+    std::array<std::uint64_t, 1 + kRowsOfPack> sums_;  // prefix sums of the pack's steps
     std::size_t step_at_ = 0, step_count_ = 0;
     bool is_single_ = false, is_at_first_row_ = false, is_damaged_ = false;
 };

@@ -48,7 +48,7 @@ Result<PostingParts> PostingParts::read(IndexId storage, Transaction& transactio
     } while (!batch.empty());
     for (const PendingState::Run& run : state.runs)
         add(PostingPart::run(storage, run.number), run.exact_through);
-    // The transaction itself may have written in an epoch that its snapshot does not know.
+    // The transaction may itself have written to an epoch that is newer than its snapshot.
     const KeySpan epochs = pending_span(storage, state.first_epoch, UINT64_MAX);
     if (state.first_epoch == state.end_epoch && !transaction.has_written_in(epochs)) return all;
     const auto pending = TRY(PendingPostings::read(epochs, transaction, snapshot));

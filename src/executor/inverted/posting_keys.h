@@ -9,64 +9,64 @@
 
 namespace aerolith {
 
-// An inverted index is a set of postings: a term, and a row that has it. `row` is the row's key
-// without its table's prefix. All are ordinary keys with ordinary versions. On disk: never change.
+// An inverted index is a set of postings, each a term and a row that contains it. `row` is the row's key without the
+// table prefix. All keys below are ordinary MVCC keys. This is an on-disk format: never change it.
 //
-//   storage 00 run (u64 BE)           -> timestamp (u64 LE)     there is such a run
-//   storage 00 FF..FF                 -> PendingState           pending_list.h
-//   storage 01 term row               -> size of row (varint)   the tail: one posting
-//   storage 02 run (u64 BE) term row  -> posting_block.h        a block, under its last posting
-//   storage 03 epoch number (u64 BE)  -> timestamp (u64 LE) row term*      the pending list: a new
-//                                                               row; each behind its size (varint)
+//   storage 00 run (u64 BE)           -> timestamp (u64 LE)            registers a run
+//   storage 00 FF..FF                 -> PendingState                  see pending_list.h
+//   storage 01 term row               -> size of row (varint)          one posting of the tail
+//   storage 02 run (u64 BE) term row  -> posting_block.h               a block, keyed by its last posting
+//   storage 03 epoch number (u64 BE)  -> timestamp (u64 LE) row term*  a new row in the pending list; each
+//                                                                      string follows its size (varint)
 //
-// Every posting of the snapshot's rows is in the tail, in a run or in the pending list, or in
-// several. Who changes a row adds to the tail what it gains and erases there what it loses, so the
-// tail has no other. Runs and entries of the pending list are written once: they keep what rows
-// have lost, and readers look at the row. What any of them says of a row that has not been written
-// since the oldest of all their timestamps is true.
+// Every posting of a snapshot's rows is in at least one of the tail, a run and the pending list. A writer adds a row's
+// new terms to the tail and erases its lost terms there, so the tail has no stale postings. Runs and pending-list
+// entries are immutable and may be stale, so readers recheck the row. They are exact for rows that have not been
+// written since the oldest of their timestamps.
 
 enum class PostingKind : char { kRunEntry = 0, kTail = 1, kRunBlock = 2, kPending = 3 };
 std::string posting_prefix(IndexId storage, PostingKind kind);
 
 class PendingPostings;
 
-/// The keys of the tail or of one run, or what was read of the pending list.
+/// One component of an inverted index: the tail, a run, or an in-memory copy of the pending list.
 struct PostingPart {
     std::string prefix;
-    bool is_tail = false;  ///< it has postings one by one
+    bool is_tail = false;  ///< one key per posting, not per block
     std::shared_ptr<PendingPostings> pending = {};
 
     static PostingPart tail(IndexId storage);
     static PostingPart run(IndexId storage, std::uint64_t number);
 };
 
-/// What an index consists of at a snapshot.
+/// The components of an inverted index at a snapshot.
 struct PostingParts {
     std::vector<PostingPart> parts;  ///< the tail first
-    /// Rows last written up to here have no postings left over; nothing: no row has.
+    /// Rows last written at or before this timestamp have no stale postings. nullopt: no row has any.
     std::optional<Timestamp> exact_through;
 
-    /// XX002: the index is damaged.
+    /// Fails with SQLSTATE XX002 if the index is corrupt.
     static Result<PostingParts> read(IndexId storage, Transaction& transaction,
                                      const Snapshot& snapshot);
 };
 
-/// Says that there is a run. `exact_through`: no row has been written between it and the run.
+/// Registers a run. REQUIRES: no row was written between `exact_through` and the creation of the run.
 Status put_run_entry(IndexId storage, std::uint64_t number, Timestamp exact_through,
                      Transaction& transaction);
 
 Status put_blocks(const PostingPart& run, std::vector<PostingBlock> blocks, ExecContext& context);
-/// Those that the context's snapshot shows, or about the first `most`; false: some may be left.
+/// Deletes the keys in `keys` that are visible in the context's snapshot, stopping after about `most`. Returns false if
+/// some may remain.
 Result<bool> erase_postings(KeySpan keys, ExecContext& context, std::size_t most = SIZE_MAX);
 
-/// Writes single postings.
+/// Adds and erases individual postings in the tail of an index.
 class TailWriter {
   public:
     TailWriter(IndexId storage, Transaction& transaction);
     /// REQUIRES: the row did not have the term.
     Status add(std::string_view term, std::string_view row);
     Status erase(std::string_view term, std::string_view row);
-    /// As of now. REQUIRES: the row is locked.
+    /// Returns true if the latest version of the tail has the posting. REQUIRES: the row is locked.
     Result<bool> has(std::string_view term, std::string_view row);
 
   private:

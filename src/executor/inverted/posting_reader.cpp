@@ -5,7 +5,7 @@
 namespace aerolith {
 
 Result<bool> PostingReader::next_from(std::string_view row) {
-    // A block lies under its last posting: one that ends before the row need not be read.
+    // A block is keyed by its last posting, so a block that ends before `row` can be skipped.
     if (is_in_term_ && !last_row_.empty() && compare_short(last_row_, row) < 0) {
         is_in_term_ = false;
         if (!TRY(open_block(row))) return false;
@@ -49,7 +49,7 @@ Result<bool> PostingReader::next_term() {
     }
 }
 
-/// The next one that does not end before the row.
+/// Opens the next block that does not end before `row`.
 Result<bool> PostingReader::open_block(std::string_view row) {
     ((wanted_ = part_.prefix) += term_) += row;
     while (at_ < batch_.size() && batch_.key(at_) < wanted_) ++at_;
@@ -87,7 +87,7 @@ Status PostingReader::fetch(const std::string& start) {
     at_ = used_ = 0;
     const std::string behind_term = prefix_end(part_.prefix + std::string(term_));
     if (part_.is_tail) return read({start, behind_term}, most);
-    // The last block of a term in a run lies under a later one's key: no more than that is read of those.
+    // The last block of a term may be keyed by a later term. Read only that one block beyond the term.
     if (most > 1 && start < behind_term && !has_passed_term_) {
         TRY(read({start, behind_term}, most));
         has_passed_term_ = std::exchange(is_last_batch_, false);
@@ -105,7 +105,7 @@ Status PostingReader::read(KeySpan keys, std::size_t most) {
     TRY(cursor->next(batch_, most));
     is_last_batch_ = batch_.empty();
     if (is_last_batch_ || batch_.size() == most) return {};
-    // Only an empty batch says so, and SERIALIZABLE notes by it that the rest was read.
+    // Only an empty batch signals the end, and it makes SERIALIZABLE record the rest of the range as read.
     KeyValueBatch behind;
     TRY(cursor->next(behind, 1));
     is_last_batch_ = behind.empty();

@@ -6,25 +6,26 @@
 
 namespace aerolith {
 
-/// Reads, at the statement's snapshot, the postings of one part whose terms begin with some bytes.
-/// It fetches more at a time while it uses what it gets, and goes to the store's key where it skips
-/// far. Between two fetches it holds nothing of the store, so a query may have thousands.
+/// Reads the postings of one index component whose terms start with a given prefix, at the statement's snapshot.
+/// Batches grow while they are being used, and long skips seek in storage. Holds no storage cursor between batches, so
+/// a query may have thousands of readers.
 class PostingReader {
   public:
-    /// The part and the bytes outlive it.
+    /// `part` and `term` must outlive the reader.
     PostingReader(const PostingPart& part, std::string_view term, ExecContext& context)
         : part_(part), term_(term), context_(context) {}
 
-    /// To the next posting; false: there is none.
+    /// Moves to the next posting. Returns false at the end.
     Result<bool> next() { return next_from({}); }
-    /// To the next whose row is not below this one. REQUIRES: the bytes are a whole term.
+    /// Moves to the next posting whose row is >= `row`. REQUIRES: the prefix is a complete term.
     Result<bool> next_from(std::string_view row);
-    /// Instead of all these, where all rows are as long as this one, of at most 8 bytes: appends some
-    /// of the next as numbers. Those below `row` may be left out. REQUIRES: as next_from().
+    /// Bulk alternative to the other methods for row keys that all have the length of `row`, at most 8 bytes. Appends
+    /// the next batch of rows as integers; rows below `row` may be omitted. Returns false at the end. REQUIRES: the
+    /// prefix is a complete term.
     Result<bool> next_numbers(std::string_view row, std::vector<std::uint64_t>& out);
-    /// To the first of the next term, however many rows this one has. REQUIRES: it is at one.
+    /// Skips to the first posting of the next term. Returns false at the end. REQUIRES: the reader is at a posting.
     Result<bool> next_term();
-    /// Until it moves.
+    /// term() and row() are valid until the reader moves.
     std::string_view term() const { return block_.term(); }
     std::string_view row() const { return block_.row(); }
 
@@ -37,13 +38,13 @@ class PostingReader {
     const std::string_view term_;
     ExecContext& context_;
     KeyValueBatch batch_;
-    std::size_t at_ = 0;    // of the batch: the next to open
-    std::size_t used_ = 0;  // of the batch: how many were
+    std::size_t at_ = 0;  // next entry of batch_ to open
+    std::size_t used_ = 0;  // entries of batch_ opened so far
     bool is_last_batch_ = false;
-    bool has_passed_term_ = false;  // all keys that begin with it have been fetched
+    bool has_passed_term_ = false;  // all keys with the prefix were fetched
     bool is_in_term_ = false;
     PostingBlockReader block_;
-    std::string_view last_row_;  // of the block, if that ends within the term
+    std::string_view last_row_;  // of the block, if it ends within the term
     std::string wanted_;
 };
 

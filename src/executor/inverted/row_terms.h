@@ -5,20 +5,21 @@
 
 namespace aerolith {
 
-/// What stands for a row in postings.
+/// Returns the form of a row key used in postings: the key without its table prefix.
 inline std::string_view posted_row(std::string_view row_key) {
     return row_key.substr(sizeof(IndexId));
 }
 
-/// Takes rows apart into the terms that an inverted index has of them.
+/// Extracts the terms of an inverted index from table rows.
 class RowTerms {
   public:
     RowTerms(const IndexedTable& table, const IndexDescriptor& index)
         : table_(table), index_(index) {}
 
-    /// In place of what `out` had. None for NULLs, and for a row that the index leaves out.
+    /// Replaces the contents of `out` with the row's terms. NULLs, and rows excluded by a partial index, have none.
     Status read(const IndexedRow& row, TermList& out);
-    /// Whether two rows have the same terms for sure, as is seen without computing anything.
+    /// Returns true if the rows certainly have the same terms because their indexed columns are identical. Evaluates no
+    /// expressions.
     bool are_alike(const IndexedRow& left, const IndexedRow& right) const;
 
   private:

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t kTermHeadBytes = 16, kBytesPerSample = 16 * 1024;
 
-/// The first 8 of them, with zeros for those that are missing.
+/// Returns the first 8 bytes as a big-endian number, padded with zeros.
 std::uint64_t leading_number(std::string_view bytes) {
     if (bytes.size() >= 8) return load_big<std::uint64_t>(bytes.data());
     std::uint64_t number = 0;
@@ -39,7 +39,7 @@ inline bool RunBuilder::Term::operator<(const Term& other) const {
     return low != other.low ? low < other.low : compare_short(bytes, other.bytes) < 0;
 }
 
-/// The table mixes its bits.
+/// No mixing is needed: the hash table does it.
 inline std::size_t RunBuilder::TermHash::operator()(const Term& term) const {
     if (term.bytes.size() > kTermHeadBytes) return std::hash<std::string_view>()(term.bytes);
     return term.high ^ byte_swap(term.low) * 0x9E3779B97F4A7C15;
@@ -47,7 +47,7 @@ inline std::size_t RunBuilder::TermHash::operator()(const Term& term) const {
 
 class RunBuilder::PieceReader {
   public:
-    /// Before the first term that is not below `first`.
+    /// Positions the reader before the first term >= `first`.
     PieceReader(const Piece& piece, std::string_view first) : piece_(&piece), rest_(piece.lists) {
         const auto behind = std::ranges::partition_point(
             piece.samples, [&](std::size_t at) { return term_at(piece, at) < first; });
@@ -61,7 +61,7 @@ class RunBuilder::PieceReader {
         take_sized(lists, term);
         return term;
     }
-    /// false: it has no more before `end`.
+    /// Returns false if there is no further term before `end`.
     bool next(std::string_view end) {
         std::string_view bytes;
         if (!take_sized(rest_, bytes) || (!end.empty() && compare_short(bytes, end) >= 0))
@@ -75,7 +75,7 @@ class RunBuilder::PieceReader {
         for (std::string_view list = list_; take_varint(list, step);)
             rows.push_back(piece_->row(number += step));
     }
-    /// Of the same term, the earlier piece comes first.
+    /// For equal terms, the earlier piece comes first.
     static bool is_behind(const PieceReader* left, const PieceReader* right) {
         return left->term_ == right->term_ ? left->piece_ > right->piece_
                                            : right->term_ < left->term_;
@@ -98,7 +98,7 @@ std::size_t RunBuilder::memory_of(EvalContext& session, std::size_t builders) {
     return static_cast<std::size_t>(number_setting(session, "maintenance_work_mem")) / builders;
 }
 
-/// With what sorting will take.
+/// Includes the memory that sorting will need.
 std::size_t RunBuilder::bytes() const {
     constexpr std::size_t kOfTerm = 112, kOfRow = 24, kOfPosting = 12;
     return arena_.bytes_reserved() + known_.size() * kOfTerm + rows_.size() * kOfRow +
@@ -133,7 +133,7 @@ void RunBuilder::add(RunBuilder&& other) {
     total_ += other.total_;
 }
 
-/// Numbers the rows in their order, and brings the postings into it; mostly they have it.
+/// Renumbers the rows in key order and reorders the postings to match. Usually they are already sorted.
 void RunBuilder::sort_rows() {
     if (std::ranges::is_sorted(rows_)) return;
     std::vector<std::size_t> starts(rows_.size() + 1);

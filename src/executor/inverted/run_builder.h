@@ -11,39 +11,39 @@
 
 namespace aerolith {
 
-/// Gathers the terms of many rows and sorts them into a run: a piece at a time, which is then
-/// compressed. The pieces are merged at the end.
+/// Builds a sorted run of postings from the terms of many rows. Postings are sorted and compressed in batches (pieces),
+/// which are merged at the end.
 class RunBuilder {
   public:
-    /// `memory`: bytes for the piece at hand. Finished pieces go to `overflow`, if there is one, when they take
-    /// more than this builder's share of its memory limit. Builders that are combined must have the same one.
+    /// `memory` limits the current piece, in bytes. If `overflow` is set, finished pieces spill to it when they exceed
+    /// 1/`builders` of its memory limit. Builders that are combined must share the same `overflow`.
     explicit RunBuilder(std::size_t memory, std::shared_ptr<SortedBatches> overflow = nullptr,
                         std::size_t builders = 1);
-    /// By maintenance_work_mem, of which it has a share.
+    /// Returns one builder's share of maintenance_work_mem, in bytes.
     static std::size_t memory_of(EvalContext& session, std::size_t builders = 1);
 
-    /// REQUIRES: each row comes once.
+    /// Adds the terms of a row. REQUIRES: each row is added only once.
     Status add(const TermList& terms, std::string_view row);
-    /// Before rows of another range of keys: pieces that do not overlap are merged faster.
+    /// Finishes the current piece. Call before switching to another key range: disjoint pieces merge faster.
     void end_piece();
-    /// Takes over what another has gathered.
+    /// Takes over the postings of another builder.
     void add(RunBuilder&& other);
     std::uint64_t postings() const { return total_; }
 
-    // Each of these is the end.
+    // read(), write_run() and write_tail() consume the builder. Call only one of them.
 
-    /// All postings in their order; the rows of one term may come in several calls.
+    /// Receives all postings in order. The rows of one term may be split across several calls.
     using Visitor =
         std::function<Status(std::string_view term, std::span<const std::string_view> rows)>;
     Status read(const Visitor& visit);
-    /// A new run of the index. `exact_through`: see put_run_entry().
+    /// Writes the postings as a new run of the index. See put_run_entry() for `exact_through`.
     Status write_run(IndexId storage, Timestamp exact_through, ExecContext& context,
                      const Crew& crew = {});
-    /// REQUIRES: the rows are new.
+    /// Writes the postings to the index's tail. REQUIRES: the rows are new.
     Status write_tail(IndexId storage, Transaction& transaction);
 
   private:
-    /// Most are no longer than their head, and are told apart without a look at their bytes.
+    /// A term with its first 16 bytes inlined. Most terms are no longer, so comparing them needs no memory access.
     struct Term {
         explicit Term(std::string_view bytes);
         bool operator==(const Term& other) const;
@@ -63,10 +63,10 @@ class RunBuilder {
     };
     struct Piece {
         std::string rows;                   // ascending
-        std::vector<std::uint32_t> starts;  // of each of them, and the end of the last
+        std::vector<std::uint32_t> starts;  // offset of each row, plus the end offset
         std::string
-            lists;  // ascending: size term, size of the list, steps from row number to row number
-        std::vector<std::size_t> samples = {};  // where some of the lists begin
+            lists;  // per term, ascending: size, term, list size, row number deltas
+        std::vector<std::size_t> samples = {};  // offsets of some of the lists
 
         std::string_view row(std::size_t number) const {
             return {rows.data() + starts[number], starts[number + 1] - starts[number]};
@@ -80,11 +80,11 @@ class RunBuilder {
     Status write_spilled_run(PostingPart part, ExecContext& context);
     bool has_spilled() const { return overflow_ && !overflow_->empty(); }
     void sort_rows();
-    /// Ends the piece at hand, and sorts all by their rows.
+    /// Finishes the current piece and sorts all pieces by their first row.
     void end_pieces();
-    /// So many terms that cut all into ranges of about equal size, or fewer.
+    /// Returns up to `count` terms that split the postings into ranges of about equal size.
     std::vector<std::string_view> dividing_terms(std::size_t count) const;
-    /// Those from one term on and before another; empty ones are no bounds. Thread-safe.
+    /// Visits the postings with terms in [first, end). An empty bound means unbounded. Thread-safe.
     Status read(std::string_view first, std::string_view end, const Visitor& visit) const;
 
     std::size_t most_bytes_;

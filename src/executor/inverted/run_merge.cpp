@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// Stands at a posting, once it has moved.
+/// A cursor over one input run. It is at a posting after the first next().
 struct MergedRun {
     enum class Move : std::uint8_t { kInTerm, kFurther, kEnd };
 
@@ -32,12 +32,12 @@ struct MergedRun {
     PostingBlockReader block = {};
 };
 
-/// Hands the rows of a term to the writer many at a time.
+/// Buffers the rows of a term and passes them to the writer in batches.
 class MergedPostings {
   public:
     explicit MergedPostings(PostingBlockWriter& out) : out_(out) {}
 
-    /// Before rows of another run, of which the first may be the last one again; then it gives false.
+    /// Call before adding rows from another run. Returns false if `row` duplicates the last posting.
     bool begin(std::string_view term, std::string_view row) {
         constexpr std::size_t kRowsAtOnce = 1024;
         const bool goes_on = !rows_.empty() && compare_short(term, term_) == 0;
@@ -51,7 +51,7 @@ class MergedPostings {
         copy_short(copy, row);
         rows_.emplace_back(copy, row.size());
     }
-    /// How many there were so far.
+    /// Returns the number of postings written so far.
     std::uint64_t flush() {
         out_.add(term_, rows_);
         count_ += rows_.size();

@@ -6,12 +6,13 @@
 
 namespace aerolith {
 
-/// The bytes of a run's next block, which stay until the next call; none: it has no more.
+/// Returns the bytes of a run's next block, valid until the next call, or an empty view at the end.
 using BlockSource = std::function<Result<std::string_view>()>;
 BlockSource blocks_in_memory(std::vector<PostingBlock> blocks);
 
-/// Each posting of the runs once; how many they are. Fastest where the rows of each lie behind those of the one before.
-/// `drain`, if given, receives the complete blocks of `out` a few hundred at a time, which bounds the memory.
+/// Merges the runs into `out`, dropping duplicates, and returns the number of postings. Fastest if the rows of each run
+/// come after those of the previous one. If `drain` is set, it receives the complete blocks of `out` a few hundred at a
+/// time, which bounds memory use.
 Result<std::uint64_t> merge_blocks(std::vector<BlockSource> runs, PostingBlockWriter& out,
                                    const std::function<Status(std::vector<PostingBlock>)>& drain = {});
 

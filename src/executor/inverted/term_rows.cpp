@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// Of one term in one part.
+/// The rows of one term in one index component.
 class TermRows final : public RowCursor {
   public:
     TermRows(const PostingPart& part, std::string_view term, ExecContext& context)
@@ -26,7 +26,7 @@ class TermRows final : public RowCursor {
 };
 
 struct CursorMaker {
-    /// Of all terms that begin so.
+    /// Collects the rows of all terms that start with `prefix`.
     Result<RowCursorPtr> gather(std::string_view prefix) {
         auto rows = std::make_unique<GatheredRows>();
         std::size_t left = room;

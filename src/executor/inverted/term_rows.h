@@ -9,9 +9,9 @@ namespace aerolith {
 
 struct KeptTerms;
 
-/// The rows that an inverted index names for a query. Those of prefixes are gathered, in `room`
-/// bytes; one for which they do not do is left out, and `query.is_exact` then becomes false. Query,
-/// index and context outlive the cursor.
+/// Returns a cursor over the rows that an inverted index matches for `query`. The rows of prefix terms are collected in
+/// memory, charged to the byte budget `room`. A prefix that does not fit is ignored, and `query.is_exact` is cleared.
+/// `query`, `index` and `context` must outlive the cursor.
 Result<RowCursorPtr> open_term_rows(TermQuery& query, const PostingParts& index,
                                     const RelationDescriptor& table, std::size_t& room,
                                     ExecContext& context, KeptTerms* kept = nullptr);

@@ -23,10 +23,9 @@ bool filters_left_side(const PhysicalHashJoin& join) {
                                 join.join == JoinKind::kRight);
 }
 
-/// Builds a hash table of the right side and looks the left one up in it. A right side that does
-/// not fit is divided, and the left one with it, by the hash of the key: part by part then fits, or
-/// is divided again. Parts of one key alone are taken a tableful at a time, the left part read once
-/// for each.
+/// Hybrid hash join: builds a hash table of the right side and probes it with the left. If the right side does not fit,
+/// both sides are partitioned by key hash, recursively if necessary. A partition that cannot be split (a single key) is
+/// joined one tableful at a time, rereading the left partition for each.
 class HashJoinOperator final : public Operator {
   public:
     HashJoinOperator(const PhysicalHashJoin& node, ExecContext& context)
@@ -53,10 +52,10 @@ class HashJoinOperator final : public Operator {
     }
 
   private:
-    /// One side of a (partial) join: the operator below, or what was stored of it.
+    /// One input of a join: the child operator or a spilled partition.
     using Source = std::function<Result<bool>(KeyedTarget&)>;
 
-    /// In a worker: the table is there, and shared with others.
+    /// In a parallel worker: probes the shared table, which is already built.
     Status probe_shared(HashJoinTable& table, PushTarget& target) {
         if (table.size() == 0 && !plan_.keeps_left()) return {};
         HashJoinProbe probe(plan_, table, target);
@@ -64,7 +63,7 @@ class HashJoinOperator final : public Operator {
         return left_->run(keyed);
     }
 
-    /// In a worker: both sides have been divided by key.
+    /// In a parallel worker: joins one partition of the already partitioned inputs.
     Status join_partition(PartitionSource& partitions, PushTarget& target) {
         const std::vector<RowRun> right = TRY(partitions.take(1, context_.partition, context_));
         if (right.empty() && !plan_.keeps_left()) return {};
@@ -131,7 +130,7 @@ class HashJoinOperator final : public Operator {
         return {};
     }
 
-    /// false: the target wants no more.
+    /// Returns false if the target needs no more rows.
     Result<bool> join(const Source& left, const Source& right, int level, PushTarget& target) {
         HashJoinBuild build(plan_.node.child(1).types, level, plan_.keeps_right(), context_);
         if (level == 0 && filters_left_side(plan_.node)) build.filter_left_side(plan_.node);
@@ -174,8 +173,8 @@ class HashJoinOperator final : public Operator {
         return join(left_source, right_source, level + 1, target);
     }
 
-    /// For keys that no hash divides: as much of the right side as fits against all of the left
-    /// one, again and again.
+    /// Block nested loop for keys that hashing cannot split: joins each tableful of the right side with the whole left
+    /// side.
     Result<bool> join_in_turns(const RowRun& left, const RowRun& right, PushTarget& target) {
         const std::vector<Type>& left_types = plan_.node.child(0).types;
         const std::vector<Type>& right_types = plan_.node.child(1).types;
@@ -215,7 +214,7 @@ class HashJoinOperator final : public Operator {
         return {};
     }
 
-    /// Passes the left rows whose match, or lack of one, is now known.
+    /// Emits left rows according to whether any pass matched them.
     struct Decide final : KeyedTarget {
         Decide(const HashJoinPlan& plan, const std::vector<bool>& found, PushTarget& to)
             : plan(plan), found(found), target(to) {}

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Runs the right side of a join into a table that workers may share, if all of it is resident. Not
-/// for joins that keep right rows.
+/// Runs the right (build) side of a join into a hash table. Parallel workers may share the table if none of it was
+/// spilled. REQUIRES: the join is not RIGHT or FULL.
 Result<std::unique_ptr<HashJoinBuild>> build_hash_join(const PhysicalHashJoin& node,
                                                        ExecContext& context);
 

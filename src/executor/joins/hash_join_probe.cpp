@@ -34,7 +34,7 @@ Result<bool> HashJoinProbe::push(Chunk& rows, const KeyBatch& keys) {
     return true;
 }
 
-/// Keeps the rows whose partition is in memory, or that can match nothing.
+/// Spills the rows that belong to spilled partitions. Keeps the others, and rows that cannot match.
 Status HashJoinProbe::set_aside(Chunk& rows, const KeyBatch& keys) {
     auto here = std::make_shared<Selection>();
     Selection there;
@@ -72,7 +72,7 @@ Result<bool> HashJoinProbe::flush(const Chunk& rows) {
         std::size_t pair = passed ? (*passed)[i] : i;
         found_[(*left)[pair]] = true;
         if (plan_.keeps_right())
-            table_.mark_matched((*right)[pair]);  // else others may read the table too
+            table_.mark_matched((*right)[pair]);  // skipped otherwise: the table may be shared
     }
     if (plan_.left_rows_only() || count == 0) return true;
     if (passed) pairs.select(passed);
@@ -81,7 +81,7 @@ Result<bool> HashJoinProbe::flush(const Chunk& rows) {
     return more;
 }
 
-/// Left rows without (outer, anti) or with (semi) a match.
+/// Emits the left rows without a match (outer and anti joins) or with one (semi joins).
 Result<bool> HashJoinProbe::emit_left_only(Chunk& rows) {
     if (!plan_.left_decided()) return true;
     auto chosen = std::make_shared<Selection>();

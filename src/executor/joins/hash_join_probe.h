@@ -4,20 +4,24 @@
 
 namespace aerolith {
 
-/// What all phases of one hash join share.
+/// State shared by all phases of one hash join.
 struct HashJoinPlan {
     HashJoinPlan(const PhysicalHashJoin& node, ExecContext& context)
         : node(node), conditions(node.conditions, context), context(context) {}
+    /// Returns true if the output has only the left side's columns.
     bool left_rows_only() const {
         return node.join == JoinKind::kSemi || node.join == JoinKind::kAnti;
     }
+    /// Returns true if unmatched left rows are emitted.
     bool keeps_left() const {
         return node.join == JoinKind::kLeft || node.join == JoinKind::kFull ||
                node.join == JoinKind::kAnti;
     }
+    /// Returns true if unmatched right rows are emitted.
     bool keeps_right() const {
         return node.join == JoinKind::kRight || node.join == JoinKind::kFull;
     }
+    /// Returns true if the join must track whether each left row has a match.
     bool left_decided() const { return keeps_left() || node.join == JoinKind::kSemi; }
     bool first_match_suffices() const { return left_rows_only() && conditions.empty(); }
 
@@ -26,23 +30,25 @@ struct HashJoinPlan {
     ExecContext& context;
 };
 
-/// Looks the rows of the left side up in a table and pushes what the join makes of them.
+/// Probes a hash table with left rows and pushes the join's output to `target`.
 class HashJoinProbe final : public KeyedTarget {
   public:
     HashJoinProbe(const HashJoinPlan& plan, HashJoinTable& table, PushTarget& target)
         : plan_(plan), table_(table), target_(target) {}
 
-    /// Rows of partitions from `resident` on, as far as `build` has any, wait in `waiting`.
+    /// Declares the partitions from `resident` on as spilled. Left rows of those partitions go to `waiting` if the
+    /// partition has right rows in `build`.
     void divide(std::size_t resident, const std::vector<RowRun>& build, Partitions& waiting) {
         resident_ = resident;
         build_ = &build;
         waiting_ = &waiting;
     }
-    /// The left rows come once for each part of the right side: which have found a match is kept in
-    /// `found`, by their number, and left rows are not decided here.
+    /// For a join in several passes over the left rows: records matches in `found`, indexed by row number, and leaves
+    /// unmatched and semi-join rows for the caller to emit.
     void remember(std::vector<bool>& found) { found_before_ = &found; }
 
     Result<bool> push(Chunk& rows, const KeyBatch& keys) override;
+    /// Returns true if the target needs no more rows.
     bool stopped() const { return stopped_; }
 
   private:
@@ -67,7 +73,7 @@ class HashJoinProbe final : public KeyedTarget {
     bool stopped_ = false;
 };
 
-/// Right rows that nothing matched, beside NULLs; false: the target wants no more.
+/// Pushes the unmatched right rows, with NULLs for the left columns. Returns false if `target` needs no more rows.
 Result<bool> emit_unmatched_right(const HashJoinPlan& plan, const HashJoinTable& table,
                                   PushTarget& target);
 

@@ -36,7 +36,7 @@ void HashJoinTable::prefetch(std::span<const std::uint64_t> hashes) const {
     if (size() <= kRowsInCache) return;
     const std::size_t mask = heads_.size() - 1;
     for (const std::uint64_t hash : hashes) prefetch_memory(&heads_[hash & mask]);
-    // All chains a step at a time: one after the other, each step would wait for memory.
+    // Walk all chains in lockstep. Following one chain at a time would stall on memory at each step.
     Selection rows(hashes.size());
     std::ranges::transform(hashes, rows.begin(), [&](auto hash) { return heads_[hash & mask]; });
     for (int step = 0; step < kMostSteps && !rows.empty(); ++step) {
@@ -85,8 +85,8 @@ Status HashJoinBuild::route(const Chunk& rows, const KeyBatch& keys) {
     return spilled_.add(rows, keys, there);
 }
 
-/// Half the partitions that are in memory leave it. Those that stay are there twice meanwhile, so
-/// none does where the server is short of memory.
+/// Spills half of the in-memory partitions. The remaining ones are briefly held twice, so all are spilled if the server
+/// is short of memory.
 Status HashJoinBuild::shrink() {
     const bool has_room = !process_memory::is_short() &&
                           process_memory::has_room_for(static_cast<std::int64_t>(table_->bytes()));

@@ -9,17 +9,18 @@
 
 namespace aerolith {
 
-/// The build side of a hash join: rows, chained by the hash of their keys once all are there.
+/// The hash table of a hash join's build side. Rows are added first, and seal() then chains them by key hash.
 class HashJoinTable {
   public:
     static constexpr std::uint32_t kNone = UINT32_MAX;
 
     explicit HashJoinTable(std::vector<Type> types) : rows_(std::move(types)) {}
 
+    /// Adds the rows at the positions `chosen`.
     void add(const Chunk& rows, const KeyBatch& keys, const Selection& chosen);
-    /// Before the first look-up.
+    /// Builds the bucket chains. Call after the last add() and before the first lookup.
     void seal();
-    /// Once it is sealed.
+    /// Returns the memory that the table will use once it is sealed.
     std::size_t bytes() const {
         return rows_.bytes() + long_keys_.bytes_reserved() + entries_.capacity() * sizeof(Entry) +
                bucket_count() * sizeof(std::uint32_t) + entries_.size() / 4;
@@ -29,19 +30,20 @@ class HashJoinTable {
     std::size_t bucket_count() const {
         return std::bit_ceil(std::max<std::size_t>(entries_.size() * 2, 1024));
     }
-    /// Loads what the look-ups of these hashes will touch, unless it is little anyway.
+    /// Prefetches the memory that lookups of these hashes will touch. Does nothing for a small table.
     void prefetch(std::span<const std::uint64_t> hashes) const;
-    /// First row of the key, kNone when there is none; the others follow by next().
+    /// Returns the first row with the key, or kNone. Use next() to get the others.
     std::uint32_t first(std::string_view key, std::uint64_t hash) const {
         return find(heads_[hash & (heads_.size() - 1)], PackedKey(key),
                     static_cast<std::uint32_t>(hash));
     }
+    /// Returns the next row with the same key as `row`, or kNone.
     std::uint32_t next(std::uint32_t row) const {
         return find(entries_[row].next, entries_[row].key, entries_[row].hash);
     }
     void mark_matched(std::uint32_t row) { matched_[row] = true; }
     bool matched(std::uint32_t row) const { return matched_[row]; }
-    /// Rows [from, to) as they were added.
+    /// Returns the rows [from, to) in insertion order, and stores their keys in `keys`.
     Chunk rows_between(std::size_t from, std::size_t to, KeyBatch& keys) const;
 
   private:
@@ -57,15 +59,17 @@ class HashJoinTable {
 
     RowStore rows_;
     Arena long_keys_;
-    std::vector<Entry> entries_;            // by row
-    std::vector<bool> complete_, matched_;  // by row
-    std::vector<std::uint32_t> heads_;      // by hash
+    std::vector<Entry> entries_;  // indexed by row
+    std::vector<bool> complete_, matched_;  // per row; complete: no NULL in the key
+    std::vector<std::uint32_t> heads_;  // first row of each bucket
 };
 
-/// Fills a table within the memory of one hash. What does not fit goes to partitions: those from
-/// `resident()` on are on disk, and ever more of them as rows come.
+/// Builds a HashJoinTable within `hash_mem_bytes`. On overflow, the partitions from resident() on are spilled to disk,
+/// and resident() shrinks as more rows arrive.
 class HashJoinBuild final : public KeyedTarget {
   public:
+    /// `level` is the recursion depth of spilling. `keep_incomplete` keeps rows with a NULL key, for RIGHT and FULL
+    /// joins.
     HashJoinBuild(std::vector<Type> types, int level, bool keep_incomplete, ExecContext& context)
         : types_(types),
           level_(level),
@@ -80,13 +84,14 @@ class HashJoinBuild final : public KeyedTarget {
 
     HashJoinTable& table() { return *table_; }
     void forget_table() { table_ = std::make_unique<HashJoinTable>(types_); }
+    /// Returns the number of partitions that are in memory.
     std::size_t resident() const { return resident_; }
     Partitions& spilled() { return spilled_; }
     std::uint64_t rows() const { return table_->size() + spilled_.rows(); }
     const MemoryBudget& budget() const { return budget_; }
-    /// The keys of the rows that come filter the join's left side, from finish() on.
+    /// Collects the keys of the incoming rows, which finish() publishes as runtime filters for the join's left side.
     void filter_left_side(const PhysicalHashJoin& join) { filters_.emplace(join, 1, context_); }
-    /// After the last row.
+    /// Seals the table and publishes the filters. Call after the last row.
     void finish();
 
   private:

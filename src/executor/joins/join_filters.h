@@ -6,14 +6,14 @@
 
 namespace aerolith {
 
-/// Filters for the scans of one side of a join, of the keys of the other as they pass. The scans use
-/// them from publish() on for as long as this lives.
+/// Builds runtime filters from the keys of one side of a hash join, for the scans on the other side. The scans use them
+/// from publish() until this object is destroyed.
 class JoinFilters {
   public:
-    /// `side`: the child whose keys are collected. REQUIRES: the join drops the other's rows that have
-    /// no partner.
+    /// `side` is the child whose keys are collected. REQUIRES: the join discards unmatched rows of the other side.
     JoinFilters(const PhysicalHashJoin& join, std::size_t side, ExecContext& context);
 
+    /// Collects the keys of `rows`. Gives up, and publishes nothing, if they exceed half of `hash_mem_bytes`.
     void add(const Chunk& rows);
     void publish();
 
@@ -29,22 +29,22 @@ class JoinFilters {
     std::vector<std::shared_ptr<const RuntimeFilter>> published_;
 };
 
-/// The filters that are published for a scan. One that stops too few rows is not asked again.
+/// Applies the runtime filters published for a scan. A filter that rejects too few rows is switched off.
 class ScanFilters {
   public:
     ScanFilters(const PhysicalScan& scan, ExecContext& context) : scan_(scan), context_(context) {}
 
     struct Use {
         std::uint32_t slot;
-        const RuntimeFilter* filter;  // not shared: it has to end with its join
+        const RuntimeFilter* filter;  // not owned: it must expire with its join
         std::size_t asked = 0, passed = 0;
     };
-    /// At the start of each run of the scan.
+    /// Looks up the currently published filters. Call at the start of each run of the scan.
     void renew();
     std::span<Use> uses() { return uses_; }
-    /// The rows that pass; null: all.
+    /// Returns the positions of the rows that pass the filter, or nullptr if all do.
     SelectionPtr matching(Use& use, const Chunk& rows);
-    /// Keeps those that pass all.
+    /// Removes the rows that fail any filter.
     void filter(Chunk& rows);
 
   private:

@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-/// Of the containers of an entry, and of each of its vectors.
+/// Estimated container overhead of an entry, and of each of its vectors.
 constexpr std::size_t kEntryOverheadBytes = 200;
 
 /// Uses the stored bytes, because the inner side can tell equal values such as 1.0 and 1.00 apart.

@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-/// Holds one chunk of the left side at a time, and passes the right rows of its range of keys by it.
+/// Holds one chunk of the left side at a time and merges it with the right rows in its key range.
 class MergeJoinOperator final : public Operator {
   public:
     MergeJoinOperator(const PhysicalMergeJoin& node, ExecContext& context)
@@ -32,7 +32,7 @@ class MergeJoinOperator final : public Operator {
         Merge(MergeJoinOperator& op, Chunk& left, PushTarget& target)
             : op_(op), node_(op.node_), left_(left), target_(target), is_matched_(left.size) {}
 
-        /// false: the target wants no more.
+        /// Returns false if the target needs no more rows.
         Result<bool> run() {
             const Vector& keys = left_.columns[node_.left_key];
             op_.left_keys_.encode(op_.encoder_, {keys}, left_.size);
@@ -85,7 +85,7 @@ class MergeJoinOperator final : public Operator {
             return wants_more_ = TRY(target_.push(pairs));
         }
 
-        /// Rows without (outer, anti) or with (semi) a match.
+        /// Pushes the rows without a match (outer and anti joins) or with one (semi joins).
         Result<bool> push_left_only() {
             if (node_.join == JoinKind::kInner) return true;
             auto chosen = std::make_shared<Selection>();
@@ -102,7 +102,7 @@ class MergeJoinOperator final : public Operator {
         Chunk& left_;
         PushTarget& target_;
         Selection keyed_;       // left rows whose key is not NULL
-        std::size_t next_ = 0;  // of these: the first that right rows to come may match
+        std::size_t next_ = 0;  // first of keyed_ that can still match
         std::vector<std::uint8_t> is_matched_;
         Selection left_rows_, right_rows_;
         bool wants_more_ = true;

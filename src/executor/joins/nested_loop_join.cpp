@@ -41,7 +41,7 @@ class NestedLoopJoinOperator final : public Operator {
         return fallback_->run(target);
     }
 
-    /// One left row against right rows as they come.
+    /// Receives the left rows and joins each with the right side.
     struct Left final : PushTarget {
         Left(NestedLoopJoinOperator& op, PushTarget& to) : op(op), target(to) {
             if (op.node_.memoizes) memoized.emplace(*op.right_, op.context_);
@@ -77,7 +77,7 @@ class NestedLoopJoinOperator final : public Operator {
             return true;
         }
 
-        /// Runs at the first left row, so that an empty left side spares the right one.
+        /// Runs at the first left row, so that the right side is skipped if the left is empty.
         Status spool_right_rows() {
             right_rows.emplace(op.node_.child(1).types, op.context_.temp,
                                op.context_.work_mem_bytes);

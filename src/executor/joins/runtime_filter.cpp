@@ -6,7 +6,7 @@ namespace aerolith {
 namespace {
 
 constexpr std::uint64_t kBloomBitsPerKey = 16, kExactBitsPerKey = 64;
-/// So many stay in the processor's cache, and are cleared in the time that a hundred rows take.
+/// Bitmaps of these sizes fit in the CPU cache, and clearing one costs about as much as a hundred rows.
 constexpr std::uint64_t kExactBitsOfFew = 1 << 16, kExactBitsOfMany = 1 << 23, kManyKeys = 1024;
 
 std::uint64_t mixed(std::int64_t key) {
@@ -27,7 +27,7 @@ std::uint64_t distance(std::int64_t from, std::int64_t to) {
     return static_cast<std::uint64_t>(to) - static_cast<std::uint64_t>(from);
 }
 
-/// Calls `use(at)`, where `at(row)` is the row's integer, or any for a NULL.
+/// Calls `use(at)`, where `at(row)` returns the row's integer, or an arbitrary one for NULL.
 void with_integers(const Vector& values, auto use) {
     const VectorView view = values.view();
     dispatch_physical(values.physical(), [&]<class T>() {
@@ -61,7 +61,7 @@ RuntimeFilter::RuntimeFilter(std::span<const std::int64_t> keys) {
     const std::uint64_t last = distance(least_, greatest_);
     is_exact_ = last < std::max(keys.size() * kExactBitsPerKey,
                                 keys.size() < kManyKeys ? kExactBitsOfFew : kExactBitsOfMany);
-    // The last bit of an exact one stands for all that is out of range.
+    // The last bit of an exact bitmap stays clear and stands for all out-of-range values.
     words_.resize(is_exact_ ? (last + 1) / 64 + 1
                             : std::bit_ceil(keys.size() * kBloomBitsPerKey / 64 + 64));
     for (const std::int64_t key : keys) {

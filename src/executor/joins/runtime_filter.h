@@ -6,16 +6,16 @@
 
 namespace aerolith {
 
-/// The integers that one side of a join has as keys: exactly, a bit for each of their range, where
-/// that is narrow enough, else as a Bloom filter that takes one word for a look. Immutable.
+/// The set of integer keys of one side of a join. It is an exact bitmap if the key range is narrow, and otherwise a
+/// Bloom filter that reads one word per lookup. Immutable.
 class RuntimeFilter {
   public:
     explicit RuntimeFilter(std::span<const std::int64_t> keys);
 
-    /// Without keys the least is above the greatest.
+    /// Returns the smallest key. For an empty set, least() > greatest().
     std::int64_t least() const { return least_; }
     std::int64_t greatest() const { return greatest_; }
-    /// All rows whose value is among the keys, and few others.
+    /// Returns the positions of the rows whose value is in the set, possibly with some false positives.
     SelectionPtr matching(const Vector& values, std::size_t rows) const;
 
   private:
@@ -24,7 +24,7 @@ class RuntimeFilter {
     std::vector<std::uint64_t> words_;
 };
 
-/// Those of the first `rows` values that are not NULL. REQUIRES: they are stored as integers.
+/// Appends the non-NULL values among the first `rows` to `keys`. REQUIRES: they are stored as integers.
 void append_filter_keys(const Vector& values, std::size_t rows, std::vector<std::int64_t>& keys);
 
 }  // namespace aerolith

@@ -5,23 +5,24 @@
 
 namespace aerolith {
 
-/// What a scan asks of a source of rows, for span after span. All of it outlives the source.
+/// The parameters that a scan passes to its row sources, the same for every key span. All referenced objects must
+/// outlive the source.
 struct ScanRequest {
     const PhysicalScan& scan;  ///< index, columns and order
-    /// Over the scan's slots: as expressions, by which a source may skip, and ready to run.
+    /// The filter over the scan's output, both as expressions (which a source may use to skip data) and compiled.
     const std::vector<ExprPtr>& conditions;
     const Predicate& filter;
     ScanCounter& counter;
     ExecContext& context;  ///< snapshot and parameters
 };
 
-/// Gives the rows of a span as columns, wherever and in whatever form they are stored.
+/// Reads the rows of a key span as column vectors, regardless of where and in which format they are stored.
 class BatchSource {
   public:
     enum class Batch : std::uint8_t {
         kEnd,
         kMatching,  ///< all its rows meet the conditions
-        /// The conditions have yet to be evaluated, only as far as rows are wanted.
+        /// The conditions have not been evaluated yet. They are evaluated only for as many rows as the target needs.
         kUnchecked,
         /// Like kUnchecked, and the rows have references to large values that must be read first.
         kWithReferences,
@@ -31,10 +32,10 @@ class BatchSource {
         : overflow_(request.scan, request.conditions, request.filter, request.context) {}
     virtual ~BatchSource() = default;
 
-    /// Fills an empty chunk with a row or more, unless it is the end.
+    /// Fills the empty `chunk` with at least one row, or returns kEnd.
     virtual Result<Batch> next(Chunk& chunk) = 0;
 
-    /// All that is left, or as much as the target takes: then false.
+    /// Pushes all remaining rows. Returns false if `target` stopped early.
     Result<bool> push_all(PushTarget& target) {
         for (;;) {
             Chunk chunk;

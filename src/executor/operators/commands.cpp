@@ -20,7 +20,7 @@ class CommandsOperator final : public Operator {
                     context_.transaction.advance_command().visible_before;
             }
             context_.rows_affected = 0;
-            // Operators take their snapshot when they are made.
+            // Operators capture their snapshot when they are constructed.
             TRY(make_operator_tree(node_.child(i), context_)
                     ->run(i == node_.returning ? target : discard));
             if (i == node_.counted) affected += context_.rows_affected;

@@ -4,8 +4,8 @@
 namespace aerolith {
 namespace {
 
-/// A WITH query is run when its first row is asked for, as in PostgreSQL: one that fails harms
-/// nobody who does not read it. One that changes data runs in any case, at last.
+/// As in PostgreSQL, a WITH query runs when its first row is requested, so an unread one cannot fail the statement. A
+/// data-modifying one always runs, at the end if it was not read.
 class CteOperator final : public Operator {
   public:
     CteOperator(const PhysicalCte& node, ExecContext& context)
@@ -36,7 +36,7 @@ class CteOperator final : public Operator {
         Result<const RowSpool*> all() override {
             if (rows) return rows.get();
             ExecContext& context = op.context_;
-            // It runs in the middle of an operator that may be at something special.
+            // This runs in the middle of another operator, whose temporary context state must not apply.
             const bool takes_slices = std::exchange(context.takes_slices, false);
             const RowsAhead* ahead = std::exchange(context.ahead, nullptr);
             const std::uint64_t affected = context.rows_affected;

@@ -36,7 +36,7 @@ class DistinctOperator final : public Operator {
     }
 
   private:
-    /// Rows of one key come one after another: the first of each run passes.
+    /// For sorted input, where equal keys are adjacent: passes the first row of each run.
     struct FirstOfRun final : KeyedTarget {
         explicit FirstOfRun(PushTarget& to) : target(to) {}
         Result<bool> push(Chunk& rows, const KeyBatch& keys) override {

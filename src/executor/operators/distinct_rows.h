@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// Passes the first row of each key, as it comes. When the memory of one hash is used up, rows with
-/// keys not seen by then are divided among partitions, and pass (or not) in finish().
+/// Streaming hash DISTINCT: passes the first row of each key to the target. Once the key set exceeds `hash_mem_bytes`,
+/// rows with unseen keys are spilled to partitions, which finish() deduplicates.
 class DistinctRows final : public KeyedTarget {
   public:
     DistinctRows(std::vector<Type> types, ExecContext& context, PushTarget& target)
@@ -19,8 +19,9 @@ class DistinctRows final : public KeyedTarget {
 
     Result<bool> push(Chunk& rows, const KeyBatch& keys) override;
     std::uint64_t wanted() const override { return target_.wanted(); }
-    /// Once all rows are in.
+    /// Processes the spilled partitions. Call after the last row.
     Status finish();
+    /// Returns true if the target needs no more rows.
     bool stopped() const { return stopped_; }
 
     std::size_t batches() const { return batches_; }

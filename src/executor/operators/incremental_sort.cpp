@@ -65,7 +65,7 @@ class IncrementalSortOperator final : public Operator, PresortedBatches::Consume
     const KeyEncoder encoder_, presorted_encoder_;
     ExecContext& context_;
     KeyBatch encoded_;
-    // Of one run:
+    // State of the current run:
     PushTarget* target_ = nullptr;
     bool wants_more_ = true;
     std::uint64_t bound_ = UINT64_MAX;

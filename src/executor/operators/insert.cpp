@@ -18,7 +18,7 @@ class InsertOperator final : public RenewableOperator, RowInserter {
         const bool updates = node_.conflict == ConflictClause::Action::kUpdate;
         TRY(triggers_.before_statement(Change::kInsert));
         if (updates) TRY(triggers_.before_statement(Change::kUpdate));
-        // Functions and triggers that may read the table meanwhile make rows pass in turn.
+        // If functions or triggers may read the table meanwhile, each row must be written immediately.
         const bool is_alone = !context_.in_turn && context_.ctes.empty() && !node_.has_returning &&
                               !triggers_.fires_before(Change::kInsert);
         if (is_alone && !updates) writer_->begin_load();

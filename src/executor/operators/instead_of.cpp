@@ -4,7 +4,7 @@
 namespace aerolith {
 namespace {
 
-/// INSERT, UPDATE or DELETE of a view whose triggers do the work, row by row.
+/// Runs INSERT, UPDATE or DELETE on a view by firing its INSTEAD OF triggers for each row.
 class InsteadOfOperator final : public Operator, ModifyBase, PushTarget {
   public:
     InsteadOfOperator(const PhysicalModify& node, ExecContext& context)

@@ -7,7 +7,8 @@
 
 namespace aerolith {
 
-/// The columns of a KeyEncoder for values of these types, in ascending order where none is said.
+/// Returns the KeyEncoder columns for the given types, expressions or sort keys. The order is ascending unless a sort
+/// key specifies otherwise.
 inline std::vector<KeyEncoder::Column> key_columns(const std::vector<Type>& types) {
     std::vector<KeyEncoder::Column> columns;
     columns.reserve(types.size());

@@ -14,9 +14,9 @@ struct ConvertedBound {
 /// Converts an integer of another width exactly. Other values need no conversion.
 ConvertedBound convert_key(Oid key_type, Oid type, Datum datum);
 
-/// The same for the lower (`is_low`) or upper end of a range. Between date, timestamp and timestamptz
-/// the result is an inclusive bound that admits every key that compares as the value requires, in
-/// the session's time zone. Near a change of the zone's offset it admits further keys.
+/// Like convert_key(), for the lower (`is_low`) or upper end of a range. Between date, timestamp and timestamptz, the
+/// result is an inclusive bound that covers every key satisfying the comparison in the session's time zone. Near a
+/// change of the zone's UTC offset it may cover additional keys.
 ConvertedBound convert_range_end(Oid key_type, const Value& value, bool is_low,
                                  const FormatSettings& format);
 

@@ -35,10 +35,10 @@ std::vector<KeyPart> key_parts(const PhysicalScan& scan) {
     return parts;
 }
 
-/// Beyond it, the values of a further list are left to the scan's filter.
+/// Beyond this limit, further IN lists are left to the scan's filter.
 constexpr std::size_t kMaxKeyCombinations = 100'000;
 
-/// Appends an equality; false when nothing can be equal.
+/// Appends the value of an equality condition. Returns false if no key can equal it.
 bool append_equal(const KeyPart& part, Oid type, Datum datum, std::string& key) {
     const ConvertedBound bound = convert_key(part.type.oid, type, datum);
     if (bound.beyond) return false;
@@ -46,7 +46,7 @@ bool append_equal(const KeyPart& part, Oid type, Datum datum, std::string& key) 
     return true;
 }
 
-/// The span of one range column behind a prefix of equal columns.
+/// The span of one range column that follows a prefix of equality columns.
 class RangeSpan {
   public:
     RangeSpan(const KeyPart& part, std::string prefix) : part_(part), prefix_(std::move(prefix)) {}
@@ -57,14 +57,14 @@ class RangeSpan {
         append_key_column(part_.format, part_.type.oid, true, Datum(), key);
         return KeySpan::of_prefix(key);
     }
-    /// All keys where it is not.
+    /// Keys where the column is not NULL.
     KeySpan values() const {
         KeySpan all = KeySpan::of_prefix(prefix_);
         if (part_.format.nulls == KeyNulls::kFirst) all.start = nulls().end;
         if (part_.format.nulls == KeyNulls::kLast) all.end = nulls().start;
         return all;
     }
-    /// Keys on one side of a bound, within `span`. `rest` continues it on the next columns.
+    /// Narrows `span` to one side of a bound. `rest` is the bound's continuation in the next columns.
     void limit(KeySpan& span, const ConvertedBound& bound, std::string_view rest, bool is_low,
                bool inclusive) const {
         if (bound.beyond) {
@@ -147,7 +147,7 @@ Status add_ranges(const IndexRange& range, std::span<const KeyPart> parts,
     return {};
 }
 
-/// What every key of the scan begins with, before its columns.
+/// Returns the bytes that precede the columns in every key of the scan.
 std::string key_start(const PhysicalScan& scan) {
     std::string key;
     // Without a full key the rows of all slots are read.
@@ -158,12 +158,12 @@ std::string key_start(const PhysicalScan& scan) {
     return key;
 }
 
-/// The columns that are equal are there.
+/// REQUIRES: the equality columns have been appended.
 void finish_key(const PhysicalScan& scan, std::string& key) {
     if (!scan.index && !scan.range.equal.empty()) end_row_key(*scan.table, key);
 }
 
-/// Of the rows whose places the scan is told, in order and each once.
+/// Returns the keys of the rows that a ctid scan selects, sorted and without duplicates.
 Result<std::vector<std::string>> keys_at_places(const PhysicalScan& scan, ExecContext& context) {
     std::vector<std::string> keys;
     auto add = [&](Datum place) {
@@ -211,7 +211,7 @@ Result<std::vector<std::string>> equal_values(const IndexRange& range, std::size
     return keys;
 }
 
-/// Adds the spans of the keys that begin with `start`, which `parts` follow.
+/// Adds the spans of the keys that begin with `start` and continue with the columns `parts`.
 Status add_spans(const PhysicalScan& scan, std::span<const KeyPart> parts, std::string start,
                  ExecContext& context, std::vector<KeySpan>& spans) {
     const IndexRange& range = scan.range;
@@ -230,7 +230,7 @@ Status add_spans(const PhysicalScan& scan, std::span<const KeyPart> parts, std::
     return add_ranges(range, parts.subspan(range.equal.size()), prefixes, context, spans);
 }
 
-/// Looks for each value that the first column has.
+/// Skip scan: adds spans for each distinct value of the first index column.
 Status add_skipping_spans(const PhysicalScan& scan, ExecContext& context,
                           std::vector<KeySpan>& spans) {
     const std::vector<KeyPart> parts = key_parts(scan), others(parts.begin() + 1, parts.end());

@@ -6,12 +6,12 @@
 
 namespace aerolith {
 
-/// The key spans a scan reads now: its range's expressions evaluated with the parameters of the
-/// moment. Spans come in index order; none when no key can match (a comparison with NULL).
+/// Returns the key spans that a scan must read for the current parameter values, in index order. The result is empty if
+/// no key can match, as in a comparison with NULL.
 Result<std::vector<KeySpan>> key_spans(const PhysicalScan& scan, ExecContext& context);
-/// Returns the keys of the equal columns. REQUIRES: the scan has no other bounds.
+/// Returns the key prefixes formed by the scan's equality conditions. REQUIRES: the scan has no other bounds.
 Result<std::vector<std::string>> key_prefixes(const PhysicalScan& scan, ExecContext& context);
-/// A unique lookup's key; empty when nothing can match.
+/// Returns the key of a unique lookup, or an empty string if no row can match.
 Result<std::string> lookup_key(const PhysicalScan& scan, ExecContext& context);
 
 }  // namespace aerolith

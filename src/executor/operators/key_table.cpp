@@ -20,7 +20,7 @@ Datum widened(Datum value, Physical from, Oid to) {
     return value;
 }
 
-/// Of types whose keys are integers; 0: others.
+/// Returns 0 for types whose keys are not integers.
 std::size_t integer_width(Oid type) {
     switch (type) {
         case type_oid::kInt2:
@@ -37,7 +37,7 @@ std::size_t integer_width(Oid type) {
     }
 }
 
-/// `at`: the column's place in the first key.
+/// `at` points to the column's position in the first key.
 template <class To>
 void store_column(const Vector& values, std::size_t rows, bool descending, char* at,
                   std::size_t key_size) {

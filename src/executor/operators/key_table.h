@@ -11,8 +11,8 @@
 
 namespace aerolith {
 
-/// Turns rows into byte strings that are equal exactly when the key values are (NULLs equal to each
-/// other), and sort as they do. The one key form of joins, groups, DISTINCT and sorts.
+/// Encodes key values as byte strings that compare like the values, with NULLs equal to each other. Joins, grouping,
+/// DISTINCT and sorts all use this format.
 class KeyEncoder {
   public:
     /// Values of narrower integer and float types are widened to the column's.
@@ -23,10 +23,10 @@ class KeyEncoder {
     };
     explicit KeyEncoder(std::vector<Column> columns) : columns_(std::move(columns)) {}
 
-    /// Appends the key of one row; false when some key value is NULL.
+    /// Appends the key of one row to `out`. Returns false if any of its values is NULL.
     bool encode(const std::vector<Vector>& keys, std::size_t row, std::string& out) const;
-    /// Replaces `out` by the keys of all rows, each of the returned size. 0: they differ in size,
-    /// encode() must be used.
+    /// Fast path for non-NULL integer keys: replaces `out` with the keys of all rows and returns the size of each.
+    /// Returns 0 if it does not apply; use encode() then.
     std::size_t encode_integers(const std::vector<Vector>& keys, std::size_t rows,
                                 std::string& out) const;
 
@@ -36,7 +36,7 @@ class KeyEncoder {
 
 std::uint64_t hash_key(std::string_view key);
 
-/// A set of byte strings numbered in order of insertion: open addressing with linear probing.
+/// A hash set of byte strings, numbered in insertion order. Uses open addressing with linear probing.
 class KeyTable {
   public:
     static constexpr std::uint32_t kNone = UINT32_MAX;
@@ -47,17 +47,17 @@ class KeyTable {
     };
     Insertion insert(std::string_view key) { return insert(key, hash_key(key)); }
     Insertion insert(std::string_view key, std::uint64_t hash);
-    /// kNone when absent.
+    /// Returns the key's id, or kNone if it is absent.
     std::uint32_t find(std::string_view key) const { return find(key, hash_key(key)); }
     std::uint32_t find(std::string_view key, std::uint64_t hash) const;
-    /// Loads what the look-ups of these hashes will touch, unless it is little anyway.
+    /// Prefetches the memory that lookups of these hashes will touch. Does nothing for a small table.
     void prefetch(std::span<const std::uint64_t> hashes) const;
-    /// The id of a known key, or a new key's, unless the table is full: then kNone.
+    /// Returns the key's id. An absent key is inserted, unless `full` is true, in which case kNone is returned.
     std::uint32_t find_or_insert(std::string_view key, std::uint64_t hash, bool full) {
         return full ? find(key, hash) : insert(key, hash).id;
     }
     std::size_t size() const { return keys_.size(); }
-    /// Until the next insertion.
+    /// The result is valid until the next insertion.
     std::string_view key(std::uint32_t id) const { return keys_[id].bytes(); }
     std::size_t bytes() const {
         return arena_.bytes_reserved() + slots_.size() * sizeof(Slot) +

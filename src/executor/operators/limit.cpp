@@ -69,7 +69,7 @@ class LimitOperator final : public RenewableOperator {
             bool target_wants = chunk.size == 0 || TRY(target.push(chunk));
             return target_wants && more_wanted;
         }
-        /// Rows after the last that compare equal to it.
+        /// WITH TIES: extends `end` over the rows that compare equal to the last one.
         Result<std::size_t> extend_ties(const Chunk& chunk, std::size_t end) {
             std::vector<Vector> keys;
             keys.reserve(ties.size());

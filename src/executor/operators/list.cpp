@@ -75,7 +75,7 @@ OperatorPtr make_plain(const PhysicalNode& node, ExecContext& context) {
             return make_commands(as<PhysicalCommands>(node), context);
         case PlanKind::kGather:
             return make_gather(as<PhysicalGather>(node), context);
-        case PlanKind::kExchange:  // where nothing is divided
+        case PlanKind::kExchange:  // a no-op outside a partitioned join
             return make_operator_tree(node.child(), context);
         case PlanKind::kShippedRows:
             return std::make_unique<ShippedRows>(as<PhysicalShippedRows>(node), context);

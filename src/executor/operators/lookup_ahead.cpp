@@ -17,7 +17,7 @@ Status LookupAhead::get(std::size_t rows, const std::function<void(std::size_t r
     std::vector<std::string> keys;
     for (std::size_t row = 0; row < rows; ++row) {
         set_row(row);
-        // An error is that row's, which the query may never come to.
+        // Ignore errors: the query may never reach this row, and raises the error itself if it does.
         Result<std::string> key = lookup_key(*scan_, context_);
         if (!key.ok()) break;
         if (!key->empty()) keys.push_back(std::move(key).value());

@@ -7,16 +7,18 @@
 
 namespace aerolith {
 
-/// Gets the rows that a join is about to look up by their unique keys, one for each row of its
-/// other side, together: each may be at another node.
+/// Prefetches in one batch the rows that a nested loop join is about to look up by unique key, one per outer row. This
+/// saves a round trip per row when they are stored on other nodes.
 class LookupAhead {
   public:
-    /// `inner`: what the join runs for each row; nothing is got ahead when that is no such lookup,
-    /// or of a table that all nodes have.
+    /// `inner` is the plan that the join runs for each outer row. Prefetching is off unless it is a unique lookup in a
+    /// table that some node does not replicate.
     LookupAhead(const PhysicalNode& inner, ExecContext& context);
 
+    /// Returns true if prefetching applies.
     bool is_of_use() const { return scan_ != nullptr; }
-    /// `set_row`: makes one of the rows the one that the lookup is for.
+    /// Prefetches for `rows` outer rows. `set_row` must set the correlation parameters to those of the given row.
+    /// REQUIRES: is_of_use().
     Status get(std::size_t rows, const std::function<void(std::size_t row)>& set_row);
     const RowsAhead& rows() const { return rows_; }
 

@@ -10,7 +10,7 @@ namespace {
 
 using Kind = MergeAction::Kind;
 
-/// One WHEN clause, and its rows of the chunk at hand.
+/// One WHEN clause, with the rows of the current chunk that it applies to.
 class WhenClause {
   public:
     WhenClause(const PhysicalMerge& node, const PhysicalMergeAction& action, ExecContext& context)
@@ -27,7 +27,7 @@ class WhenClause {
     }
 
     bool changes_rows() const { return kind == Kind::kUpdate || kind == Kind::kDelete; }
-    /// Puts the values that the clause gives into `after`.
+    /// Evaluates the clause's assignments into `after`.
     Status evaluate(const Chunk& chosen) {
         after.size = chosen.size;
         after.columns.resize(std::max(after.columns.size(), values_.size()));
@@ -43,7 +43,7 @@ class WhenClause {
     Selection rows;
     Chunk before, after;
     Vector row_keys;
-    std::size_t written = 0;  // of `rows`
+    std::size_t written = 0;  // how many of `rows` are done
     std::uint64_t total = 0;
 
   private:
@@ -74,7 +74,7 @@ class MergeOperator final : public Operator, ModifyBase {
                : kind == Kind::kUpdate ? Change::kUpdate
                                        : Change::kDelete;
     }
-    /// Each kind of change once, before or after all of them.
+    /// Fires the statement-level triggers once for each kind of change that the clauses have.
     Status for_each_operation(Status (Triggers::*fire)(Triggers::Operation)) {
         for (Kind kind : {Kind::kInsert, Kind::kUpdate, Kind::kDelete}) {
             const bool has = std::ranges::any_of(
@@ -105,7 +105,8 @@ class MergeOperator final : public Operator, ModifyBase {
     }
 
   private:
-    /// Leaves the rows that no descendant of the table has, or has any more.
+    /// Lets the descendant tables merge their rows. Leaves in `chunk` the rows that no descendant matches, or matches
+    /// any longer.
     Status pass_to_members(Chunk& chunk) {
         if (members_.empty()) return {};
         std::vector<bool> is_done(chunk.size);
@@ -131,7 +132,7 @@ class MergeOperator final : public Operator, ModifyBase {
         return router_ || triggers_.fires_before(operation_of(kind));
     }
 
-    /// Gives the rows that have no match.
+    /// Merges a chunk and returns the positions of the unmatched rows.
     Result<Selection> merge(Chunk& chunk) {
         TRY(context_.eval.check_interrupts());
         chosen_.assign(chunk.size, nullptr);
@@ -148,7 +149,7 @@ class MergeOperator final : public Operator, ModifyBase {
         return unmatched;
     }
 
-    /// For each of the rows the first clause whose condition it meets.
+    /// Assigns to each row the first clause whose condition it meets.
     Status choose(const Chunk& chunk, bool matched, Selection rows) {
         for (const auto& clause : clauses_) {
             if (clause->matched != matched || rows.empty()) continue;
@@ -161,8 +162,7 @@ class MergeOperator final : public Operator, ModifyBase {
         return {};
     }
 
-    /// The rows that are to be changed. What others have done to one meanwhile may mean another
-    /// clause, or that the source's row has no match any more.
+    /// Locks the rows to be changed. A concurrent update may select another clause, or leave the source row unmatched.
     Status lock(Chunk& chunk, Selection& unmatched) {
         Vector& keys = chunk.columns[node_.mark.row_key_slot];
         std::vector<RowLockStrength> strengths(chunk.size, RowLockStrength::kNoKeyUpdate);
@@ -212,7 +212,7 @@ class MergeOperator final : public Operator, ModifyBase {
         return {};
     }
 
-    /// In the order of the rows: what one deletes the next may insert.
+    /// Writes in row order, because a row may insert a key that an earlier row deleted.
     Status write(std::size_t rows, const Vector& seen) {
         for (std::size_t row = 0; row < rows;) {
             std::size_t end = row + 1;
@@ -239,7 +239,7 @@ class MergeOperator final : public Operator, ModifyBase {
             if (clause.kind == Kind::kUpdate) {
                 TRY(update_row(key, clause.before, clause.after, at, clause.keys));
             } else {
-                // Chosen anew it is locked for an update only.
+                // If the clause was chosen again after locking, the row has only the weaker lock.
                 TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
                 TRY(writer_->erase(key, clause.before, at));
             }
@@ -247,7 +247,7 @@ class MergeOperator final : public Operator, ModifyBase {
         return {};
     }
 
-    /// Rows that triggers look at before they are written.
+    /// For rows that BEFORE triggers or partition routing must see individually.
     Status write_one_by_one(WhenClause& clause, std::size_t from, const Vector& seen) {
         for (std::size_t at = from; at < clause.written; ++at) {
             const bool has_before = clause.kind != Kind::kInsert;
@@ -327,8 +327,8 @@ class MergeOperator final : public Operator, ModifyBase {
     std::vector<std::unique_ptr<WhenClause>> clauses_;
     std::vector<std::unique_ptr<MergeOperator>> members_;
     CollectTarget unreturned_;         // MERGE has no RETURNING
-    std::vector<WhenClause*> chosen_;  // by row of the chunk; null: none
-    SeenKeys changed_{context_};  // rows of the target, by their keys as the statement sees them
+    std::vector<WhenClause*> chosen_;  // per row of the chunk; null: no clause
+    SeenKeys changed_{context_};  // keys of target rows, as of the snapshot
     std::uint64_t joined_ = 0;
 };
 

@@ -79,7 +79,7 @@ class MergeInput final : private PushTarget {
     const KeyEncoder& encoder_;
     ExecContext& context_;
     std::uint64_t taken_ = 0;           // rows of earlier portions
-    std::uint64_t seen_ = 0, end_ = 0;  // of the present run
+    std::uint64_t seen_ = 0, end_ = 0;  // in the current run
     bool is_complete_ = false;
     std::optional<RowSpool> spool_;
     std::size_t next_page_ = 0, at_ = 0;

@@ -107,7 +107,7 @@ Status ModifyBase::move_row(std::string_view key, const Chunk& before, const Chu
         return {};
     TRY(check_untouched(key, command_, "deleted"));
     TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
-    // The other partition has an overflow storage of its own.
+    // Load the large values, because the other partition has its own overflow storage.
     const Chunk moved =
         TRY(unread_.load(after, 0, *modify_.table, modify_.table, context_.transaction));
     TRY(writer_->erase(key, before, 0, kToOtherPartition));
@@ -193,7 +193,7 @@ void ModifyBase::lock_entries_ahead(const Chunk& new_rows, const Vector& keys) {
 
 Status ModifyBase::update_row(std::string_view key, const Chunk& old_rows, const Chunk& new_rows,
                               std::size_t row, const KeyColumns& written) {
-    if (written.differ(old_rows, new_rows, row))  // as it turned out under the lock
+    if (written.differ(old_rows, new_rows, row))  // a key change needs the stronger lock
         TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
     return writer_->update(key, old_rows, new_rows, row);
 }
@@ -236,7 +236,7 @@ Status ModifyBase::push_returned(Chunk input, std::vector<Vector> system, const 
 Chunk row_at(const Chunk& rows, std::size_t row) {
     Chunk one = rows;
     one.select(std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)}));
-    // Constants are not sliced: flat single rows keep what is made of them simple.
+    // Constant vectors are not sliced, so flatten them to give later code plain single rows.
     for (Vector& column : one.columns) column = column.flatten(1);
     return one;
 }

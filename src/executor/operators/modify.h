@@ -14,16 +14,19 @@ namespace aerolith {
 class ModifyBase;
 class Router;
 
-/// The change whose rows are routed to partitions. Policies, check options and RETURNING are its.
+/// The operation on a partitioned table whose rows are routed to a partition. Its policies, check options and RETURNING
+/// list apply to the routed rows.
 struct RowOrigin {
     ModifyBase& change;
-    /// The row is the new version of one in another partition; with what RETURNING sees beside it.
+    /// True if an UPDATE is moving the row here from another partition. `extra` then holds the additional input columns
+    /// of RETURNING.
     bool is_moved = false;
     const Chunk* extra = nullptr;
-    std::optional<Chunk> arrived = {};  // such a row as it was written
+    std::optional<Chunk> arrived = {};  // the moved row as it was written
 };
 
-/// What INSERT, UPDATE, DELETE and MERGE share at run time: NOT NULL and CHECK, counting, RETURNING.
+/// Common base of the INSERT, UPDATE, DELETE and MERGE operators: triggers, NOT NULL and CHECK constraints, row counts
+/// and RETURNING.
 class ModifyBase {
   public:
     ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrigin* origin = nullptr);
@@ -33,56 +36,59 @@ class ModifyBase {
 
   protected:
     using Change = TriggerDescriptor;  // kInsert, kUpdate, kDelete
-    /// See RenewableOperator. begin_statement() does nothing within one.
+    /// Support for operator reuse; see RenewableOperator. begin_statement() does nothing if a statement is already in
+    /// progress.
     bool can_renew_table() const;
     void begin_statement();
     void end_statement();
     /// Declares the columns that the statement's updates assign, by attnum.
     void set_updated(std::vector<std::int16_t> columns);
 
-    /// Before a row is written: BEFORE triggers, which may change it (then `after` has one row), then
-    /// check_rows(). False: the row is left out.
+    /// Call before writing rows. Fires BEFORE ROW triggers, which may modify `after` (it must then have one row), and
+    /// calls check_rows(). Returns false if a trigger skipped the row.
     Result<bool> admit(Triggers::Operation operation, const Chunk* before, Chunk* after);
-    /// The same for the row of the key, which the statement has seen as of the command `seen_at`.
-    /// 27000: a trigger or function has changed it since, and what that did would be lost.
+    /// Like admit(), for the existing row `key`, which the statement read at command `seen_at`. Fails with SQLSTATE
+    /// 27000 if a trigger or function has modified the row since, because that change would be lost.
     Result<bool> admit_change(Triggers::Operation operation, std::string_view key,
                               CommandId seen_at, const Chunk& before, Chunk* after);
-    /// The same for a row that may belong in another partition now. It is moved then: deleted here and
-    /// inserted there, with RETURNING, and the answer is false.
+    /// Like admit_change(), for an update that may change the row's partition. If it does, this function moves the row
+    /// (delete, insert and RETURNING) and returns false.
     Result<bool> admit_update(std::string_view key, const Chunk& before, Chunk& after,
                               const Chunk* extra, PushTarget& target);
     /// Sets the generated columns of proposed rows to NULL, which is what BEFORE triggers see.
     void clear_generated(Chunk& rows) const;
-    /// 27000 likewise. `change`: "updated", "deleted"
+    /// Fails with SQLSTATE 27000 if a trigger or function has modified the row since command `seen_at`. `change` is
+    /// "updated" or "deleted", for the message.
     Status check_untouched(std::string_view key, CommandId seen_at, std::string_view change);
-    /// Behind it: notes what foreign keys and AFTER triggers are to be told at the statement's end.
+    /// Call after writing rows. Enforces WITH CHECK OPTION and queues foreign key events and AFTER triggers for the end
+    /// of the statement.
     Status note(Triggers::Operation operation, const Chunk* before, const Chunk* after);
-    /// Runs the child between the triggers of the statement.
+    /// Fires the BEFORE STATEMENT triggers, runs `child` into `target`, and queues the AFTER STATEMENT triggers.
     Status run_between(Triggers::Operation operation, Operator& child, PushTarget& target);
 
-    /// Fills generated columns, and fails when a row must not be written as it is.
+    /// Computes generated columns and checks policies, NOT NULL, CHECK and partition constraints.
     Status check_rows(Triggers::Operation operation, Chunk& rows);
-    /// Where another node decides about locks: asks together for those of the rows' index entries.
+    /// If locks are managed by another node, acquires the locks of the rows' index entries in one batch.
     void lock_entries_ahead(const Chunk& new_rows, const Vector& keys);
-    /// REQUIRES: the row is locked FOR NO KEY UPDATE at least.
+    /// Writes the update of one row. REQUIRES: the row is locked at least FOR NO KEY UPDATE.
     Status update_row(std::string_view key, const Chunk& old_rows, const Chunk& new_rows,
                       std::size_t row, const KeyColumns& written);
-    /// RETURNING over the written rows followed by `extra` columns; without RETURNING nothing is
-    /// pushed.
+    /// Counts `rows` as affected and pushes their RETURNING list, evaluated over `rows` followed by the `extra`
+    /// columns. Pushes nothing if there is no RETURNING.
     Result<bool> push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target);
 
     const PhysicalModify& modify_;
     ExecContext& context_;
     UnreadValues unread_;
-    std::optional<TableWriter> writer_;  // within a statement
+    std::optional<TableWriter> writer_;  // set during a statement
     ForeignKeyWatch foreign_keys_;
     Triggers triggers_;
     const RowChecks checks_;
     CommandId command_{};
-    std::int32_t deleter_ = 0;  // what xmax of a written row is
+    std::int32_t deleter_ = 0;  // the xmax of written rows
     const RowPace pace_{true, context_};
     std::unique_ptr<Router> router_;  // if the node has a route
-    /// Checks that are the statement's, not the table's.
+    /// Runs the checks of the relation named in the statement, which for a routed row is not this partition.
     Status check_as_named(RowCheck::Kind kind, Triggers::Operation operation,
                           const Chunk& rows) const;
 
@@ -94,20 +100,20 @@ class ModifyBase {
     Status check_partition(Triggers::Operation operation, const Chunk& rows) const;
     Status push_returned(Chunk input, std::vector<Vector> system, const Chunk* extra,
                          PushTarget& target);
-    /// Of the rows written since the last time.
+    /// Returns the system columns of the rows written since the last call.
     std::vector<Vector> system_columns();
 
     RowOrigin* const origin_;
     std::optional<ColumnOrder> as_origin_;
-    std::vector<WrittenRow> written_;  // as long as RETURNING wants system columns
+    std::vector<WrittenRow> written_;  // only if RETURNING uses system columns
     RowBuffer latest_;
     std::vector<EvaluatorPtr> generated_;
     std::vector<EvaluatorPtr> returning_;
 };
 
-/// One of the rows, as flat columns.
+/// Returns one row of `rows` as a chunk of flat vectors.
 Chunk row_at(const Chunk& rows, std::size_t row);
-/// The columns of a row mark in table order, out of a child's chunk.
+/// Extracts the columns of a row mark from a child's chunk, in table order.
 Chunk old_rows_of(const Chunk& chunk, const PhysicalRowMark& mark,
                   const std::vector<std::int16_t>& row);
 

@@ -7,28 +7,26 @@
 
 namespace aerolith {
 
-/// Takes the rows an operator pushes. The chunk may be changed and its vectors kept (they share
-/// their buffers).
+/// Receives the rows that an operator produces. It may modify the chunk and keep its vectors, whose buffers are
+/// reference-counted.
 class PushTarget {
   public:
     virtual ~PushTarget() = default;
-    /// false: wants no more rows; the pushing side then ends early, without an error.
+    /// Consumes a chunk. Returns false if no more rows are needed; the producer then stops without an error.
     virtual Result<bool> push(Chunk& chunk) = 0;
-    /// So many more rows it takes for sure, if there are as many; at least one. What is done to a
-    /// row before it is pushed may be done to as many together.
+    /// Returns a lower bound, at least 1, on the number of further rows that the target will consume if they exist. The
+    /// producer may process that many rows in one batch without doing unneeded work.
     virtual std::uint64_t wanted() const { return 1; }
 };
 
-/// Takes all rows.
+/// A target that consumes all rows.
 class RowSink : public PushTarget {
   public:
     std::uint64_t wanted() const override { return UINT64_MAX; }
 };
 
-/// A running operator over one plan node: pushes its rows, batch by batch, into a target. An
-/// operator that needs all its input first (sort, hash) runs its child into a sink of its own.
-/// run() may be called again: every run starts anew, with the correlation parameters of that
-/// moment.
+/// Executes one plan node by pushing its rows, chunk by chunk, to a target. A blocking operator (sort, hash) runs its
+/// child into its own sink. run() may be called repeatedly; each run restarts with the current correlation parameters.
 class Operator {
   public:
     virtual ~Operator() = default;
@@ -37,10 +35,10 @@ class Operator {
 
 using OperatorPtr = std::unique_ptr<Operator>;
 
-/// The operator tree of a plan; both outlive the run.
+/// Builds the operator tree for a plan. `node` and `context` must outlive it.
 OperatorPtr make_operator_tree(const PhysicalNode& node, ExecContext& context);
 
-/// Keeps all rows.
+/// A target that stores all rows in memory.
 class CollectTarget final : public RowSink {
   public:
     Result<bool> push(Chunk& chunk) override {

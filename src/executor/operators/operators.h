@@ -29,7 +29,7 @@
 
 namespace aerolith {
 
-/// One maker per plan node; the list in list.cpp names them all.
+/// One factory per plan node kind. make_operator_tree() in list.cpp dispatches to them.
 OperatorPtr make_empty(const PhysicalEmpty& node, ExecContext& context);
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_commands(const PhysicalCommands& node, ExecContext& context);

@@ -7,11 +7,11 @@
 
 namespace aerolith {
 
-/// A byte string in two words: up to 15 bytes lie in them, so that comparing reads nothing else; of a
-/// longer one they say where it is.
+/// A byte string in two machine words. Up to 15 bytes are stored inline, so comparing them needs no further memory
+/// access. A longer string is referenced by pointer and length.
 class PackedKey {
   public:
-    /// Long bytes are not copied.
+    /// A string longer than 15 bytes is not copied and must outlive the key.
     explicit PackedKey(std::string_view bytes) {
         const char* at = bytes.data();
         const std::size_t size = bytes.size();
@@ -34,11 +34,11 @@ class PackedKey {
         high_ |= size << 56;
     }
 
-    /// One that lives as long as the arena's content.
+    /// Returns an equal key whose out-of-line bytes, if any, are copied into `arena`.
     PackedKey kept_in(Arena& arena) const {
         return is_inline() ? *this : PackedKey(arena.copy(bytes()));
     }
-    /// Of a short one, as long as this lives.
+    /// For an inline key, the result is valid only as long as this object.
     std::string_view bytes() const {
         if (is_inline()) return {reinterpret_cast<const char*>(this), high_ >> 56};
         return {reinterpret_cast<const char*>(low_), high_ << 8 >> 8};

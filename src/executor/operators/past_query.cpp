@@ -4,7 +4,7 @@
 namespace aerolith {
 namespace {
 
-/// Its rows are kept: '-5min' would be another moment in each run.
+/// Runs an AS OF SYSTEM TIME subquery. The rows are cached, because '-5min' would be a different timestamp in each run.
 class PastQueryOperator final : public Operator {
   public:
     PastQueryOperator(const PhysicalValues& node, ExecContext& context)

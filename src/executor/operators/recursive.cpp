@@ -7,8 +7,8 @@
 namespace aerolith {
 namespace {
 
-/// WITH RECURSIVE: rounds of the second child over what the round before gave, until one gives
-/// nothing. Rows go up as they come, so that a LIMIT above ends even a recursion without end.
+/// WITH RECURSIVE: runs the second child over the rows of the previous iteration until it returns none. Rows are pushed
+/// as they are produced, so a LIMIT above ends even an infinite recursion.
 class RecursiveOperator final : public Operator {
   public:
     RecursiveOperator(const PhysicalRecursive& node, ExecContext& context)

@@ -5,29 +5,32 @@
 
 namespace aerolith {
 
-/// An operator that may serve one statement of its plan after another. For a single row, to make
-/// and free operators costs a quarter of what it does to run them. The context of each statement has
-/// to lie where that of the one before lay.
+/// An operator that can be reused for successive executions of its plan. For single-row statements, constructing and
+/// destroying operators costs a quarter as much as running them. Reused operators keep a reference to the ExecContext,
+/// so every execution must construct it at the same address.
 class RenewableOperator : public Operator {
   public:
-    /// By the plan alone: it and all below it can, and pass on one row at most.
+    /// Returns true if this operator and all below it can be reused and produce at most one row. Depends only on the
+    /// plan.
     virtual bool is_renewable() const = 0;
-    /// Gives up all that is the statement's: transaction, snapshot, settings, values. The next run()
-    /// is another's; until then nothing looks at the context. REQUIRES: is_renewable().
+    /// Releases all per-statement state: transaction, snapshot, settings and values. The context is not accessed again
+    /// until the next run(). REQUIRES: is_renewable().
     virtual void end_statement() = 0;
 };
 
+/// Returns true if the operator tree can be reused for another statement.
 inline bool can_renew(const Operator& tree) {
     const auto* renewable = dynamic_cast<const RenewableOperator*>(&tree);
     return renewable && renewable->is_renewable();
 }
 
-/// REQUIRES: can_renew().
+/// Calls end_statement() on the tree. REQUIRES: can_renew(tree).
 inline void end_statement_of(Operator& tree) {
     static_cast<RenewableOperator&>(tree).end_statement();
 }
 
-/// Whether its evaluator keeps nothing of a single row but truth values.
+/// Returns true if the expression's evaluator can be reused: after evaluating a single row, it retains nothing but
+/// boolean results.
 inline bool can_renew(const Expr& expr) {
     bool can = true;
     walk(expr, [&](const Expr& part) {

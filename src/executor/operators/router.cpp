@@ -28,7 +28,7 @@ struct Router::Stop {
     Stop(const PhysicalRoute& route, ExecContext& context)
         : route(route), condition(route.condition, context), next(route.partitions.size()) {}
 
-    /// Takes those of `some` rows out that belong here.
+    /// Removes from `some` the rows that belong to this table, and returns them.
     Result<Selection> take(const Chunk& rows, Selection& some) const {
         if (condition.empty()) return std::exchange(some, {});
         const SelectionPtr meet = TRY(condition.matching(selected(rows, some)));
@@ -121,7 +121,7 @@ Result<std::map<std::size_t, Selection>> Router::guess_partitions(Stop& stop, co
         stop.index = PartitionIndex::of(*stop.route.table, *context_.catalog);
         stop.first_key = make_evaluator(*stop.route.key[0], context_);
     }
-    // Partitions are in the order of their OIDs, but for the default one at the end.
+    // Partitions are sorted by OID, except for the default partition at the end.
     std::span<const PhysicalRoute> bounded = stop.route.partitions;
     if (bounded.back().condition.empty()) bounded = bounded.first(bounded.size() - 1);
     const Vector keys = TRY(stop.first_key->evaluate(selected(rows, some)));

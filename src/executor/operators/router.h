@@ -6,27 +6,27 @@ namespace aerolith {
 
 class RowInserter;
 
-/// Takes rows to the partitions that they belong in, and inserts them there.
+/// Routes rows to their partitions and inserts them there.
 class Router {
   public:
-    /// `change`: whose rows they are, with the columns of `table`.
+    /// `change` is the operation that produces the rows, which have the columns of `table`.
     Router(const PhysicalRoute& route, ModifyBase& change, const RelationDescriptor& table,
            ExecContext& context);
     ~Router();
 
-    /// 23514: a row belongs in none.
+    /// Inserts the rows and pushes RETURNING to `target`. Fails with SQLSTATE 23514 if a row fits no partition.
     Status insert(const Chunk& rows, PushTarget& target);
-    /// A row that an UPDATE has taken out of its partition; `extra`: see push_returning(). Gives it as
-    /// it was written; nothing: a trigger has left it out.
+    /// Inserts a row that an UPDATE has removed from its old partition. For `extra`, see push_returning(). Returns the
+    /// row as written, or nullopt if a trigger skipped it.
     Result<std::optional<Chunk>> move(const Chunk& row, const Chunk* extra, PushTarget& target);
 
   private:
-    /// A table on the route. What it takes is made when the first row comes.
+    /// A table in the partition tree. Its members are created when the first row arrives.
     struct Stop;
 
-    /// Says where each of `some` of the rows goes.
+    /// Sets found[row] to the leaf partition of each row in `some`.
     Status find(Stop& stop, const Chunk& rows, Selection some, std::vector<Stop*>& found);
-    /// Returns the rows by the position of their likely partition; SIZE_MAX if there is none.
+    /// Groups the rows by the position of their likely partition, or under SIZE_MAX if there is none.
     Result<std::map<std::size_t, Selection>> guess_partitions(Stop& stop, const Chunk& rows,
                                                               const Selection& some);
     Error no_partition(const Stop& stop, const Chunk& rows, std::size_t row);
@@ -37,7 +37,7 @@ class Router {
     const RelationDescriptor& table_;
     const ColumnOrder as_routed_;
     std::unique_ptr<Stop> first_;
-    /// RETURNING or triggers could tell if rows were written partition by partition.
+    /// True if RETURNING or triggers could observe the order of writes, so rows cannot be grouped by partition.
     const bool keeps_order_;
 };
 

@@ -36,7 +36,7 @@ Status RowChecks::check(RowCheck::Kind kind, std::uint8_t operation, const Chunk
             if (rows.size == 0) continue;
             return check.denial->clone();
         }
-        // What is not known breaks no constraint, and makes no row visible.
+        // NULL satisfies a CHECK constraint, but not a policy or a check option.
         const bool passes_nulls = kind == RowCheck::Kind::kConstraint;
         const Vector truth = TRY(conditions_[i]->evaluate(rows));
         for (std::size_t row = 0; row < rows.size; ++row) {

@@ -5,36 +5,39 @@
 
 namespace aerolith {
 
-/// 23514. `rows`: the live columns of the partition.
+/// Returns the error (SQLSTATE 23514) for a row that violates its partition constraint. `rows` has the partition's live
+/// columns.
 Error outside_partition(const RelationDescriptor& partition, const Chunk& rows, std::size_t row,
                         EvalContext& eval);
 
-/// What rows have to meet that a statement writes or changes: NOT NULL, CHECK, policies of row-level
-/// security, check options of views.
+/// Checks the rows that a statement writes or modifies against NOT NULL, CHECK and partition constraints, row-level
+/// security policies and the check options of views.
 class RowChecks {
   public:
-    /// `named`: of the table that the statement names, if its rows are routed here: errors show a row
-    /// as that has it, and by the privileges on that.
+    /// For routed rows, `named` holds the checks of the table named in the statement; otherwise it is null. Error
+    /// details then use that table's column order and privileges.
     RowChecks(const PhysicalModify& node, ExecContext& context, const RowChecks* named);
 
-    /// Returns one of the rows, which have the live columns of `layout`, with its large values. Null
-    /// if the rows have no references.
+    /// Returns one of `rows`, which have the live columns of `layout`, with its out-of-line values loaded. Pass a null
+    /// Loader if the rows have no references to such values.
     using Loader = std::function<Result<Chunk>(const Chunk& rows, std::size_t row,
                                                const RelationDescriptor& layout)>;
 
-    /// Those of one kind, for one of TriggerDescriptor's operations. `rows`: the table's columns.
+    /// Runs the checks of one kind that apply to `operation`, a TriggerDescriptor operation bit. `rows` has the table's
+    /// columns.
     Status check(RowCheck::Kind kind, std::uint8_t operation, const Chunk& rows,
                  const Loader& load = nullptr) const;
-    /// Whether all belong in the table, if that is a partition.
+    /// Returns true if all rows satisfy the table's partition constraint, or if it has none.
     Result<bool> belong(const Chunk& rows) const;
+    /// Fails with SQLSTATE 23502 if a NOT NULL column is NULL.
     Status check_nulls(const Chunk& rows, const Loader& load) const;
 
   private:
     Error failure(const RowCheck& check) const;
-    /// Where a document is not as jsonb_matches_schema() in the condition asks, as a hint.
+    /// If `condition` calls jsonb_matches_schema(), adds the document's schema violations as a hint.
     Error with_violations(Error error, const Expr& condition, const Chunk& rows,
                           std::size_t row) const;
-    /// With what the user may see of the row, or has written there.
+    /// Adds a detail with the columns of the row that the user may read or has supplied.
     Error with_row(Error error, const Chunk& rows, std::size_t row, const Loader& load) const;
 
     const PhysicalModify& modify_;

@@ -23,7 +23,7 @@ Status RowCounts::end_right() {
     return {};
 }
 
-/// A row of the result is the first of its key.
+/// Decides whether to emit a left row with this key, and updates the key's count.
 bool RowCounts::passes(std::uint32_t id) {
     switch (mode_) {
         case Mode::kExcept:

@@ -5,9 +5,8 @@
 
 namespace aerolith {
 
-/// INTERSECT and EXCEPT of two inputs: counts the rows of the right one by key, which decides about
-/// each row of the left one. Keys that find no room are divided among partitions, on both sides
-/// alike.
+/// Hash-based INTERSECT and EXCEPT. Counts the right input's rows by key, and uses the counts to decide which left rows
+/// to emit. Keys that do not fit in memory are spilled to matching partitions on both sides.
 class RowCounts {
   public:
     enum class Mode : std::uint8_t { kExcept, kExceptAll, kIntersect, kIntersectAll };
@@ -19,16 +18,17 @@ class RowCounts {
           right_waiting_(context.temp, level, context.hash_mem_bytes),
           left_waiting_(context.temp, level, context.hash_mem_bytes) {}
 
-    /// All of the right side first, then end_right(), then the left side.
+    /// Push all right rows to right(), call end_right(), then push the left rows to left().
     KeyedTarget& right() { return right_; }
     Status end_right();
     KeyedTarget& left() { return left_; }
     bool stopped() const { return stopped_; }
 
-    /// Rows to go on with at the next level, part by part.
+    /// A pair of spilled partitions, to be processed at the next level.
     struct Part {
         RowRun left, right;
     };
+    /// Returns the spilled partitions that have left rows. Call after the last left row.
     Result<std::vector<Part>> finish();
 
   private:

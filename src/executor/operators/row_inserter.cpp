@@ -158,7 +158,7 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
         return {};
     TRY(update_row(conflict.row_key, existing, changed, 0, keys_));
     TRY(note(Change::kUpdate, &existing, &changed));
-    // Who locked the row first is still in it, as clients expect that tell the two apart.
+    // As in PostgreSQL, xmax keeps the id of the locking transaction. Clients use it to tell updates from inserts.
     if (!node_.system.empty())
         deleter_ = static_cast<std::int32_t>(context_.transaction.transaction_id());
     TRY(push_returning(changed, nullptr, target));

@@ -5,13 +5,13 @@
 
 namespace aerolith {
 
-/// What an INSERT does with its rows in one table, ON CONFLICT included.
+/// Inserts rows into one table, including ON CONFLICT handling.
 class RowInserter : protected ModifyBase {
   public:
-    /// `origin`: of a partition that rows are routed to.
+    /// `origin` is set if the table is a partition that receives routed rows.
     RowInserter(const PhysicalInsert& node, ExecContext& context, RowOrigin* origin = nullptr);
 
-    /// `rows`: the table's live columns. RETURNING goes to `target`.
+    /// Inserts `rows`, which have the table's live columns, and pushes RETURNING to `target`.
     Status insert(Chunk rows, PushTarget& target);
 
   protected:
@@ -20,15 +20,16 @@ class RowInserter : protected ModifyBase {
 
   private:
     Result<bool> admit_and_write(Chunk& rows, PushTarget& target);
-    /// The first rows, as far as their triggers are quiet; gives how many these are.
+    /// Inserts the leading rows whose BEFORE triggers can run in a batch (Triggers::before_quietly()), and returns
+    /// their number.
     Result<std::size_t> insert_quietly(const Chunk& proposed, PushTarget& target);
     Result<bool> write(const Chunk& rows, PushTarget& target);
     /// Row by row, since a row may collide with one before it in the same statement.
     Result<bool> insert_or_resolve(Chunk& rows, PushTarget& target);
-    /// The row in the way, locked when it is to be updated.
+    /// Returns the conflicting row, if any. Locks it for ON CONFLICT DO UPDATE.
     Result<std::optional<TableWriter::Conflict>> find_and_lock(const Chunk& one);
     Status remember(const Chunk& one);
-    /// Above READ COMMITTED a row the snapshot does not show must not decide anything.
+    /// Above READ COMMITTED, fails with SQLSTATE 40001 if the conflicting row is not visible in the snapshot.
     Status check_visible(const TableWriter::Conflict& conflict);
     Status update_existing(const TableWriter::Conflict& conflict, const Chunk& proposed,
                            PushTarget& target);

@@ -8,11 +8,11 @@
 
 namespace aerolith {
 
-/// Reads the row store for a scan: the table's rows, or the entries of an index and, unless these
-/// have all columns, the rows behind them.
+/// Reads the row store for a scan: either the table's rows, or index entries and, unless the index covers all columns,
+/// the rows that they point to.
 class RowScan final : public BatchSource {
   public:
-    /// `format`: of the scan's table; outlives it.
+    /// `format` is that of the scanned table and must outlive this object.
     RowScan(const ScanRequest& request, const TableFormat& format)
         : BatchSource(request),
           scan_(request.scan),
@@ -24,7 +24,7 @@ class RowScan final : public BatchSource {
         if (context_.reads_once) batch_.read_once();
     }
 
-    /// false: the target wants no more.
+    /// Scans `span`. Returns false if `target` needs no more rows.
     Result<bool> run(KeySpan span, PushTarget& target) {
         if (!scan_.unique_lookup) runtime_filters_.renew();
         span_ = std::move(span);
@@ -32,7 +32,7 @@ class RowScan final : public BatchSource {
         rows_read_ = 0;
         TRY(open());
         if (scan_.expected_rows > 0) wanted_ = first_batch_rows(target);
-        // Batches of entries grow while none passes; the first match should not bring a whole one.
+        // Entry batches grow while no entry passes, so the first match must not fetch a whole batch of rows.
         if (scan_.expected_rows > 0 && !scan_.entry_filter.empty()) max_fetched_ = wanted_;
         Result<bool> more = push_all(target);
         cursor_.reset();
@@ -48,10 +48,10 @@ class RowScan final : public BatchSource {
         span.start = rows_read_ < max_rows ? span.end : std::move(span_.start);
         return more;
     }
-    /// Rows or entries, by the last run().
+    /// Returns the number of rows or index entries read by the last run().
     std::size_t rows_read() const { return rows_read_; }
 
-    /// The row of a unique key, without an iterator.
+    /// Looks up one unique key without an iterator. Returns false if `target` needs no more rows.
     Result<bool> look_up(std::string key, PushTarget& target) {
         if (!TRY(context_.transaction.get(context_.snapshot, key, row_, context_.ahead)))
             return true;
@@ -112,17 +112,17 @@ class RowScan final : public BatchSource {
     }
 
   private:
-    /// The rows behind a batch of index entries.
+    /// The rows that a batch of index entries points to.
     struct RowsBehind {
         std::vector<std::string> keys;
         std::size_t fetched = 0;
         RowsAhead ahead;
-        std::vector<RowBuffer> buffers;  // of those that were fetched last
+        std::vector<RowBuffer> buffers;  // hold the rows fetched last
     };
-    /// Most scans that stop early stop there.
+    /// Small, because most scans that stop early stop within the first batch.
     static constexpr std::size_t kFirstBatch = 64;
 
-    /// For a scan that is expected to stop early. Each row behind an index entry costs a lookup.
+    /// Returns the first batch size of a scan that is expected to stop early. Each index entry costs a row lookup.
     std::size_t first_batch_rows(const PushTarget& target) const {
         const double rows = target.wanted() > 1 && scan_.filter.empty()
                                 ? static_cast<double>(target.wanted())
@@ -138,7 +138,7 @@ class RowScan final : public BatchSource {
         return {};
     }
 
-    /// false: at the end.
+    /// Returns false at the end of the span.
     Result<bool> read_batch() {
         if (rows_read_ >= max_rows_) {
             span_.start = KeySpan::of_key(batch_.key(batch_.size() - 1)).end;
@@ -155,7 +155,7 @@ class RowScan final : public BatchSource {
         return !batch_.empty();
     }
 
-    /// Rows that turn out to be long are not worth copying.
+    /// Switches to zero-copy reads once the rows turn out to be wide. Returns true if it switched.
     bool starts_to_borrow() {
         constexpr std::size_t kLongRow = 256;
         if (batch_.takes_loans() || batch_.reads_once() || scan_.index || scan_.reverse ||
@@ -199,7 +199,7 @@ class RowScan final : public BatchSource {
         return context_.transaction.get_ahead(context_.snapshot, behind.keys, behind.ahead);
     }
 
-    /// Long rows are passed on before all are read.
+    /// Fetches the next rows, stopping at about kVectorBytes so that wide rows are passed on early.
     Status fetch_rows(Chunk& chunk) {
         RowsBehind& behind = *behind_;
         behind.buffers.clear();
@@ -223,7 +223,7 @@ class RowScan final : public BatchSource {
         return keys.empty() ? Status() : decode_rows(keys.data(), rows.data(), keys.size(), chunk);
     }
 
-    /// false: their rows are needed.
+    /// Decodes index entries for an index-only scan. Returns false if the table rows are needed.
     Result<bool> decode_entries(const std::string_view* keys, const std::string_view* values,
                                 std::size_t count, Chunk& chunk) {
         if (!scan_.index_only || may_have_reused_keys(*scan_.table, context_)) return false;
@@ -269,13 +269,13 @@ class RowScan final : public BatchSource {
     RowBuffer row_;
     std::optional<EntryColumns> entry_columns_;
     std::optional<Predicate> entry_filter_;
-    // Of a run():
+    // State of the current run():
     KeySpan span_;
     std::unique_ptr<ScanCursor> cursor_;
     std::optional<RowsBehind> behind_;
     std::size_t wanted_ = 0, rows_read_ = 0, max_rows_ = SIZE_MAX, max_fetched_ = kVectorSize;
     bool was_full_ = false;
-    bool has_stored_rows_ = false;  // in the chunk decoded last; index entries have no references
+    bool has_stored_rows_ = false;  // last chunk is from rows, which may hold references
 };
 
 }  // namespace aerolith

@@ -4,25 +4,25 @@
 
 namespace aerolith {
 
-/// Rows copied from many chunks into one growing flat vector per column. Emitting rows by selection
-/// copies nothing.
+/// An in-memory row buffer with one growing flat vector per column. Selecting rows from it copies no values.
 class RowStore {
   public:
     explicit RowStore(std::vector<Type> types) : types_(std::move(types)) { clear(); }
 
     void add(const Chunk& chunk);
-    /// Once all rows are in. If they are few, their texts are dictionaries from now on, and the numbers of rows the codes.
+    /// Call after the last add(). If there are few rows, string columns become dictionaries whose codes are the row
+    /// numbers.
     void seal();
     std::size_t size() const { return rows_; }
-    /// Memory held.
+    /// Returns the memory held.
     std::size_t bytes() const;
     const std::vector<Type>& types() const { return types_; }
     const std::vector<Vector>& columns() const { return columns_; }
-    /// Appends the columns of the named rows to `out`, which shares the store's memory: no add()
-    /// while it is held.
+    /// Appends the columns of the selected rows to `out`. They share the store's memory, so add() must not be called
+    /// while `out` is in use.
     void gather(const SelectionPtr& rows, Chunk& out) const;
     Chunk chunk_of(const SelectionPtr& rows) const;
-    /// Forgets all rows but these, which come to lie in their order here.
+    /// Keeps only the given rows, in the given order.
     void keep(const Selection& rows);
     void clear();
 

@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// Gives each part of its spans to the source that has it.
+/// Reads each piece of its key spans from a columnar segment if one exists, and otherwise from the row store.
 class ScanOperator final : public RenewableOperator {
   public:
     ScanOperator(const PhysicalScan& node, ExecContext& context)
@@ -63,7 +63,7 @@ class ScanOperator final : public RenewableOperator {
 
     ScanRequest request() { return {node_, node_.filter, filter_, *counter_, context_}; }
 
-    /// false: the target wants no more.
+    /// Returns false if the target needs no more rows.
     Result<bool> run_span(KeySpan span, PushTarget& target) {
         if (!of_segments_ || span.end.empty()) return rows_->run(std::move(span), target);
         if (node_.expected_rows > 0 && node_.expected_rows < kRowsBeforeSegments &&

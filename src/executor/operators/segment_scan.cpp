@@ -11,7 +11,7 @@ namespace {
 
 using Comparison = OperatorSpec::Kind;
 
-/// A range of fewer rows is read before a segment is found.
+/// A range with fewer rows is read faster than a segment can be located.
 constexpr double kLeastRangeRows = 1024;
 constexpr std::size_t kFirstSlice = 64;
 
@@ -41,14 +41,14 @@ std::vector<std::uint32_t> slots_read(const Expr& condition, std::size_t width) 
     return slots;
 }
 
-/// The few rows that a search picks from each of many blocks, as one chunk. Their bytes stay where they are.
+/// Collects into one chunk the few rows that an index search picks from each of many blocks. String data is not copied.
 class PickedRows {
   public:
     static constexpr std::size_t kFewRows = 128;
 
     bool empty() const { return chunk_.size == 0; }
     bool is_full() const { return chunk_.size >= kEnoughRows || bytes_ >= kVectorBytes; }
-    /// `column(slot)` gives their values. REQUIRES: they are few, and it is not full.
+    /// `column(slot)` returns the values. REQUIRES: rows <= kFewRows and !is_full().
     void add(std::size_t rows, std::size_t slots, const auto& column) {
         for (std::size_t slot = 0; slot < slots; ++slot) {
             const Vector some = column(slot);

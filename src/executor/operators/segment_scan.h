@@ -6,9 +6,9 @@
 
 namespace aerolith {
 
-/// For all columns of a table.
+/// Returns a request for columnar segments with all columns of the table.
 SegmentRequest segment_request(const RelationPtr& table);
-/// What a scan asks of column segments; nothing: it reads rows only.
+/// Returns the request for the columnar segments that a scan needs, or nullopt if it must use the row store.
 std::optional<SegmentRequest> segment_request(const PhysicalScan& scan, const ExecContext& context);
 
 /// Reads segments for a scan. Blocks whose zone maps rule them out are skipped; the others have a
@@ -16,9 +16,9 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan, const Ex
 class SegmentScan final : public BatchSource {
   public:
     explicit SegmentScan(const ScanRequest& request);
-    /// false: the target wants no more.
+    /// Scans the cursor's rows. Returns false if `target` needs no more rows.
     Result<bool> run(SegmentCursor& cursor, PushTarget& target);
-    /// The same for the rows of some keys; see SegmentCursor::pick().
+    /// Like run(), for the rows with the given keys only; see SegmentCursor::pick().
     Result<bool> run(SegmentCursor& cursor, std::span<const std::string_view> keys,
                      PushTarget& target);
     Result<Batch> next(Chunk& chunk) override;
@@ -33,9 +33,9 @@ class SegmentScan final : public BatchSource {
 
     static std::optional<Bound> bound_of(const Expr& condition);
     bool may_match();
-    /// Counts it, as read or as skipped.
+    /// Returns true unless zone maps rule the batch out, and counts it as read or skipped.
     bool reads_batch();
-    /// It may be left without rows.
+    /// Decodes and filters the batch. `chunk` may end up empty.
     Result<Batch> decode_batch(Chunk& chunk);
     Status narrow(Chunk& chunk);
     void keep(const Selection& rows, Chunk& chunk);
@@ -48,13 +48,13 @@ class SegmentScan final : public BatchSource {
     const Predicate& filter_;
     ScanCounter& counter_;
     ExecContext& context_;
-    std::vector<std::vector<std::uint32_t>> slots_;  // that each condition reads
+    std::vector<std::vector<std::uint32_t>> slots_;  // the slots each condition reads
     std::vector<Bound> bounds_;
     ScanFilters runtime_filters_;
     std::vector<Vector> undecoded_;  // by slot: a constant NULL
     SegmentBatch batch_;
-    SegmentCursor* cursor_ = nullptr;  // of a run()
-    bool has_references_ = false;      // in what was decoded of the batch
+    SegmentCursor* cursor_ = nullptr;  // set during run()
+    bool has_references_ = false;  // in the decoded columns of the batch
 };
 
 }  // namespace aerolith

@@ -4,8 +4,8 @@
 namespace aerolith {
 namespace {
 
-/// Functions in FROM, or in a select list (kProjectSet) over each row of the child, side by side: a
-/// function that has ended gives NULLs until all have.
+/// Runs set-returning functions in FROM, or in a select list (kProjectSet) for each row of the child. The functions run
+/// in lockstep: one that has ended yields NULLs until all have.
 class SetFunctionOperator final : public Operator {
   public:
     SetFunctionOperator(const PhysicalSetFunction& node, ExecContext& context)

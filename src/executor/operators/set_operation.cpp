@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-/// UNION ALL passes rows through, UNION drops those seen, the others count them.
+/// UNION ALL passes rows through, UNION removes duplicates, and INTERSECT and EXCEPT count rows by key.
 class SetOperationOperator final : public Operator {
   public:
     SetOperationOperator(const PhysicalSetOperation& node, ExecContext& context)
@@ -25,7 +25,7 @@ class SetOperationOperator final : public Operator {
     }
 
   private:
-    /// The columns of one child as those of the result.
+    /// Projects the columns of one child to those of the result.
     struct Side final : PushTarget {
         Side(SetOperationOperator& op, PushTarget& to) : op(op), target(to) {}
         Result<bool> push(Chunk& chunk) override {
@@ -44,7 +44,7 @@ class SetOperationOperator final : public Operator {
         std::size_t index = 0;
         bool stopped = false;
     };
-    /// All columns are the key.
+    /// Uses all columns as the key.
     struct WholeRows final : PushTarget {
         WholeRows(const KeyEncoder& encoder, KeyedTarget& to) : encoder(encoder), target(to) {}
         Result<bool> push(Chunk& chunk) override {

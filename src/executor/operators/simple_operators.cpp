@@ -88,7 +88,7 @@ class ProjectOperator final : public RenewableOperator {
     void end_statement() override { end_statement_of(*child_); }
 
   private:
-    /// Long values are worked out and passed on for fewer rows at a time.
+    /// Evaluates and pushes fewer rows at a time if the values are large.
     Result<bool> project(const Chunk& chunk, PushTarget& target) {
         for (std::size_t from = 0; from < chunk.size;) {
             std::size_t count = std::min(slice_, pace_.next(target, chunk.size - from));
@@ -108,7 +108,7 @@ class ProjectOperator final : public RenewableOperator {
         return true;
     }
 
-    /// false: fewer rows, please.
+    /// Returns false if the caller must retry with fewer rows.
     Result<bool> evaluate(const Chunk& chunk, const PushTarget& target, Chunk& out) {
         std::optional<SlicedAttempt> attempt;
         if (!pace_.is_volatile() && chunk.size > 1) attempt.emplace(context_);
@@ -135,7 +135,7 @@ class ProjectOperator final : public RenewableOperator {
     RowPace pace_;
     ExecContext& context_;
     std::size_t slice_ = kVectorSize;
-    std::size_t narrow_ = 0;  // slices since it last had to shrink
+    std::size_t narrow_ = 0;  // slices since slice_ last shrank
 };
 
 class FilterOperator final : public RenewableOperator {

@@ -9,16 +9,16 @@
 namespace aerolith {
 namespace {
 
-/// Works out the keys of rows on their way to a sorter.
+/// Computes the sort keys of incoming rows and adds the rows to a sorter.
 class SortFeed final : public RowSink {
   public:
-    /// `divided`: rows of equal keys are to stand in the order of the parts they come from.
+    /// If `divided`, ties are broken by the number of the work unit that a row comes from.
     SortFeed(const PhysicalSort& node, ExecContext& context, bool divided)
         : eval_(context.eval), encoder_(columns(node, divided)), divided_(divided) {
         for (const SortKey& key : node.keys) keys_.push_back(make_evaluator(*key.expr, context));
     }
 
-    /// The rows to come go there; they are of this part.
+    /// Sends the following rows, which belong to work unit `part`, to the sorter `to`.
     void direct(ExternalSorter& to, std::size_t part = 0) {
         sorter_ = &to;
         part_ = Value::int4(static_cast<std::int32_t>(part));
@@ -82,8 +82,8 @@ class SortOperator final : public Operator {
                               bound_);
     }
 
-    /// A sorter per worker, whose runs are merged at the end; other nodes send only the first rows
-    /// of a part when no more are wanted. false: not possible.
+    /// Sorts in parallel with one sorter per worker and hands their runs to `all`. With a LIMIT, other nodes send only
+    /// the top rows of each work unit. Returns false if the input cannot be split.
     Result<bool> sort_parts(ExternalSorter& all, std::vector<std::string>& notes) {
         struct Share {
             SortFeed feed;

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// So many of its first rows are wanted; UINT64_MAX: all.
+/// Returns the number of leading rows that the sort must produce (LIMIT plus OFFSET), or UINT64_MAX for all.
 Result<std::uint64_t> row_bound(const PhysicalSort& node, ExecContext& context);
 
 }  // namespace aerolith

@@ -6,10 +6,10 @@
 
 namespace aerolith {
 
-/// The entries of an index that have given values in the columns before a spatial one.
+/// The entries of a spatial index that have given values in the columns before the spatial column.
 class SpatialEntries {
   public:
-    /// `prefix` is their key up to the spatial column.
+    /// `prefix` is the entries' common key up to the spatial column.
     SpatialEntries(std::string prefix, ExecContext& context);
 
     /// Returns the levels that have entries in the statement's snapshot, ascending.
@@ -17,16 +17,16 @@ class SpatialEntries {
     KeySpan span_of(std::uint8_t level, const PositionRange& positions) const;
     /// Returns the span of the entries whose value is NULL.
     KeySpan nulls() const;
-    /// REQUIRES: the entry is one of these, and its value is not NULL.
+    /// Decodes an entry's spatial key. REQUIRES: the entry has this prefix, and its value is not NULL.
     SpatialKey key_of(std::string_view entry) const {
         return SpatialKey::read(entry.substr(values_.size()));
     }
 
-    /// Appends spans that include all entries which the query admits, in index order.
+    /// Appends, in index order, spans that cover all entries that may match `query`.
     Status add_spans(const SpatialQuery& query, std::vector<KeySpan>& spans) const;
 
   private:
-    std::string prefix_, values_;  // without and with the marker of a value
+    std::string prefix_, values_;  // values_ adds the not-NULL marker
     ExecContext& context_;
 };
 

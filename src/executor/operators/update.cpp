@@ -112,12 +112,12 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
         return write(one, old_row, new_row, target);
     }
 
-    /// The first rows, as far as their triggers are quiet; gives how many these are.
+    /// Updates the leading rows whose BEFORE triggers can run in a batch, and returns their number.
     Result<std::size_t> update_quietly(const Chunk& chunk, PushTarget& target) {
         if (router_ || !triggers_.may_be_quiet(chunk.size)) return std::size_t{0};
         const Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
         Result<Chunk> proposed = assigned(chunk, old_rows);
-        if (!proposed.ok()) return std::size_t{0};  // it fails again in its turn
+        if (!proposed.ok()) return std::size_t{0};  // the row-by-row path raises the error
         clear_generated(*proposed);
         const Chunk rows = triggers_.before_quietly(Change::kUpdate, &old_rows, *proposed);
         if (rows.size > 0)
@@ -146,15 +146,15 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
         return push_returning(new_rows, &chunk, target);
     }
 
-    /// Who writes a key but keeps its values takes the weaker lock: by the rows as the statement
-    /// sees them, before they are locked; none: the mark's.
+    /// Returns the lock strength for each row, or an empty span to use the mark's. An update that assigns a key column
+    /// without changing its value takes the weaker lock. This is judged from the snapshot's rows, before locking.
     std::span<const RowLockStrength> strengths_for(const Chunk& chunk) {
         if (node_.mark.strength != RowLockStrength::kUpdate) return {};
         Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
         Chunk new_rows = old_rows;
         for (std::size_t i : predictable_) {
             Result<Vector> values = assignments_[i]->evaluate(chunk);
-            if (!values.ok()) return {};  // the rows may be others once they are locked
+            if (!values.ok()) return {};  // the locked versions may not fail
             new_rows.columns[node_.assignments[i].first] = std::move(*values);
         }
         strengths_.assign(chunk.size, RowLockStrength::kNoKeyUpdate);
@@ -170,7 +170,7 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
     std::vector<EvaluatorPtr> assignments_;
     KeyColumns keys_;
     std::vector<std::size_t>
-        predictable_;  // assignments to keys whose value asking does not change
+        predictable_;  // non-volatile assignments to key columns
     std::vector<RowLockStrength> strengths_;
 };
 
@@ -214,7 +214,7 @@ class DeleteOperator final : public RenewableOperator, ModifyBase {
         Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
         const Vector& keys = chunk.columns[node_.mark.row_key_slot];
         auto key = [&](std::size_t row) { return keys.at(row).as<std::string_view>(); };
-        // Where triggers may leave one out, there is no other.
+        // If a BEFORE trigger can skip a row, the chunk has only that row.
         if (!TRY(admit_change(Change::kDelete, key(0), command_, old_rows, nullptr))) return true;
         for (std::size_t row = 0; row < chunk.size; ++row) {
             if (row > 0) TRY(check_untouched(key(row), command_, "deleted"));
@@ -238,8 +238,8 @@ class LockRowsOperator final : public RenewableOperator {
         struct Transform final : PushTarget {
             Transform(LockRowsOperator& op, PushTarget& to) : op(op), target(to) {}
             Result<bool> push(Chunk& chunk) override {
-                // Not more than are wanted: a LIMIT above must not leave rows locked that it does
-                // not return.
+                // Lock only as many rows as are needed: a LIMIT above must not leave rows locked that it does not
+                // return.
                 for (std::size_t row = 0; row < chunk.size;) {
                     const std::size_t end =
                         row + std::min<std::uint64_t>(target.wanted(), chunk.size - row);

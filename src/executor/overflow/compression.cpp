@@ -9,7 +9,7 @@ namespace aerolith {
 namespace {
 
 constexpr std::size_t kFrameHeaderBytes = 1 + sizeof(std::uint32_t);
-/// No value is longer, and so no piece of a document.
+/// The maximum size of a value, and therefore of a document piece.
 constexpr std::size_t kMaxFrameBytes = std::size_t{1} << 30;
 constexpr int kZstdLevel = 3;
 

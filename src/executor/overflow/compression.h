@@ -13,15 +13,15 @@ namespace aerolith {
 /// Returns `nullopt` for an unknown name.
 std::optional<char> compression_letter(std::string_view name);
 
-/// The same for a column of `type`. Fails with 0A000 if the type cannot be compressed, and with
-/// 22023 for an unknown name.
+/// Like compression_letter(), for a column of `type`. Fails with SQLSTATE 0A000 if the type cannot be compressed, and
+/// with 22023 for an unknown name.
 Result<char> column_compression(std::string_view name, Type type);
 
 // Each chunk of a large value is stored as a frame. On disk, little endian:
 //
 //   frame = 'n' bytes | 'l' size(u32) LZ4 block | 'z' size(u32) Zstandard frame
 
-/// Replaces `frame` and returns the method that it uses: kNone if `method` saves less than an eighth.
+/// Compresses `bytes` into `frame` and returns the method used: kNone if `method` saves less than an eighth.
 Compression compress_frame(std::string_view bytes, Compression method, std::string& frame);
 
 /// Appends the bytes of a frame to `out`. Fails with XX001 if the frame is corrupt.

@@ -3,7 +3,7 @@
 namespace aerolith {
 namespace {
 
-/// Of pieces within pieces: each level of a document may have several.
+/// Maximum nesting of pieces. Each level of a document may need several.
 constexpr int kMostPieceNesting = 16 * kMostPieceLevels;
 
 struct FoundMember {

@@ -31,7 +31,7 @@ DocumentParts& DocumentParts::key(std::string_view key) {
     return member(key);
 }
 
-/// A NULL leads nowhere, whatever is read.
+/// A NULL operand yields NULL regardless of what is read.
 DocumentParts& DocumentParts::follow(const Value& operand) {
     if (operand.is_null()) return *this;
     if (operand.type().oid == type_oid::kInt4)
@@ -51,7 +51,7 @@ void DocumentParts::add_contained(JsonbView value) {
         key(value.key(at)).add_contained(value.member(at));
 }
 
-/// The ids of .keyvalue() tell where in the document an object lies.
+/// .keyvalue() needs the whole document, because its ids depend on each object's offset.
 void DocumentParts::add_json_path(std::string_view path) {
     const JsonPathTree tree = decode_json_path(path);
     for (const JsonPathNode& node : tree.nodes) {

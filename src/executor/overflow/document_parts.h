@@ -9,13 +9,13 @@
 
 namespace aerolith {
 
-/// What is wanted of a jsonb value: all of it, or parts of some of its members. At first nothing
-/// but its kind.
+/// Describes which parts of a jsonb value a query needs: all of it, or parts of some of its members. Initially only the
+/// value's kind is needed.
 class DocumentParts {
   public:
     static const DocumentParts& whole();
 
-    /// `operands`: the value of each step's.
+    /// Marks the part that `path` selects as needed. `operands` holds the value of each step's operand.
     void add(const DocumentPath& path, std::span<const Value> operands);
     bool is_whole() const { return is_whole_; }
 
@@ -24,9 +24,10 @@ class DocumentParts {
         std::uint64_t index;
         const DocumentParts* parts;
     };
-    /// Of an object, in jsonb's order.
+    /// Appends the needed members of an object, in jsonb key order.
     void members(std::vector<Wanted>& out) const;
-    /// Of an array of that size, ascending; false: all of it is wanted.
+    /// Appends the needed elements of an array with `size` elements, in ascending order. Returns false if the whole
+    /// array is needed.
     bool elements(std::uint64_t size, std::vector<Wanted>& out) const;
 
   private:
@@ -35,7 +36,7 @@ class DocumentParts {
             return compare_jsonb_keys(left, right) < 0;
         }
     };
-    /// These give where the path goes on.
+    /// These return the node at which the path continues.
     DocumentParts& member(std::string_view key_or_index);
     DocumentParts& key(std::string_view key);
     DocumentParts& follow(const Value& operand);
@@ -44,7 +45,7 @@ class DocumentParts {
 
     std::map<std::string, DocumentParts, KeyOrder> members_;
     bool is_whole_ = false;
-    bool has_whole_arrays_ = false;  // whoever asks for a key may look for it in each element
+    bool has_whole_arrays_ = false;  // a key lookup may search every element
     int depth_ = 0;
 };
 

@@ -10,17 +10,17 @@
 
 namespace aerolith {
 
-// A large jsonb value as a Merkle tree of pieces of a few kilobytes. They are cut where the content
-// says so, not the position (a "prolly tree"): a change makes only the pieces on its way new ones.
-// On disk: never change. Numbers are varints, `sized` is bytes behind their number.
+// A large jsonb value is stored as a Merkle tree of pieces of a few kilobytes. Piece boundaries are content-defined (a
+// "prolly tree"), so a change rewrites only the pieces on its path to the root. This is an on-disk format: never change
+// it. Numbers are varints, and `sized` is a length-prefixed string.
 //
 //   piece  = entry*                                 named by the first 20 bytes of its SHA-256
 //   entry  = 00 sized(key) sized(value)             a member; in arrays the key is empty
-//          | 01 name members sized(last key)        those of another piece
+//          | 01 name members sized(last key)        a reference to the members in another piece
 //   value  = jsonb
-//          | (80 | kind) members entry*             an array or object
-// The top piece has one member: the document. The last bit of a name is replaced: it is set if the
-// piece refers to others.
+//          | (80 | kind) members entry*             a split array or object
+// The root piece has one member, the document. The last bit of a name is overwritten: it is set if the piece refers to
+// other pieces.
 
 inline constexpr std::size_t kPieceNameBytes = 20;
 
@@ -29,28 +29,31 @@ inline bool is_inner_piece(std::string_view name) {
     return (name.back() & 1) != 0;
 }
 
+/// The pieces of one document by name. `top` is the name of the root piece.
 struct DocumentPieces {
     std::string top;
     std::map<std::string, std::string, std::less<>> by_name;
 };
 
+/// Splits a document into pieces. The result depends only on the document's content.
 DocumentPieces split_document(JsonbView document);
 
+/// Supplies the pieces of a document by name.
 class PieceSource {
   public:
     virtual ~PieceSource() = default;
-    /// Its bytes stay for as long as the source does.
+    /// Returns the piece's bytes, which stay valid as long as the source.
     virtual Result<std::string_view> piece(std::string_view name) = 0;
-    /// These are about to be asked for.
+    /// Announces pieces that are about to be requested, so that they can be prefetched.
     virtual Status expect(std::span<const std::string_view>) { return {}; }
 };
 
-/// Appends a document that has the parts of the one with this top piece. It may lack other members
-/// of objects, and have nulls for other elements of arrays. XX001: a piece makes no sense.
+/// Reassembles the needed `parts` of the document whose root piece is `top`, and appends it to `out`. Other object
+/// members may be missing, and other array elements may be null. Fails with SQLSTATE XX001 if a piece is corrupt.
 Status join_document(std::string_view top, const DocumentParts& parts, PieceSource& source,
                      std::string& out);
 
-/// Appends the names of those that the piece refers to, as views into it.
+/// Appends the names of the pieces that `piece` refers to, as views into `piece`.
 Status append_piece_names(std::string_view piece, std::vector<std::string_view>& names);
 
 }  // namespace aerolith

@@ -9,13 +9,13 @@ namespace {
 
 constexpr std::size_t kLeastPiece = 1024, kUsualPiece = 2048, kMostPiece = 8192;
 
-/// Entries on their way into pieces.
+/// A list of encoded entries that has yet to be cut into pieces.
 struct EntryList {
     struct Mark {
         std::size_t end;
         std::uint64_t members;
         std::string_view last_key;
-        std::uint64_t hash;  // decides about a cut behind it
+        std::uint64_t hash;  // decides whether to cut after the entry
     };
     std::string bytes;
     std::vector<Mark> marks;
@@ -24,7 +24,7 @@ struct EntryList {
         const std::size_t begin = bytes.size();
         append_sized(bytes += PieceEntry::kMember, key);
         append_sized(bytes, value);
-        // Small elements are much alike: those before them count, too.
+        // Small elements often repeat, so a rolling hash includes the preceding ones.
         const std::size_t fading = (bytes.size() - begin) / 2;
         const std::uint64_t before =
             marks.empty() || fading >= 64 ? 0 : marks.back().hash << fading;
@@ -67,7 +67,7 @@ class DocumentSplitter {
         to.add_member(key, stored += list.bytes, in_object);
     }
 
-    /// A long entry has a piece of its own.
+    /// Cuts the list into pieces and returns the entries that refer to them. A long entry gets its own piece.
     EntryList cut(const EntryList& list) {
         EntryList above;
         std::size_t begin = 0, before = 0;

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// Replaces references by their values, in rows that a TableFormat or a segment has decoded. Every
+/// Replaces references to out-of-line values with the values, in rows decoded by a TableFormat or from a segment. Every
 /// reader of stored rows must use it, and must not pass it values from any other source.
 class OverflowReader {
   public:
@@ -24,15 +24,16 @@ class OverflowReader {
     /// Returns whether the slot has references that read() would replace.
     bool has_references(const Chunk& rows, std::size_t slot) const;
     bool has_references(const Chunk& rows) const;
-    /// Count the values, and the pieces of documents, that were read so far.
+    /// Return the number of values, and of document pieces, read so far.
     std::uint64_t values_read() const { return values_read_; }
     std::uint64_t pieces_read() const { return pieces_read_; }
 
-    /// Receives some of the rows, starting at row `first`. Returns false if it wants no more.
+    /// Receives a batch of the rows, starting at row `first`. Returns false to stop.
     using Taker = std::function<Result<bool>(Chunk& rows, std::size_t first)>;
-    /// Passes the rows on in batches of about kVectorBytes.
+    /// Loads the values at `snapshot` and passes the rows to `take` in batches of about kVectorBytes. Returns false if
+    /// `take` does.
     Result<bool> read(const Chunk& rows, const Snapshot& snapshot, const Taker& take);
-    /// Reads the values of all rows at once; Transaction::latest() has returned `versions` for them.
+    /// Loads the values of all rows at once. `versions` holds the result of Transaction::latest() for each row.
     Status read_latest(Chunk& rows, std::span<const LatestVersion> versions);
 
   private:
@@ -44,7 +45,7 @@ class OverflowReader {
 
     const RelationDescriptor& table_;
     Transaction& transaction_;
-    boost::container::small_vector<std::uint32_t, 8> slots_;  // that can have references
+    boost::container::small_vector<std::uint32_t, 8> slots_;  // slots that can hold references
     std::map<std::size_t, DocumentParts> parts_;              // by slot; absent: the whole document
     std::uint64_t values_read_ = 0, pieces_read_ = 0;
 };

@@ -21,7 +21,7 @@ bool OverflowScan::reads_references(const Expr& condition, const Chunk& rows) co
     return looks;
 }
 
-/// With the parameters of the moment.
+/// Determines the needed document parts from the current parameter values.
 Status OverflowScan::choose_parts() {
     for (const auto& [slot, paths] : scan_.parts) {
         DocumentParts parts;

@@ -7,18 +7,18 @@
 
 namespace aerolith {
 
-/// Passes on the rows of a scan with their large values. Reads only the parts of documents that the
-/// plan uses, and nothing for rows that fail the leading conditions on other columns.
+/// Loads the out-of-line values of scanned rows and applies the filter. Reads only the parts of documents that the plan
+/// uses, and nothing for rows that fail the leading conditions on other columns.
 class OverflowScan {
   public:
-    /// `filter`: of these conditions over the scan's slots.
+    /// `filter` is the compiled form of `conditions`, which refer to the scan's slots.
     OverflowScan(const PhysicalScan& scan, const std::vector<ExprPtr>& conditions,
                  const Predicate& filter, ExecContext& context);
 
     const OverflowReader& reader() const { return reader_; }
-    /// As Predicate::push(), of rows as they are stored.
+    /// Like Predicate::push(), for stored rows that may contain references.
     Result<bool> push(Chunk& rows, PushTarget& target);
-    /// The same for rows that have only user values, as those from index entries do.
+    /// Like push(), for rows without references, such as those decoded from index entries.
     Result<bool> push_values(Chunk& rows, PushTarget& target) { return filter_.push(rows, target); }
 
   private:

@@ -5,24 +5,24 @@
 
 namespace aerolith {
 
-/// What lies deeper in a document stays in one piece.
+/// Values nested deeper than this in a document are not split.
 inline constexpr int kMostPieceLevels = 64;
 inline constexpr int kSplitValue = 0x80;
 
 inline Error damaged_piece() {
-    return Error(SqlState::kDataCorrupted, "piece of a large document is damaged");
+    return Error(SqlState::kDataCorrupted, "a piece of a large jsonb document is corrupt");
 }
 
-/// See document_pieces.h.
+/// One decoded entry of a piece. See document_pieces.h for the format.
 struct PieceEntry {
     static constexpr char kMember = 0, kPiece = 1;
 
     bool is_member = true;
-    std::string_view key;    ///< of a piece the last
-    std::string_view value;  ///< of a piece its name
+    std::string_view key;  ///< for a piece entry: its last key
+    std::string_view value;  ///< for a piece entry: its name
     std::uint64_t members = 1;
 
-    /// Takes it from the front; false: there is none. REQUIRES: there are bytes.
+    /// Parses and removes the first entry of `list`. Returns false if it is malformed. REQUIRES: !list.empty().
     bool take(std::string_view& list) {
         is_member = list.front() == kMember;
         members = 1;

@@ -35,8 +35,8 @@ StoredPieces::StoredPieces(const RelationDescriptor& table, std::uint64_t number
 Status StoredPieces::append(std::string_view name, std::string& out) {
     stop_point();
     const std::string key = key_of(name);
-    // The transaction may have changed a version that is newer than its snapshot, and kept pieces
-    // of that. A name has the same bytes at all times.
+    // The transaction may have updated a version newer than its snapshot and kept pieces of it. Reading those at the
+    // latest timestamp is safe, because a name always has the same content.
     if (TRY(transaction_.get(snapshot_, key, frame_, &ahead_)) ||
         TRY(transaction_.get({transaction_.visible(), snapshot_.visible_before}, key, frame_)))
         return decompress_frame(frame_.view(), out);

@@ -10,9 +10,8 @@
 
 namespace aerolith {
 
-// A table keeps its large values in its overflow storage, as ordinary keys with ordinary versions.
-// The row has a ValueReference, and the transaction that changes the row writes the keys. On disk,
-// big endian:
+// A table stores its large values out of line (like TOAST) in its overflow storage, as ordinary MVCC keys. The row
+// holds a ValueReference, and the transaction that changes the row writes the keys. On disk, big endian:
 //
 //   overflow(u32) number(u64) position(u32)  -> frame of a chunk of kValueChunkBytes
 //   overflow(u32) number(u64) name           -> frame of a piece of a document (document_pieces.h)

@@ -10,13 +10,13 @@ namespace aerolith {
 
 struct ExecContext;
 
-/// Work for a statement that goes on beside it. Who lets go of it waits for its end.
+/// A background task of a statement, run on the worker pool. The destructor waits for it to finish.
 class CrewTask {
   public:
     CrewTask(WorkerPool& pool, StatementUse& use, std::function<Status()> work);
     ~CrewTask() { wait_uninterrupted(done_); }
 
-    /// Once.
+    /// Waits for the task and returns its status. Call at most once.
     Status finish() {
         wait_uninterrupted(done_);
         return std::move(outcome_);
@@ -27,16 +27,16 @@ class CrewTask {
     Status outcome_;
 };
 
-/// Threads that share work of a statement that needs nothing of its session.
+/// A group of pool threads for statement work that does not access the session.
 struct Crew {
-    WorkerPool* pool = nullptr;  ///< null: the caller does it all
+    WorkerPool* pool = nullptr;  ///< null: the caller does all the work
     std::size_t threads = 1;
     StatementUse* use = nullptr;
 
-    /// The statement's own and max_parallel_maintenance_workers more, as far as there are cores.
+    /// Returns a group of 1 + max_parallel_maintenance_workers threads, limited by the number of cores.
     static Crew for_maintenance(WorkerPool& pool, const ExecContext& statement);
 
-    /// See run_parts_on().
+    /// Calls `work` for each part in [0, parts) and waits. Returns the first error. See run_parts_on().
     Status run(std::size_t parts, const std::function<Status(std::size_t part)>& work) const;
 };
 

@@ -26,7 +26,7 @@ class GatherOperator final : public Operator {
     }
 
   private:
-    /// Each part's rows wait in a spool until those before have gone up.
+    /// Buffers each part's rows in a spool, so that parts are pushed in order.
     Status gather(ParallelPipeline& pipeline, PushTarget& target) {
         std::size_t ahead = 4 * pipeline.workers().size();
         std::vector<std::unique_ptr<RowSpool>> rows(pipeline.parts());

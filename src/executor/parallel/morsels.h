@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// About `parts` spans of what a scan reads, in its order, with about equal bytes each.
+/// Splits the key spans of a scan into about `parts` spans of roughly equal size in bytes, in scan order.
 Result<std::vector<KeySpan>> divide_scan(const PhysicalScan& scan, std::size_t parts,
                                          ExecContext& context);
 

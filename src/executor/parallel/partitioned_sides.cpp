@@ -131,8 +131,8 @@ PartitionedSides::PartitionedSides(const PhysicalHashJoin& join, const WorkDivis
                                    ExecContext& context)
     : join_(join), division_(division), context_(context) {}
 
-/// The right side first, for it is the smaller one: of the left side's rows only those are kept
-/// that may have a partner, unless the join shows the others too.
+/// The right side runs first, because it is smaller. Its Bloom filter then drops left rows that cannot match, unless
+/// the join emits unmatched left rows.
 Status PartitionedSides::run() {
     const bool needs_partners = join_.join == JoinKind::kInner || join_.join == JoinKind::kRight ||
                                 join_.join == JoinKind::kSemi;

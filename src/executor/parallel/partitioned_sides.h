@@ -8,8 +8,8 @@
 
 namespace aerolith {
 
-/// One side of a partitioned join: run part by part like any pipeline, but its rows stay, divided
-/// by key, where they are made. What a lost node had is made again here.
+/// One input of a partitioned join. It runs as a ParallelPipeline, but its rows stay, hash-partitioned, on the node
+/// that produced them. The rows of a failed node are recomputed on this node.
 class PartitionedSide {
   public:
     PartitionedSide(const PhysicalExchange& node, const WorkDivision& division,
@@ -19,10 +19,11 @@ class PartitionedSide {
     PartitionedSide& operator=(const PartitionedSide&) = delete;
 
     Status run();
+    /// Returns the rows of one partition, fetched from all nodes that hold some. Thread-safe.
     Result<std::vector<RowRun>> take(std::size_t partition, ExecContext& context);
-    /// Of all rows; empty when nobody asked for it, or some node does not say.
+    /// Returns the Bloom filter of all keys. It is empty if none was requested or a node did not supply its filter.
     KeyFilter keys();
-    /// Where the rows lie now.
+    /// Returns which node currently holds the rows of each part.
     ExchangeSide places() const;
     void report();
 
@@ -34,17 +35,17 @@ class PartitionedSide {
     ExecContext& context_;
     const KeyFiltering filtering_;
     const std::uint64_t number_;
-    const RaftNode self_;  // 0: not in a cluster
+    const RaftNode self_;  // 0 in single-node mode
     const std::shared_ptr<ExchangeRows> rows_;
     ParallelPipeline pipeline_;
     bool divided_ = false;
 
     mutable std::mutex mutex_;
-    std::vector<RaftNode> holders_;  // by part
+    std::vector<RaftNode> holders_;  // the node that holds each part
     FiberMutex making_again_;
 };
 
-/// Both sides, as whoever wants the rows of the join has them made.
+/// Both inputs of a partitioned join, as managed by the query's coordinator.
 class PartitionedSides final : public PartitionSource {
   public:
     PartitionedSides(const PhysicalHashJoin& join, const WorkDivision& division,

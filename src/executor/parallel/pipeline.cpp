@@ -12,11 +12,11 @@
 namespace aerolith {
 namespace {
 
-/// So many that the workers end at about the same time.
+/// Enough parts that the workers finish at about the same time.
 constexpr std::size_t kPartsPerWorker = 16;
 
-/// Fewer where each part is a request, which takes about half a millisecond of both nodes. An aggregation has
-/// no rows that pile up or are wanted early, so its parts are made worth several times that.
+/// Distributed queries use fewer parts, because each is a request that costs both nodes about half a millisecond. An
+/// aggregation neither buffers rows nor returns them early, so its parts are sized at several times that cost.
 std::size_t shared_parts(const PhysicalNode& fragment, std::size_t threads) {
     constexpr std::size_t kLeastPerThread = 2, kMostPerThread = 6;
     constexpr double kCostPerPart = 20'000;
@@ -27,7 +27,7 @@ std::size_t shared_parts(const PhysicalNode& fragment, std::size_t threads) {
            threads;
 }
 
-/// Rows of a hash table as they travel.
+/// Serializes the rows of a hash table for other nodes.
 std::string shipped_rows(const RowStore& rows) {
     std::string out;
     for (std::size_t from = 0; from < rows.size(); from += kVectorSize) {
@@ -51,7 +51,7 @@ ParallelPipeline::~ParallelPipeline() {
     drain();
 }
 
-/// A transaction's own writes are here only, and so is what a serializable one has read.
+/// A transaction's uncommitted writes, and the read set of a serializable one, exist only on this node.
 std::vector<RaftNode> ParallelPipeline::helping_nodes() const {
     const Transaction& transaction = context_.transaction;
     const bool tracked =
@@ -74,8 +74,8 @@ Result<bool> ParallelPipeline::prepare() {
     for (std::size_t i = 0; i < std::min(threads, spans_.size()); ++i)
         workers_.push_back(std::make_unique<Worker>(*this, nullptr));
     order_remotely(nodes);
-    // Each thread of theirs has its next part at hand, instead of waiting for the way here and back. Not so with
-    // partitions, each of which takes a hash table.
+    // Keep two requests in flight per remote thread to hide the round trip. Not for join partitions, because each needs
+    // a hash table.
     const std::size_t asked_at_once = sides_ ? std::max<std::size_t>(threads, 2) : 2 * threads;
     for (std::size_t i = 0; i < asked_at_once; ++i) {
         for (const std::unique_ptr<RemoteFragment>& remote : remotes_)
@@ -89,7 +89,7 @@ Result<bool> ParallelPipeline::divide(std::size_t wanted) {
     const bool joins = scope_.source->kind == PlanKind::kHashJoin;
     if (!joins) {
         const auto& scan = static_cast<const PhysicalScan&>(*scope_.source);
-        // Of a search, each part costs seeks, however few of its rows are named.
+        // In an index search each part costs seeks, however few of its rows match.
         constexpr double kSearchedRowsPerPart = 6000;
         if (scan.search)
             wanted = std::clamp(static_cast<std::size_t>(scan.scanned_rows / kSearchedRowsPerPart),
@@ -108,7 +108,7 @@ Result<bool> ParallelPipeline::divide(std::size_t wanted) {
     return true;
 }
 
-/// Of those above the source.
+/// Builds the hash tables of the joins above the source.
 Status ParallelPipeline::build_joins(const PhysicalNode& node, bool& fits) {
     if (&node == scope_.source) return {};
     if (node.kind == PlanKind::kHashJoin) {
@@ -165,7 +165,7 @@ ParallelPipeline::Worker& ParallelPipeline::take_idle(std::size_t part) {
     return worker;
 }
 
-/// Another node is waited for by a fiber.
+/// Work that waits for another node runs on a fiber.
 void ParallelPipeline::start_part(Worker& worker, std::size_t part) {
     auto body = [this, &worker, part] { run_part(worker, part); };
     if (worker.remote || sides_)
@@ -196,7 +196,7 @@ void ParallelPipeline::stop() {
     for (const std::unique_ptr<RemoteFragment>& remote : remotes_) remote->stop();
 }
 
-/// Until no worker runs.
+/// Waits until no worker is running.
 void ParallelPipeline::drain() {
     for (;;) {
         Event event;
@@ -212,7 +212,7 @@ void ParallelPipeline::drain() {
 Status ParallelPipeline::run(std::size_t ahead,
                              const std::function<Result<bool>(std::size_t part)>& done) {
     Status status = run_parts(ahead, done);
-    // Rows of an exchange stay with other nodes.
+    // A successful exchange leaves its fragments open, because its rows stay on the other nodes.
     const bool keeps = divided_.fragment.kind == PlanKind::kExchange;
     if (!keeps || !status.ok() || stop_.load(std::memory_order_relaxed)) stop();
     drain();
@@ -240,8 +240,8 @@ Status ParallelPipeline::run_parts(std::size_t ahead,
     return {};
 }
 
-/// What failed by itself: parts that were told to stop, because of it or because nobody wants more
-/// rows, say nothing.
+/// Returns the original failure. Errors of parts that were stopped, because of it or because no more rows are needed,
+/// are ignored.
 Status ParallelPipeline::first_error() {
     for (Part& part : parts_) {
         if (!part.status.ok() && !part.stopped) return std::move(part.status);

@@ -9,33 +9,32 @@
 
 namespace aerolith {
 
-/// What of a plan runs once per part.
+/// Describes the subtree of a plan that a ParallelPipeline runs once per part.
 struct Divided {
     const PhysicalNode& pipeline;
     const WorkDivision& division;
-    /// What other nodes run of it, the pipeline or the node on top of it, and how many rows of each
-    /// part are wanted if that sorts.
+    /// The subtree that other nodes run: `pipeline` or its parent. If that is a sort, `bound` is the number of rows
+    /// needed from each part.
     const PhysicalNode& fragment;
     std::uint64_t bound = UINT64_MAX;
     std::uint64_t number = new_fragment_number();
-    KeyFiltering filtering{};     ///< of an exchange on top
-    std::size_t least_parts = 0;  ///< for who keeps all that a part makes
+    KeyFiltering filtering{};  ///< used if `fragment` is an exchange
+    std::size_t least_parts = 0;  ///< for callers that buffer a whole part
 };
 
 class PartitionedSides;
 
-/// A part of a plan that runs once per part of a table, a part being a span of keys of an index, or
-/// once per partition of a join, whose sides are made before that in the same way: several parts at
-/// a time, on the pool's threads and at other nodes. The statement's fiber waits meanwhile. Hash
-/// tables of joins on the way are built before, by the fiber, shared by the threads and sent along
-/// to other nodes. The parts of a node that is lost are run again by others.
+/// Runs a subtree of a plan in parallel, on the pool's threads and on other nodes, while the statement's fiber waits.
+/// The unit of work is a *part*: a key range of a scan, or a partition of a join whose inputs were partitioned
+/// beforehand in the same way. The hash tables of other joins in the subtree are built first by the statement's fiber,
+/// shared by the threads and sent to the other nodes. The parts of a failed node are retried elsewhere.
 class ParallelPipeline {
   public:
-    /// One thread's copy of the operators, or one of the requests a node works on at a time, with a
-    /// context of its own.
+    /// Either one thread's copy of the operators, or one slot for concurrent requests to another node. Has its own
+    /// ExecContext.
     struct Worker {
         Worker(ParallelPipeline& pipeline, RemoteFragment* remote);
-        /// The part's rows; of another node, those of the fragment.
+        /// Runs one part and pushes its rows to `target`. A remote worker pushes the output of `Divided::fragment`.
         Status run(std::size_t part, PushTarget& target);
 
         ParallelPipeline& pipeline;
@@ -45,7 +44,7 @@ class ParallelPipeline {
         ExecContext context;
         OperatorPtr tree;
         std::function<Status(std::size_t part)> work;
-        /// Of the part at hand rows may have gone up: it cannot be run again.
+        /// True once rows of the current part may have been pushed, so that it cannot be retried.
         bool passes_rows = false;
         struct Counted {
             std::uint64_t parts = 0, rows = 0, bytes = 0, given_up = 0;
@@ -61,34 +60,33 @@ class ParallelPipeline {
     ParallelPipeline(const Divided& divided, ExecContext& context);
     ~ParallelPipeline();
 
-    /// false: this must be run the plain way (there is little to divide, or a hash table does not
-    /// fit).
+    /// Splits the input and creates the workers. Returns false if the caller must run the plan serially, for example
+    /// because the input is too small or a hash table does not fit in memory.
     Result<bool> prepare();
     std::size_t parts() const { return parts_.size(); }
     std::vector<std::unique_ptr<Worker>>& workers() { return workers_; }
 
-    /// Runs the workers' `work` for all parts, at most `ahead` parts before the first that `done`
-    /// has not seen. `done` is called by this fiber, in the order of the parts; false: no more is
-    /// wanted. No worker runs when it returns.
+    /// Calls the workers' `work` for all parts, staying at most `ahead` parts ahead of `done`. `done` is called on this
+    /// fiber in part order, and returns false to stop early. All workers have stopped on return.
     Status run(std::size_t ahead, const std::function<Result<bool>(std::size_t part)>& done);
-    /// Adds what the workers counted to the statement's statistics, and gives the lines that say
-    /// who did what.
+    /// Adds the workers' counters to the statement's statistics, and returns the EXPLAIN ANALYZE lines about workers
+    /// and nodes.
     std::vector<std::string> report();
 
   private:
     friend struct Worker;
     struct Part {
         bool finished = false;
-        bool stopped = false;  // failed when others had
+        bool stopped = false;  // failed after a stop was requested
         Status status;
     };
     std::vector<RaftNode> helping_nodes() const;
-    /// false: there is too little to divide, or a hash table does not fit.
+    /// Returns false if the input is too small to split or a hash table does not fit in memory.
     Result<bool> divide(std::size_t wanted);
     Status build_joins(const PhysicalNode& node, bool& fits);
     void order_remotely(const std::vector<RaftNode>& nodes);
     void start_parts(std::size_t limit);
-    /// One that is idle; if there is such a one, of a node that has the part's rows.
+    /// Takes an idle worker, preferably one on a node that stores the part's rows.
     Worker& take_idle(std::size_t part);
     void start_part(Worker& worker, std::size_t part);
     void run_part(Worker& worker, std::size_t part);
@@ -112,7 +110,7 @@ class ParallelPipeline {
     std::mutex mutex_;
     std::vector<Worker*> idle_;
     std::size_t next_part_ = 0;
-    std::vector<std::size_t> again_;  // parts of lost nodes
+    std::vector<std::size_t> again_;  // parts of failed nodes, to retry
     std::size_t running_ = 0;
     Event* waiting_ = nullptr;
 };

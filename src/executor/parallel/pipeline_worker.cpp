@@ -7,7 +7,7 @@ std::int64_t nanoseconds_of_clock() {
     return system_clock().monotonic_nanos();
 }
 
-/// Counts what passes.
+/// Counts the rows that pass through.
 class CountingTarget final : public PushTarget {
   public:
     CountingTarget(PushTarget& to, std::uint64_t& rows) : to_(to), rows_(rows) {}
@@ -28,7 +28,7 @@ void each_below(const PhysicalNode& node, const std::function<void(const Physica
     if (node.children.empty() ||
         (joins && static_cast<const PhysicalHashJoin&>(node).is_partitioned()))
         return;
-    // Of a join the right side is another's: it was run before.
+    // Skip the right side of a join: it was run beforehand, not by the workers.
     each_below(node.child(), visit);
 }
 
@@ -85,7 +85,7 @@ Status ParallelPipeline::Worker::run_there(std::size_t part, PushTarget& target)
     return {};
 }
 
-/// What the other node measured, whose plan is a copy of the fragment.
+/// Adds the statistics from another node, whose plan is a copy of the fragment.
 void ParallelPipeline::Worker::add(const std::vector<NodeMeasurement>& measurements) {
     std::size_t at = 0;
     const PhysicalNode& fragment = pipeline.divided_.fragment;

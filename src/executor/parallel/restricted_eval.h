@@ -4,8 +4,9 @@
 
 namespace aerolith {
 
-/// Of expressions away from their session's thread. Plans give workers only expressions that need
-/// little of the session; the rest fails as PostgreSQL's parallel workers do.
+/// An EvalContext for expressions evaluated outside their session's thread. The planner gives workers only expressions
+/// that need little session state. Other calls fail with SQLSTATE 25000, as in PostgreSQL's parallel workers, or return
+/// an empty value.
 class RestrictedEval : public EvalContext {
   public:
     Status sleep(double) override { return refuse("pg_sleep()"); }
@@ -19,7 +20,7 @@ class RestrictedEval : public EvalContext {
     Result<std::int64_t> lastval() override { return refuse("lastval()"); }
     Result<std::int64_t> setval(Oid, std::int64_t, bool) override { return refuse("setval()"); }
     std::string relation_name(Oid) override { return {}; }
-    Result<Oid> relation_oid(std::string_view) override { return refuse("a look at the catalog"); }
+    Result<Oid> relation_oid(std::string_view) override { return refuse("a catalog lookup"); }
     Result<Value> catalog_function(std::string_view name, const std::vector<Value>&) override {
         return refuse(name);
     }

@@ -14,7 +14,7 @@ Status run_parts_on(WorkerPool& pool, std::size_t threads, std::size_t parts, St
     std::atomic<std::size_t> next_part{0}, running{threads};
     Status failure;
     Event done;
-    // One task for each part, so that others get their turn in between.
+    // Post one task per part, so that other statements get pool time in between.
     const std::function<void(std::size_t)> take_turn = [&](std::size_t thread) {
         const std::size_t part = next_part++;
         if (part >= parts || stop) {

@@ -10,7 +10,7 @@ WorkerEval::WorkerEval(EvalContext& session, const std::atomic<bool>& stop)
 
 Status WorkerEval::check_interrupts() {
     if (stop_.load(std::memory_order_relaxed))
-        return Error(SqlState::kQueryCanceled, "the other workers have stopped");
+        return Error(SqlState::kQueryCanceled, "canceling parallel worker because the parallel operation has stopped");
     return session_.check_interrupts();
 }
 

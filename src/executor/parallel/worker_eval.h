@@ -6,10 +6,10 @@
 
 namespace aerolith {
 
-/// What a worker's expressions may ask of the session: the clock, formats and interrupts.
+/// The EvalContext of a local parallel worker. Forwards the clock, formats, identity and interrupts to the session.
 class WorkerEval final : public RestrictedEval {
   public:
-    /// `stop` ends the worker at its next look.
+    /// Setting `stop` makes the next check_interrupts() fail.
     WorkerEval(EvalContext& session, const std::atomic<bool>& stop);
 
     std::int64_t clock_time() override { return session_.clock_time(); }

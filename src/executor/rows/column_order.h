@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// Makes rows of one table of those of another that has its columns, by name. Chunks hold the live
-/// columns.
+/// Converts rows from the column order of one table to that of another, matching columns by name. `from` must have all
+/// columns of `to`. Chunks hold the live columns.
 class ColumnOrder {
   public:
     ColumnOrder(const RelationDescriptor& from, const RelationDescriptor& to) {

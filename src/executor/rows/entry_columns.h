@@ -4,19 +4,21 @@
 
 namespace aerolith {
 
-/// Takes a column from the front of a key, into `out` unless that is null. XX001: the key is damaged.
-/// REQUIRES: is_readable_key().
+/// Consumes one column from the front of `key` and stores it in `row` of `out`, unless `out` is null. Fails with
+/// SQLSTATE XX001 if the key is corrupt. REQUIRES: is_readable_key().
 Status read_key_column(KeyReader& key, KeyColumnFormat format, Oid type, Vector* out,
                        std::size_t row);
 
-/// Reads columns of a table out of the entries of an ordered index (catalog/index_cover.h).
+/// Decodes table columns from the entries of an ordered index, for index-only scans (catalog/index_cover.h).
 class EntryColumns {
   public:
-    /// `output`: by attnum; a column that the index does not cover is NULL. All must outlive this.
+    /// `output` lists attnums; columns that the index does not cover decode as NULL. All arguments must outlive this
+    /// object.
     EntryColumns(const TableFormat& format, const IndexDescriptor& index,
                  const std::vector<std::int16_t>& output);
 
-    /// false: some entry does not have them, as it was written before a type changed.
+    /// Decodes `count` entries into `chunk`. Returns false if an entry lacks a column because it was written before a
+    /// type change.
     Result<bool> decode(const std::string_view* keys, const std::string_view* values,
                         std::size_t count, const std::vector<Type>& types, Chunk& chunk) const;
 

@@ -5,15 +5,15 @@
 
 namespace aerolith {
 
-/// Whether the transaction may have written keys of the table anew that its lasting snapshot still
-/// shows on rows which others have deleted. Its own keys hide the old ones, in each index by itself.
+/// Returns true if the transaction may have reused keys that its transaction-level snapshot still shows on rows deleted
+/// by others. Its own keys then hide the old ones, independently in each index.
 inline bool may_have_reused_keys(const RelationDescriptor& table, const ExecContext& context) {
     return context.transaction.fixed_snapshot() &&
            context.transaction.has_written_in(KeySpan::of_prefix(index_prefix(table.storage)));
 }
 
-/// The rows that entries of an ordered index stand for, so that it finds what a scan of the table
-/// does: one each, but where keys were reused.
+/// Maps the entries of an ordered index to row keys, so that an index scan finds the same rows as a table scan. Each
+/// entry yields one row, except where keys were reused (see may_have_reused_keys()).
 class EntryRows {
   public:
     EntryRows(const TableFormat& format, ExecContext& context)
@@ -22,7 +22,7 @@ class EntryRows {
           snapshot_(context.snapshot),
           is_one_each_(!may_have_reused_keys(format.table(), context)) {}
 
-    /// Their storage keys.
+    /// Appends the storage keys of the entry's rows to `rows`.
     Status append(std::string_view entry, std::string_view value, std::vector<std::string>& rows) {
         std::string row = TRY(format_.row_key_of(entry, value));
         if (!is_one_each_ && is_written(entry))
@@ -39,7 +39,7 @@ class EntryRows {
     }
     Snapshot without_own_writes() const { return {snapshot_.timestamp, 0}; }
 
-    /// The row that had this unique key before.
+    /// Appends the row that had this unique key before the transaction reused it.
     Status append_hidden(std::string_view entry, std::string_view row,
                          std::vector<std::string>& rows) {
         if (!TRY(transaction_.get(without_own_writes(), entry, old_))) return {};
@@ -48,7 +48,7 @@ class EntryRows {
         return {};
     }
 
-    /// Whether the entry is of the row that had this row's key before.
+    /// Returns true if the entry belongs to an earlier row with the same row key.
     Result<bool> is_replaced(std::string_view entry, std::string_view row) {
         if (!TRY(transaction_.changed_since(snapshot_, entry))) return false;
         return !TRY(transaction_.get(snapshot_, row, new_)) ||

@@ -9,7 +9,7 @@ namespace {
 constexpr char kKeyInValue = 'V', kKeyInKey = 'K', kWithColumns = 'I';
 
 Error damaged_entry() {
-    return Error(SqlState::kIndexCorrupted, "index entry is damaged");
+    return Error(SqlState::kIndexCorrupted, "index entry is corrupt");
 }
 
 }  // namespace

@@ -4,20 +4,20 @@
 
 namespace aerolith {
 
-/// The value of an entry of an ordered index. On disk: never change.
-///   value   = place | 'I' size of the place (varint) place column*
-///   place   = 'V' row                    of a unique entry
-///           | 'K' size of row (u32 LE)   of others, and of NULL in a unique index: the key ends in it
+/// The value of an ordered index entry. This is an on-disk format: never change it.
+///   value   = place | 'I' size of place (varint) place column*
+///   place   = 'V' row                    unique entry
+///           | 'K' size of row (u32 LE)   non-unique entry, or NULL in a unique index: the entry's key ends in `row`
 ///   column  = attnum (varint) size + 1 (varint; 0: NULL) bytes, as in a row
 struct EntryValue {
-    std::string_view row;      ///< its key, without its table's prefix
+    std::string_view row;  ///< the row's key, without the table prefix
     std::string_view columns;  ///< see stored_columns()
 
-    /// Replaces `out`; the columns are appended to that.
+    /// Replaces `out` with the encoded value. Add stored columns afterwards with append_column().
     static void encode(std::string_view row, bool is_unique, bool has_columns, std::string& out);
     static void append_column(std::int16_t number, const RowValue& value, std::string& out);
 
-    // XX002: it is damaged.
+    // Both fail with SQLSTATE XX002 if the entry is corrupt.
     static Result<EntryValue> decode(std::string_view key, std::string_view value);
     static Result<std::pair<std::int16_t, RowValue>> take_column(std::string_view& columns);
 };

@@ -8,9 +8,9 @@
 
 namespace aerolith {
 
-/// Name of the table's schema, for an error's schema field.
+/// Returns the name of the table's schema for an error's schema field, or an empty string if it cannot be found.
 std::string schema_of(const RelationDescriptor& table, EvalContext& eval);
-/// One of a column's values as an error shows it.
+/// Returns a value formatted for an error message. NULL is "null".
 std::string value_text(const Vector& column, std::size_t row, const FormatSettings& settings);
 
 }  // namespace aerolith

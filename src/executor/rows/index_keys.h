@@ -6,8 +6,7 @@
 
 namespace aerolith {
 
-/// Computes what an index with expressions or a predicate holds of a row. Chunks hold the live
-/// columns.
+/// Evaluates the key expressions and predicates of a table's indexes for its rows. Chunks hold the live columns.
 class IndexKeys {
   public:
     IndexKeys(RelationPtr table, ExecContext& context)
@@ -15,17 +14,18 @@ class IndexKeys {
 
     struct Values {
         bool included = true;  // the predicate holds
-        /// The expressions failed where no statement asks for their values. Then `included` is false.
+        /// True if an expression failed under for_deleted_row() or without_predicate(), where errors are not raised.
+        /// `included` is then false.
         bool is_unknown = false;
         std::vector<Value> values;  // of the expression columns, in order
     };
     Result<Values> compute(const IndexDescriptor& index, const Chunk& rows, std::size_t row);
-    /// Whether compute() needs nothing of the session from now on.
+    /// Returns true if compute() no longer needs the session for this index, so that it can run on any thread.
     bool runs_anywhere(const IndexDescriptor& index);
-    /// While the result lives, compute() needs no EXECUTE privilege: it only finds the entries of a
-    /// deleted row, which takes no call in PostgreSQL.
+    /// While the returned guard exists, compute() needs no EXECUTE privilege. It then only locates the entries of a
+    /// deleted row, for which PostgreSQL calls no function.
     [[nodiscard]] ScopedValue<bool> for_deleted_row() { return {is_deleted_, true}; }
-    /// While the result lives, compute() ignores the predicate, to find an entry that it allowed once.
+    /// While the returned guard exists, compute() ignores the predicate, to locate an entry that once satisfied it.
     [[nodiscard]] ScopedValue<bool> without_predicate() { return {ignores_predicate_, true}; }
 
   private:

@@ -14,20 +14,22 @@ struct IndexedRow {
     std::string_view key;
 };
 
-/// What the writers of one table's indexes share; it outlives them.
+/// State shared by the index writers of one table. The referenced objects must outlive the writers.
 struct IndexedTable {
     const TableFormat& format;
     IndexKeys& computed;
     ExecContext& context;
 };
 
-/// Keeps the entries that one index has of rows, however many those are. One for each kind.
+/// Maintains the entries of one index as rows change. There is one implementation per IndexKind.
 class IndexWriter {
   public:
     virtual ~IndexWriter() = default;
-    /// A row was inserted (no `before`), updated or deleted (no `after`). REQUIRES: it is locked.
+    /// Updates the index for an inserted (`before` is null), updated or deleted (`after` is null) row. REQUIRES: the
+    /// row is locked.
     virtual Status change(const IndexedRow* before, const IndexedRow* after) = 0;
-    /// Between the two rows are only inserted, and nobody reads the index: entries may wait.
+    /// Starts a bulk load. Until end_load(), rows are only inserted and the index is not read, so entries may be
+    /// buffered.
     virtual void begin_load() {}
     virtual Status end_load() { return {}; }
 };

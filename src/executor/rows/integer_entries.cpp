@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// All are like the first, but for their values and the keys of their rows.
+/// All entries are copies of the first, with the column values and row keys patched in.
 bool IntegerEntries::encode(const TableFormat& format, const IndexDescriptor& index,
                             const Chunk& rows, const std::string_view* row_keys) {
     const std::span keys(row_keys, rows.size);

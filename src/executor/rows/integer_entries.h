@@ -4,15 +4,16 @@
 
 namespace aerolith {
 
-/// TableFormat::index_entry() for all rows of a chunk, a column at a time: of indexes that have nothing but integers,
-/// dates and times in ascending order, as most do.
+/// A vectorized TableFormat::index_entry() for all rows of a chunk. Handles the common case of an index with only
+/// ascending integer, date and timestamp columns.
 class IntegerEntries {
   public:
-    /// `rows`: the live columns. false: the index is of another kind, a value is NULL, or the keys differ in size.
+    /// Encodes the entries of `rows`, which has the live columns. Returns false if the index is not supported, a value
+    /// is NULL, or the row keys differ in size.
     bool encode(const TableFormat& format, const IndexDescriptor& index, const Chunk& rows,
                 const std::string_view* row_keys);
 
-    /// Key and value of each, side by side.
+    /// Returns the entries back to back, each a key followed by its value.
     std::string_view entries() const { return bytes_; }
     std::size_t key_bytes() const { return key_bytes_; }
     std::size_t entry_bytes() const { return entry_bytes_; }

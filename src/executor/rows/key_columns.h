@@ -7,19 +7,20 @@
 
 namespace aerolith {
 
-/// Whether two values, or two NULLs, are the same to the byte: 1.0 and 1.00 are not.
+/// Returns true if both values are NULL or have identical bytes. 1.0 and 1.00 differ.
 bool same_image(const Value& left, const Value& right);
 
-/// Those columns of a table's keys that a statement writes. Who changes one locks the row
-/// FOR UPDATE, since rows elsewhere may refer to it; everybody else FOR NO KEY UPDATE.
+/// The key columns among those that a statement assigns. Changing a key locks the row FOR UPDATE, because foreign keys
+/// may reference it. Other updates lock it FOR NO KEY UPDATE.
 class KeyColumns {
   public:
-    /// `row`: attnum of each column of the chunks; positions in it are told by add().
+    /// `row` gives the attnum of each chunk column. Both arguments must outlive this object.
     KeyColumns(const RelationDescriptor& table, const std::vector<std::int16_t>& row)
         : table_(table), row_(row) {}
 
-    /// A column the statement writes; whether it is of a key.
+    /// Registers the assigned column at `position` of `row`. Returns true if it is a key column.
     bool add(std::size_t position);
+    /// Returns true if any registered key column differs between the old and the new row.
     bool differ(const Chunk& old_rows, const Chunk& new_rows, std::size_t row) const;
 
   private:

@@ -18,7 +18,7 @@ Error OrderedWriter::duplicate(const IndexedRow& row, const std::vector<Value>& 
     std::string names, values;
     std::size_t next = 0;
     const auto& live = table_.format.live_columns();
-    // As the session would write it, if the index is in its catalog.
+    // Prints the expression as pg_get_indexdef() does, if the index is in the session's catalog.
     const auto shown_expression = [&](const IndexColumn& column) {
         const auto number = static_cast<std::int32_t>(&column - index_.columns.data() + 1);
         const Result<Value> text = table_.context.eval.catalog_function(

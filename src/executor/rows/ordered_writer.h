@@ -6,20 +6,20 @@
 
 namespace aerolith {
 
-/// Of an ordered index: one entry for a row. 23505 when a unique one is taken.
+/// Maintains an ordered (B-tree) index, with one entry per row. Fails with SQLSTATE 23505 on a duplicate unique key.
 class OrderedWriter final : public IndexWriter {
   public:
     OrderedWriter(const IndexedTable& table, const IndexDescriptor& index);
 
     Status change(const IndexedRow* before, const IndexedRow* after) override;
-    /// Adds the entry of a row that has none yet (CREATE INDEX CONCURRENTLY). false: somebody else
-    /// is writing the entry's key, and `policy` is not to wait. REQUIRES: the row is locked.
+    /// Adds the row's entry if it has none yet, for CREATE INDEX CONCURRENTLY. Returns false if another transaction is
+    /// writing the same key and `policy` forbids waiting. REQUIRES: the row is locked.
     Result<bool> add_missing(const IndexedRow& row, WaitPolicy policy);
-    /// What is said of a row whose key another one has.
+    /// Returns the unique or exclusion violation error for a row whose key already exists.
     Error duplicate(const IndexedRow& row, const std::vector<Value>& computed) const;
 
   private:
-    /// Without a key: the index leaves the row out.
+    /// The key is empty if the index has no entry for the row.
     struct Entry : TableFormat::Entry {
         std::vector<Value> computed;
         bool is_unknown = false;  // see IndexKeys::Values

@@ -23,7 +23,7 @@ Error merged_twice() {
         .hint("Ensure that not more than one source row matches any one target row.");
 }
 
-/// Follows a row whose key changed to where it lives now.
+/// Locks a row, following it to its new key if the key was updated.
 Result<RowLocker::Fate> RowLocker::lock_one(std::string& key, RowLockStrength strength) {
     for (;;) {
         Fate fate = TRY(lock_key(key, strength));
@@ -53,8 +53,7 @@ Result<RowLocker::Fate> RowLocker::lock_key(std::string_view key, RowLockStrengt
         if (purpose_ == For::kMerge) return merged_twice();
         return Fate::kGone;
     }
-    // The system's own updates see what was committed since the transaction began, and may not
-    // touch it above READ COMMITTED.
+    // Internal updates see rows committed after the transaction began, but above READ COMMITTED must not modify them.
     bool strict = transaction.isolation() != IsolationLevel::kReadCommitted;
     const Snapshot& seen =
         strict && purpose_ != For::kSelect ? transaction.snapshot() : context_.snapshot;
@@ -63,17 +62,17 @@ Result<RowLocker::Fate> RowLocker::lock_key(std::string_view key, RowLockStrengt
         TRY(transaction.keys_kept_since(context_.snapshot, key)))
         return Fate::kSame;
     LatestVersion latest = TRY(transaction.latest(key, buffer_));
-    // It has inserted the key of a row that another deleted.
+    // This transaction has reinserted the key of a row that another one deleted.
     if (strict && latest.source == LatestVersion::Source::kOwn) return Fate::kSame;
     bool moved = latest.deleted && !buffer_.view().empty();
     if (strict) {
-        // PostgreSQL's row-locking clauses speak of an update in either case.
+        // For row-locking clauses, PostgreSQL's message says "update" in either case.
         std::string_view what =
             latest.exists() || moved || purpose_ == For::kSelect ? "update" : "delete";
         return error(SqlState::kSerializationFailure,
                      "could not serialize access due to concurrent {}", what);
     }
-    // Another took the row away, and the statement has put one of its own in its place.
+    // Another transaction deleted the row, and this statement has inserted a new one with its key.
     if (latest.source == LatestVersion::Source::kOwn &&
         latest.command >= context_.snapshot.visible_before)
         return Fate::kGone;
@@ -97,7 +96,7 @@ std::size_t RowLocker::lock_ahead(const VectorView& keys, std::size_t row, std::
         places.push_back(row);
     }
     const std::size_t locked = ahead.size() > 1 ? context_.transaction.lock_ahead(ahead) : 1;
-    if (locked < ahead.size()) {  // that one is waited for
+    if (locked < ahead.size()) {  // the caller waits for that lock
         ahead_ = std::max<std::size_t>(locked, 1);
         return places[locked] + 1;
     }

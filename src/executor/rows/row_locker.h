@@ -7,15 +7,16 @@
 
 namespace aerolith {
 
-/// 21000: several source rows of a MERGE change one row.
+/// Returns the error (SQLSTATE 21000) for a MERGE in which several source rows modify one target row.
 Error merged_twice();
 
-/// In place of the key that a row has moved to; no key is so short. Stored: never change.
+/// Stored in a tombstone in place of the row's new key, if the row moved to another partition. No real key is this
+/// short. This is an on-disk value: never change it.
 inline constexpr std::string_view kToOtherPartition = "p";
 
-/// Locks the rows a chunk stands for and brings them up to date. In READ COMMITTED a row that
-/// another transaction changed meanwhile is read again and must meet the statement's conditions
-/// again (PostgreSQL's EvalPlanQual); in the stricter levels it fails with 40001.
+/// Locks the rows of a chunk and brings them up to date. Under READ COMMITTED, a row changed by a concurrent
+/// transaction is reread and rechecked against the statement's conditions (PostgreSQL's EvalPlanQual). Stricter
+/// isolation levels fail with SQLSTATE 40001.
 class RowLocker {
   public:
     enum class For : std::uint8_t { kSelect, kChange, kMerge };
@@ -27,28 +28,30 @@ class RowLocker {
           conditions_(recheck),
           context_(context) {}
 
-    /// Drops rows that are gone, skipped, no longer wanted, or came before in this statement when
-    /// `once`. `strengths`: row by row; without them the mark's.
+    /// Locks the rows. Removes from `chunk` those that were deleted, skipped (SKIP LOCKED) or fail the recheck, and, if
+    /// `once`, those already seen in this statement. `strengths` gives a lock strength per row; if empty, the mark's
+    /// applies.
     Status lock(Chunk& chunk, bool once, std::span<const RowLockStrength> strengths = {});
 
     enum class Fate : std::uint8_t { kSame, kChanged, kMoved, kGone };
     using Strengths = std::span<const RowLockStrength>;
-    /// Returns whether a data-changing WITH query of the same statement has changed the row. Its change stands.
+    /// Returns true if a data-modifying WITH query of the same statement has changed the row. That change takes
+    /// precedence.
     Result<bool> written_beside(std::string_view key);
-    /// The same for a chunk that keeps all rows. What became of each: those that lock() drops are
-    /// kGone, and none is kMoved.
+    /// Like lock(), but keeps all rows in `chunk` and returns the outcome for each. Rows that lock() would remove are
+    /// kGone. kMoved is never returned.
     Result<std::vector<Fate>> lock_all(Chunk& chunk, bool once, Strengths strengths);
 
   private:
-    /// A row of the chunk that is another by now.
+    /// The latest version of a row that has changed since the snapshot.
     struct Fresh {
         std::uint32_t row;
         std::string key;
         std::string bytes;
         LatestVersion version;
     };
-    /// Asks for the locks of rows from `row` on together, as far as none has to be waited for; from
-    /// which row on it has to ask again.
+    /// Locks a batch of rows starting at `row`, stopping at the first lock that would block. Returns the row at which
+    /// the next batch starts.
     std::size_t lock_ahead(const VectorView& keys, std::size_t row, std::size_t rows,
                            Strengths strengths);
     Result<Fate> lock_one(std::string& key, RowLockStrength strength);
@@ -60,14 +63,14 @@ class RowLocker {
     const PhysicalRowMark& mark_;
     For purpose_;
     std::size_t ahead_ =
-        kMostAhead;  // rows to ask for together: few where many wait for each other
+        kMostAhead;  // batch size; shrinks under contention
     TableFormatPtr format_;
     const std::vector<ExprPtr>& conditions_;
-    std::optional<Predicate> recheck_;  // once a row has turned out to be another
+    std::optional<Predicate> recheck_;  // created at the first changed row
     ExecContext& context_;
     SeenKeys seen_{context_};
     RowBuffer buffer_;
-    LatestVersion changed_to_;  // of the row in it
+    LatestVersion changed_to_;  // version of the row in buffer_
     std::string key_;
 };
 

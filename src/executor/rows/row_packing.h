@@ -11,16 +11,17 @@
 
 namespace aerolith {
 
-/// So many copies of it, side by side.
+/// Sets `out` to `count` consecutive copies of `entry`.
 inline void repeat_entry(std::string_view entry, std::size_t count, std::string& out) {
     out = entry;
     while (out.size() < count * entry.size()) out.append(out, 0, count * entry.size() - out.size());
 }
 
-// A number is a u64, or a u128 where the masks have more than 64 bits. An entry is a key and its row, side by side.
-// A mask has the lowest so many bits of its byte: those come from the number, whose lowest bits go to the last byte.
+// An entry is a key followed by its row. It is packed into a number: a u64, or a u128 if more than 64 bits vary. Each
+// byte's mask selects the low bits that are stored in the number. The last byte maps to the number's lowest bits.
 
-/// Which bits of an entry are which of its number. The others are the same in all entries, so numbers have their order.
+/// Maps the varying bits of fixed-size entries to the bits of an integer. All other bits are equal in all entries, so
+/// the integers sort like the entries.
 class RowPacking {
   public:
     struct Field {
@@ -33,7 +34,7 @@ class RowPacking {
         }
     };
 
-    /// `differing`: for each byte of an entry, the bits in which some is not `any`.
+    /// `any` is a sample entry. `differing` has, for each byte, the bits in which some entry differs from it.
     RowPacking(std::string_view any, std::string_view differing, std::size_t key_bytes)
         : constant_(any), fields_(any.size()), key_bytes_(key_bytes) {
         for (std::size_t at = fields_.size(); at-- > 0;) {
@@ -44,13 +45,14 @@ class RowPacking {
         }
     }
 
-    /// By byte of an entry.
+    /// Returns one Field per byte of an entry.
     const std::vector<Field>& fields() const { return fields_; }
     unsigned bits() const { return bits_; }
     std::size_t entry_bytes() const { return fields_.size(); }
     std::size_t number_bytes() const { return bits_ <= 64 ? 8 : 16; }
 
-    /// While `visit(key, row)` returns true. Both last for the call. REQUIRES: bits() <= 128.
+    /// Unpacks `numbers` and calls `visit(key, row)` for each until it returns false. The views are valid only during
+    /// the call. REQUIRES: bits() <= 128.
     void read(std::string_view numbers, const auto& visit) const {
         DEBUG_ASSERT(bits() <= 128);
         constexpr std::size_t kAtOnce = 256;

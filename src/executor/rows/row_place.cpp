@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// Bytes of a key that is one integer; 0: it is not.
+/// Returns the size of the table's key if it is a single integer, otherwise 0.
 std::size_t integer_size(const RelationDescriptor& table) {
     if (table.key_columns.empty()) return 8;
     if (table.key_columns.size() > 1) return 0;

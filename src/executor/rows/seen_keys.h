@@ -7,7 +7,7 @@ namespace aerolith {
 
 class SpillSet;
 
-/// The keys of the rows that a statement has come to. Beyond the memory of a hash table they spill to disk.
+/// The set of row keys that a statement has visited. Spills to disk beyond `hash_mem_bytes`.
 class SeenKeys {
   public:
     explicit SeenKeys(ExecContext& context);

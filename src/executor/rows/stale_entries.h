@@ -12,7 +12,7 @@ namespace aerolith {
 /// user-defined function can be declared IMMUTABLE and still depend on a setting, a table, an enum
 /// label or another function; a whole-row value changes with the table's columns.
 bool may_change_result(const StoredTree& tree);
-/// The same for any key expression of the index.
+/// Returns true if may_change_result() holds for any key expression of the index.
 bool keys_may_change(const IndexDescriptor& index);
 
 /// Finds the entry of a row in an ordered index when the index expressions no longer compute the

@@ -40,7 +40,7 @@ PhysicalKind layout_kind(Physical physical) {
     UNREACHABLE();
 }
 
-/// Its bytes are the vector's.
+/// The result points into the vector.
 [[gnu::flatten]] RowValue stored_value(const Vector& column, std::size_t row) {
     const VectorView view = column.view();
     if (view.is_null(row)) return {true};
@@ -49,7 +49,7 @@ PhysicalKind layout_kind(Physical physical) {
     return {false, {static_cast<const char*>(view.data) + view.index(row) * width, width}};
 }
 
-/// Moves the texts into the arena, side by side.
+/// Copies the strings contiguously into the arena and repoints the views.
 void copy_all(std::span<std::string_view> texts, Arena& arena) {
     std::size_t bytes = 0;
     for (std::string_view text : texts) bytes += text.size();
@@ -129,8 +129,7 @@ TableFormat::TableFormat(RelationPtr table) : table_(std::move(table)) {
 }
 
 [[gnu::noinline]] TableFormatPtr table_format(const RelationPtr& table) {
-    // A format keeps its descriptor alive, so that its address names it for as long as the entry
-    // stands.
+    // A format keeps its descriptor alive, so the descriptor's address is unique while the entry exists.
     thread_local std::unordered_map<const RelationDescriptor*, TableFormatPtr> formats;
     auto found = formats.find(table.get());
     if (found != formats.end()) return found->second;
@@ -278,7 +277,7 @@ void TableFormat::set_system_column(std::int16_t number, std::string_view key,
         return;
     }
     std::int32_t value = 0;  // cmin and cmax
-    // Another one whenever the row is another: who read it may tell whether it still is the same.
+    // xmin is a checksum of the row, so that a client can use it to detect changes.
     constexpr std::uint32_t kFirstNormal = 3;
     if (number == kWriterColumn)
         value = static_cast<std::int32_t>(std::max(crc32c(0, bytes), kFirstNormal));

@@ -14,9 +14,9 @@ namespace aerolith {
 
 class RowShape;
 
-/// How rows and index entries of one table version lie in storage. A row's layout version is the
-/// number of columns (by attnum, dropped ones included) the table had when it was written: columns
-/// beyond are missing in it. Immutable; kept with the table's descriptor by the plan that uses it.
+/// Encodes and decodes the stored rows and index entries of one table version. A row's layout version is the number of
+/// columns, including dropped ones, that the table had when the row was written; later columns are missing from it.
+/// Immutable. Plans keep it together with the table's descriptor.
 class TableFormat {
   public:
     explicit TableFormat(RelationPtr table);
@@ -24,18 +24,18 @@ class TableFormat {
     const RelationDescriptor& table() const { return *table_; }
     bool has_hidden_key() const { return table_->key_columns.empty(); }
 
-    /// Row `row` of a chunk whose columns are the live ones in order; dropped columns become NULL.
+    /// Encodes row `row` of a chunk that has the live columns in order. Dropped columns are stored as NULL.
     void encode_row(const Chunk& chunk, std::size_t row, std::string& out) const;
-    /// Key of the row: its key columns, or the hidden id.
+    /// Replaces `out` with the row's storage key, built from its key columns or, if there are none, from `row_id`.
     void encode_key(const Chunk& chunk, std::size_t row, std::int64_t row_id,
                     std::string& out) const;
-    /// Column order of the chunks above: position of each live column.
+    /// Returns the attnums of the live (not dropped) columns, in the order that chunks have them.
     const std::vector<std::int16_t>& live_columns() const { return live_; }
 
     /// A column whose large values are in the table's overflow storage.
     struct LargeColumn {
         std::int16_t number;
-        std::optional<std::size_t> position;  // among the live ones; nothing: it is dropped
+        std::optional<std::size_t> position;  // among live columns; nullopt if dropped
     };
     const std::vector<LargeColumn>& large_columns() const { return large_columns_; }
     /// Returns whether large_columns() has the column with this attnum.
@@ -43,31 +43,30 @@ class TableFormat {
         return number > 0 && is_large_[static_cast<std::size_t>(number) - 1];
     }
 
-    /// Entry of an index: its key and, for unique entries, the row key as value. `row_key` is the
-    /// full storage key.
+    /// An encoded index entry. For a unique entry, the row's key is in the value instead of the key.
     struct Entry {
         std::string key;
         std::string value;
-        bool unique = false;  // the key alone must not exist twice
+        bool unique = false;  // the key must not occur twice
     };
-    /// `computed`: values of the index's expression columns, in order.
+    /// Returns the entry of a row. `row_key` is its full storage key, and `computed` holds the values of the index's
+    /// expression columns in order.
     Entry index_entry(const IndexDescriptor& index, const Chunk& chunk, std::size_t row,
                       std::string_view row_key, const std::vector<Value>& computed) const;
-    /// The same into one whose memory is used again.
+    /// Like the above, but reuses the memory of `entry`.
     void index_entry(const IndexDescriptor& index, const Chunk& chunk, std::size_t row,
                      std::string_view row_key, const std::vector<Value>& computed,
                      Entry& entry) const;
-    /// The storage key of the row an entry points to.
+    /// Returns the storage key of the row that an entry points to.
     Result<std::string> row_key_of(std::string_view entry_key, std::string_view entry_value) const;
 
-    /// Decodes columns (attnum, system columns too; kRowKeyColumn gives the key) of fetched rows into
-    /// a chunk of `output.size()` columns.
-    /// With a `loan`, which keeps the rows, their values are not copied. Large values come as
-    /// references: see OverflowReader.
+    /// Decodes `count` stored rows into `chunk`. `output` lists the attnums to decode, which may include system columns
+    /// and kRowKeyColumn. If `loan` is set, it keeps the rows alive and values are not copied. Large values are
+    /// returned as references; see OverflowReader.
     Status decode(const std::string_view* keys, const std::string_view* rows, std::size_t count,
                   const std::vector<std::int16_t>& output, const std::vector<Type>& types,
                   Chunk& chunk, const std::shared_ptr<const void>& loan = nullptr) const;
-    /// Of one row; `deleter`: what xmax is.
+    /// Stores a system column of one row in `out`. `deleter` is the value of xmax.
     void set_system_column(std::int16_t number, std::string_view key, std::string_view bytes,
                            std::int32_t deleter, Vector& out, std::size_t row) const;
 
@@ -93,22 +92,22 @@ class TableFormat {
 
 using TableFormatPtr = std::shared_ptr<const TableFormat>;
 
-/// The format of a table, made once per thread and kept while the descriptor lives.
+/// Returns the format of a table from a per-thread cache.
 TableFormatPtr table_format(const RelationPtr& table);
 
-/// Appends one value in key form; REQUIRES: not NULL.
+/// Appends one value in key encoding. REQUIRES: the value is not NULL.
 void append_key_value(Oid type, Datum value, std::string& out);
-/// Appends NULL marker and value with the column's direction.
+/// Appends a key column: the NULL marker and the value, in the column's sort direction.
 void append_key_column(const KeyColumnFormat& format, Oid type, bool is_null, Datum value,
                        std::string& out);
-/// The same for a column of an index, in its form.
+/// Like append_key_column(), applying the index column's IndexColumn::Form.
 void append_index_column(const IndexColumn& column, Oid type, bool is_null, Datum value,
                          std::string& out);
-/// Big-endian index id: the prefix of every key of the index.
+/// Returns the prefix of every key of the index: its id in big-endian order.
 std::string index_prefix(IndexId index);
-/// The key of a row of the table as far as it begins before the key columns; end_row_key() fills in
-/// the slot, if it has one, when the columns are there.
+/// Appends the part of a row key that precedes the key columns.
 void begin_row_key(const RelationDescriptor& table, std::string& out);
+/// Completes a row key after its columns have been appended, by filling in the hash slot of a hash-sharded table.
 void end_row_key(const RelationDescriptor& table, std::string& key);
 
 }  // namespace aerolith

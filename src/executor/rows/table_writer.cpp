@@ -38,7 +38,7 @@ TableWriter::TableWriter(const RelationPtr& table, ExecContext& context)
     }
 }
 
-/// The unique index whose keys are the table's own.
+/// Returns the primary key index, whose entries are the table's rows, or nullptr.
 const IndexDescriptor* TableWriter::key_index() const {
     for (const IndexDescriptor& index : format_->table().indexes) {
         if (index.storage == format_->table().storage) return &index;
@@ -109,8 +109,8 @@ Result<std::vector<std::string_view>> TableWriter::new_keys(const Chunk& rows) {
     return keys;
 }
 
-/// Whether the keys are different ones and all new, claimed at once. One look at their range shows
-/// it where keys ascend: a bulk load mostly appends.
+/// Claims the keys at once and returns true if they are distinct and all new. For ascending keys one range check
+/// suffices, and bulk loads mostly append.
 Result<bool> TableWriter::all_new(const std::vector<std::string_view>& keys) {
     constexpr std::size_t kWorthwhile = 8;
     if (keys.size() < kWorthwhile) return false;
@@ -129,7 +129,7 @@ Result<bool> TableWriter::all_new(const std::vector<std::string_view>& keys) {
     return true;
 }
 
-/// Where the rows are away the look at each would cost what is to be spared.
+/// For remote rows, the existence check of each would cost the round trip that batching saves.
 bool TableWriter::locks_ahead(std::size_t rows) const {
     return rows > 1 && context_.transaction.locks_are_remote() && !may_be_away(format_->table());
 }
@@ -215,7 +215,7 @@ void TableWriter::lock_conflicts_ahead(const Chunk& rows, const std::vector<Oid>
         return;
     }
     if (format_->has_hidden_key()) return;
-    // A key that is not looked for is locked once its row is inserted, if it is.
+    // If the primary key is not an arbiter, it is locked only when the row is inserted.
     const IndexDescriptor* own = key_index();
     if (!own || (!indexes.empty() && std::ranges::find(indexes, own->oid) == indexes.end())) return;
     const Result<std::vector<std::string_view>> keys = new_keys(rows);
@@ -250,14 +250,14 @@ void TableWriter::lock_entries_ahead(const Chunk& rows, const std::vector<std::s
         if (!index.unique || index.storage == format_->table().storage) continue;
         std::vector<std::string> entries;
         for (std::size_t row = 0; row < rows.size; ++row) {
-            // An error is for the index's writer to meet again.
+            // The index writer will raise the same error.
             Result<IndexKeys::Values> computed = index_keys_.compute(index, rows, row);
             if (!computed.ok()) return;
             if (!computed->included) continue;
             TableFormat::Entry entry =
                 format_->index_entry(index, rows, row, keys[row], computed->values);
             if (!entry.unique) continue;
-            // One that a row has is not locked: who deletes that row may use the key again.
+            // Do not lock an existing entry: the transaction that deletes its row may reuse the key.
             const Result<LatestVersion> latest = context_.transaction.latest(entry.key, buffer_);
             if (!latest.ok() || latest->exists()) return;
             entries.push_back(std::move(entry.key));
@@ -265,14 +265,14 @@ void TableWriter::lock_entries_ahead(const Chunk& rows, const std::vector<std::s
         std::vector<Transaction::RowToLock> locks;
         locks.reserve(entries.size());
         for (const std::string& entry : entries) locks.push_back({entry, RowLockMode::kUpdate});
-        // Behind one that has to be waited for nothing may be locked yet: another transaction that
-        // inserts the same in the same order would get into a deadlock.
+        // Stop at the first lock that would block. Locking later ones first could deadlock with a transaction that
+        // inserts the same rows in the same order.
         if (context_.transaction.lock_ahead(locks) < locks.size()) return;
     }
 }
 
-/// What is noted is new with every change: of two transactions that change the same row the second
-/// has another snapshot or another id.
+/// The journal value differs for every change: of two transactions that change the same row, the second has another
+/// snapshot or another id.
 Status TableWriter::note_change(std::string_view row_key) {
     const std::optional<RowCopy>& copy = format_->table().copy;
     if (!copy) [[likely]]
@@ -307,7 +307,7 @@ void TableWriter::lock_reserved_keys(Chunk row, std::string_view key) {
             column = Vector::constant(is_wide ? Value::int8(next)
                                               : Value::int4(static_cast<std::int32_t>(next)));
             format_->encode_key(row, 0, 0, keys.emplace_back());
-            // A key that has a row is no new one: the values are not meant for this table.
+            // If the key exists, the sequence values are not meant for this table.
             const Result<LatestVersion> latest = context_.transaction.latest(keys.back(), buffer_);
             if (!latest.ok() || latest->exists()) break;
             locks.push_back({keys.back(), RowLockMode::kUpdate});

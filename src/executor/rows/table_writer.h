@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-/// A row as it is in the store now.
+/// The key and encoded bytes of a row that was just written.
 struct WrittenRow {
     std::string key, bytes;
 };
@@ -22,57 +22,57 @@ class TableWriter {
     TableWriter(const TableWriter&) = delete;
 
     const TableFormat& format() const { return *format_; }
-    /// What is inserted or updated from now on goes there, too.
+    /// Also appends every row inserted or updated from now on to `rows`.
     void record(std::vector<WrittenRow>& rows) { written_ = &rows; }
-    /// For what statements write; not for rows that are only written anew.
+    /// Counts written rows in `counts`. Used for DML statements, not for table rewrites.
     void count_in(TransactionCounts* counts) { counts_ = counts; }
     /// See OverflowWriter::expect().
     void expect(const UnreadValues& unread) { overflow_.expect(unread); }
 
-    /// Where an insert collided: which constraint, and the storage key of the row in the way.
+    /// A uniqueness conflict: the violated index and the storage key of the existing row.
     struct Conflict {
         const IndexDescriptor* index = nullptr;
         std::string row_key;
-        std::string entry_key;  // of the index; empty when its keys are the table's own
+        std::string entry_key;  // empty if the index is the primary key
     };
-    /// Looks for rows in the way, in the named indexes (empty: all unique ones); locks what an
-    /// insert locks, but not the row it finds.
+    /// Returns a conflict of the proposed row in one of `indexes` (all unique indexes if empty), or nullopt. Takes the
+    /// locks that an insert would take, but does not lock the conflicting row.
     Result<std::optional<Conflict>> find_conflict(const Chunk& rows, std::size_t row,
                                                   const std::vector<Oid>& indexes);
-    /// Where another node decides about locks: asks together for those that the rows' entries in
-    /// unique indexes are about to take one by one.
+    /// If locks are managed by another node, acquires in batches the locks that the rows' unique index entries would
+    /// otherwise take one by one.
     void lock_entries_ahead(const Chunk& rows, const std::vector<std::string_view>& keys);
-    /// The same for find_conflict(), and for the rows that it will find, which are to be locked so;
-    /// nothing: not at all.
+    /// Like lock_entries_ahead(), for the locks of find_conflict(). Also locks the conflicting rows in mode `others`,
+    /// unless that is nullopt.
     void lock_conflicts_ahead(const Chunk& rows, const std::vector<Oid>& indexes,
                               std::optional<RowLockMode> others);
-    /// Whether the row found is still in the way, now that it is locked.
+    /// Returns true if the conflict still exists. Call after locking the conflicting row.
     Result<bool> persists(const Conflict& conflict);
-    /// All rows of the chunk. 23505 when a unique constraint is violated. `keys` gets where they
-    /// lie, until the next call.
+    /// Inserts all rows of the chunk. Fails with SQLSTATE 23505 on a unique violation. If `keys` is set, it receives
+    /// the rows' storage keys, valid until the next call.
     Status insert(const Chunk& rows, std::vector<std::string_view>* keys = nullptr);
-    /// REQUIRES: the old row is locked. `old_key` is its storage key.
+    /// Replaces the row with storage key `old_key`. REQUIRES: that row is locked.
     Status update(std::string_view old_key, const Chunk& old_rows, const Chunk& new_rows,
                   std::size_t row);
-    /// `moved_to`: see Transaction::erase().
+    /// Deletes a row and its index entries. For `moved_to`, see Transaction::erase().
     Status erase(std::string_view key, const Chunk& rows, std::size_t row,
                  std::string_view moved_to = {});
-    /// See IndexWriter.
+    /// Starts a bulk load; see IndexWriter::begin_load().
     void begin_load();
     Status end_load();
 
   private:
     IndexedTable indexed() { return {*format_, index_keys_, context_}; }
-    /// For who copies the table's rows meanwhile.
+    /// Records the change in the journal of an online table copy, if one is running.
     Status note_change(std::string_view row_key);
-    /// Views into key_bytes_.
+    /// Returns the storage keys of new rows, as views into key_bytes_.
     Result<std::vector<std::string_view>> new_keys(const Chunk& rows);
     Result<bool> all_new(const std::vector<std::string_view>& keys);
-    /// Whether it pays to ask for locks of so many rows together.
     /// If the key of the row is from a block of the TriggerBatch, locks the keys of the whole block.
     void lock_reserved_keys(Chunk row, std::string_view key);
+    /// Returns true if it pays to lock this many rows in one batch.
     bool locks_ahead(std::size_t rows) const;
-    /// Calls `inspect` while as many of the rows as are free are locked for sharing, with their count.
+    /// Temporarily takes share locks on the leading keys that are free, and calls `inspect` with their number.
     void while_shared(const std::vector<std::string_view>& keys,
                       const std::function<void(std::size_t)>& inspect);
     void find_taken(const std::vector<std::string_view>& keys);
@@ -93,12 +93,12 @@ class TableWriter {
     std::string key_, key_bytes_, row_bytes_, noted_;
     std::vector<WrittenRow>* written_ = nullptr;
     TransactionCounts* counts_ = nullptr;
-    std::set<std::string, std::less<>> taken_;  // keys of rows that are in the way for sure
-    /// The same for the keys of unique index entries, with the keys of their rows.
+    std::set<std::string, std::less<>> taken_;  // keys of rows known to conflict
+    /// Keys of unique index entries known to conflict, mapped to the keys of their rows.
     std::map<std::string, std::string, std::less<>> taken_entries_;
 };
 
-/// "(1, null, abc)" for the detail of constraint errors.
+/// Formats a row as "(1, null, abc)" for the detail of a constraint error. Long values are truncated.
 std::string failing_row(const Chunk& rows, std::size_t row, const FormatSettings& settings);
 
 }  // namespace aerolith

@@ -7,7 +7,7 @@ Result<bool> UniqueClaims::exists(std::string_view key) {
 }
 
 Result<bool> UniqueClaims::row_taken(std::string_view key) {
-    // Nobody deletes what is locked here, and to ask another node again takes time.
+    // No other transaction can delete a row that this one has locked, so skip the round trip.
     if (transaction_.locks_are_remote() && transaction_.has_locked(key) && TRY(exists(key)))
         return true;
     SavepointId before = transaction_.savepoint();
@@ -37,7 +37,7 @@ Result<bool> UniqueClaims::entry_taken(const std::string& entry_key, std::string
             return false;
         }
         row_key = TRY(format_.row_key_of(entry_key, buffer_.view()));
-        // Who deletes the row or changes its key holds the row, not the entry.
+        // A transaction that deletes the row or changes its key locks the row, not the entry.
         transaction_.rollback_to(before);
         TRY(transaction_.lock_row(row_key, RowLockMode::kShare));
         bool taken =

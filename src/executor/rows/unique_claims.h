@@ -5,18 +5,17 @@
 
 namespace aerolith {
 
-/// Keys a row is about to take. One that no live row has gets locked FOR UPDATE, so that a second
-/// inserter waits; one that is taken is not, so that nobody else has to wait for who failed to
-/// insert it. Transactions that are writing the row in the way are waited for, those that only
-/// share it are not.
+/// Checks whether a key that a row is about to take is unique. A free key is locked FOR UPDATE, so that a second
+/// inserter waits. A taken key is left unlocked, so that a failed insert blocks no other transaction. The check waits
+/// for transactions that are writing the existing row, but not for those that hold only a share lock on it.
 class UniqueClaims {
   public:
     UniqueClaims(const TableFormat& format, Transaction& transaction)
         : format_(format), transaction_(transaction) {}
 
-    /// Whether a live row has the storage key.
+    /// Returns true if a live row has this storage key.
     Result<bool> row_taken(std::string_view key);
-    /// Whether a live row has the key of a unique index; its storage key is then in `row_key`.
+    /// Returns true if a live row has this unique index key, and stores that row's storage key in `row_key`.
     Result<bool> entry_taken(const std::string& entry_key, std::string& row_key);
 
   private:

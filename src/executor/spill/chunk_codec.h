@@ -8,16 +8,16 @@
 
 namespace aerolith {
 
-/// Appends rows [from, from + count) of the chunk. The form lives no longer than the process:
-///   rows (u32), then per column: has NULLs (u8) [NULL bits], values, or for bytes: lengths (u32
-///   each), bytes.
+/// Appends the rows [from, from + count) of `chunk` as one batch. The format is not persistent:
+///   row count (u32), then per column: has NULLs (u8) [NULL bitmap] values
+/// Variable-length values are stored as their lengths (u32 each), followed by their bytes.
 void encode_rows(const Chunk& chunk, std::size_t from, std::size_t count, std::string& out);
 
-/// Rows of the next piece in `in`, which holds at least one.
+/// Returns the row count of the first batch in `in`, or 0 if `in` is too short.
 std::size_t encoded_row_count(std::string_view in);
 
-/// Takes one piece from the front of `in` and puts its rows at `out.size`. REQUIRES: flat columns
-/// with room.
+/// Consumes one batch from the front of `in` and appends its rows to `out`. Fails with SQLSTATE XX001 if it is
+/// truncated. REQUIRES: the columns of `out` are flat and have enough capacity.
 Status decode_rows(std::string_view& in, Chunk& out);
 
 }  // namespace aerolith

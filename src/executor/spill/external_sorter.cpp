@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-/// Takes the key column off again.
+/// Removes the key column.
 class DropKey final : public PushTarget {
   public:
     explicit DropKey(PushTarget& to) : target_(to) {}
@@ -48,7 +48,7 @@ Status ExternalSorter::add(const Chunk& rows, const KeyBatch& keys) {
 
 Status ExternalSorter::make_room() {
     bool full = budget_.exceeded(bytes());
-    // Seldom enough to cost little per row, often enough to stay within a few times the bound.
+    // Trim rarely enough to cost little per row, but often enough to stay within a few times the bound.
     bool worthwhile =
         bound_ < entries_.size() / 2 && (full || entries_.size() > 2 * bound_ + 4 * kVectorSize);
     if (worthwhile) {
@@ -58,7 +58,7 @@ Status ExternalSorter::make_room() {
     return full ? write_run(eval_) : Status();
 }
 
-/// Forgets all but the first `bound_` rows.
+/// Discards all but the first `bound_` rows.
 void ExternalSorter::keep_first() {
     if (bound_ == 0) {
         has_threshold_ = true;

@@ -8,21 +8,19 @@
 
 namespace aerolith {
 
-/// Sorts rows by encoded keys (memcmp order, rows of equal keys stay in their order): in memory as
-/// long as they fit, else as sorted runs on disk that are merged. With a bound only the first rows
-/// are kept.
+/// A stable sort of rows by their encoded keys, in memcmp order. Sorts in memory if the rows fit, and otherwise merges
+/// sorted runs from disk. With a `bound`, only that many leading rows are kept (top-N).
 class ExternalSorter {
   public:
     ExternalSorter(std::vector<Type> types, TempSpace& temp, EvalContext& eval, std::size_t memory,
                    std::uint64_t bound = UINT64_MAX);
 
     Status add(const Chunk& rows, const KeyBatch& keys);
-    /// Pushes the rows in order; with `with_keys` their keys as one more column at the end, valid
-    /// as long as the sorter is.
+    /// Pushes the rows in order. If `with_keys`, appends their keys as a last column, valid as long as the sorter.
     Status finish(PushTarget& target, bool with_keys = false);
 
-    /// Gives all rows to another sorter, whose session it then works for. Afterwards this one is
-    /// done.
+    /// Writes the remaining rows as a run and transfers all runs to `to`, checking the interrupts of `to`. This sorter
+    /// must not be used afterwards.
     Status hand_over(ExternalSorter& to);
 
     enum class Method : std::uint8_t { kInMemory, kFirstRows, kExternal };
@@ -48,7 +46,7 @@ class ExternalSorter {
     RowStore rows_;
     std::unique_ptr<Arena> arena_ = std::make_unique<Arena>();
     std::vector<SortEntry> entries_;
-    std::string threshold_;  // rows beyond this key cannot be among the first
+    std::string threshold_;  // larger keys cannot be in the top N
     bool has_threshold_ = false;
     std::uint64_t rows_added_ = 0;
     std::shared_ptr<TempFile> file_;
@@ -56,7 +54,7 @@ class ExternalSorter {
     std::uint64_t disk_bytes_ = 0;
 };
 
-/// "Sort Method: ..." as EXPLAIN ANALYZE shows it.
+/// Returns the "Sort Method: ..." line of EXPLAIN ANALYZE.
 std::string describe_sort(const ExternalSorter& sorter);
 
 }  // namespace aerolith

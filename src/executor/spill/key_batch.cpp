@@ -2,7 +2,7 @@
 
 namespace aerolith {
 
-// A stored key ends in a byte that says whether it is complete.
+// A stored key ends in a byte that holds its complete() flag.
 
 void KeyBatch::finish_key(bool complete) {
     std::size_t start = ends_.back();

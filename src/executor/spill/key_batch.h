@@ -10,9 +10,9 @@ namespace aerolith {
 /// The encoded keys of one chunk's rows, with their hashes.
 class KeyBatch {
   public:
-    /// Encodes the keys of all rows anew.
+    /// Replaces the contents with the keys of the first `rows` rows of `values`.
     void encode(const KeyEncoder& encoder, const std::vector<Vector>& values, std::size_t rows);
-    /// Takes keys that were stored with the rows (as_column()).
+    /// Replaces the contents with keys from a column produced by as_column().
     void assign(const Vector& column, std::size_t rows);
 
     void clear();
@@ -24,9 +24,9 @@ class KeyBatch {
     }
     const std::vector<std::uint64_t>& hashes() const { return hashes_; }
     std::uint64_t hash(std::size_t row) const { return hashes_[row]; }
-    /// false: some value of the key is NULL.
+    /// Returns false if any value of the key is NULL.
     bool complete(std::size_t row) const { return complete_[row]; }
-    /// As a column to store beside the rows.
+    /// Returns the keys as a column that can be stored with the rows.
     Vector as_column() const;
 
   private:

@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-/// Each is looked into for each batch of keys.
+/// Every run is searched for every batch of keys, so their number is kept small.
 constexpr std::size_t kMostRuns = 16, kRunsAfterMerge = 4;
 
 std::string stored_key(std::uint64_t hash, std::string_view key) {
@@ -16,7 +16,7 @@ std::string stored_key(std::uint64_t hash, std::string_view key) {
     return stored;
 }
 
-/// The first place in a block whose stored key is not before `key`.
+/// Returns the first position in a block whose stored key is >= `key`.
 std::size_t lower_bound_in(const VectorView& stored, std::size_t rows, std::string_view key) {
     std::size_t low = 0, high = rows;
     while (low < high) {
@@ -78,7 +78,7 @@ Status KeySet::find_on_disk(const KeyBatch& keys, const Selection& rows, std::ve
     return {};
 }
 
-/// The probes come in the order of the run: each block is read once at most.
+/// The probes are sorted like the run, so each block is read at most once.
 Status KeySet::find_in_run(const Run& run, const KeyBatch& keys, const std::vector<Probe>& probes,
                            std::vector<bool>& found) {
     std::size_t loaded = SIZE_MAX;
@@ -106,7 +106,7 @@ Status KeySet::find_in_run(const Run& run, const KeyBatch& keys, const std::vect
     return {};
 }
 
-/// A block is read for one key: they are as small as the memory for a list of them allows.
+/// A lookup reads a whole block, so blocks are as small as the memory for their index allows.
 std::size_t KeySet::block_bytes() const {
     constexpr std::size_t kMemoryOfBlock = sizeof(RowRun::Block) + sizeof(std::uint64_t);
     std::size_t on_disk = 0;

@@ -7,26 +7,26 @@
 
 namespace aerolith {
 
-/// A set of keys of any size: those added last in memory, the others on disk in runs sorted by
-/// their hash.
+/// A set of keys that can exceed memory. Recent keys are in a hash table, and older ones on disk in runs sorted by
+/// hash.
 class KeySet {
   public:
     KeySet(TempSpace& temp, EvalContext& eval, std::size_t memory)
         : temp_(temp), eval_(eval), budget_(memory) {}
 
-    /// Adds keys without asking whether they are there.
+    /// Adds keys without checking for duplicates on disk.
     Status add(const KeyBatch& keys);
-    /// Adds keys; rows whose key was not there come out in `fresh`.
+    /// Adds keys, and appends to `fresh` the rows whose key was not yet in the set.
     Status insert(const KeyBatch& keys, Selection& fresh);
-    /// found[row]: whether the row's key is there.
+    /// Sets found[row] to whether the row's key is in the set.
     Status find(const KeyBatch& keys, std::vector<bool>& found);
     bool empty() const { return memory_->size() == 0 && runs_.empty(); }
 
   private:
-    /// Keys as they are stored: the hash, most significant byte first, and the key itself.
+    /// A sorted run on disk. Each key is stored after its big-endian hash.
     struct Run {
         RowRun rows;
-        std::vector<std::uint64_t> first_hashes;  // of the blocks
+        std::vector<std::uint64_t> first_hashes;  // first hash of each block
         KeyFilter filter;
     };
     struct Probe {

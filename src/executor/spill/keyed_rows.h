@@ -6,17 +6,17 @@
 
 namespace aerolith {
 
-/// Takes rows with their encoded keys. Both are the target's to change and valid during the call
-/// only.
+/// Like PushTarget, but receives rows together with their encoded keys. The target may modify the rows. Both arguments
+/// are valid only during the call.
 class KeyedTarget {
   public:
     virtual ~KeyedTarget() = default;
     virtual Result<bool> push(Chunk& rows, const KeyBatch& keys) = 0;
-    /// See PushTarget.
+    /// See PushTarget::wanted().
     virtual std::uint64_t wanted() const { return 1; }
 };
 
-/// Between an operator and a keyed target: works the keys out.
+/// Adapts a KeyedTarget to a PushTarget by evaluating and encoding the keys of each chunk.
 class KeyingTarget final : public PushTarget {
   public:
     KeyingTarget(const std::vector<EvaluatorPtr>& evaluators, const KeyEncoder& encoder,
@@ -42,10 +42,11 @@ class KeyingTarget final : public PushTarget {
     KeyBatch keys_;
 };
 
-/// The types of stored rows: those of the rows, and their key.
+/// Returns the column types of rows stored with their keys: `types` plus the key column.
 std::vector<Type> keyed_types(std::vector<Type> types);
 
-/// Reads rows that were stored with their keys. `types` are those of the rows.
+/// Pushes a run of rows that were stored with their keys. `types` excludes the key column. Returns false if `target`
+/// needs no more rows.
 Result<bool> push_keyed(const RowRun& run, const std::vector<Type>& types, KeyedTarget& target,
                         EvalContext& eval);
 

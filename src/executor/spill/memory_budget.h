@@ -7,14 +7,14 @@
 
 namespace aerolith {
 
-/// What one sort or hash may hold, and the most it held. Owners report the bytes of their arenas,
-/// vectors and tables. It is at most a quarter of the server's memory, and shrinks while that is short.
+/// The memory limit and peak usage of one sort or hash table. The owner reports the bytes of its arenas, vectors and
+/// tables. The limit is at most a quarter of the server's memory, and shrinks under memory pressure.
 class MemoryBudget {
   public:
     explicit MemoryBudget(std::size_t limit)
         : limit_(std::min(limit, static_cast<std::size_t>(process_memory::limit_bytes() / 4))) {}
 
-    /// Whether `bytes`, all that is held now, are too many.
+    /// Records `bytes` as the owner's current total usage and returns true if it exceeds the limit.
     bool exceeded(std::size_t bytes) {
         if (bytes / kAlwaysGranted > peak_ / kAlwaysGranted) process_memory::look_for_shortage();
         peak_ = std::max(peak_, bytes);

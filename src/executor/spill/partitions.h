@@ -7,12 +7,13 @@
 
 namespace aerolith {
 
-/// Rows divided among files by bits of their key's hash, for a hash that does not fit: each part is
-/// worked on alone later, and divided again by other bits (the next level) if it is still too big.
+/// Spills rows to disk, partitioned by bits of their key's hash, for a hash table that does not fit in memory. Each
+/// partition is processed separately later. One that is still too large is partitioned again at the next level, which
+/// uses other bits.
 class Partitions {
   public:
     static constexpr std::size_t kCount = 32;
-    /// Beyond this level dividing is of no more use: the keys are alike.
+    /// Partitioning beyond this level does not help: the remaining keys are equal.
     static constexpr int kMaxLevel = 6;
 
     Partitions(TempSpace& temp, int level, std::size_t memory)
@@ -23,16 +24,16 @@ class Partitions {
     }
     std::size_t part_of(std::uint64_t hash) const { return part_of(hash, level_); }
 
-    /// Stores the chosen rows with their keys.
+    /// Stores the rows at the positions `chosen`, with their keys.
     Status add(const Chunk& rows, const KeyBatch& keys, const Selection& chosen);
-    /// Rows in a part so far.
+    /// Returns the number of rows added to a partition so far.
     std::uint64_t rows_in(std::size_t part) const {
         return writers_[part] ? writers_[part]->rows() : 0;
     }
     std::uint64_t rows() const { return rows_; }
     std::uint64_t disk_bytes() const { return disk_bytes_; }
     int level() const { return level_; }
-    /// All parts; empty ones have no rows.
+    /// Flushes and returns one run per partition, including the empty ones.
     Result<std::vector<RowRun>> finish();
 
   private:
@@ -45,7 +46,7 @@ class Partitions {
     std::uint64_t disk_bytes_ = 0;
 };
 
-/// Whether a part of `rows` rows, out of `of`, should be divided again.
+/// Returns true if a partition that received `rows` of its parent's `of` rows should be partitioned again.
 inline bool worth_dividing(std::uint64_t rows, std::uint64_t of, int level) {
     return level < Partitions::kMaxLevel && rows < of - of / 10;
 }

@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-/// How many rows from `from` on make up about `bytes`.
+/// Returns how many rows, starting at `from`, add up to about `bytes`.
 std::size_t rows_within(const Chunk& rows, std::size_t from, std::size_t bytes) {
     std::size_t fixed = 1;
     std::vector<VectorView> wide;

@@ -13,7 +13,7 @@ struct RowRun {
     struct Block {
         std::uint64_t offset;
         std::uint64_t bytes;
-        std::uint64_t rows;  ///< at most kVectorSize: it is read as one chunk
+        std::uint64_t rows;  ///< at most kVectorSize, read as one chunk
     };
     std::shared_ptr<TempFile> file;
     std::vector<Block> blocks;
@@ -45,9 +45,9 @@ class RowReader {
     RowReader(RowRun run, std::vector<Type> types)
         : run_(std::move(run)), types_(std::move(types)) {}
 
-    /// Up to kVectorSize rows; none is the end.
+    /// Reads the next block, at most kVectorSize rows. An empty chunk marks the end.
     Status next(Chunk& out);
-    /// Pushes all that is left; false: the target wanted no more.
+    /// Pushes all remaining rows. Returns false if `target` stopped early.
     Result<bool> push_all(PushTarget& target, EvalContext& eval);
 
   private:
@@ -56,10 +56,10 @@ class RowReader {
     std::size_t block_ = 0;
 };
 
-/// The rows of one block, as flat vectors.
+/// Reads one block of a run as flat vectors.
 Result<Chunk> read_block(const RowRun& run, std::size_t block, const std::vector<Type>& types);
 
-/// Bytes one of about `parts` buffers within `memory` may take.
+/// Returns the size of each of `parts` buffers that share `memory`, clamped to between 4 and 64 KiB.
 inline std::size_t spill_block_bytes(std::size_t memory, std::size_t parts) {
     return std::clamp<std::size_t>(memory / parts, 4096, 64 * 1024);
 }

@@ -18,7 +18,7 @@ Status RowSpool::add(const Chunk& rows) {
     return {};
 }
 
-/// Compact copies, so that nothing but the rows is held.
+/// Copies the rows, so that the spool does not pin larger source buffers.
 void RowSpool::keep(const Chunk& rows) {
     constexpr std::size_t kFirstRows = 64;
     for (std::size_t at = 0; at < rows.size;) {

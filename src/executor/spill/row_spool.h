@@ -7,32 +7,32 @@
 
 namespace aerolith {
 
-/// Rows [begin, end) of a spool, read at once.
+/// The rows [begin, end) of a spool, which are read as a unit.
 struct RowPage {
     std::uint64_t begin = 0, end = 0;
     Chunk rows;
 };
 using RowPagePtr = std::shared_ptr<const RowPage>;
 
-/// Memory of the vectors of a chunk.
+/// Returns the memory held by a chunk's vectors.
 std::size_t memory_of(const Chunk& chunk);
 
-/// Rows kept to be read again, any number of times: the first in memory, what does not fit there on
-/// disk.
+/// A buffer of rows that can be read any number of times, like PostgreSQL's tuplestore. Rows beyond the memory limit
+/// are written to a temporary file.
 class RowSpool {
   public:
     RowSpool(std::vector<Type> types, TempSpace& temp, std::size_t memory)
         : types_(std::move(types)), temp_(temp), budget_(memory) {}
 
     Status add(const Chunk& rows);
-    /// Once all rows are in.
+    /// Call after the last add() and before reading.
     Status finish();
     std::uint64_t rows() const { return rows_; }
     const std::vector<Type>& types() const { return types_; }
-    /// In the order they were added. false: the target wanted no more.
+    /// Pushes the rows in insertion order. Returns false if `target` stopped early.
     Result<bool> read(PushTarget& target, EvalContext& eval) const;
 
-    /// Reading by place, once finished: pages in the order of their rows, the first ones in memory.
+    /// Random access, after finish(). Pages are numbered in row order, and the first pages_in_memory() are in memory.
     std::size_t pages() const { return page_begins_.size(); }
     std::size_t pages_in_memory() const { return chunks_.size(); }
     std::size_t page_of(std::uint64_t row) const;
@@ -44,14 +44,14 @@ class RowSpool {
     TempSpace& temp_;
     MemoryBudget budget_;
     std::vector<Chunk> chunks_;
-    std::size_t full_bytes_ = 0;  // of all but the last
+    std::size_t full_bytes_ = 0;  // of all chunks but the last
     std::optional<RowWriter> writer_;
     RowRun on_disk_;
     std::uint64_t rows_ = 0;
     std::vector<std::uint64_t> page_begins_;
 };
 
-/// Collects what an operator pushes.
+/// A target that appends all rows to a spool.
 class SpoolTarget final : public RowSink {
   public:
     explicit SpoolTarget(RowSpool& spool) : spool_(spool) {}

@@ -49,7 +49,7 @@ void RunMerger::put_head(std::uint32_t index) {
     std::push_heap(heads_.begin(), heads_.end(), later);
 }
 
-/// To the next row of an input; its head joins the others unless the input is at its end.
+/// Moves an input to its next row and adds that to the heap, unless the input is exhausted.
 Status RunMerger::advance(std::uint32_t index) {
     Input& input = inputs_[index];
     if (++input.at >= input.rows.size) {
@@ -114,7 +114,7 @@ Status reduce_runs(std::vector<RowRun>& runs, std::size_t fan_in, std::size_t bl
         std::vector<RowRun> merged;
         std::size_t left_over = runs.size() - fan_in;
         for (std::size_t at = 0; at < runs.size();) {
-            // No more than it takes to get down to one merge.
+            // Merge only as many runs as needed to get down to one final pass.
             std::size_t take = std::min({runs.size() - at, fan_in, left_over + 1});
             if (take == 1) {
                 merged.push_back(std::move(runs[at++]));

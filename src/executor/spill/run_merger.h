@@ -5,11 +5,10 @@
 
 namespace aerolith {
 
-/// Merges sorted runs whose last column is the encoded sort key. Equal keys come in the order of
-/// the runs.
+/// Merges sorted runs whose last column is the encoded sort key. Rows with equal keys keep the order of their runs.
 class RunMerger {
   public:
-    /// `types` with the key column.
+    /// `types` includes the key column.
     RunMerger(std::vector<RowRun> runs, const std::vector<Type>& types, EvalContext& eval);
 
     /// Pushes the rows in order, at most `bound` of them.
@@ -20,7 +19,7 @@ class RunMerger {
         RowReader reader;
         Chunk rows;
         std::size_t at = 0;
-        std::uint32_t source = 0;  // of `rows` among those the batch reads from
+        std::uint32_t source = 0;  // index of `rows` in sources_
     };
     struct Head {
         std::uint64_t head;
@@ -33,7 +32,7 @@ class RunMerger {
     static bool later(const Head& a, const Head& b);
     Status advance(std::uint32_t input);
     void put_head(std::uint32_t input);
-    /// Copies the rows gathered so far out and forgets their sources.
+    /// Copies the rows selected so far into a chunk and releases their source chunks.
     Chunk take_batch();
 
     std::vector<Type> types_;
@@ -44,10 +43,10 @@ class RunMerger {
     std::vector<Place> batch_;
 };
 
-/// How many runs may be merged at once within `memory`.
+/// Returns how many runs can be merged at once within `memory` bytes.
 std::size_t merge_fan_in(std::size_t memory);
 
-/// Merges neighbours until at most `fan_in` runs are left.
+/// Merges adjacent runs until at most `fan_in` are left.
 Status reduce_runs(std::vector<RowRun>& runs, std::size_t fan_in, std::size_t block_bytes,
                    const std::vector<Type>& types, TempSpace& space, EvalContext& eval);
 

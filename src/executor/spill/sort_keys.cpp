@@ -3,7 +3,7 @@
 namespace aerolith {
 namespace {
 
-/// Sorted in one go: about five milliseconds.
+/// A range of this size is sorted without an interrupt check, in about five milliseconds.
 constexpr std::size_t kSmallRange = 1 << 15;
 
 SortEntry median(const SortEntry& a, const SortEntry& b, const SortEntry& c) {
@@ -11,15 +11,15 @@ SortEntry median(const SortEntry& a, const SortEntry& b, const SortEntry& c) {
     return a < c ? a : (b < c ? c : b);
 }
 
-/// Of nine entries spread over the range.
+/// Returns the median of medians of nine entries spread over the range.
 SortEntry choose_pivot(const SortEntry* begin, std::size_t size) {
     auto at = [&](std::size_t i) -> const SortEntry& { return begin[(size - 1) / 8 * i]; };
     return median(median(at(0), at(1), at(2)), median(at(3), at(4), at(5)),
                   median(at(6), at(7), at(8)));
 }
 
-/// Entries below the pivot come first; gives their number. Entries are distinct, so both sides are
-/// shorter.
+/// Moves the entries below the pivot to the front and returns their number. Entries are distinct, so both sides are
+/// shorter than the range.
 Result<std::size_t> split(SortEntry* begin, std::size_t size, EvalContext& eval) {
     SortEntry pivot = choose_pivot(begin, size);
     std::size_t low = 0, high = size, steps = 0;

@@ -9,8 +9,7 @@
 
 namespace aerolith {
 
-/// One row to sort: its encoded key, the first eight bytes of it as a number, its place in the
-/// input.
+/// One row to sort: the first eight bytes of its key as a number, the encoded key, and its position in the input.
 struct SortEntry {
     std::uint64_t head;
     std::string_view key;
@@ -30,7 +29,7 @@ struct SortEntry {
     }
 };
 
-/// Sorts, and looks for interrupts every few milliseconds.
+/// Sorts `entries`, checking for interrupts every few milliseconds.
 Status sort_entries(std::vector<SortEntry>& entries, EvalContext& eval);
 
 }  // namespace aerolith

@@ -14,7 +14,7 @@ class SortedBatches {
     /// `space` may be null: then memory_limit() is never reached.
     SortedBatches(SpillSpace* space, const StopRequest& cancel);
 
-    /// Returns the memory for the entries that have not been added yet, of all threads together.
+    /// Returns how much memory all threads together may use for entries that they have not yet passed to add().
     std::size_t memory_limit() const { return space_ ? space_->transaction_bytes() : SIZE_MAX; }
     /// Writes the entries that `produce` passes to its argument. Thread-safe.
     /// REQUIRES: their keys ascend, and all keys of all batches have the same first four bytes.

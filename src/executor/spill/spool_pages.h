@@ -7,14 +7,13 @@
 
 namespace aerolith {
 
-/// The rows of a finished spool by place: those in memory as they are, of those on disk the pages
-/// used last.
+/// Random access to the rows of a finished RowSpool, with an LRU cache for the pages on disk.
 class SpoolPages {
   public:
-    /// `memory`: for pages from disk.
+    /// `memory` limits the cache, in bytes.
     SpoolPages(const RowSpool& spool, std::size_t memory);
 
-    /// REQUIRES: row < rows().
+    /// Returns the page that contains `row`. REQUIRES: row < rows().
     Result<RowPagePtr> page_with(std::uint64_t row);
     std::uint64_t rows() const { return spool_.rows(); }
 
@@ -27,17 +26,17 @@ class SpoolPages {
     const RowSpool& spool_;
     std::vector<RowPagePtr> in_memory_;
     MemoryBudget budget_;
-    std::list<Cached> from_disk_;  // used last first
+    std::list<Cached> from_disk_;  // most recently used first
     std::unordered_map<std::size_t, std::list<Cached>::iterator> places_;
     std::size_t bytes_ = 0;
 };
 
-/// One reader of a spool's rows, best where the next row is near the one before.
+/// A cursor over a spool's rows. Fastest when successive rows are close together.
 class SpoolCursor {
   public:
     explicit SpoolCursor(SpoolPages& pages) : pages_(pages) {}
 
-    /// Brings the row's page here; the row's place in rows(). REQUIRES: there is such a row.
+    /// Loads the page that contains `row` and returns the row's position in rows(). REQUIRES: the row exists.
     Result<std::size_t> seek(std::uint64_t row) {
         if (!page_ || row < page_->begin || row >= page_->end) page_ = TRY(pages_.page_with(row));
         return static_cast<std::size_t>(row - page_->begin);

@@ -22,7 +22,7 @@ Privileges inherited_options(const Acl& acl, Oid role, Oid owner, const Authorit
     return options;
 }
 
-/// Who lost grant options loses what they granted by them.
+/// Recursively revokes the privileges that `grantor` granted using the grant options in `lost`.
 Status revoke_abandoned(Oid grantor, Privileges lost, Oid owner, const Authority& authority,
                         bool cascade, Acl& acl) {
     lost &= static_cast<Privileges>(~inherited_options(acl, grantor, owner, authority));

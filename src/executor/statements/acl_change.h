@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// One GRANT or REVOKE, as it changes an access list.
+/// The change that one GRANT or REVOKE makes to an access control list (ACL).
 struct AclChange {
     bool is_grant = true;
     bool grant_option = false;  // WITH GRANT OPTION, GRANT OPTION FOR
@@ -15,11 +15,12 @@ struct AclChange {
     Privileges privileges = 0;
 };
 
-/// Revoking what others have granted on takes CASCADE (2BP01). Grant options that a role inherits
-/// from another count as its own.
+/// Applies `change` to `acl`. Fails with 2BP01 if it revokes a privilege that the grantee has granted to others and
+/// CASCADE is not set. Grant options that a role inherits count as its own.
 Status apply_change(const AclChange& change, Oid owner, const Authority& authority, Acl& acl);
-/// In whose name: the owner when the role may act as them, else a role of its own that holds grant
-/// options.
+/// Returns the role to record as grantor when `role` grants or revokes `wanted`: the owner if `role` has the owner's
+/// privileges, otherwise the role among `role` and those it inherits from that holds the most of the wanted grant
+/// options. Sets `allowed` to the privileges that this grantor can grant.
 Oid best_grantor(const Authority& authority, const Catalog& catalog, Oid role, const Acl& acl,
                  Oid owner, Privileges wanted, Privileges& allowed, AclKind kind);
 

@@ -8,11 +8,12 @@ namespace aerolith {
 /// Values of StatementContext::role_pinned_by().
 inline constexpr std::string_view kRestrictedOperation = "security-restricted operation",
                                   kDefinerFunction = "security-definer function";
-/// A restricted operation in which the server itself names what DROP ... CASCADE removes.
+/// The role_pinned_by() value for a restricted operation in which the server generates the statements that DROP ...
+/// CASCADE runs.
 inline constexpr std::string_view kCascadedDrop = "cascaded drop";
 
-/// Fails with 42501 inside ActingAs, where no object may be left behind in the caller's session.
-/// `action` completes "cannot ...".
+/// Fails with 42501 inside a security-restricted operation (see ActingAs), which must not leave objects in the caller's
+/// session. `action` completes the message "cannot ...".
 inline Status check_unrestricted(std::string_view action, StatementContext& context) {
     const std::string_view reason = context.role_pinned_by();
     if (reason != kRestrictedOperation && reason != kCascadedDrop) return {};
@@ -20,8 +21,9 @@ inline Status check_unrestricted(std::string_view action, StatementContext& cont
                  kRestrictedOperation);
 }
 
-/// CURRENT_USER is another role while it lives, SET ROLE is refused, and no setting lasts. What the owner of a table has
-/// written is evaluated as the owner: else it would have the rights of whoever maintains the table.
+/// Switches CURRENT_USER to `role` for the lifetime of this object. Meanwhile SET ROLE is rejected, and setting changes
+/// are undone on destruction. Used to evaluate code written by a table's owner as that owner, so that the code does not
+/// run with the privileges of the role that maintains the table.
 class ActingAs {
   public:
     ActingAs(Oid role, StatementContext& context, std::string_view reason = kRestrictedOperation)

@@ -26,7 +26,7 @@ std::string_view tag_of(Verb verb) {
 }
 
 Result<ClusterNode*> cluster_to_administer(std::string_view tag, StatementContext& context) {
-    // ROLLBACK undoes none of it.
+    // These statements are not transactional: ROLLBACK could not undo them.
     if (context.in_transaction_block())
         return error(SqlState::kActiveSqlTransaction, "{} cannot run inside a transaction block",
                      tag);
@@ -34,8 +34,7 @@ Result<ClusterNode*> cluster_to_administer(std::string_view tag, StatementContex
         return Error(SqlState::kInsufficientPrivilege, "must be superuser to administer a cluster");
     ClusterNode* cluster = context.storage().cluster();
     if (!cluster)
-        return Error(SqlState::kObjectNotInPrerequisiteState, "this node is in no cluster")
-            .hint("`aerolith cluster init` makes a cluster of its data.");
+        return Error(SqlState::kObjectNotInPrerequisiteState, "this node is not a member of a cluster").hint("Run `aerolith cluster init` to create a cluster from this node's data.");
     return cluster;
 }
 
@@ -53,7 +52,7 @@ void warn_unless(bool done, StatementContext& context, std::string what) {
     warning.severity = Severity::kWarning;
     warning.state = SqlState::kWarning;
     warning.message = std::move(what);
-    warning.hint = "It goes on; look at aerolith.raft_groups.";
+    warning.hint = "The operation continues in the background. Check its progress in aerolith.raft_groups.";
     context.notice(std::move(warning));
 }
 
@@ -61,27 +60,25 @@ Status lead(const ast::AdministrationStatement& statement, RaftNode node,
             ClusterAdministration& administration, StatementContext& context) {
     const std::uint64_t group = TRY(shard_of(statement, context)).group;
     if (TRY(administration.transfer_leadership(group, node, &context.cancel_token()))) return {};
-    return error(SqlState::kCannotConnectNow, "node {} does not lead shard {} yet", node,
-                 statement.shard)
-        .hint("Try again.");
+    return error(SqlState::kCannotConnectNow, "node {} has not yet become the leader of shard {}", node, statement.shard).hint("Try again.");
 }
 
-/// Of the new mode, which nodes take up by beginning anew.
+/// Sets the replication mode. Nodes restart to switch to it.
 Status replicate(const std::string_view mode, ClusterNode& cluster, StatementContext& context) {
     ClusterAdministration administration = cluster.administration();
     if (!TRY(administration.set_replication(mode, &context.cancel_token()))) return {};
     context.notice(Severity::kNotice,
-                   "all nodes begin anew in this mode, and connections end within a second");
+                   "all nodes will restart in the new replication mode; client connections will be closed within a second");
     if (mode == name_of(ReplicationMode::kUnsigned))
-        context.notice(Severity::kWarning, "from this mode there is no way back");
+        context.notice(Severity::kWarning, "switching to this replication mode cannot be undone");
     const std::size_t voters = count_voters(cluster.replica().status().configuration);
     if (mode == name_of(ReplicationMode::kByzantine) && voters < 4)
         context.notice(Severity::kWarning,
-                       fmt::format("nobody may lie with {} voting nodes: it takes four", voters));
+                       fmt::format("a cluster with {} voting nodes cannot tolerate a Byzantine node: at least four are required", voters));
     return {};
 }
 
-/// RESET takes the values away.
+/// RESET is represented by an empty label value.
 Result<NodeLabels> label_changes(const ast::AdministrationStatement& statement) {
     const bool resets = statement.verb == Verb::kResetLabels;
     if (resets) TRY(check_reset(statement.labels));
@@ -102,7 +99,7 @@ Status administer(const ast::AdministrationStatement& statement, ClusterNode& cl
     switch (statement.verb) {
         case Verb::kDrain:
             warn_unless(TRY(administration.drain_node(node, cancel)), context,
-                        fmt::format("node {} still leads", node));
+                        fmt::format("node {} is still the leader of at least one Raft group", node));
             return {};
         case Verb::kResume:
             return administration.resume_node(node, cancel);

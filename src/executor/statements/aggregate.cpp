@@ -8,7 +8,7 @@
 #include "planner/bind/polymorphic.h"
 #include "types/type_info.h"
 
-/// CREATE AGGREGATE. What it makes is a function, which is dropped and altered as they are.
+/// CREATE AGGREGATE. An aggregate is stored as a function, and is dropped and altered like one.
 namespace aerolith {
 namespace {
 
@@ -115,7 +115,7 @@ class AggregateMaker {
         return {};
     }
 
-    /// The function that an option names, for these arguments, and what it gives for them.
+    /// Resolves the function named by an option. Returns it with its result type for `arguments`.
     Result<std::pair<const ScalarFunction*, Oid>> find(const std::string& option_key,
                                                        const std::vector<Oid>& arguments) {
         const QualifiedName name = TRY(option_name(*option(option_key)));
@@ -138,7 +138,7 @@ class AggregateMaker {
         return best;
     }
 
-    /// One that gives a state, which is its first argument.
+    /// Resolves a function that must return the state type, which is also its first argument.
     Result<const ScalarFunction*> step(const std::string& option_key, std::string_view word,
                                        const std::vector<Oid>& arguments) {
         const auto [function, result] = TRY(find(option_key, arguments));
@@ -181,7 +181,7 @@ class AggregateMaker {
         return {};
     }
 
-    /// Gives the type of the value. `prefix`: of the options' names.
+    /// Returns the aggregate's result type. `prefix` is "m" for the moving-aggregate options.
     Result<Oid> read_method(const std::string& prefix, AggregateMethod& method) {
         TRY(read_state(prefix, method));
         const std::vector<Oid> arguments = with_inputs(method.state);

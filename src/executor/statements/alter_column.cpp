@@ -56,7 +56,7 @@ Status TableAlteration::fill_new_column(RelationDescriptor& changed) {
         std::unique_ptr<ExecContext> exec = context_.make_exec_context();
         Value now = TRY(evaluate_scalar(*value, *exec));
         if (!now.is_null()) column.missing_value = value_bytes(now);
-        // As a missing value, it would be taken for a reference.
+        // Stored as the missing value, these bytes would be mistaken for a ValueReference.
         if (may_be_large(column.type) &&
             ValueReference::matches(column.missing_value.value_or(""))) {
             column.missing_value.reset();
@@ -85,7 +85,7 @@ Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
         fmt::format("column {} of {}", quoted_name(column->name), dependents.describe(*table_));
     TRY(dependents.settle(command.behavior == ast::DropBehavior::kCascade, what));
     TRY(dependents.execute());
-    // Some of them were parts of the table.
+    // Reload the descriptor: some of the dropped dependents were stored in it.
     table_ = context_.catalog().relation(table_->oid);
     changed = *table_;
     bool keys_rows = std::ranges::find(changed.key_columns, number) != changed.key_columns.end();
@@ -107,7 +107,7 @@ Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
         !TRY(has_large_values(changed, context_.transaction(), NewestRows(context_).snapshot())))
         dropped.storage = 'p';
     if (keys_rows) {
-        // They move to hidden row ids.
+        // Without its primary key, the table is rewritten with hidden row ids.
         changed.key_columns.clear();
         writes_rows_ = true;
     }

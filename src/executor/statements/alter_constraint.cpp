@@ -128,7 +128,7 @@ Status TableAlteration::adopt_index(const ast::Constraint& syntax) {
             constraint.columns.push_back(column.number);
         return save(changed);
     }
-    // Other keys have their entries in another form: the index is made anew as theirs.
+    // Primary keys and deferrable constraints use a different index format, so rebuild the index.
     const RelationPtr table = table_;
     std::vector<ast::Identifier> columns, included;
     for (const IndexColumn& column : index->columns)

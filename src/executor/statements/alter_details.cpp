@@ -1,4 +1,4 @@
-// ALTER TABLE commands that change how a table is kept or guarded, not what its rows are.
+// ALTER TABLE commands that change storage parameters and trigger firing, but not row contents.
 #include "catalog/authority.h"
 #include "executor/overflow/compression.h"
 #include "executor/statements/authorize.h"
@@ -79,7 +79,7 @@ Status TableAlteration::set_column_options(const ast::AlterTableCommand& command
     return save(changed);
 }
 
-/// The triggers there are belong to foreign keys: ALL means them, USER none.
+/// Returns the pg_trigger.tgenabled code that an ENABLE or DISABLE command selects.
 char firing_mode(const ast::AlterTableCommand& command) {
     if (command.kind == ast::AlterTableKind::kDisableTrigger ||
         command.kind == ast::AlterTableKind::kDisableRule)

@@ -1,4 +1,4 @@
-// ALTER TABLE among parents and children.
+// ALTER TABLE support for table inheritance.
 #include "catalog/inheritance.h"
 #include "executor/statements/parents.h"
 #include "executor/statements/table_alteration.h"
@@ -9,7 +9,7 @@ namespace {
 
 using Change = ast::AlterTableKind;
 
-/// Descendants carry it out as it is written.
+/// Returns true if the command is applied unchanged to each descendant.
 bool is_repeated(Change kind) {
     using enum ast::AlterTableKind;
     return std::ranges::count(
@@ -162,7 +162,7 @@ Status TableAlteration::settle_orphans(bool keeps, ast::DropBehavior behavior) {
     for (ConstraintDescriptor& check : changed.constraints) check.is_local |= is_orphan(check);
     TRY(save(changed));
     for (const std::string& name : columns) {
-        if (!table_->find_column(name)) continue;  // it was computed from another
+        if (!table_->find_column(name)) continue;  // a generated column, already dropped
         TRY(apply(ast::AlterTableCommand{
             .kind = Change::kDropColumn, .name = name, .behavior = behavior}));
     }

@@ -16,7 +16,7 @@ Status require_database_owner_change(StatementContext& context) {
 
 }  // namespace
 
-/// Relations change owners by ALTER TABLE.
+/// Does not handle relations, whose owner is changed by ALTER TABLE.
 Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::AlterOwnerStatement>();
     std::string_view name = statement.object.name.base();

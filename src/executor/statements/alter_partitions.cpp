@@ -1,4 +1,4 @@
-// ALTER TABLE among partitioned tables and their partitions.
+// ALTER TABLE support for partitioned tables and their partitions.
 #include "catalog/inheritance.h"
 #include "catalog/partitions.h"
 #include "executor/statements/authorize.h"
@@ -32,7 +32,7 @@ Status check_attachable(const RelationDescriptor& table, const RelationDescripto
     return check_fits(table, parent, context);
 }
 
-/// With ONLY, a column can become NOT NULL only if it is so in all partitions already.
+/// With ONLY, a column can be made NOT NULL only if it is already NOT NULL in every partition.
 Status check_partitions_not_null(const ast::AlterTableCommand& command,
                                  const RelationDescriptor& table, const Catalog& catalog) {
     std::vector<std::string_view> names;
@@ -53,7 +53,7 @@ Status check_partitions_not_null(const ast::AlterTableCommand& command,
     return {};
 }
 
-/// An index that was made for ONLY the table is valid once all partitions have a valid one.
+/// An index created ON ONLY a partitioned table becomes valid once every partition has a valid index.
 Status validate_upwards(Oid index, StatementContext& context) {
     while (index != kInvalidOid) {
         RelationDescriptor table = *context.catalog().index(index).table;
@@ -103,9 +103,7 @@ Status TableAlteration::check_partitioning(const ast::AlterTableCommand& command
         return error(SqlState::kInvalidTableDefinition,
                      "column \"{}\" is marked NOT NULL in parent table", column->name);
     if (places_rows(command) && table_->partition_key)
-        return error(SqlState::kWrongObjectType, "partitioned table \"{}\" has no rows of its own",
-                     table_->name)
-            .hint("Split or merge its partitions.");
+        return error(SqlState::kWrongObjectType, "cannot split or merge the shards of partitioned table \"{}\"", table_->name).hint("Split or merge its partitions.");
     if (!leaves_partitions) return {};
     TRY(check_partitions_not_null(command, *table_, context_.catalog()));
     if (command.kind == kDropColumn || command.kind == kDropConstraint ||
@@ -183,14 +181,14 @@ Status TableAlteration::pass_on(const RelationDescriptor& table, RelationLockMod
 Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) {
     constexpr auto kMode = RelationLockMode::kAccessExclusive;
     if (!command.bound)
-        return Error(SqlState::kSyntaxError, "FOR VALUES or DEFAULT is missing")
+        return Error(SqlState::kSyntaxError, "ATTACH PARTITION requires FOR VALUES or DEFAULT")
             .at(command.location);
     TRY(require_owner(*TRY(find_relation(command.relation, context_)), context_));
     const RelationPtr table = TRY(lock_table(command.relation, kMode, context_));
     TRY(require_unused(*table, "ALTER TABLE", context_));
     TRY(lock_descendants(table->oid, kMode, context_));
     TRY(check_attachable(*table, *table_, context_));
-    // What its rows reference must stay until others know that they do.
+    // Block writes to the referenced tables until other transactions can see the new partition's foreign keys.
     for (const ConstraintDescriptor& key : table_->constraints)
         if (key.kind == 'f')
             TRY(lock_family(key.referenced_table, RelationLockMode::kShareRowExclusive, context_));

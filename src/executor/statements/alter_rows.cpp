@@ -1,4 +1,4 @@
-// What an ALTER TABLE means for the rows, once the definition is as it is to be.
+// The data phase of ALTER TABLE: rewrites or validates the rows once the new definition is complete.
 #include <algorithm>
 
 #include "executor/foreign_keys/foreign_keys.h"
@@ -34,14 +34,15 @@ Status TableAlteration::adopt(const RelationDescriptor& renewed) {
     for (std::size_t i = 0; i < placed.indexes.size(); ++i)
         placed.indexes[i].storage = renewed.indexes[i].storage;
     placed.was_copied = true;
-    placed.copy.reset();  // a command may have read the definition anew
+    placed.copy.reset();  // a command may have reloaded the descriptor
     TRY(save(placed));
     return verify_references();
 }
 
 Status TableAlteration::write_rows() {
     const auto placed = std::make_shared<const RelationDescriptor>(TRY(renewed()));
-    // Defaults of new columns may call what reads the table: it stays while it can be read.
+    // A new column's default may call a function that reads the table. If columns are only added, keep the old storage
+    // in the catalog until the rewrite ends, so that such reads work.
     const bool only_adds = table_->key_columns == before_->key_columns &&
                            table_->indexes.size() == before_->indexes.size() &&
                            std::ranges::all_of(values_, [&](const auto& value) {
@@ -76,7 +77,7 @@ Status TableAlteration::build_new_indexes() {
             progress.set("index_relid", index.oid);
             TRY(build_index(table_, index, context_));
         }
-        // A row that is still there belongs to CREATE INDEX on a partitioned table.
+        // Any progress row that remains belongs to CREATE INDEX on the partitioned table.
         if (!table_->partition_key)
             CommandProgress::add_to(ProgressView::kCreateIndex, "partitions_done", 1, context_);
     }

@@ -16,7 +16,7 @@
 namespace aerolith {
 namespace {
 
-/// Commands take effect in this order, whatever the one they are written in.
+/// Subcommands run in the order of these passes, regardless of their order in the statement.
 enum class Pass : std::uint8_t {
     kDrop,
     kAlterType,
@@ -94,7 +94,7 @@ RelationLockMode lock_of(const ast::AlterTableCommand& command) {
     }
 }
 
-/// The strongest that one of its commands needs.
+/// Returns the strongest lock mode that any subcommand needs.
 RelationLockMode lock_of(const ast::AlterTableStatement& statement) {
     RelationLockMode mode = RelationLockMode::kAccessShare;
     for (const ast::AlterTableCommand& command : statement.commands)
@@ -128,7 +128,7 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
                             is_partitioned ? concerns_partitions : concerns_children)) {
         for (RelationPtr& table :
              TRY(lock_descendants(table_->oid, lock_of(statement), context_))) {
-            // The triggers that a partition has from its parent are the parent's to switch.
+            // The parent's owner may enable or disable the triggers that partitions inherit.
             if (!std::ranges::all_of(statement.commands, switches_triggers))
                 TRY(require_owner(*table, context_));
             TRY(require_unused(*table, "ALTER TABLE", context_));
@@ -170,7 +170,7 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
 Status TableAlteration::define(const ast::AlterTableStatement& statement) {
     if (!table_->parents.empty() || !context_.catalog().children(table_->oid).empty())
         return error(SqlState::kSerializationFailure,
-                     "table \"{}\" has got a parent or a child while its rows were copied",
+                     "table \"{}\" gained a parent or child table while its rows were being copied",
                      table_->name);
     for (const ast::AlterTableCommand* command : in_order(statement)) {
         if (pass_of(*command) > Pass::kAlterType) TRY(finish_types());
@@ -179,7 +179,7 @@ Status TableAlteration::define(const ast::AlterTableStatement& statement) {
     return finish_types();
 }
 
-/// Rows of the table that others store as values have the columns that they were written with.
+/// Fails if a column stores values of the table's row type: stored values keep the layout they were written with.
 Status TableAlteration::check_shape_unused() const {
     if (table_->row_type == kInvalidOid) return {};
     const std::string column = column_storing(table_->row_type, context_.catalog());
@@ -304,7 +304,7 @@ void TableAlteration::mark_dropped(RelationDescriptor& table, std::int16_t numbe
     ColumnDescriptor& column = table.columns[static_cast<std::size_t>(number) - 1];
     column.dropped = true;
     column.storage = may_be_large(column.type) ? 'x' : 'p';  // see may_have_references()
-    column.type = storage_type(column.type);  // rows have it still, its own type may go
+    column.type = storage_type(column.type);  // rows still hold values; the type may be dropped
     column.not_null = false;
     column.generated = 0;
     column.default_value.reset();
@@ -398,7 +398,7 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
         skip_notice("relation", statement.relation.name, context);
         return std::string("ALTER TABLE");
     }
-    TRY(require_owner(*relation, context));  // before it can keep others waiting
+    TRY(require_owner(*relation, context));  // before a lock request can block others
     if (says_view && relation->kind != RelationKind::kView)
         return error(SqlState::kWrongObjectType, "\"{}\" is not a view", relation->name);
     TRY(require_unused(*relation, "ALTER TABLE", context));

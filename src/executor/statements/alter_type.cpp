@@ -1,5 +1,5 @@
-// ALTER TABLE ... ALTER COLUMN ... TYPE: unless the new type is a wider one, the rows are written
-// anew; all that is said of the column has to hold for its new type and values.
+// ALTER TABLE ... ALTER COLUMN ... TYPE. The table is rewritten unless the new type only widens the old one. The
+// column's constraints and indexes must hold for the new type and values.
 #include <algorithm>
 
 #include "catalog/column_type.h"

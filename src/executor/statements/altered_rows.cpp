@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// Whether a column that must not be NULL is so anyway.
+/// Returns true if a NOT NULL column is known to contain no NULLs without a scan.
 bool is_never_null(const ColumnDescriptor& column, const RelationDescriptor& before,
                    const NewValues& values) {
     if (column.number >= before.next_column) return column.missing_value.has_value();
@@ -113,7 +113,7 @@ Result<Chunk> AlteredRows::convert(const Chunk& rows) const {
 }
 
 Status AlteredRows::check(const Chunk& rows) const {
-    std::size_t sound = rows.size;  // rows before the first that is not
+    std::size_t sound = rows.size;  // index of the first invalid row so far
     std::optional<Error> failure;
     for (const Required& required : required_) {
         const Vector& values = rows.columns[required.position];

@@ -8,26 +8,26 @@
 
 namespace aerolith {
 
-/// What a column gets, made of the row as it was.
+/// The expression that computes a column's new value from the old row.
 struct NewValue {
     ExprPtr value;
-    bool is_old = false;  ///< in another type
+    bool is_old = false;  ///< the value is unchanged; only the type is wider
 };
-using NewValues = std::map<std::int16_t, NewValue>;  ///< by number of the column
+using NewValues = std::map<std::int16_t, NewValue>;  ///< keyed by column number
 
-/// The rows of a table that is altered: as they are to be, and whether they may be so. Checks only
-/// what the old definition did not say of the same values.
+/// Converts the rows of a table to its altered definition and validates them. Skips constraints that the old definition
+/// already enforced on the same values.
 class AlteredRows {
   public:
-    /// `values`: of all columns that have another type or are new.
+    /// Creates a converter from `before` to `after`. `values` must have an entry for every new or retyped column.
     static Result<std::unique_ptr<AlteredRows>> make(const RelationPtr& before,
                                                      const RelationPtr& after,
                                                      const NewValues& values,
                                                      StatementContext& context);
-    /// Rows as they were (live columns of `before`) as they are to be (those of `after`).
+    /// Converts rows with the live columns of `before` to rows with the live columns of `after`.
     Result<Chunk> convert(const Chunk& rows) const;
     bool has_checks() const { return !required_.empty() || !checks_.empty(); }
-    /// The first that may not be: 23502, 23514. `rows`: as they are to be.
+    /// Validates converted rows. Fails for the first invalid row with 23502 (NOT NULL) or 23514 (CHECK).
     Status check(const Chunk& rows) const;
 
   private:
@@ -35,7 +35,7 @@ class AlteredRows {
         : after_(after), context_(context), exec_(context.make_exec_context()) {}
 
     EvaluatorPtr evaluator(ExprPtr bound, const RelationDescriptor& table);
-    /// What the new definition says in SQL, over the rows as they are to be.
+    /// Returns an evaluator for a stored expression of the new definition, over converted rows.
     Result<EvaluatorPtr> stored_evaluator(const BoundTree& tree,
                                           std::optional<Type> type = std::nullopt);
     Status add_generated(const RelationDescriptor& before);
@@ -45,7 +45,7 @@ class AlteredRows {
 
     struct Source {
         std::size_t position = 0;  // among the old columns
-        EvaluatorPtr value;        // instead
+        EvaluatorPtr value;  // if set, used instead of `position`
     };
     struct Generated {
         std::size_t position;
@@ -65,7 +65,7 @@ class AlteredRows {
     std::unique_ptr<ExecContext> exec_;
     std::vector<ExprPtr> resolved_;  // evaluators point into them
     std::vector<Source> sources_;
-    std::vector<Generated> generated_;  // columns that are new
+    std::vector<Generated> generated_;  // newly added generated columns
     std::vector<Required> required_;
     std::vector<Check> checks_;
 };

@@ -10,7 +10,7 @@
 namespace aerolith {
 namespace {
 
-/// Of a partitioned table from all its partitions. `progress`: of ANALYZE, or null.
+/// Samples a table, or all partitions of a partitioned table. `progress` may be nullptr.
 Result<TableStatistics> learn(const RelationPtr& table, StatementContext& context, Job* job,
                               CommandProgress* progress) {
     std::vector<RelationPtr> members{table};

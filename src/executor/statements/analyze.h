@@ -4,10 +4,11 @@
 
 namespace aerolith {
 
-/// Learns a table's statistics from a sample and stores them (PostgreSQL manual, "Statistics Used
-/// by the Planner"). Those of a partitioned table are of all its partitions.
+/// Computes a table's statistics from a row sample and stores them (PostgreSQL manual, "Statistics Used by the
+/// Planner"). A partitioned table is sampled across all of its partitions.
 Status analyze_table(const RelationPtr& table, StatementContext& context);
-/// Only how many rows it has, for VACUUM. REQUIRES: it is not partitioned.
+/// Updates the table's row count and size but not its column statistics. Used by VACUUM. REQUIRES: `table` is not
+/// partitioned.
 Status count_rows(const RelationPtr& table, StatementContext& context);
 
 }  // namespace aerolith

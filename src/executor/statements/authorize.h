@@ -6,38 +6,43 @@
 
 namespace aerolith {
 
-/// 42501 "must be owner of table t" unless the current role is, or may act as, the owner.
+/// Fails with 42501 ("must be owner of table t") unless the current role has the privileges of the object's owner.
 Status require_owner(const RelationDescriptor& relation, StatementContext& context);
 Status require_owner(const Catalog::IndexPlace& index, StatementContext& context);
 Status require_owner(const SchemaDescriptor& schema, StatementContext& context);
 Status require_owner(const DatabaseDescriptor& database, StatementContext& context);
-/// CREATE on a schema: "permission denied for schema s".
+/// Fails with 42501 unless the current role has the CREATE privilege on `schema`.
 Status require_create(Oid schema, StatementContext& context);
-/// CREATE on the current database: "permission denied for database d".
+/// Fails with 42501 unless the current role has the CREATE privilege on the current database.
 Status require_create_in_database(StatementContext& context);
-/// USAGE on the schema that qualifies a name, unless `schema` is empty or names none.
+/// Fails with 42501 unless the current role has the USAGE privilege on `schema`. Succeeds if `schema` is empty or does
+/// not exist.
 Status require_schema_usage(std::string_view schema, CatalogView& context);
-/// 42501 unless the current role may give an object of the schema to `owner`, who needs CREATE there.
+/// Fails with 42501 unless an object in `schema` may be transferred to `owner`: the new owner needs the CREATE
+/// privilege on the schema, unless the current role is a superuser.
 Status require_may_receive(Oid owner, Oid schema, StatementContext& context);
-/// USAGE on a language, unless there is none of that name.
+/// Fails with 42501 unless the current role has the USAGE privilege on the language. Succeeds if the language does not
+/// exist.
 Status require_language(std::string_view name, CatalogView& context);
-/// 42704 if the current role has been dropped, so that it cannot own a new object.
+/// Fails with 42704 if the current role has been dropped and therefore cannot own a new object.
 Status require_existing_role(CatalogView& context);
-/// A privilege on a whole relation: "permission denied for table t".
+/// Fails with 42501 unless the current role has all of the `needed` privileges on the whole relation.
 Status require_privilege(const RelationDescriptor& relation, Privileges needed,
                          StatementContext& context);
 Error permission_denied(const RelationDescriptor& relation);
 
-/// name, CURRENT_USER ... as a role. PUBLIC is none.
+/// Resolves a role name, CURRENT_USER, CURRENT_ROLE or SESSION_USER. Fails with 42704 for an unknown role and for
+/// PUBLIC.
 Result<const RoleDescriptor*> role_of(const ast::RoleSpec& spec, StatementContext& context);
-/// The new owner of ALTER ... OWNER TO, when the current role may give it to them.
+/// Resolves the new owner of ALTER ... OWNER TO. Fails with 42501 unless the current role is a member of that role.
 Result<Oid> new_owner(const ast::RoleSpec& spec, StatementContext& context);
-/// Grants of the old owner become the new one's.
+/// Replaces the old owner `before` with `after` as grantor and grantee in `acl`, and merges duplicate entries.
 void change_owner(std::optional<Acl>& acl, Oid before, Oid after);
 
+/// Returns a privilege checker for the session's catalog and database.
 Authority authority_of(CatalogView& context);
 
-/// 42501 unless the current role may make columns of the type.
+/// Fails with 42501 unless the current role has the USAGE privilege on `type`.
 Status require_usage(Oid type, StatementContext& context);
 
 }  // namespace aerolith

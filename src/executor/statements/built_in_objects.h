@@ -6,10 +6,11 @@
 /// Finds the built-in objects that GRANT and REVOKE name.
 namespace aerolith {
 
+/// A built-in function, type or language that is the target of GRANT or REVOKE.
 struct BuiltInObject {
     AclKind kind;
     Oid oid;
-    std::string_view word;  ///< "function"
+    std::string_view word;  ///< the object kind in messages, e.g. "function"
     std::string name;
 };
 
@@ -21,7 +22,7 @@ Result<std::optional<BuiltInObject>> find_built_in(ast::ObjectType type,
                                                    StatementContext& context);
 /// Returns the built-in functions of a schema that SQL can call.
 std::vector<BuiltInObject> built_in_functions_of(Oid schema);
-/// Returns the system table that the name stands for, or null.
+/// Returns the system table that `name` resolves to, or nullptr if there is none.
 Result<const VirtualTable*> find_system_table(const ast::RelationName& name,
                                               StatementContext& context);
 

@@ -68,7 +68,7 @@ Status check_without_function(const TypeInfo& source, const TypeInfo& target,
         return wrong_cast("array data types are not binary-compatible");
     if (source.kind == 'd' || target.kind == 'd')
         return wrong_cast("domain data types must not be marked binary-compatible");
-    // Values are not laid out as PostgreSQL's are, and nobody checks them once they are values.
+    // Our value layouts differ from PostgreSQL's, and values are not validated after input.
     const bool takes_any =
         target.physical != Physical::kBytes ||
         (source.category == 'S' && (target.category == 'S' || target.oid == type_oid::kBytea));

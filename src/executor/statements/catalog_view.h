@@ -12,12 +12,13 @@
 
 namespace aerolith {
 
-/// The catalog as one session sees it, and who that session is: all that most system views need.
+/// A session's view of the catalog, together with the session's identity. This is the subset of StatementContext that
+/// most system views need.
 class CatalogView {
   public:
     virtual ~CatalogView() = default;
 
-    /// As of the last change of this transaction.
+    /// Returns the catalog, including this transaction's changes so far.
     virtual const Catalog& catalog() = 0;
     virtual const std::vector<Oid>& search_path() = 0;
     virtual std::string temporary_schema_name() = 0;
@@ -28,11 +29,12 @@ class CatalogView {
     virtual NodeStorage& storage() = 0;
     virtual EvalContext& eval() = 0;
     virtual CancelToken& cancel_token() = 0;
-    /// What the rows of a table take in the store; an estimate.
+    /// Returns the estimated size of the table's rows in the store, in bytes.
     virtual double stored_bytes(const RelationDescriptor& table) = 0;
-    /// What the node's column segments may take.
+    /// Returns the number of bytes that this node may use for columnar segments.
     virtual double segment_bytes() = 0;
-    /// Of the function that runs a statement which may read them.
+    /// Returns the variables of the routine that is running the statement, or nullptr if the statement cannot reference
+    /// any.
     virtual Variables* variables() = 0;
 
     const FormatSettings& format() { return eval().format(); }

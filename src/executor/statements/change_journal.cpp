@@ -7,12 +7,12 @@ namespace {
 
 constexpr std::size_t kBatch = 500;
 
-/// One entry at a time.
+/// Iterates over journal entries one at a time.
 class Entries {
   public:
     Entries(std::unique_ptr<ScanCursor> cursor) : cursor_(std::move(cursor)) {}
 
-    /// false: that was the last.
+    /// Advances to the next entry. Returns false at the end.
     Result<bool> next() {
         if (++position_ < batch_.size()) return true;
         position_ = 0;
@@ -33,7 +33,7 @@ class Entries {
 ChangeJournal::ChangeJournal(IndexId journal, IndexId storage)
     : prefix_(index_prefix(journal)), row_prefix_(index_prefix(storage)) {}
 
-/// An entry that is the same in both was not written in between.
+/// An entry with the same value in both snapshots was not written between them.
 Result<std::size_t> ChangeJournal::read(Transaction& transaction,
                                         const std::optional<Snapshot>& since, const Snapshot& until,
                                         const std::function<Status(const Keys&)>& each) const {

@@ -8,17 +8,18 @@
 
 namespace aerolith {
 
-/// What those who change a table's rows note for the one who copies them, see RowCopy.
+/// Reads the journal in which writers record the keys of rows that they change while the table is being copied. See
+/// RowCopy.
 class ChangeJournal {
   public:
     using Keys = std::vector<std::string>;
 
-    /// Of the rows that lie in `storage`.
+    /// `journal` is the index that holds the journal entries for the rows in `storage`.
     ChangeJournal(IndexId journal, IndexId storage);
 
-    /// Keys of the rows that were changed after one snapshot and before another, in order, some at
-    /// a time. No `since`: of all that were ever changed. How many rows the journal has, which is
-    /// what reading it takes. REQUIRES: both snapshots can still be read.
+    /// Calls `each` with ordered batches of the keys of rows changed between the snapshots `since` and `until`. If
+    /// `since` is nullopt, reports every key in the journal. Returns the total number of journal entries, which
+    /// measures the cost of a call. REQUIRES: both snapshots are still readable.
     Result<std::size_t> read(Transaction& transaction, const std::optional<Snapshot>& since,
                              const Snapshot& until,
                              const std::function<Status(const Keys& keys)>& each) const;

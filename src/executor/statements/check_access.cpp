@@ -7,8 +7,8 @@
 namespace aerolith {
 namespace {
 
-/// A privilege on the table serves all its columns; else every column used must have it, and where
-/// none is used any one will do.
+/// A table-level privilege covers all columns. Otherwise the role needs the privilege on every referenced column, or on
+/// any one column if none is referenced.
 bool has_for_columns(Oid role, const RelationDescriptor& relation, Privileges one,
                      const std::set<std::int16_t>& columns, const Authority& authority) {
     if (authority.on(role, relation) & one) return true;

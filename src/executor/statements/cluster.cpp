@@ -1,5 +1,5 @@
-// CLUSTER and ALTER TABLE ... CLUSTER ON. Rows lie in the order of their primary key, always; those of
-// a table without one lie in the order of their coming, and can be written anew in that of an index.
+// CLUSTER and ALTER TABLE ... CLUSTER ON. Rows are always stored in primary key order. A table without a primary key
+// stores rows in insertion order and can be rewritten in the order of an index.
 #include "catalog/inheritance.h"
 #include "catalog/partitions.h"
 #include "executor/statements/acting_as.h"
@@ -28,7 +28,7 @@ Status check_clusterable(const IndexDescriptor& index) {
     return {};
 }
 
-/// `name`: empty is the one that is marked.
+/// Returns the index to cluster on. An empty `name` selects the index marked as clustered.
 Result<const IndexDescriptor*> cluster_index(const RelationDescriptor& table, std::string_view name,
                                              const Catalog& catalog) {
     for (const IndexDescriptor& index : table.indexes) {
@@ -51,14 +51,14 @@ RelationDescriptor marked_for_cluster(RelationDescriptor table, Oid index) {
     return table;
 }
 
-/// REQUIRES: locked.
+/// REQUIRES: the table is locked.
 Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index,
                     StatementContext& context) {
     TRY(require_unused(*table, "CLUSTER", context));
     if (table->sharding.is_hashed()) return not_supported("CLUSTER of a hashed table");
     const bool is_in_order = index.storage == table->storage;
     if (!is_in_order && !table->key_columns.empty())
-        return not_supported("CLUSTER by another index than the primary key")
+        return not_supported("CLUSTER on an index other than the primary key")
             .hint("The rows of a table are always kept in the order of its primary key.");
     RelationDescriptor changed = marked_for_cluster(*table, index.oid);
     if (!is_in_order) TRY(renew_storage(changed, context));
@@ -73,7 +73,7 @@ Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index,
                : rewrite_in_order(table, index, context.catalog().relation(table->oid), context);
 }
 
-/// Each table in a transaction of its own; those of other roles are passed over.
+/// Clusters each table in a separate transaction. Skips tables owned by other roles.
 Status cluster_each(const std::vector<Oid>& indexes, StatementContext& context) {
     for (Oid oid : indexes) {
         TRY(context.next_transaction());

@@ -16,7 +16,7 @@ struct RelationDescriptor;
 /// The pg_stat_progress_* view that shows a command.
 enum class ProgressView : std::uint8_t { kAnalyze, kCluster, kCopy, kCreateIndex, kVacuum };
 
-/// The progress of one running command, as nodes send it to each other.
+/// The progress of one running command, in the form that nodes exchange.
 struct ProgressRecord {
     struct Counter {
         std::string column;
@@ -30,7 +30,7 @@ struct ProgressRecord {
     Oid database = kInvalidOid, role = kInvalidOid, relation = kInvalidOid;
     std::string database_name;
     std::string command;  ///< empty if the view has no such column
-    std::string phase;    ///< of COPY, the column `type`
+    std::string phase;  ///< for COPY, the value of the column `type`
     /// Numeric columns of the view. Those that are not listed are 0.
     std::vector<Counter> counters;
 
@@ -52,15 +52,15 @@ class CommandProgress {
     CommandProgress& operator=(const CommandProgress&) = delete;
 
     void set_phase(std::string_view phase);
-    /// `column` is the name of a numeric column of the view.
+    /// Sets `column`, a numeric column of the view, to `value`.
     void set(std::string_view column, std::uint64_t value);
     void add(std::string_view column, std::uint64_t amount);
 
     /// Derives the row counts from `job`.
     void follow(const Job& job);
 
-    /// Derives the row and block counts of the session's innermost command, if it has one, from
-    /// `job`, which counts the rows of `table`.
+    /// Makes the session's innermost command, if any, derive its row and block counts from `job`, which counts the rows
+    /// of `table`.
     static void follow(const Job& job, const RelationDescriptor& table, StatementContext& context);
     /// Adds to a column of the session's row in `view`, if it has one.
     static void add_to(ProgressView view, std::string_view column, std::uint64_t amount,
@@ -69,10 +69,10 @@ class CommandProgress {
     static std::vector<ProgressRecord> list();
 
   private:
-    // All under the mutex of the list of commands.
+    // All fields are guarded by the mutex of the global command list.
     ProgressRecord record_;
-    std::uint64_t job_ = 0;     // 0: none is followed
-    std::uint64_t blocks_ = 0;  // of the job's table
+    std::uint64_t job_ = 0;  // job number, or 0 if no job is followed
+    std::uint64_t blocks_ = 0;  // size of the job's table in blocks
 };
 
 /// Returns how many blocks of 8 kB, the unit of PostgreSQL's views, hold `bytes`.

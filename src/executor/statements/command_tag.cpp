@@ -7,7 +7,7 @@ namespace {
 
 using ast::ObjectType;
 
-/// The objects of a database.
+/// The keywords of object types that belong to one database.
 constexpr std::pair<ObjectType, std::string_view> kObjectWords[] = {
     {ObjectType::kAccessMethod, "ACCESS METHOD"},
     {ObjectType::kAggregate, "AGGREGATE"},
@@ -47,7 +47,7 @@ constexpr std::pair<ObjectType, std::string_view> kObjectWords[] = {
     {ObjectType::kView, "VIEW"},
 };
 
-/// Those that are the same for all statements of a kind.
+/// Tags that depend only on the statement kind.
 constexpr std::pair<ast::StatementKind, std::string_view> kFixedTags[] = {
     {ast::StatementKind::kCreateSchema, "CREATE SCHEMA"},
     {ast::StatementKind::kCreateExtension, "CREATE EXTENSION"},
@@ -78,7 +78,7 @@ constexpr std::string_view kOtherTags[] = {"ALTER DEFAULT PRIVILEGES",
                                            "SECURITY LABEL",
                                            "SELECT INTO"};
 
-/// Of the objects that all databases share, and of event triggers themselves, nobody hears.
+/// Commands on shared objects and on event triggers themselves do not fire event triggers.
 bool has_events(ObjectType type) {
     return type != ObjectType::kDatabase && type != ObjectType::kRole &&
            type != ObjectType::kTablespace && type != ObjectType::kEventTrigger;

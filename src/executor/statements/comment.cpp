@@ -44,7 +44,7 @@ Status set_column_comment(std::vector<ColumnDescriptor>& columns, std::string_vi
                  name, relation);
 }
 
-/// Null: there is none, or the search path finds a relation first.
+/// Returns nullptr if there is no such composite type, or if the search path finds a relation first.
 TypePtr composite_named(const ast::RelationName& name, StatementContext& context) {
     const Catalog& catalog = context.catalog();
     std::vector<Oid> schemas;

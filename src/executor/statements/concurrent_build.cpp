@@ -1,7 +1,6 @@
-// CREATE INDEX CONCURRENTLY. Whoever writes to the table since the index is in the catalog keeps
-// the entries of the rows it writes; the others are waited for, and what they left is added here, a
-// batch of rows per transaction. A row is locked while its entry is added, so that nobody changes
-// it meanwhile.
+// CREATE INDEX CONCURRENTLY. Transactions that see the index in the catalog maintain the entries of the rows they
+// write. The build waits for older writers, then backfills the existing rows, one batch per transaction. Each row is
+// locked while its entry is added, so that it cannot change meanwhile.
 #include <boost/unordered/unordered_flat_set.hpp>
 
 #include "catalog/index_methods.h"
@@ -30,9 +29,9 @@ struct BuildTask {
 };
 
 struct BuildProgress {
-    IndexId storage = 0;   // of the entries
-    std::string position;  // rows below it have theirs,
-    Keys busy;             // but for these, which others were writing
+    IndexId storage = 0;  // the index storage being filled
+    std::string position;  // rows before this key are indexed...
+    Keys busy;  // ...except these, which were locked by writers
 
     void fields(auto& archive) { archive(storage, position, busy); }
 };
@@ -59,7 +58,7 @@ class ConcurrentBuild {
     }
 
   private:
-    /// Rows that are locked at a time: the fewer the longer each takes.
+    /// Rows locked per transaction. Batches are smaller with remote locks, which take longer to acquire.
     static constexpr std::size_t kBatch = 2000, kRemoteBatch = 500;
 
     Status fill_inverted() {
@@ -74,7 +73,8 @@ class ConcurrentBuild {
         }
     }
 
-    /// Where it is once that has committed; nothing: at the end. A run that is made twice does no harm.
+    /// Runs one build step. Returns the progress to save once the step has committed, or nullopt when the build is
+    /// done. Repeating a step is harmless.
     Result<std::optional<BuildProgress>> step_inverted() {
         using Next = std::optional<BuildProgress>;
         TRY(hold_table());
@@ -101,7 +101,7 @@ class ConcurrentBuild {
         return Next({index_.storage, span.end});
     }
 
-    /// Each is of about maintenance_work_mem of the table.
+    /// Returns the number of runs needed for each to cover about maintenance_work_mem of table data.
     std::size_t runs_for(const KeySpan& rows) const {
         constexpr std::size_t kMost = 256;
         NodeStorage& storage = context_.storage();
@@ -123,7 +123,7 @@ class ConcurrentBuild {
         for (const std::string& key : std::exchange(progress_.busy, {})) {
             TRY(in_transaction([&]() -> Status {
                 TRY(hold_table());
-                // Who writes all rows anew writes their entries, too.
+                // If the table was rewritten meanwhile, the rewrite has added this row's entry.
                 const bool is_there = key.starts_with(index_prefix(table_->storage));
                 return is_there ? add_entries({key}, WaitPolicy::kBlock) : Status();
             }));
@@ -131,7 +131,8 @@ class ConcurrentBuild {
         return in_transaction([&] { return make_valid(); });
     }
 
-    /// Again when it has lost its locks with a node, or to end a deadlock.
+    /// Runs `work` and commits. Retries after a deadlock or a serialization failure, such as losing locks when a node
+    /// fails.
     template <class Work>
     Status in_transaction(Work work) {
         constexpr int kMostRuns = 50;
@@ -147,15 +148,15 @@ class ConcurrentBuild {
         }
     }
 
-    /// Those who may not know of the index.
+    /// Waits for writers that may not see the new index yet.
     Status wait_for_writers() {
         TRY(context_.transaction().lock_relation(task_.table, RelationLockMode::kShare,
                                                  WaitPolicy::kOutwait));
         return find_index();
     }
 
-    /// Until the end of the transaction, which sees it as it is then; between two of them others
-    /// may have altered it.
+    /// Locks the table until the transaction ends and reloads its descriptor, which may have changed since the previous
+    /// transaction.
     Status hold_table() {
         TRY(context_.transaction().lock_relation(task_.table,
                                                  RelationLockMode::kShareUpdateExclusive));
@@ -168,14 +169,14 @@ class ConcurrentBuild {
         TRY(context_.refresh_catalog());
         const Catalog::IndexPlace place = context_.catalog().index(task_.index);
         if (!place.index)
-            return error(SqlState::kUndefinedObject, "index \"{}\" was dropped while it was built",
+            return error(SqlState::kUndefinedObject, "index \"{}\" was dropped while it was being built",
                          job_.stored().record.target);
         table_ = place.table;
         index_ = *place.index;
         return {};
     }
 
-    /// Of the next rows; `keys`: theirs.
+    /// Indexes the next batch of rows and returns their keys in `keys`.
     Status add_next(Keys& keys) {
         TRY(hold_table());
         const KeySpan all = KeySpan::of_prefix(index_prefix(table_->storage));
@@ -194,7 +195,8 @@ class ConcurrentBuild {
         return keys;
     }
 
-    /// Of those rows that can be locked without a wait, if it is not to wait.
+    /// Locks rows and returns the keys that were locked. Rows skipped under a no-wait policy are added to
+    /// `progress_.busy`.
     Result<boost::unordered_flat_set<std::string_view>> lock_rows(const Keys& keys,
                                                                   WaitPolicy policy) {
         Transaction& transaction = context_.transaction();
@@ -212,7 +214,7 @@ class ConcurrentBuild {
         return locked;
     }
 
-    /// For the rows as they are once they are locked.
+    /// Locks the rows, then adds entries for their latest versions.
     Status add_entries(const Keys& keys, WaitPolicy policy) {
         const auto locked = TRY(lock_rows(keys, policy));
         TRY(context_.transaction().begin_statement());
@@ -222,7 +224,7 @@ class ConcurrentBuild {
         OrderedWriter writer({*format, computed, *exec}, index_);
         auto add = [&](const Chunk& rows, const std::string_view* row_keys) -> Status {
             for (std::size_t row = 0; row < rows.size; ++row) {
-                // One that came meanwhile has its entry.
+                // A row inserted meanwhile was indexed by its writer.
                 if (!locked.contains(row_keys[row])) continue;
                 Result<bool> added = writer.add_missing({rows, row, row_keys[row]}, policy);
                 if (!added.ok()) return while_building(added.take_error(), *table_, context_);
@@ -246,10 +248,10 @@ class ConcurrentBuild {
                             *std::ranges::find(changed.indexes, task_.index, &IndexDescriptor::oid),
                         &replaced = *std::ranges::find(changed.indexes, task_.replaced,
                                                        &IndexDescriptor::oid);
-        // Whoever has had the job before may have done it.
+        // A previous owner of this job may have swapped them already.
         if (!built.valid) return {};
         std::swap(built.storage, replaced.storage);
-        std::swap(built.columns, replaced.columns);  // they have the versions of their collations
+        std::swap(built.columns, replaced.columns);  // columns carry their collation versions
         replaced.valid = true;
         built.valid = false;
         TRY(context_.store().put(changed));

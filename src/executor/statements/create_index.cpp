@@ -14,7 +14,7 @@
 namespace aerolith {
 namespace {
 
-/// What fails whatever the row fails now, not when the first one comes.
+/// Evaluates constant predicates, so that their errors are raised now and not on the first insert.
 Status try_constant_conditions(const RelationDescriptor& table, const IndexDescriptor& index,
                                StatementContext& context) {
     if (!index.predicate) return {};
@@ -65,7 +65,7 @@ Result<std::string> execute_create_index(const ast::Statement& syntax, Statement
     TableBuilder builder(changed, context);
     IndexDescriptor index = TRY(builder.make_index(statement));
     TRY(try_constant_conditions(*table, index, context));
-    // Nobody else sees the rows of a temporary table.
+    // A temporary table has no concurrent writers, so it needs no concurrent build.
     index.valid = !statement.concurrently || table->temporary;
     if (statement.only && table->partition_key)
         index.valid = context.catalog().children(table->oid).empty();

@@ -23,7 +23,7 @@ namespace {
 Status refuse_unsupported(const ast::CreateTableStatement& statement) {
     if (statement.of_type) return not_supported("a typed table");
     if (!statement.server.empty() && (statement.bound || statement.partition_by))
-        return not_supported("a foreign table among partitions");
+        return not_supported("a foreign table that is partitioned or is a partition");
     if (statement.partition_by && !statement.inherits.empty())
         return Error(SqlState::kInvalidObjectDefinition,
                      "cannot create partitioned table as inheritance child");
@@ -54,7 +54,7 @@ Result<RelationDescriptor> new_table(const ast::RelationName& name, Oid schema,
     return table;
 }
 
-/// true: the table exists and IF NOT EXISTS was said.
+/// Returns true if the relation exists and IF NOT EXISTS was specified.
 Result<bool> exists_already(const ast::RelationName& name, Oid schema, bool if_not_exists,
                             StatementContext& context) {
     if (!context.catalog().find_relation(schema, name.name) &&
@@ -175,7 +175,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     TRY(place_new_table(table, context.catalog(), context));
     if (!into.with_data) return tag;
     const RelationPtr made = context.catalog().relation(table.oid);
-    std::optional<ActingAs> restricted;  // as in REFRESH, so that a query fails now or never
+    std::optional<ActingAs> restricted;  // as in REFRESH, so that both fail alike
     if (statement.materialized_view) restricted.emplace(made->owner, context);
     return fmt::format("SELECT {}", TRY(fill_table(made, std::move(bound), context)));
 }

@@ -30,7 +30,7 @@ Status require_database_creator(StatementContext& context) {
     return Error(SqlState::kInsufficientPrivilege, "permission denied to create database");
 }
 
-/// What ALTER DATABASE can change, too; false: another option.
+/// Applies an option common to CREATE and ALTER DATABASE. Returns false for any other option.
 bool apply_database_option(const ast::Option& option, DatabaseDescriptor& database) {
     const bool truth = option.integer != 0 || option.text == "true" || option.text == "on";
     if (option.name == "connection_limit")
@@ -56,7 +56,7 @@ Result<DatabasePtr> find_template(std::string_view name, StatementContext& conte
     return context.catalog().databases().at(model->oid);
 }
 
-/// Both of PostgreSQL's strategies give the same database, and there is one way to copy here.
+/// Both PostgreSQL strategies produce the same database, so the option is validated and ignored.
 Status check_strategy(const ast::Option& option) {
     const std::string strategy = option_text(option);
     if (strategy == "wal_log" || strategy == "file_copy") return {};
@@ -141,7 +141,7 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
     return NewDatabase{std::move(database), std::move(model)};
 }
 
-/// SET and RESET; OWNER TO and RENAME are statements of their own.
+/// OWNER TO and RENAME are separate statement kinds and are not handled here.
 Result<std::string> execute_alter_database(const ast::Statement& syntax,
                                            StatementContext& context) {
     const auto& statement = syntax.as<ast::AlterDatabaseStatement>();
@@ -186,7 +186,8 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
         return Error(SqlState::kWrongObjectType, "cannot drop a template database");
     if (database->oid == context.database())
         return Error(SqlState::kObjectInUse, "cannot drop the currently open database");
-    const DatabasePtr kept = context.catalog().databases().at(database->oid);  // over the queries
+    // Outlives catalog refreshes
+    const DatabasePtr kept = context.catalog().databases().at(database->oid);
     const Oid oid = kept->oid;
     if (statement.force) TRY(context.terminate_sessions_in(oid));
     const auto count_sessions = [&]() -> Result<int> {

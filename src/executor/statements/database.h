@@ -15,13 +15,12 @@ struct NewDatabase {
 Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& statement,
                                           StatementContext& context);
 
-/// Waits up to five seconds, as PostgreSQL does, until `count_sessions` returns 0. Then fails with
-/// 55006 if the database has sessions or prepared transactions. `noun` is "database" or "source
-/// database".
+/// Waits up to five seconds, as PostgreSQL does, for `count_sessions` to return 0. Fails with 55006 if the database
+/// still has sessions or prepared transactions. `noun` is "database" or "source database" and is used in the message.
 Status await_unused(const DatabaseDescriptor& database, std::string_view noun,
                     const std::function<Result<int>()>& count_sessions, StatementContext& context);
 
-/// Returns the error 42P04.
+/// Returns the 42P04 error "database ... already exists".
 Error database_exists(std::string_view name);
 
 }  // namespace aerolith

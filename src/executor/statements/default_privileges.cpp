@@ -26,7 +26,7 @@ auto find_entry(auto& entries, AclKind kind, Oid role, Oid schema) {
     });
 }
 
-/// What holds without the entry.
+/// Returns the ACL that applies if the entry is absent.
 Acl implied_acl(const DefaultAcl& entry) {
     return entry.schema == kInvalidOid ? default_acl(kind_of(entry).kind, entry.role) : Acl();
 }

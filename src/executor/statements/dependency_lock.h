@@ -4,9 +4,8 @@
 
 namespace aerolith {
 
-/// Locks a schema, relation, type or other object until the end of the transaction: in shared mode
-/// for a definition that refers to it, or exclusively to drop it or to change its fields. Queries
-/// never take these locks.
+/// Locks a schema, relation, type or other object until the transaction ends. DDL takes the lock in shared mode to
+/// refer to the object, and in exclusive mode to drop it or change its fields. Queries never take these locks.
 inline Status lock_for_dependency(Oid object, bool is_exclusive, StatementContext& context) {
     constexpr std::uint32_t kDependencyLocks = 2608;  // the OID of pg_depend
     TRY(context.transaction().lock_object(

@@ -17,8 +17,8 @@ Result<RelationPtr> lock_partition(const ast::RelationName& name, const Relation
                  table->name, parent.name);
 }
 
-/// Does `hide`, after which statements on the parent do without the partition's rows. 23503: a
-/// foreign key needs one.
+/// Calls `hide`, which removes the partition's rows from the parent. Fails with 23503 if a foreign key still references
+/// one of those rows.
 Status take_rows_away(const RelationDescriptor& partition, const RelationDescriptor& parent,
                       StatementContext& context, const std::function<Status()>& hide) {
     std::map<Oid, std::string> names;
@@ -91,7 +91,7 @@ Status TableAlteration::detach_partition(const ast::AlterTableCommand& command) 
     return finalizes ? leave() : take_rows_away(*table, *table_, context_, leave);
 }
 
-/// First new statements do without it, then those who have used the table are waited for.
+/// First hides the partition from new statements, then waits for transactions that have used the table.
 Status TableAlteration::detach_concurrently(const ast::RelationName& name) {
     constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
     if (context_.in_transaction_block())
@@ -109,7 +109,7 @@ Status TableAlteration::detach_concurrently(const ast::RelationName& name) {
     Transaction& transaction = context_.transaction();
     TRY(transaction.lock_relation(table_->oid, RelationLockMode::kAccessExclusive,
                                   WaitPolicy::kOutwait));
-    // PostgreSQL waits for who uses a table that refers to it, too.
+    // Like PostgreSQL, also wait for transactions that use a referencing table.
     for (const ForeignKeyUse& use : references)
         TRY(transaction.lock_relation(use.table->oid, RelationLockMode::kAccessExclusive,
                                       WaitPolicy::kOutwait));
@@ -123,7 +123,7 @@ Status TableAlteration::detach_concurrently(const ast::RelationName& name) {
                      parent ? "partition" : "partitioned table",
                      parent ? table->name : table_->name);
     before_ = table_ = parent;
-    // Somebody else may have said FINALIZE.
+    // Another session may have run FINALIZE meanwhile.
     return left->detach_pending ? TableAlteration(left, context_).leave_parent() : Status();
 }
 

@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// Where Debian's postgresql-common puts the installed dictionaries of Hunspell, too.
+/// Debian's postgresql-common also installs Hunspell dictionaries into this directory.
 constexpr std::string_view kSharedDictionaries = "/usr/share/postgresql/15/tsearch_data";
 
 Result<fts::DictionaryFile> read_dictionary_file(const std::string& base,
@@ -29,7 +29,7 @@ Result<fts::DictionaryFile> read_dictionary_file(const std::string& base,
         return error(SqlState::kConfigFileError,
                      "could not open {} file \"{}\": No such file or directory", option.file_kind,
                      path)
-            .hint("Put it there, or into the folder tsearch_data of the node's data directory.");
+            .hint("Copy the file to that path, or to the tsearch_data subdirectory of the node's data directory.");
     file.content = TRY(system_disk().read_file(path));
     TRY(check_utf8(file.content));
     return file;

@@ -28,7 +28,7 @@ constexpr DropKind kRelationKinds[] = {
     {ast::ObjectType::kForeignTable, RelationKind::kForeignTable, "foreign table"},
 };
 
-/// Null: there is none, and IF EXISTS was said.
+/// Returns nullptr if the relation does not exist and IF EXISTS was specified.
 Result<RelationPtr> find_dropped(const ast::ObjectReference& object, const DropKind& kind,
                                  const ast::DropStatement& statement, StatementContext& context) {
     ast::RelationName name = relation_name(object.name);
@@ -60,19 +60,19 @@ Result<RelationPtr> find_dropped(const ast::ObjectReference& object, const DropK
     const SchemaDescriptor* schema = context.catalog().schema(relation->schema);
     if (!authority_of(context).owns(context.current_role(), schema->owner))
         TRY(require_owner(*relation, context));
-    // In the order in which statements on the table lock them.
+    // Lock the parent before the partition, in the same order as queries do.
     if (relation->partition_bound)
         TRY(context.transaction().lock_relation(relation->parents[0],
                                                 RelationLockMode::kAccessExclusive));
     TRY(context.transaction().lock_relation(relation->oid, RelationLockMode::kAccessExclusive));
     TRY(context.refresh_catalog());
-    // Who was waited for may have given the name away.
+    // The relation may have been renamed or dropped while we waited for the lock.
     const RelationPtr locked = TRY(find_relation(name, context, true));
     if (locked && locked->oid == relation->oid) return locked;
     return find_dropped(object, kind, statement, context);
 }
 
-/// A sequence goes with the identity column it serves, and only so.
+/// An identity sequence can be dropped only together with its column.
 Status check_not_identity(const RelationDescriptor& sequence, StatementContext& context) {
     if (!sequence.sequence || !sequence.sequence->is_identity) return {};
     RelationPtr table = context.catalog().relation(sequence.sequence->owner_table);
@@ -129,7 +129,7 @@ Status drop_schema_named(const ast::ObjectReference& object, const ast::DropStat
     return erase_schema(dropped, context);
 }
 
-/// Those of catalog/object_kinds.h.
+/// Drops objects of the kinds listed in catalog/object_kinds.h.
 Result<std::string> drop_objects(const ast::DropStatement& statement, StatementContext& context) {
     std::vector<SchemaObject> found;
     std::string tag = TRY(drop_absent(statement, {}, context));

@@ -13,7 +13,7 @@ using ast::ObjectType;
 
 struct AbsentKind {
     ObjectType type;
-    std::string_view word;  // of messages
+    std::string_view word;  // the object kind in messages
     std::string_view tag;
     bool in_schema = false;
 };
@@ -46,7 +46,7 @@ constexpr AbsentKind kAbsentKinds[] = {
     {ObjectType::kCast, "cast", "DROP CAST"},
 };
 
-/// What is missing of one object named in DROP, in PostgreSQL's words.
+/// Reports one missing object of a DROP statement, in PostgreSQL's wording.
 class AbsentObject {
   public:
     AbsentObject(const AbsentKind& kind, const ast::ObjectReference& object,
@@ -96,7 +96,7 @@ class AbsentObject {
         if (!relation)
             return missing(SqlState::kUndefinedTable, fmt::format("relation \"{}\"", on),
                            if_exists);
-        // An error speaks of the table, a notice of the relation.
+        // PostgreSQL says "table" in the error but "relation" in the notice.
         std::string_view kind =
             kind_.type != ObjectType::kRule && !if_exists ? "table" : "relation";
         return missing(SqlState::kUndefinedObject,

@@ -5,7 +5,8 @@
 
 namespace aerolith {
 
-/// DROP of objects that are not there, or built in: says so for each, and gives the statement's tag.
+/// Handles DROP for objects that do not exist or are built in. Fails, or with IF EXISTS sends a notice for each missing
+/// object, and returns the command tag.
 Result<std::string> drop_absent(const ast::DropStatement& statement,
                                 ast::List<ast::ObjectReference> objects, StatementContext& context);
 

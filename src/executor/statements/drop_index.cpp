@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// No index: there is none, and IF EXISTS was said.
+/// The result has no index if it does not exist and IF EXISTS was specified.
 Result<Catalog::IndexPlace> find_dropped(const ast::RelationName& name, bool if_exists,
                                          StatementContext& context) {
     Catalog::IndexPlace place = TRY(find_index(name, context, true));
@@ -29,7 +29,7 @@ Result<Catalog::IndexPlace> find_dropped(const ast::RelationName& name, bool if_
     return place;
 }
 
-/// As of the moment its table is locked; none: somebody else has dropped it.
+/// Locks the index's table and looks the index up again. The result is empty if it was dropped meanwhile.
 Result<Catalog::IndexPlace> lock_table_of(const Catalog::IndexPlace& found, RelationLockMode mode,
                                           StatementContext& context) {
     const Oid index = found.index->oid;
@@ -52,7 +52,7 @@ Status check_free(const Catalog::IndexPlace& place, const Catalog& catalog) {
                           place.table->name));
 }
 
-/// The index that is to go, locked; none: IF EXISTS was said.
+/// Finds and locks the index to drop. The result is empty if it is missing and IF EXISTS was specified.
 Result<Catalog::IndexPlace> lock_dropped(const ast::RelationName& name, bool if_exists,
                                          RelationLockMode mode, StatementContext& context) {
     Catalog::IndexPlace place = TRY(find_dropped(name, if_exists, context));
@@ -84,7 +84,7 @@ Status drop(const ast::RelationName& name, bool if_exists, StatementContext& con
     return TableAlteration::pass_on(*place.table, RelationLockMode::kAccessExclusive, context);
 }
 
-/// First nobody reads it any more, then nobody writes it.
+/// Drops an index in two phases: first statements stop reading it, then they stop maintaining it.
 Status drop_concurrently(const ast::RelationName& name, bool if_exists, StatementContext& context) {
     constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
     Catalog::IndexPlace place = TRY(lock_dropped(name, if_exists, kMode, context));
@@ -114,7 +114,7 @@ Status drop_unread_indexes(Oid table, const std::vector<Oid>& indexes, Statement
     }
     TRY(context.next_transaction());
     TRY(context.transaction().lock_relation(table, RelationLockMode::kShare, WaitPolicy::kOutwait));
-    // What those have written who did not know that they are gone.
+    // Remove the entries written by transactions that had not yet seen the drop.
     for (IndexId storage : storages) context.transaction().drop_index_on_commit(storage);
     return {};
 }

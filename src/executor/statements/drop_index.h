@@ -5,10 +5,10 @@
 
 namespace aerolith {
 
-/// DROP INDEX. With CONCURRENTLY it waits for those who use the table, and nobody waits for it.
+/// Executes DROP INDEX. With CONCURRENTLY, waits for transactions that use the table without blocking new ones.
 Status drop_indexes(const ast::DropStatement& statement, StatementContext& context);
-/// The same for indexes of one table that no statement which begins now reads. REQUIRES: nothing is
-/// left to be committed.
+/// Concurrently drops indexes of `table` that new statements no longer read. REQUIRES: the transaction has no
+/// uncommitted changes.
 Status drop_unread_indexes(Oid table, const std::vector<Oid>& indexes, StatementContext& context);
 
 }  // namespace aerolith

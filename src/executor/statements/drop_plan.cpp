@@ -16,7 +16,7 @@ namespace aerolith {
 
 namespace {
 
-/// Stands for a foreign key among the parts of its table.
+/// Encodes the position of a foreign key among its table's constraints as a negative Item::column.
 std::int16_t foreign_key_part(std::size_t position) {
     return static_cast<std::int16_t>(-1 - static_cast<std::int16_t>(position));
 }
@@ -88,7 +88,7 @@ void DropPlan::visit(Item item) {
         }
     };
     if (item.object || !item.removal.empty()) {
-        // A column's default is a part of its own.
+        // Dropping a column is tracked separately from dropping its default.
         constexpr std::int16_t kWhole = 10000;
         const auto part = static_cast<std::int16_t>(item.column ? item.column + kWhole : 0);
         if (!seen_.insert({item.oid, part}).second) return;
@@ -104,7 +104,7 @@ void DropPlan::visit(Item item) {
         return;
     }
     if (item.column == 0) {
-        // A table's defaults are parts of it.
+        // Column defaults are dropped with their table.
         for (const ColumnDescriptor& column : item.relation->columns) {
             if (!seen_.insert({item.relation->oid, column.number}).second)
                 mark_named(column.number);
@@ -152,7 +152,7 @@ void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& objec
                          fmt::format("trigger {} on {}", name, describe(*relation)), object.text(),
                          std::nullopt, fmt::format("DROP TRIGGER {} ON {}", name, table)});
     }
-    // An extension's operator class stands and falls with its functions.
+    // An extension's operator class depends on all of the extension's functions.
     auto has_class_of_it = [&](const IndexColumn& column) {
         const ExtensionDescriptor* extension =
             extension_of_class(column, *context_.catalog().databases().at(context_.database()));
@@ -173,7 +173,7 @@ DropPlan::Item DropPlan::column_item(const RelationPtr& relation, const ColumnDe
         return key.number == column.number ||
                std::ranges::count(own_columns(key.expression), column.number) > 0;
     };
-    // A table cannot lose its partition key, so the whole table goes.
+    // A partition key column cannot be dropped, so drop the whole table.
     if (relation->partition_key &&
         std::ranges::any_of(relation->partition_key->columns, reads_column))
         return {relation, 0, relation->oid, false, describe(*relation), std::move(on)};
@@ -199,7 +199,7 @@ void DropPlan::find_needing(Oid needed, const std::string& on, std::vector<Item>
     });
 }
 
-/// Columns, functions and other types that are made of a type or of its arrays.
+/// Finds the columns, functions and types that use a type or its array type.
 void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
                                   std::vector<Item>& found) const {
     const Catalog& catalog = context_.catalog();
@@ -241,7 +241,7 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
     }
 }
 
-/// What cannot be without a function or type.
+/// Finds the objects that depend on a function, type or other non-relation object.
 void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) {
     const Catalog& catalog = context_.catalog();
     const Oid oid = object.head.oid;
@@ -256,7 +256,7 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
         find_users_of_type(oid, type->array, on, found);
     else
         find_needing(oid, on, found);
-    // With the column goes its default.
+    // A dropped column takes its default with it, so do not list the default separately.
     std::erase_if(found, [&](const Item& item) {
         return item.removal.empty() && item.column > 0 &&
                std::ranges::any_of(found, [&](const Item& other) {
@@ -268,7 +268,7 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
 
 void DropPlan::add_object(const SchemaObject& object) {
     visit({nullptr, 0, object.head.oid, true, object.text(), "", object});
-    // It may have been met before, as what depends on another.
+    // The object may already be in the plan as a dependent of another object.
     for (Item& item : items_) item.named |= item.object && item.oid == object.head.oid;
 }
 
@@ -293,7 +293,7 @@ void DropPlan::add_schema(const SchemaDescriptor& schema) {
 }
 
 void DropPlan::add_column(const RelationPtr& table, std::int16_t column) {
-    // The column's own default is no dependent; that of another column on its sequence is.
+    // The column's own default is not a dependent, but another column's default that uses its sequence is.
     seen_.insert({table->oid, column});
     std::vector<Item> dependents;
     find_column_users(table, column, dependents);
@@ -379,14 +379,14 @@ Status erase_relation(const RelationDescriptor& relation, CatalogStore& store,
     return store.erase(ObjectClass::kStatistics, relation.oid);
 }
 
-/// Parts of relations that stay, then functions and types.
+/// Drops parts of the relations that remain, then functions and types.
 Status DropPlan::execute_parts() {
-    // A transaction that has written is not committed on the way by an ALTER TABLE.
+    // Write first: an online ALTER TABLE commits midway, but not in a transaction that has written.
     for (const Item& item : items_)
         if (const std::optional<SchemaObject>& object = item.object)
             TRY(context_.store().release_name(object->object_class, object->head.schema,
                                               object->key));
-    // What a child has inherited is its own to drop once the parent has lost it.
+    // Process parents first: a child cannot drop an inherited part while its parent still has it.
     std::ranges::stable_sort(items_, {}, [&](const Item& item) {
         return item.relation ? generation_of(*item.relation, context_.catalog()) : 0;
     });
@@ -399,7 +399,7 @@ Status DropPlan::execute_parts() {
             continue;
         const std::vector<RawStatement> parsed = TRY(Parser().parse(item.removal));
         const ast::Statement& statement = *parsed[0].statement;
-        // CASCADE needs no right to what it takes along.
+        // CASCADE requires no privileges on the dependent objects.
         const Oid role = item.relation ? item.relation->owner : item.owner;
         const bool is_trusted = authority_of(context_).owns(context_.current_role(), role);
         const ActingAs owner(role, context_, kCascadedDrop);
@@ -411,7 +411,7 @@ Status DropPlan::execute_parts() {
     return context_.catalog_changed();
 }
 
-/// A table that goes by CASCADE was not locked while its dependents were looked for.
+/// A table dropped by CASCADE was not yet locked when its dependents were collected.
 Status DropPlan::check_no_new_children() {
     const std::uint64_t read_at = context_.catalog().read_at();
     TRY(context_.refresh_catalog());
@@ -421,7 +421,7 @@ Status DropPlan::check_no_new_children() {
             if (column != 0 || seen_.contains({child, 0})) continue;
             return Error(SqlState::kSerializationFailure,
                          "could not serialize access due to concurrent update")
-                .detail("Another transaction has given a table to be dropped a child meanwhile.");
+                .detail("Another transaction concurrently added a child to a table that is being dropped.");
         }
     }
     return {};
@@ -431,7 +431,7 @@ Status DropPlan::execute() {
     auto is_whole = [](const Item& item) {
         return !item.object && item.removal.empty() && item.column == 0;
     };
-    // Before any table: a transaction that refers to the object may still need that table.
+    // Lock objects before tables: a transaction that refers to the object may still need the table.
     for (const Item& item : items_)
         if (item.object && item.named) TRY(lock_for_dependency(item.oid, true, context_));
     for (const Item& item : items_) {

@@ -9,42 +9,44 @@ namespace aerolith {
 
 struct OwnedTree;
 
-/// What a DROP takes with it, in the order PostgreSQL reports it: each object before what depends
-/// on it, older objects first.
+/// Collects and removes the objects that a DROP statement affects, including their dependents. Reports them in
+/// PostgreSQL's order: each object before its dependents, older objects first.
 class DropPlan {
   public:
     explicit DropPlan(StatementContext& context) : context_(context) {}
 
-    /// An object the statement names; its dependents follow by themselves.
+    /// The add_* methods add an object named by the statement, and its dependents recursively.
     void add_relation(const RelationPtr& relation);
     void add_schema(const SchemaDescriptor& schema);
     void add_column(const RelationPtr& table, std::int16_t column);
     void add_object(const SchemaObject& object);
-    /// Adds everything whose stored trees use `used`, which messages call `on`.
+    /// Adds every object whose stored expressions or queries use `used`. `on` describes `used` in messages.
     void add_readers(ObjectUse used, const std::string& on);
     bool is_empty() const { return items_.empty(); }
 
-    /// Refuses without CASCADE when there are dependents (2BP01), with it tells of them. `what`:
-    /// the object as the message names it; empty when the statement names several.
+    /// Checks the plan for dependent objects. If there are any, fails with 2BP01 without `cascade`, and lists them in a
+    /// notice with it. `what` describes the dropped object in the message, and is empty if the statement names several
+    /// objects.
     Status settle(bool cascade, std::string_view what);
-    /// Removes everything in the plan but the schema or column itself.
+    /// Drops everything in the plan. The caller drops the schema or column passed to add_schema() or add_column().
     Status execute();
 
-    /// "table t", "view s.v", qualified where the search path would not find it.
+    /// Describes a relation for messages, e.g. "table t" or "view s.v". The name is qualified if the search path would
+    /// not find it.
     std::string describe(const RelationDescriptor& relation) const;
 
   private:
     struct Item {
         RelationPtr relation;
         std::int16_t column =
-            0;  // the default of this column, not the relation; below zero: see foreign_key_part
+            0;  // > 0: this column's default; < 0: see foreign_key_part()
         Oid oid = kInvalidOid;
-        bool named = false;  // by the statement, or a part of what it names
+        bool named = false;  // named by the statement, or part of such an object
         std::string text, on;
-        std::optional<SchemaObject> object = {};  // a function or type instead
-        /// Of a part of a relation that may stay: the statement that drops it.
+        std::optional<SchemaObject> object = {};  // set for non-relations, e.g. a function or type
+        /// The SQL statement that drops this item, if the item is part of a relation that may remain.
         std::string removal = {};
-        Oid owner = kInvalidOid;  ///< runs `removal` if there is no relation
+        Oid owner = kInvalidOid;  ///< the role that runs `removal` if `relation` is null
     };
     void find_users(const SchemaObject& object, std::vector<Item>& found);
     void find_parts(const RelationPtr& relation, const SchemaObject& object,
@@ -66,7 +68,7 @@ class DropPlan {
                     std::string on) const;
     void find_owned_sequences(const RelationDescriptor& table, std::int16_t column,
                               std::vector<Item>& found) const;
-    /// Depth first, newer objects first: reported back to front.
+    /// Visits items depth first, newest first. The resulting list is reported in reverse.
     void visit_all(std::vector<Item> items);
     void visit(Item item);
 
@@ -75,15 +77,15 @@ class DropPlan {
     std::set<std::pair<Oid, std::int16_t>> seen_;
 };
 
-/// Takes the relation, its names and its rows away, and nothing that depends on it. `store`: of its
-/// database.
+/// Removes a relation's descriptor, names, statistics and rows, but not its dependents. `store` must belong to the
+/// relation's database.
 Status erase_relation(const RelationDescriptor& relation, CatalogStore& store,
                       StatementContext& context);
 
-/// REQUIRES: it is empty.
+/// Removes a schema from the catalog. REQUIRES: the schema is empty.
 Status erase_schema(const SchemaDescriptor& schema, StatementContext& context);
 
-/// DETAIL of up to a hundred lines.
+/// Joins `lines` into the DETAIL of a dependency message, truncated to 100 lines.
 std::string dependency_lines(const std::vector<std::string>& lines);
 
 }  // namespace aerolith

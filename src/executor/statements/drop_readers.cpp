@@ -72,7 +72,7 @@ std::optional<DropPlan::Item> DropPlan::reader_item(const RelationPtr& relation,
     const auto dropped_on_table = [&](std::string_view word) {
         return part_item(word, fmt::format("DROP {} {} ON {}", word, name, table));
     };
-    // A partition's copy of a constraint, index or trigger goes with that of its parent.
+    // A partition's copy of a constraint, index or trigger is dropped with its parent's.
     switch (kind) {
         case kGenerated:
             return column_item(relation, *relation->find_column(owned.name), on);

@@ -51,7 +51,7 @@ Status install(const AvailableExtension& source, std::string_view schema,
     ast::RelationName name;
     name.schema = schema;
     name.name = source.name;
-    if (schema.starts_with("pg_")) return not_supported("an extension in a schema of the system");
+    if (schema.starts_with("pg_")) return not_supported("an extension in a system schema");
     std::vector<ExtensionDescriptor> all = extensions_of(context);
     ExtensionDescriptor& made = all.emplace_back();
     made.oid = TRY(context.new_oid());
@@ -100,7 +100,7 @@ Result<std::string> execute_create_extension(const ast::Statement& syntax,
     if (!is_language && source == available.end()) {
         return error(SqlState::kFeatureNotSupported, "extension \"{}\" is not available",
                      statement.name)
-            .hint("pg_available_extensions lists those that are.");
+            .hint("Query pg_available_extensions to list the available extensions.");
     }
     if (is_language ? has_plpgsql(context)
                     : std::ranges::count(extensions_of(context), statement.name,
@@ -171,7 +171,7 @@ Status move_extension(std::string_view name, Oid schema, StatementContext& conte
     TRY(require_owner(*found, context));
     if (found->schema == schema) return {};
     if (context.catalog().schema(schema)->name.starts_with("pg_"))
-        return not_supported("an extension in a schema of the system");
+        return not_supported("an extension in a system schema");
     TRY(move_members(*found, schema, context));
     found->schema = schema;
     return put_extensions(std::move(all), context);

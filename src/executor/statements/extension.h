@@ -2,20 +2,21 @@
 
 #include "executor/statements/objects.h"
 
-// Those of functions/extensions, and plpgsql: dumps and migrations make that again, drop it and
-// comment on it, but nothing hangs on it except its line in pg_extension and pg_language.
+// DDL for the extensions in functions/extensions, and for plpgsql. Dumps and migrations create, drop and comment on
+// plpgsql, but that affects only its rows in pg_extension and pg_language.
 namespace aerolith {
 
-/// Whether the database has that extension: it may have been dropped.
+/// Returns true unless the plpgsql extension has been dropped from the current database.
 bool has_plpgsql(CatalogView& context);
 
-/// Of this database, without plpgsql.
+/// Returns the extensions installed in the current database, excluding plpgsql.
 std::vector<ExtensionDescriptor> extensions_of(CatalogView& context);
 Status put_extensions(std::vector<ExtensionDescriptor> extensions, StatementContext& context);
-/// 2BP01 for a member of one. `described`: "function f()"
+/// Fails with 2BP01 if `object` is a member of an extension. `described` names the object in the message, e.g.
+/// "function f()".
 Status check_not_of_extension(Oid object, std::string_view described, StatementContext& context);
 
-/// 42704 for one that was not made.
+/// Drops an extension and its members. Fails with 42704 if it is not installed, unless `if_exists` is true.
 Status drop_extension(std::string_view name, bool if_exists, bool cascade,
                       StatementContext& context);
 Status move_extension(std::string_view name, Oid schema, StatementContext& context);

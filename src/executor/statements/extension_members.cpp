@@ -114,7 +114,7 @@ class MemberMaker {
             function.parameters.push_back({std::string(column), type_oid::kText, 'o', {}});
         function.body = member_body(source, context_.catalog().schema(schema_)->name);
         if (calls_administration(source.expression)) {
-            // It takes the place of the built-in function, so that EXECUTE on it alone suffices.
+            // The wrapper stands in for the built-in function, so EXECUTE on the wrapper alone must suffice.
             function.security_definer = true;
             function.acl = Acl{{kBootstrapRole, kBootstrapRole, privilege::kExecute, 0}};
         }

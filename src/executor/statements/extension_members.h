@@ -5,11 +5,12 @@
 
 namespace aerolith {
 
-/// Makes the objects of an extension, and gives their OIDs.
+/// Creates the member objects of an extension in `schema` and returns their OIDs.
 Result<std::vector<Oid>> put_members(const AvailableExtension& source, Oid schema,
                                      StatementContext& context);
 
-/// All at once: stored SQL over a type means something else without its operators.
+/// Moves all members of an extension to `schema`. They must move together, because stored SQL that uses a type would
+/// change meaning without the type's operators.
 Status move_members(const ExtensionDescriptor& extension, Oid schema, StatementContext& context);
 
 }  // namespace aerolith

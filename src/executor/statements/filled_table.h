@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Inserts the rows of a query that prepare_query() has made ready; how many they were.
+/// Inserts the result of `query` into `table` and returns the number of rows. `query` must come from prepare_query().
 Result<std::uint64_t> fill_table(const RelationPtr& table, BoundStatement query,
                                  StatementContext& context);
 

@@ -22,7 +22,7 @@ Result<std::vector<std::string>> foreign_options(ast::List<ast::Option> options)
     return stored;
 }
 
-/// One that the current role may use.
+/// Returns the OID of a server or wrapper. Fails with 42501 unless the current role may use it.
 Result<Oid> usable(ast::ObjectType type, std::string_view name, StatementContext& context) {
     ast::ObjectReference reference;
     reference.name.parts = {&name, 1};
@@ -99,7 +99,7 @@ Status become_foreign_table(RelationDescriptor& table, const ast::CreateTableSta
     table.sharding = {};
     table.replicas = 0;
     table.placement.clear();
-    // Written anew, so that a DROP SERVER beside this statement meets it.
+    // Rewrite the server's descriptor so that a concurrent DROP SERVER conflicts with this statement.
     return context.store().put(
         *context.catalog().objects<ForeignServerDescriptor>().find(table.server));
 }

@@ -5,7 +5,8 @@
 
 namespace aerolith {
 
-/// Of CREATE FOREIGN TABLE, whose columns and constraints are read as those of any table.
+/// Turns `table` into a foreign table for CREATE FOREIGN TABLE. Its columns and constraints must already be built, as
+/// for any table. Fails with 0A000 for constraints other than CHECK.
 Status become_foreign_table(RelationDescriptor& table, const ast::CreateTableStatement& statement,
                             StatementContext& context);
 

@@ -100,7 +100,7 @@ bool compares_as_is(Oid operand, Oid type) {
 
 namespace {
 
-/// The privilege is on the table or on each of the columns.
+/// The role needs REFERENCES on the table or on each of the columns.
 Status check_may_reference(const RelationDescriptor& table,
                            const std::vector<std::int16_t>& columns, StatementContext& context) {
     const Authority authority = authority_of(context);

@@ -14,7 +14,7 @@ bool uses_any(const StoredTree& tree, const std::set<Oid>& objects) {
            });
 }
 
-/// A body that is a string has no dependencies, so any occurrence of the name as a word counts.
+/// A string body has no recorded dependencies, so any occurrence of the name as a word counts as a call.
 bool may_call(const FunctionDescriptor& caller, const FunctionDescriptor& callee) {
     const auto lower = [](unsigned char c) { return std::tolower(c); };
     const auto is_letter = [](unsigned char c) { return std::isalnum(c) || c == '_'; };

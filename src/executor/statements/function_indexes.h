@@ -4,10 +4,10 @@
 
 namespace aerolith {
 
-/// Rebuilds the indexes whose keys or predicates may call the function, directly or through other
-/// functions and operators, after its definition was replaced. Otherwise a later DELETE would
-/// compute another key and leave the row's entry behind. Fails with 42501 unless the current
-/// role owns all their tables, and with the errors of an index build.
+/// Rebuilds the indexes whose keys or predicates may call `function`, directly or through other functions and
+/// operators, after its definition was replaced. Otherwise a later DELETE would compute a different key and leave a
+/// stale index entry. Fails with 42501 unless the current role owns all affected tables, and with any error of an index
+/// build.
 Status rebuild_indexes_that_call(Oid function, StatementContext& context);
 
 }  // namespace aerolith

@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// What one thread has of its own.
+/// The per-thread state of a scan.
 class IndexedRowReader {
   public:
     IndexedRowReader(const RelationPtr& table, const IndexDescriptor& index,
@@ -75,7 +75,7 @@ class IndexedRowReader {
         }
     }
 
-    /// Their keys are the batch's.
+    /// The keys of the rows in `stored` are in `batch_`.
     Status add_stored(Chunk& stored, const Count& count) {
         TRY(exec_.eval.check_interrupts());
         count(stored.size);
@@ -99,7 +99,7 @@ class IndexedRowReader {
     IndexKeys computed_;
     SegmentRequest request_;
     std::vector<Vector> nulls_;  // by live column
-    // Of the columns that are read
+    // The next three vectors have one element per column that is read.
     std::vector<std::size_t> positions_;
     std::vector<std::int16_t> numbers_;
     std::vector<Type> types_;

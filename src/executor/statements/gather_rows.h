@@ -7,24 +7,26 @@
 
 namespace aerolith {
 
-/// For a large table, up to max_parallel_maintenance_workers more threads.
+/// Returns the workers for a maintenance scan of `table`: up to max_parallel_maintenance_workers additional threads, or
+/// none if the table is smaller than min_parallel_table_scan_size.
 Crew maintenance_crew(const RelationDescriptor& table, StatementContext& context);
 
-/// What one thread makes of rows for an index.
+/// Consumes table rows during an index build. Each thread has its own instance.
 class RowGatherer {
   public:
     virtual ~RowGatherer() = default;
     virtual Status add(const IndexedRow& row) = 0;
     virtual Status add_all(const Chunk& rows, const std::string_view* keys);
-    /// The next rows are of another range of keys.
+    /// Called at the end of a key range. Later rows belong to a different range.
     virtual void end_part() {}
 };
-/// `threads`: how many there are.
+/// Creates the gatherer of one thread. `threads` is the total number of threads.
 using MakeGatherer =
     std::function<std::unique_ptr<RowGatherer>(const IndexedTable& table, std::size_t threads)>;
 
-/// Gives each row of a span that a snapshot shows to one of the gatherers of that crew, or of the session alone if the
-/// index's expressions need it. Columns that the index does not read may be NULL.
+/// Scans the rows of `span` that are visible at `snapshot` and passes each to one gatherer. Scans in parallel with
+/// maintenance_crew(), unless the index's expressions must run on the session's thread. Columns that the index does not
+/// use may be passed as NULL.
 Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
                    const Snapshot& snapshot, StatementContext& context, Job& job,
                    const MakeGatherer& make);

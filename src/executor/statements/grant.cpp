@@ -13,8 +13,7 @@
 namespace aerolith {
 namespace {
 
-/// GRANT and REVOKE over objects of any kind: what the statement asks, applied to one object after
-/// another.
+/// Executes GRANT or REVOKE for objects of any kind, one object at a time.
 class Grant {
   public:
     Grant(const ast::GrantStatement& statement, StatementContext& context)
@@ -137,7 +136,7 @@ class Grant {
                              object.name.base());
             TRY(require_schema_usage(schema->name, context_));
             const SchemaPtr kept =
-                context_.catalog().schemas().at(schema->oid);  // over the changes
+                context_.catalog().schemas().at(schema->oid);  // outlives catalog changes
             if (is_schema_object(statement_.object_type)) {
                 if (statement_.object_type != ast::ObjectType::kProcedure)
                     TRY(on_built_in(built_in_functions_of(schema->oid)));
@@ -170,7 +169,8 @@ class Grant {
         return {};
     }
 
-    /// Privileges on the whole object; 0P for those with a column list, which come apart.
+    /// Returns the privileges requested on the whole object. Column privileges are handled separately, and fail with
+    /// 0LP01 for non-relations.
     Result<Privileges> whole_privileges(AclKind kind, std::string_view word) {
         if (statement_.privileges.empty()) return all_privileges(kind);
         Privileges sum = 0;
@@ -188,7 +188,7 @@ class Grant {
             if (kind == AclKind::kSequence &&
                 statement_.object_type != ast::ObjectType::kSequence &&
                 (one & all_privileges(AclKind::kTable) & ~all_privileges(kind))) {
-                warn("a sequence does not support the privilege {}", privilege_name(one));
+                warn("privilege {} is not supported for sequences", privilege_name(one));
                 continue;
             }
             if (one & ~all_privileges(kind)) {
@@ -200,7 +200,7 @@ class Grant {
         return sum;
     }
 
-    /// Changes an access list in the name of whoever of the current role's may.
+    /// Changes an ACL, using the best grantor among the roles that the current role can act as.
     Status change_acl(std::optional<Acl>& acl, AclKind kind, Oid owner, const Acl& options_from,
                       Privileges wanted, std::string_view name, Error denied) {
         if (!wanted) return {};
@@ -310,7 +310,7 @@ class Grant {
 
     Status on_relation(const RelationDescriptor& relation) {
         AclKind kind = acl_kind(relation);
-        // GRANT ... ON TABLE takes sequences, too, with what they have in common.
+        // GRANT ... ON TABLE also accepts sequences, for the privileges that both kinds support.
         Privileges wanted =
             TRY(whole_privileges(kind, kind == AclKind::kSequence ? "sequence" : "table"));
         RelationDescriptor changed = relation;
@@ -334,7 +334,7 @@ class Grant {
                 by_column[column->number] |= one;
             }
         }
-        // Revoking from the table also revokes from its columns, which takes a privilege on them.
+        // Revoking from the table also revokes from its columns, which requires a column privilege.
         const Privileges for_columns = all_privileges(AclKind::kColumn);
         const Authority authority = authority_of(context_);
         if (!statement_.is_grant && (wanted & for_columns) &&

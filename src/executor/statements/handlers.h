@@ -4,7 +4,8 @@
 
 namespace aerolith {
 
-/// One per utility statement; the list in list.cpp names them all.
+/// The handlers of the utility statements, registered in list.cpp. Each executes one kind of statement and returns its
+/// command tag.
 Result<std::string> execute_create_table(const ast::Statement& statement,
                                          StatementContext& context);
 Result<std::string> execute_create_table_as(const ast::Statement& statement,

@@ -19,7 +19,7 @@
 namespace aerolith {
 namespace {
 
-/// Each thread has a part of both.
+/// `parts` and `packed` each have one element per thread.
 Result<std::unique_ptr<SortedRun>> sort_entries(std::deque<GatheredEntries> parts,
                                                 std::deque<PackedEntries> packed,
                                                 const Crew& crew) {
@@ -81,7 +81,7 @@ class EntryGatherer final : public RowGatherer {
     IntegerEntries integers_;
 };
 
-/// What is said of the row of an entry whose key another one has.
+/// Returns the unique violation error for the row of a duplicate index entry.
 Status refuse_duplicate(const RelationPtr& table, const IndexDescriptor& index,
                         std::string_view key, std::string_view value, const Snapshot& snapshot,
                         StatementContext& context) {
@@ -96,11 +96,11 @@ Status refuse_duplicate(const RelationPtr& table, const IndexDescriptor& index,
     };
     TRY(scan_rows(table, KeySpan::of_key(TRY(format->row_key_of(key, value))), snapshot,
                   context.transaction(), context.eval(), refuse));
-    return Error(SqlState::kInternalError, "a row is gone while its table is locked");
+    return Error(SqlState::kInternalError, "index build could not find the row of a duplicate key although the table is locked");
 }
 
-/// Nobody else writes the index meanwhile, so its entries need no locks. Where the commit comes next the
-/// transaction takes them as they are.
+/// The entries need no locks because the index has no concurrent writers. If the commit follows immediately, the sorted
+/// run is passed to the transaction whole instead of entry by entry.
 Status fill_index(const RelationPtr& table, const IndexDescriptor& index, StatementContext& context,
                   Job& job) {
     const NewestRows newest(context);
@@ -124,7 +124,7 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
     const bool is_run =
         entries && !context.in_transaction_block() && !transaction.has_written_in(span);
     std::string last;
-    std::pair<std::string, std::string> duplicate;  // the first in the table
+    std::pair<std::string, std::string> duplicate;  // the first duplicate in table order
     std::size_t seen = 0;
     const auto take = [&](std::string_view key, std::string_view value) -> Status {
         if (++seen % kVectorSize == 0) TRY(context.eval().check_interrupts());

@@ -14,20 +14,22 @@ Status build_index(const RelationPtr& table, const IndexDescriptor& index,
 /// been dropped meanwhile.
 Status rebuild_index(Oid table, Oid index, StatementContext& context);
 
-/// Fills an index that is not valid yet, while others write to the table: in several
-/// transactions, the last of which makes it valid. After a failure the index stays as far as it is,
-/// not valid. It is a job that lasts. `replaced`: an index that gets its entries in the end, for its own;
-/// it is then left not valid, to be dropped. REQUIRES: nothing is left to be committed, and
-/// !in_transaction_block().
+/// Fills an invalid index while other transactions write to the table. Runs as a durable job in several transactions,
+/// the last of which marks the index valid. After a failure, the index remains partially filled and invalid.
+/// If `replaced` is set (REINDEX CONCURRENTLY), the two indexes finally swap their storage, and `index` is left invalid
+/// for the caller to drop.
+/// REQUIRES: the transaction has no uncommitted changes, and !in_transaction_block().
 Status build_index_concurrently(const RelationPtr& table, const IndexDescriptor& index,
                                 StatementContext& context, Oid replaced = kInvalidOid);
 inline constexpr std::string_view kIndexBuildJob = "index build";
+/// Continues an interrupted build_index_concurrently() job from its last checkpoint.
 Status resume_index_build(LastingJob& job, StatementContext& context);
 
-/// Whether queries may read the index from the end of the transaction on.
+/// Marks an index as valid or invalid. After the transaction commits, queries read the index only if it is valid.
 Status set_valid(const Catalog::IndexPlace& place, bool valid, StatementContext& context);
 
-/// What a failed write of a row or an entry means while the table's indexes are being built.
+/// Converts a unique or exclusion violation raised during an index build into PostgreSQL's "could not create ..."
+/// error. Returns other errors unchanged.
 Error while_building(Error failure, const RelationDescriptor& table, StatementContext& context);
 
 }  // namespace aerolith

@@ -56,7 +56,7 @@ Status check_readable(const std::vector<TableUse>& tables) {
         return {};
     return Error(SqlState::kSerializationFailure,
                  "could not serialize access due to concurrent update")
-        .detail("A table has been written anew meanwhile.");
+        .detail("A table was rewritten after this transaction took its snapshot.");
 }
 
 }  // namespace aerolith

@@ -7,19 +7,20 @@
 
 namespace aerolith {
 
+/// Returns the relation lock mode that a query needs for `access`.
 RelationLockMode lock_mode(TableAccess access);
 
-/// The query of another statement: its tables are locked, and are as `bind` found them. `bind` is
-/// called again when there was something left to lock.
+/// Binds a query nested in a utility statement and locks its tables. Calls `bind` again whenever it had to take new
+/// locks, so that the result reflects the locked tables.
 Result<BoundStatement> bind_and_lock(const std::function<Result<BoundStatement>()>& bind,
                                      StatementContext& context);
-/// The same for a statement that runs the query (CREATE TABLE AS, COPY): the role may do what it
-/// does, and the transaction's snapshot is no older than the locks.
+/// Like bind_and_lock(), for a statement that also runs the query (CREATE TABLE AS, COPY). Additionally checks
+/// privileges and begins the statement, so that its snapshot is no older than the locks.
 Result<BoundStatement> prepare_query(const std::function<Result<BoundStatement>()>& bind,
                                      StatementContext& context);
 
-/// 40001: the transaction's snapshot would show a part of the rows of one. 55000: the query of a
-/// materialized view has not been run.
+/// Checks that the tables can be read. Fails with 40001 if a table was rewritten after the transaction's snapshot,
+/// which would see only some of its rows, and with 55000 if a materialized view is not populated.
 Status check_readable(const std::vector<TableUse>& tables);
 
 }  // namespace aerolith

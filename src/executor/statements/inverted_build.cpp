@@ -10,8 +10,8 @@
 namespace aerolith {
 namespace {
 
-/// Every run, the pending list, and of the tail as much as a transaction may well hold; false: some of
-/// it is left. REQUIRES: the state of the pending list is locked.
+/// Erases all runs, the pending list, and as much of the tail as fits in one transaction. Returns false if some of the
+/// tail remains. REQUIRES: the PendingState row is locked.
 Result<bool> erase_parts(IndexId storage, ExecContext& context) {
     constexpr std::size_t kMostTailKeys = 4'000'000;
     const std::string state_key = PendingState::key(storage);
@@ -59,7 +59,7 @@ Status renew_inverted(const RelationPtr& table, const IndexDescriptor& index,
     exec->snapshot = snapshot;
     const bool is_clean = TRY(erase_parts(index.storage, *exec));
     if (is_clean && run->postings() == 0) return {};
-    // Who did not know of a new index yet may have left in its tail what a row has lost.
+    // Writers that did not see a new index yet may have left stale terms in its tail.
     return run->write_run(index.storage, is_clean ? snapshot.timestamp : Timestamp(), *exec,
                           maintenance_crew(*table, context));
 }
@@ -72,7 +72,7 @@ Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContex
     TRY(context.refresh_catalog());
     const Catalog::IndexPlace place = context.catalog().index(index);
     if (!place.index || !place.index->valid) return {};
-    // What the transaction has built itself may be of rows that its snapshot does not show.
+    // An index that this transaction built may cover rows that its snapshot does not see.
     if (transaction.isolation() != IsolationLevel::kReadCommitted &&
         transaction.has_written_in(KeySpan::of_prefix(index_prefix(place.index->storage))))
         return {};

@@ -5,26 +5,28 @@
 
 namespace aerolith {
 
-/// Fills an empty inverted index with one run. REQUIRES: nobody else can write to the table.
+/// Fills an empty inverted index with a single sorted run. REQUIRES: the table has no concurrent writers.
 Status build_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context, Job& job);
 
-/// Puts one run of the rows that the transaction's snapshot shows in place of all that it shows of
-/// the index. Others go on writing, and no row is locked: what a row gains after the snapshot is in
-/// the tail, and if that key is erased here, the run has it. REQUIRES: all who write to the table
-/// after the snapshot know of the index, and nobody folds its pending list.
+/// Rebuilds an inverted index online: replaces everything of the index that the transaction's snapshot sees with one
+/// run built from the rows at that snapshot. Takes no row locks and allows concurrent writes. Terms that a row gains
+/// after the snapshot are in the index's tail, and any such tail key erased here is covered by the run.
+/// REQUIRES: every transaction that writes to the table after the snapshot maintains the index, and no pending-list
+/// merge runs concurrently.
 Status renew_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context, Job& job);
 
-// The same in steps, each a transaction, for an index that nobody reads yet; merge_runs() is the last.
-/// Erases what the snapshot shows of it; false: some is left for another time.
+// The next functions do the work of renew_inverted() in steps of one transaction each, for an index that is not read
+// yet. The last step is merge_runs().
+/// Erases the index entries visible at the snapshot. Returns false if entries remain and another call is needed.
 Result<bool> clear_inverted(const IndexDescriptor& index, StatementContext& context);
-/// A run of the rows in the span. REQUIRES: the snapshot is later than the commit of the former.
+/// Adds one run for the rows in `span`. REQUIRES: the snapshot is later than the commit of the previous step.
 Status add_inverted_run(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
                         StatementContext& context, Job& job);
 
-/// renew_inverted() for VACUUM, once the table is locked SHARE UPDATE EXCLUSIVE. Nothing is done
-/// when `policy` is not to wait for that, or the index is gone or not valid.
+/// Locks the table in SHARE UPDATE EXCLUSIVE mode and runs renew_inverted(), for VACUUM. Does nothing if the lock is
+/// unavailable under `policy`, or if the index is dropped or invalid.
 Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContext& context);
 
 }  // namespace aerolith

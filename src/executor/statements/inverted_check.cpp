@@ -11,7 +11,7 @@
 namespace aerolith {
 namespace {
 
-/// Goes through all parts of an index beside the postings that it should have.
+/// Merges the postings of all parts of an index and compares them with the expected postings.
 class PostingCheck {
   public:
     PostingCheck(const RelationDescriptor& table, const IndexDescriptor& index,
@@ -29,7 +29,7 @@ class PostingCheck {
 
     Status expect(std::string_view term, std::string_view row) {
         if (TRY(pass_up_to(std::pair(term, row)))) return {};
-        return differs("It lacks a term of one of the rows.");
+        return differs("The index is missing a term of a row.");
     }
     Status expect_no_more() {
         TRY(pass_up_to(std::nullopt));
@@ -39,7 +39,7 @@ class PostingCheck {
   private:
     using Posting = std::pair<std::string_view, std::string_view>;
 
-    /// Whether any part has it.
+    /// Advances all readers past `expected`. Returns true if any part contains it.
     Result<bool> pass_up_to(const std::optional<Posting>& expected) {
         bool is_there = false;
         for (auto reader = readers_.begin(); reader != readers_.end();) {
@@ -57,16 +57,16 @@ class PostingCheck {
         return is_there;
     }
 
-    /// A run keeps what a row has lost since.
+    /// A run may keep a stale term of a row that changed after the run was built.
     Status check_left_over(std::string_view row) {
-        // It may be at another node, and have thousands.
+        // Check each row once: the lookup may be remote, and a row may have thousands of terms.
         if (!changed_rows_.emplace(row).second) return {};
         const LatestVersion latest =
             TRY(context_.transaction.latest(index_prefix(table_.storage) + std::string(row), row_));
         if (!latest.exists() || latest.source == LatestVersion::Source::kOwn ||
             latest.commit > exact_through_)
             return {};
-        return differs("It has a term for a row that does not have it.");
+        return differs("The index has an entry for a row that does not contain the term.");
     }
 
     Error differs(std::string how) const {

@@ -4,9 +4,9 @@
 
 namespace aerolith {
 
-/// Compares a valid inverted index with the rows of its table, as they are now; others go on writing.
-/// XX002: it lacks a term of a row, or has one that readers would believe and the row has not.
-/// REQUIRES: the table is locked, and its descriptor is the newest.
+/// Verifies a valid inverted index against the current rows of its table, without blocking writers. Fails with XX002 if
+/// the index lacks a term of a row, or has a stale term that readers would trust without a recheck. REQUIRES: the table
+/// is locked and `table` is its latest descriptor.
 Status check_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context);
 

@@ -5,9 +5,9 @@
 
 namespace aerolith {
 
-/// Evaluates a value that a statement gives for a key of `table`, and converts it to `type`. The
-/// value is the current user's code. The conversion can run the checks of a domain that the
-/// table's owner chose, so it runs as the owner.
+/// Evaluates an expression that a statement supplies for a key of `table`, and converts it to `type`. The expression is
+/// the current user's code and runs as that user. The conversion can run the checks of a domain chosen by the table's
+/// owner, so it runs as the owner.
 Result<Value> evaluate_key_value(ExprPtr value, Type type, const RelationDescriptor& table,
                                  const Coercer& coercer, StatementContext& context);
 

@@ -5,10 +5,11 @@
 
 namespace aerolith {
 
-/// The large object that a statement names, to be changed.
+/// Locks the large object that a statement names and returns its latest descriptor. Fails with 42704 if it does not
+/// exist.
 Result<LargeObjectDescriptor> lock_large_object(const ast::ObjectReference& named,
                                                 StatementContext& context);
-/// 42501 "must be owner of large object 42" unless the current role is, or may act as, the owner.
+/// Fails with 42501 ("must be owner of large object 42") unless the current role has the owner's privileges.
 Status require_owner(const LargeObjectDescriptor& object, StatementContext& context);
 
 }  // namespace aerolith

@@ -60,7 +60,7 @@ Status become_materialized_view(RelationDescriptor& table,
     return {};
 }
 
-/// The rows go to new storage: older snapshots still see the old ones.
+/// Writes the rows to new storage, so that older snapshots still see the old rows.
 Result<std::string> execute_refresh(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::RefreshMaterializedViewStatement>();
     if (statement.concurrently) return not_supported("REFRESH MATERIALIZED VIEW CONCURRENTLY");

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// Makes a materialized view of a table that has its columns; `bound` is the statement's query.
+/// Turns `table`, whose columns are already defined, into a materialized view. `bound` is the statement's bound query.
 Status become_materialized_view(RelationDescriptor& table,
                                 const ast::CreateTableAsStatement& statement,
                                 const BoundStatement& bound, StatementContext& context);

@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// How many of all hashes lie in the span, in some unit.
+/// Returns the width of the span in hash space, in units of 2^16 hash values.
 std::uint64_t hashes_in(const KeySpan& span) {
     auto place = [](std::string_view key) {
         key.remove_prefix(std::min(key.size(), sizeof(IndexId)));
@@ -17,7 +17,7 @@ std::uint64_t hashes_in(const KeySpan& span) {
         hash.resize(sizeof(std::uint64_t));
         return load_big<std::uint64_t>(hash.data());
     };
-    constexpr std::uint64_t kUnit = 1u << 16;  // all of them together are a number, too
+    constexpr std::uint64_t kUnit = 1u << 16;  // keeps sums from overflowing
     return (place(span.end) - place(span.start)) / kUnit;
 }
 
@@ -28,7 +28,7 @@ Status TableAlteration::merge_into(const ast::AlterTableCommand& command) {
         return Error(SqlState::kActiveSqlTransaction,
                      "ALTER TABLE ... MERGE INTO cannot run inside a transaction block");
     if (command.number < 1)
-        return Error(SqlState::kInvalidParameterValue, "a table has at least one shard")
+        return Error(SqlState::kInvalidParameterValue, "number of shards must be at least 1")
             .at(command.location);
     TRY(require_cluster());
     const std::vector<RelationPtr> tables = TRY(lock_colocated());

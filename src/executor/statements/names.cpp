@@ -49,7 +49,7 @@ Result<RelationPtr> find_relation(const ast::RelationName& name, StatementContex
             return relation;
     BindEnvironment environment = context.bind_environment();
     ParameterTypes parameters;
-    ast::RelationName unplaced = name;  // utility statements do not say where
+    ast::RelationName unplaced = name;  // utility statements report no position
     unplaced.location = -1;
     Result<RelationPtr> found = Binder(environment, parameters).find_relation(unplaced, missing_ok);
     if ((!found.ok() || !*found) && TRY(find_system_table(name, context)))
@@ -118,7 +118,7 @@ std::string_view relation_kind_name(RelationKind kind) {
 
 namespace {
 
-/// What waited may have changed it: it is looked up again.
+/// Looks the name up again after locking, because the relation may have changed during the wait.
 Result<RelationPtr> lock_found(const RelationPtr& found, const ast::RelationName& name,
                                RelationLockMode mode, StatementContext& context, bool missing_ok) {
     TRY(context.transaction().lock_relation(found->oid, mode));
@@ -139,7 +139,7 @@ Result<RelationPtr> lock_table(const ast::RelationName& name, RelationLockMode m
 
 Status require_unused(const RelationDescriptor& table, std::string_view command,
                       StatementContext& context) {
-    // What DROP ... CASCADE removes from another table does not wait for its events.
+    // DROP ... CASCADE may remove parts of another table despite its pending trigger events.
     if (context.role_pinned_by() != kCascadedDrop &&
         context.internal_queries().has_deferred_events(table.oid))
         return error(SqlState::kObjectInUse,
@@ -159,7 +159,7 @@ Result<RelationPtr> lock_indexed(const ast::RelationName& name, RelationLockMode
             .detail(fmt::format("This operation is not supported for {}s.",
                                 relation_kind_name(relation->kind)));
     }
-    TRY(require_owner(*relation, context));  // before it can keep others waiting
+    TRY(require_owner(*relation, context));  // before a lock request can block others
     return lock_found(relation, name, mode, context, false);
 }
 

@@ -13,9 +13,9 @@
 namespace aerolith {
 namespace {
 
-/// So few are left to the moment in which the table is locked.
+/// The table is locked for the swap once a catch-up round finds at most this many changes.
 constexpr std::size_t kFewChanges = 1000;
-/// Those who write faster than the copy follows have to wait in the end.
+/// After this many rounds the table is locked anyway, blocking writers that outpace the copy.
 constexpr int kMostRounds = 20;
 
 bool may_write_rows(const ast::AlterTableCommand& command) {
@@ -32,7 +32,7 @@ bool may_write_rows(const ast::AlterTableCommand& command) {
     }
 }
 
-/// The rows and what is said of them, without names, owners and comments.
+/// Encodes the table's definition without its name, owner, privileges and comments.
 std::string shape_of(RelationDescriptor table) {
     table.name.clear();
     table.owner = kInvalidOid;
@@ -47,7 +47,7 @@ std::string shape_of(RelationDescriptor table) {
 }
 
 Error altered_meanwhile(std::string_view table) {
-    return error(SqlState::kObjectInUse, "table \"{}\" was altered while its rows were copied",
+    return error(SqlState::kObjectInUse, "table \"{}\" was altered while its rows were being copied",
                  table);
 }
 
@@ -62,7 +62,7 @@ bool may_alter_online(const ast::AlterTableStatement& statement, const RelationD
                               &ast::AlterTableCommand::kind) == 0 &&
            context.transaction().isolation() == IsolationLevel::kReadCommitted &&
            std::ranges::any_of(statement.commands, may_write_rows) &&
-           !context.transaction().has_writes() &&  // as a part of a DROP, or behind a trigger
+           !context.transaction().has_writes() &&  // e.g. within a DROP, or after a trigger ran
            std::ranges::none_of(statement.commands, places_rows) &&
            context.stored_bytes(table) >=
                number_setting(context.eval(), "aerolith.min_online_alter_size");
@@ -74,7 +74,7 @@ Result<bool> OnlineAlteration::run() {
     table_ =
         TRY(lock_table(statement_.relation, RelationLockMode::kShareUpdateExclusive, context_));
     if (!TRY(plan())) {
-        // Without its lock: who waits for a stronger one with it gets into others' way.
+        // Release the lock: upgrading it later would block other transactions and risk deadlock.
         transaction.rollback_to(before);
         transaction.release(before);
         return false;
@@ -148,7 +148,7 @@ void OnlineAlteration::name_storages() {
     storages_.storages.insert(storages_.storages.begin() + 1, progress_.places);
 }
 
-/// Whether the last one was ended is not known after an error: the copy follows it, too.
+/// After an error it is unknown whether the previous journal was closed, so the copy keeps reading it too.
 Status OnlineAlteration::begin_journal(TableCopy& copy) {
     if (!journals_.empty()) storages_.storages.push_back(journals_.back());
     storages_.journal = TRY(context_.new_oid());
@@ -160,7 +160,7 @@ Status OnlineAlteration::begin_journal(TableCopy& copy) {
             return set_copy(*now.relation(table_->oid), storages_, store, transaction);
         },
         &context_.cancel_token()));
-    // Those who may not know of it.
+    // Wait for writers that may not see the new journal yet.
     TRY(context_.transaction().lock_relation(table_->oid, RelationLockMode::kShare,
                                              WaitPolicy::kOutwait));
     return {};
@@ -217,7 +217,7 @@ Result<std::size_t> OnlineAlteration::catch_up(TableCopy& copy) {
     return copy.catch_up();
 }
 
-/// Once more from the definition as it is now: what depends on the table may have changed.
+/// Reapplies the statement to the current definition, because dependent objects may have changed.
 Status OnlineAlteration::swap() {
     TRY(context_.refresh_catalog());
     const RelationPtr now = context_.catalog().relation(table_->oid);

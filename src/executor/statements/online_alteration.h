@@ -7,30 +7,29 @@
 
 namespace aerolith {
 
-/// Whether others should be able to use the table while an ALTER TABLE writes its rows anew, if
-/// that is what it does.
+/// Returns true if `statement` is eligible to run as an OnlineAlteration, should it need to rewrite the table.
 bool may_alter_online(const ast::AlterTableStatement& statement, const RelationDescriptor& table,
                       StatementContext& context);
 
-/// An ALTER TABLE that writes a table's rows anew and holds the table for a moment only. The rows
-/// are copied while others read and write them; who changes one notes it (see RowCopy), and the
-/// copy follows. Then the table is locked for what is left, and gets its new definition with the
-/// copy. It is a job that lasts. REQUIRES: may_alter_online().
+/// An online schema change: an ALTER TABLE that rewrites a table but locks it exclusively only briefly. Rows are copied
+/// while other transactions read and write them. Writers record their changes in a journal (see RowCopy), which is
+/// replayed onto the copy. Finally the table is locked, the remaining changes are applied, and the copy and the new
+/// definition are swapped in. Runs as a durable job. REQUIRES: may_alter_online().
 class OnlineAlteration {
   public:
     OnlineAlteration(const ast::AlterTableStatement& statement, StatementContext& context)
         : statement_(statement), context_(context) {}
 
-    /// false: no row has to be written, or the table has to be locked for it; nothing was done.
+    /// Runs the alteration. Returns false, having changed nothing, if it needs no rewrite or cannot be done online.
     Result<bool> run();
     static constexpr std::string_view kJob = "table rewrite";
-    /// REQUIRES: it is of that statement.
+    /// Continues an interrupted job from its last checkpoint. REQUIRES: `job` was created for this statement.
     Status resume(LastingJob& job);
 
   private:
     struct Progress {
         IndexId storage = 0, places = 0;  // of the copy; see TableCopy
-        std::string renewed;              // its descriptor
+        std::string renewed;  // the encoded descriptor of the copy
         TableCopy::Position position;
 
         void fields(auto& archive) { archive(storage, places, renewed, position); }
@@ -38,22 +37,22 @@ class OnlineAlteration {
 
     Result<bool> plan();
     Status begin_copy();
-    /// With the copy as the last checkpoint and the table's descriptor have it.
+    /// Continues the copy from the last checkpoint and the state in the table's descriptor.
     Status go_on(const std::string& shape);
-    /// For a new column: it gives no values before the statement is done.
+    /// Returns true if a new column gets a sequence, which cannot be used until the statement commits.
     bool makes_sequence() const;
-    /// From here on changes are noted there.
+    /// Starts a new change journal and waits until all writers use it.
     Status begin_journal(TableCopy& copy);
-    /// Where the copy takes space, to be found again whatever happens.
+    /// Records the copy's storage ids in `storages_`, so that they can be reclaimed after any failure.
     void name_storages();
     Status copy();
     Status copy_and_swap(TableCopy& copy);
     Result<std::size_t> catch_up(TableCopy& copy);
     bool is_ours(const RelationPtr& table) const;
-    /// Again what is altered, after the transaction was lost with a node.
+    /// Restarts the transaction and locks the table again after a node failure aborted the transaction.
     Status take_again();
     Status swap();
-    /// Nothing may keep the copy from being taken away.
+    /// Abandons the copy. Ignores errors and cancellation, so that nothing prevents the cleanup.
     void give_up();
 
     const ast::AlterTableStatement& statement_;

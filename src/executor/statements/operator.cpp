@@ -15,7 +15,7 @@ Error wrong_operator(std::string message) {
     return Error(SqlState::kInvalidFunctionDefinition, std::move(message));
 }
 
-/// RESTRICT or JOIN; without a value there is none.
+/// Sets the RESTRICT or JOIN estimator, or clears it if the option has no value.
 Status set_estimator(const ast::Option& option, OperatorDescriptor& op, StatementContext& context) {
     constexpr Oid kInternal = 2281;
     const bool is_join = option.name == "join";
@@ -56,7 +56,7 @@ Status check_hints(const OperatorDescriptor& op) {
     return {};
 }
 
-/// One that is there, or else where it would be made.
+/// Resolves a commutator or negator. If it does not exist yet, uses the schema where it would be created.
 Result<OperatorName> partner(const ast::Option* option, Oid left, Oid right,
                              StatementContext& context) {
     if (!option) return OperatorName();

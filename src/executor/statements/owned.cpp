@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// DROP OWNED and REASSIGN OWNED: over the objects of this database, and the databases.
+/// Executes DROP OWNED and REASSIGN OWNED for the current database's objects and for databases.
 class Owned {
   public:
     Owned(std::set<Oid> roles, StatementContext& context)
@@ -43,7 +43,7 @@ class Owned {
   private:
     using Change = std::function<Status(Oid& owner, std::optional<Acl>& acl)>;
 
-    /// Copies, which outlast changes of the catalog.
+    /// Returns copies of the descriptors, which remain valid across catalog changes.
     static auto all(const auto& by_oid) {
         std::vector<std::decay_t<decltype(*by_oid.begin()->second)>> objects;
         // NOLINTNEXTLINE(performance-inefficient-vector-operation): SharedMap has no size()
@@ -78,7 +78,7 @@ class Owned {
         return context_.refresh_catalog();
     }
 
-    /// A policy that is for nobody else goes.
+    /// Removes the roles from policies, and drops policies that have no role left.
     Status leave_policies() {
         for (RelationDescriptor& table : all(context_.catalog().relations())) {
             if (!has_policy_for_roles(table)) continue;
@@ -138,7 +138,7 @@ class Owned {
         });
     }
 
-    /// What the current role could REVOKE.
+    /// Revokes the roles' privileges, as far as the current role could with REVOKE.
     Status revoke(Oid owner, Acl& acl) const {
         for (const AclItem& item : Acl(acl)) {
             if (!roles_.contains(item.grantee) ||

@@ -12,12 +12,12 @@
 namespace aerolith {
 namespace {
 
-/// Of an entry in a commit, beside key and value.
+/// The overhead of one entry in a commit, in addition to its key and value.
 constexpr std::size_t kBytesOfWrite = 9;
 
 }  // namespace
 
-/// Numbers are dealt into buckets by their highest bits, and each of these is sorted within the processor's cache.
+/// Partitions the packed integers into buckets by their highest bits, then sorts each bucket within the CPU cache.
 template <class Number>
 class PackedEntries::Run final : public SortedRun {
   public:
@@ -95,7 +95,7 @@ class PackedEntries::Run final : public SortedRun {
         }
     }
 
-    /// Where most fall into one it is split first, so that no step is too long to wait for when it is cancelled.
+    /// Splits a large bucket first, so that cancellation is noticed promptly.
     static void sort_bucket(std::span<Number> numbers) {
         constexpr std::size_t kMostAtOnce = 1 << 20;
         stop_point();

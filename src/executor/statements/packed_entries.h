@@ -8,8 +8,8 @@
 
 namespace aerolith {
 
-/// Entries of one size as one thread comes by them, without the bytes in which they agree. Those of an index over
-/// integers differ in a few dozen bits: they are sorted as numbers.
+/// Compact storage for the fixed-size index entries collected by one thread, omitting the bytes that all entries share.
+/// Entries of an integer index differ in only a few dozen bits, so they can be sorted as 64-bit or 128-bit integers.
 class PackedEntries {
   public:
     struct Shape {
@@ -17,14 +17,15 @@ class PackedEntries {
         bool operator==(const Shape&) const = default;
     };
 
-    /// `entries`: key and value of each, side by side; at least one.
+    /// Adds `entries`, a concatenation of one or more key-value pairs of the given shape.
     void add(std::string_view entries, Shape shape);
-    /// That they will take in a commit.
+    /// Returns the number of bytes that the entries will occupy in a commit.
     std::size_t bytes() const { return bytes_; }
-    /// Gives them back, and forgets them.
+    /// Passes every entry to `visit` and leaves this object empty.
     void drain(const std::function<void(std::string_view key, std::string_view value)>& visit);
 
-    /// Null: there are none, or they differ in size or in more than 128 bits. Else the parts are used up.
+    /// Sorts the entries of all `parts` into one run and empties `parts`. Returns nullptr and leaves `parts` unchanged
+    /// if there are no entries, or if they differ in size or in more than 128 bits.
     static Result<std::unique_ptr<SortedRun>> sort(std::deque<PackedEntries>& parts,
                                                    const Crew& crew);
 
@@ -33,8 +34,9 @@ class PackedEntries {
         Shape shape;
         std::size_t count;
         std::string first;
-        std::string differing;  // for each byte of an entry: the bits in which any is not the first
-        std::string planes;     // for each byte that has some: that byte of all entries
+        // Per byte position: the bits in which any entry differs from `first`
+        std::string differing;
+        std::string planes;  // per differing byte position: that byte of every entry
     };
     template <class Number>
     class Run;

@@ -36,7 +36,7 @@ Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDes
 
 Result<std::vector<RelationPtr>> lock_descendants(Oid table, RelationLockMode mode,
                                                   StatementContext& context) {
-    // Who was waited for may have added some.
+    // Repeat until stable: descendants may have been added during a lock wait.
     for (std::set<Oid> locked;;) {
         std::vector<RelationPtr> all = descendants_of(table, context.catalog());
         const std::size_t known = locked.size();

@@ -138,7 +138,7 @@ class BoundReader {
         return PartitionBound{.modulus = syntax.modulus, .remainder = syntax.remainder};
     }
 
-    /// Values of the key's columns, as bytes that compare as they do.
+    /// Encodes the values of the key columns as an order-preserving byte string.
     Result<std::string> ordered(std::span<const BoundValue> values) const {
         std::string key;
         for (std::size_t i = 0; i < values.size(); ++i) {

@@ -5,12 +5,14 @@
 
 namespace aerolith {
 
-/// FOR VALUES of a table that is to be a partition of `parent`. Fails when the bound overlaps
-/// another partition's (42P17), or the default partition, which it locks, has rows within it (23514).
+/// Evaluates and validates the FOR VALUES clause of a new partition of `parent`, and locks the default partition. Fails
+/// with 42P17 if the bound overlaps another partition, and with 23514 if the default partition has rows within the
+/// bound.
 Result<PartitionBound> admit_bound(const ast::PartitionBound& syntax, std::string_view name,
                                    const RelationDescriptor& parent, StatementContext& context);
 
-/// The table, or a partition of it, that has a row of which the SQL is true; null: none has.
+/// Returns `table` or one of its partitions that has a row satisfying the SQL `condition`, or nullptr if there is no
+/// such row.
 Result<RelationPtr> find_row_where(const RelationDescriptor& table, const std::string& condition,
                                    StatementContext& context);
 

@@ -13,7 +13,7 @@ namespace {
 
 using Numbers = std::vector<std::int16_t>;
 
-/// Columns of one table as another numbers them.
+/// Maps column numbers of `from` to the numbers of the same-named columns of `to`.
 Numbers renumbered(Numbers numbers, const RelationDescriptor& from, const RelationDescriptor& to) {
     for (std::int16_t& number : numbers)
         if (number != 0) number = to.find_column(from.column(number).name)->number;
@@ -161,7 +161,7 @@ Status set_partition_key(RelationDescriptor& table, const ast::PartitionBy& synt
             !TRY(is_in_partition_key(table, column.number, context)))
             continue;
         if (has_language)
-            return not_supported("partitioning by ranges in the collation of a language");
+            return not_supported("range partitioning with a locale-specific collation");
         return Error(SqlState::kInvalidObjectDefinition,
                      "cannot use generated column in partition key")
             .detail(fmt::format("Column \"{}\" is a generated column.", column.name));

@@ -3,33 +3,36 @@
 #include "executor/statements/statement_context.h"
 #include "parser/ast/create_table.h"
 
-/// What a partitioned table asks of its own definition, and gives to its partitions.
+/// Validation of partitioned tables, and propagation of their indexes, foreign keys and triggers to partitions.
 namespace aerolith {
 
 inline constexpr const char* kFinalizeHint =
     "Use ALTER TABLE ... DETACH PARTITION ... FINALIZE to complete the pending detach operation.";
 
-/// PARTITION BY. REQUIRES: the table has its columns.
+/// Sets the table's partition key from a PARTITION BY clause. REQUIRES: the table already has its columns.
 Status set_partition_key(RelationDescriptor& table, const ast::PartitionBy& syntax,
                          StatementContext& context);
-/// Refuses keys and constraints that cannot be kept partition by partition.
+/// Rejects indexes and constraints of a partitioned table that cannot be enforced in each partition separately.
+/// Succeeds for other tables.
 Status check_partitioned(const RelationDescriptor& table);
-/// Whether the table's partition key is made of the column, or computed from it.
+/// Returns true if the table's partition key contains `column` or an expression that reads it.
 Result<bool> is_in_partition_key(const RelationDescriptor& table, std::int16_t column,
                                  StatementContext& context);
-/// 42809 unless both are temporary or neither is. `verb`: "create", "attach".
+/// Fails with 42809 unless both tables are temporary or both are permanent. `verb` is "create" or "attach" and is used
+/// in the message.
 Status check_same_persistence(const RelationDescriptor& partition, const RelationDescriptor& parent,
                               std::string_view verb);
 
-/// Whether an index of a partition can stand for that of its parent.
+/// Returns true if the partition's index `own` is equivalent to the parent's `index` and can be attached to it.
 Result<bool> index_matches(const IndexDescriptor& own, const RelationDescriptor& partition,
                            const IndexDescriptor& index, const RelationDescriptor& parent,
                            CatalogView& session);
-/// It does from now on, and its constraint for the other's.
+/// Attaches the partition's index `own` to the parent's `index`, and likewise their constraints.
 void attach_index(IndexDescriptor& own, RelationDescriptor& partition,
                   const IndexDescriptor& index);
-/// Gives a partition the valid indexes, the foreign keys and the row triggers of its parent: those
-/// that it has like them, else copies. Building and checking these is left to the caller.
+/// Propagates the parent's valid indexes, foreign keys and row triggers to `partition`. Attaches an equivalent one if
+/// the partition has it, and adds a copy otherwise. The caller must build the new indexes and validate the new foreign
+/// keys.
 Status take_parts(RelationDescriptor& partition, StatementContext& context);
 
 }  // namespace aerolith

@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// Nothing: everybody.
+/// Returns the policy's roles. An empty list means PUBLIC.
 Result<std::vector<Oid>> roles_of(const ast::PolicyStatement& statement,
                                   StatementContext& context) {
     std::vector<Oid> roles;

@@ -5,18 +5,19 @@
 
 namespace aerolith {
 
-/// REQUIRES: the constraint is a foreign key, or a deferrable unique one.
+/// Describes the constraint at position `constraint` of `table` and the table that it references. REQUIRES: the
+/// constraint is a foreign key or a deferrable unique constraint.
 ForeignKeyUse foreign_key_use(const RelationPtr& table, std::size_t constraint,
                               const Catalog& catalog);
-/// Foreign keys of other tables that refer to a relation, and its own to itself if they are asked
-/// for.
+/// Returns the foreign keys that reference `relation`, in OID order. Includes self-references only if `with_own` is
+/// true.
 std::vector<ForeignKeyUse> referencing_constraints(const RelationDescriptor& relation,
                                                    const Catalog& catalog, bool with_own = false);
-/// Takes a foreign key away from its table.
+/// Removes a foreign key from its table. Does nothing if the table no longer exists.
 Status drop_foreign_key(const ForeignKeyUse& use, StatementContext& context);
-/// "constraint c_p_fkey on table c"
+/// Describes a foreign key for messages, e.g. "constraint c_p_fkey on table c".
 std::string describe_foreign_key(const ForeignKeyUse& use);
-/// As referencing_constraints(), with those to the tables that it is a partition of.
+/// Like referencing_constraints(), but also returns the foreign keys that reference a partitioned ancestor of `table`.
 std::vector<ForeignKeyUse> references_to_rows(const RelationDescriptor& table,
                                               const Catalog& catalog, bool with_own = false);
 

@@ -17,8 +17,8 @@ IndexDescriptor& index_of(RelationDescriptor& table, Oid oid) {
     return *std::ranges::find(table.indexes, oid, &IndexDescriptor::oid);
 }
 
-/// Indexes get new entries from the rows: a function that was called IMMUTABLE may have changed. The
-/// rows themselves are the index of their primary key, which so needs nothing.
+/// Executes REINDEX by recomputing index entries from the rows, since a function declared IMMUTABLE may have changed. A
+/// primary key index is the table's row storage itself and needs no rebuild.
 class Reindexing {
   public:
     Reindexing(const ast::ReindexStatement& statement, StatementContext& context)
@@ -52,7 +52,7 @@ class Reindexing {
             else if (option.name == "verbose")
                 verbose_ = option_is_on(option);
             else if (option.name == "tablespace")
-                TRY(index_storage({{}, option.text}, context_));  // there is only one
+                TRY(index_storage({{}, option.text}, context_));  // validates only: there is one tablespace
             else
                 return error(SqlState::kSyntaxError, "unrecognized REINDEX option \"{}\"",
                              option.name)
@@ -100,12 +100,13 @@ class Reindexing {
                            statement_.target == ast::ReindexKind::kSystem ? "SYSTEM" : "DATABASE");
     }
 
-    /// Of one schema, or of all.
+    /// Reindexes the tables of `schema`, or of all schemas if it is kInvalidOid.
     Status reindex_all(Oid schema, std::string_view what) {
         if (context_.in_transaction_block())
             return error(SqlState::kActiveSqlTransaction,
                          "REINDEX {} cannot run inside a transaction block", what);
-        if (statement_.target == ast::ReindexKind::kSystem) return {};  // its tables have none
+        // System tables have no indexes
+        if (statement_.target == ast::ReindexKind::kSystem) return {};
         std::vector<Oid> tables;
         for (const auto& [oid, table] : context_.catalog().relations()) {
             const bool is_of_another =
@@ -122,7 +123,7 @@ class Reindexing {
         return {};
     }
 
-    /// `index`: invalid is all of them, here and below.
+    /// Here and below, kInvalidOid as the index means all indexes of the table.
     Status reindex_family(const RelationDescriptor& table, Oid index) {
         if (!table.partition_key) return reindex(table.oid, index);
         std::vector<RelationPtr> partitions;
@@ -135,7 +136,7 @@ class Reindexing {
         return {};
     }
 
-    /// Null: it is gone.
+    /// Locks a table and returns its latest descriptor, or nullptr if it was dropped.
     Result<RelationPtr> lock(Oid table, RelationLockMode mode) {
         TRY(context_.transaction().lock_relation(table, mode));
         TRY(context_.refresh_catalog());
@@ -182,8 +183,8 @@ class Reindexing {
         context_.notice(std::move(warning));
     }
 
-    /// Each gets a twin, which is built while others write. Then the two exchange their entries, and
-    /// the twin is dropped. After a failure it stays, not valid, as in PostgreSQL.
+    /// Builds a duplicate of each index without blocking writers, swaps their storage and drops the duplicate. After a
+    /// failure the duplicate remains as an invalid index, as in PostgreSQL.
     Status replace_concurrently(const RelationDescriptor& table, const std::vector<Oid>& indexes) {
         std::vector<Oid> twins;
         for (Oid index : indexes) {
@@ -221,7 +222,7 @@ class Reindexing {
 }  // namespace
 
 Status rebuild_index(Oid table, Oid index, StatementContext& context) {
-    // A statement whose plan has the old entries would miss later writes.
+    // Lock exclusively: a statement planned with the old index storage would miss later writes.
     TRY(context.transaction().lock_relation(table, RelationLockMode::kAccessExclusive));
     TRY(context.refresh_catalog());
     const RelationPtr locked = context.catalog().relation(table);

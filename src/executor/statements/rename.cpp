@@ -16,7 +16,7 @@ Status put_renamed(const auto& changed, StatementContext& context) {
     return context.catalog_changed();
 }
 
-/// Its own and those of its indexes.
+/// Returns the names of the relation and of its indexes.
 std::vector<std::string> names_of(const RelationDescriptor& relation) {
     std::vector<std::string> names{relation.name};
     for (const IndexDescriptor& index : relation.indexes) names.push_back(index.name);
@@ -92,7 +92,7 @@ Status rename_constraint(const RelationPtr& relation, const ast::RenameStatement
     return context.catalog_changed();
 }
 
-/// A column or a constraint, which descendants have under the same name.
+/// Renames a column or constraint in a table and in all descendants that inherit it.
 Status rename_in_family(const RelationPtr& relation, const ast::RenameStatement& statement,
                         StatementContext& context) {
     const bool is_column = statement.object_type == ast::ObjectType::kColumn;
@@ -115,7 +115,7 @@ Status rename_in_family(const RelationPtr& relation, const ast::RenameStatement&
     for (Oid oid : family) {
         const RelationPtr table = context.catalog().relation(oid);
         TRY(require_owner(*table, context));
-        // Those of the family have been renamed by now.
+        // Parents within the hierarchy are already renamed, so a match is a parent outside it.
         for (Oid parent : table->parents)
             if (passes_on(*context.catalog().relation(parent)))
                 return error(SqlState::kInvalidTableDefinition, "cannot rename inherited {} \"{}\"",
@@ -125,8 +125,8 @@ Status rename_in_family(const RelationPtr& relation, const ast::RenameStatement&
     return {};
 }
 
-/// A relation of the user's own, locked against everybody else; null, with a NOTICE, if there is
-/// none and that may be.
+/// Checks ownership of a relation and locks it exclusively. If it does not exist and `if_exists` is true, sends a
+/// NOTICE and returns nullptr.
 Result<RelationPtr> lock_owned(const ast::RelationName& name, bool if_exists,
                                StatementContext& context) {
     const RelationPtr relation = TRY(find_relation(name, context, if_exists));

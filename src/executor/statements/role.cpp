@@ -33,7 +33,7 @@ bool names_members(const ast::RoleOption& entry) {
     return entry.option.name == "rolemembers" || entry.option.name == "adminmembers";
 }
 
-/// ROLE, ADMIN and USER, once the role is there: as GRANT and REVOKE do it.
+/// Applies the ROLE, ADMIN and USER clauses through GRANT or REVOKE, once the role exists.
 Status change_members(const std::string& role, ast::List<ast::RoleOption> options, bool adds,
                       StatementContext& context) {
     ast::Privilege granted;
@@ -147,7 +147,7 @@ Status rename_role(std::string_view name, std::string_view new_name, StatementCo
     if (role.oid == context.session_role() || role.oid == context.current_role())
         return error(SqlState::kFeatureNotSupported, "{} user cannot be renamed",
                      role.oid == context.session_role() ? "session" : "current");
-    if (role.oid == kBootstrapRole) return not_supported("renaming the first superuser");
+    if (role.oid == kBootstrapRole) return not_supported("renaming the bootstrap superuser");
     if (new_name == "public" || new_name == "none")
         return error(SqlState::kReservedName, "role name \"{}\" is reserved", new_name);
     TRY(check_not_reserved(name));

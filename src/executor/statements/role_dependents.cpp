@@ -17,8 +17,8 @@ class RoleDependents {
     RoleDependents(Oid role, Oid database, StatementContext& context)
         : role_(role), database_(database), context_(context) {}
 
-    /// Returns one line for each, the older first. The lines are empty for another database than
-    /// the session's, whose objects the session cannot name.
+    /// Returns one line per dependent object, oldest first. For a database other than the session's, the lines are
+    /// empty because the session cannot name its objects.
     Result<std::vector<std::string>> collect(const Catalog& catalog) {
         if (database_ == context_.database())
             for (const auto& [oid, database] : catalog.databases())

@@ -68,7 +68,7 @@ Status check_may_alter(const RoleDescriptor& role, ast::List<ast::RoleOption> op
     if (find(options, "bypassrls"))
         return denied("must be superuser to change bypassrls attribute");
     if (creates_roles(context)) return {};
-    // Everybody may have another password.
+    // Every role may change its own password.
     const bool only_password = std::ranges::all_of(
         options, [](const ast::RoleOption& entry) { return entry.option.name == "password"; });
     return only_password && role.oid == context.current_role() ? Status()

@@ -169,7 +169,7 @@ class RoutineMaker {
             if (statement_.is_procedure && !made.is_input() && other.default_value)
                 return invalid(
                     "procedure OUT parameters cannot appear after one with a default value");
-            // SQL has no names for the outputs.
+            // In SQL functions, an input and an output parameter may share a name.
             const bool meet = (made.is_input() && other.is_input()) ||
                               (made.is_output() && other.is_output()) || is_plpgsql();
             if (meet && !made.name.empty() && other.name == made.name)
@@ -225,14 +225,14 @@ class RoutineMaker {
     FunctionDescriptor function_;
 };
 
-/// f(integer, text), as PostgreSQL keeps functions apart.
+/// Builds the name-index key from the name and input types, which identify an overload in PostgreSQL.
 std::string key_of(const FunctionDescriptor& function) {
     std::string key = function.name + "(";
     for (Oid type : function.input_types()) key += fmt::format("{},", type);
     return key;
 }
 
-/// An error in the body, with its place in the statement if the body can be found there.
+/// Maps the position of an error in a routine body to a position in the CREATE statement, if possible.
 Error in_statement(Error failure, const std::string& body, int body_location) {
     Diagnostic& diagnostic = failure.diagnostic();
     if (diagnostic.position >= 0) {
@@ -366,7 +366,7 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
         case OptionKind::kTransform:
             return not_supported("TRANSFORM");
         case OptionKind::kWindow:
-            return not_supported("a window function of one's own");
+            return not_supported("a user-defined window function");
         case OptionKind::kSupport:
             return not_supported("SUPPORT");
     }
@@ -420,7 +420,7 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
         return without_position(bound.take_error());
     const RoutinePtr replaced = same_signature(function, context);
     TRY(put_routine(function, statement.replace, context));
-    // Its body may call itself.
+    // Validate the body after storing the routine, because it may be recursive.
     if (Status checked = context.check_routine(function); !checked.ok())
         return in_statement(checked.take_error(), function.body, statement.body_location);
     if (replaced && !computes_the_same(replaced->descriptor, function))

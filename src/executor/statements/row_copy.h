@@ -5,12 +5,13 @@
 
 namespace aerolith {
 
-/// A copy of the table's rows begins, goes on with another journal or is given up (nullopt): what
-/// another one took goes at commit.
+/// Stores the state of an online table copy in the table's descriptor: starts a copy, switches it to a new journal, or
+/// abandons it (`copy` is nullopt). The storage of a replaced or abandoned copy is dropped at commit.
 Status set_copy(const RelationDescriptor& table, std::optional<RowCopy> copy, CatalogStore& store,
                 Transaction& transaction);
 
-/// Gives up copies that no job goes on with, of tables that nobody has locked. Whether there were any.
+/// Abandons table copies that have no unfinished job, skipping tables that cannot be locked immediately. Returns true
+/// if it abandoned any.
 Result<bool> drop_left_copies(const Catalog& catalog, const JobTable& jobs, CatalogStore& store,
                               Transaction& transaction);
 

@@ -28,7 +28,7 @@ Result<std::uint16_t> replica_count(const std::string& text) {
     return static_cast<std::uint16_t>(value);
 }
 
-/// `replicas` and `placement`, where they are given.
+/// Applies the options `replicas` and `placement`, if present.
 Status read_places(ast::List<ast::Option> options, RelationDescriptor& table) {
     for (const ast::Option& option : options) {
         if (!option.name_space.empty()) continue;
@@ -53,8 +53,7 @@ Status check_nodes(const RelationDescriptor& table, StatementContext& context) {
     if (found >= needed) return {};
     return error(SqlState::kObjectNotInPrerequisiteState, "too few nodes have the labels \"{}\"",
                  table.placement)
-        .detail(fmt::format("The table needs {}; there are {}.", needed, found))
-        .hint("ALTER NODE ... SET (...) says what a node has; aerolith.nodes shows it.");
+        .detail(fmt::format("Nodes required by the table: {}. Nodes with these labels: {}.", needed, found)).hint("Use ALTER NODE ... SET (...) to label nodes. The view aerolith.nodes shows their labels.");
 }
 
 Status choose_places(ast::List<ast::Option> options, RelationDescriptor& table,
@@ -67,7 +66,7 @@ Status choose_places(ast::List<ast::Option> options, RelationDescriptor& table,
     }
     TRY(read_places(options, table));
     if (table.temporary && may_be_away(table))
-        return Error(SqlState::kInvalidTableDefinition, "a temporary table has no replicas");
+        return Error(SqlState::kInvalidTableDefinition, "cannot set replicas or placement for a temporary table");
     return check_nodes(table, context);
 }
 
@@ -96,9 +95,7 @@ Status move_rows(const Shard& shard, std::uint64_t from, std::uint64_t to,
         is_there |= range.span.start < span.end && range.span.end > span.start && range.find(from);
     if (!is_there)
         return error(SqlState::kObjectNotInPrerequisiteState,
-                     "no rows of shard {} can be moved from node {}", shard.id.value, from)
-            .detail("Either all nodes have them, or this one has none.")
-            .hint("ALTER TABLE ... SET (replicas = n) says how many nodes are to have a table.");
+                     "cannot move a replica of shard {} from node {}", shard.id.value, from).detail("The shard is replicated to every node, or that node has no replica of it.").hint("Use ALTER TABLE ... SET (replicas = n) to set the replication factor of a table.");
     PlacementOrder order;
     order.kind = PlacementOrder::Kind::kMove;
     order.spans = {{span.start, span.end}};
@@ -107,14 +104,14 @@ Status move_rows(const Shard& shard, std::uint64_t from, std::uint64_t to,
     return cluster.transactions().place_rows(order, context.cancel_token());
 }
 
-/// Of all options only those about places can be changed so far.
+/// Implements SET (...) and RESET (...). The sharding options cannot be changed.
 Status TableAlteration::set_options(const ast::AlterTableCommand& command) {
     const bool resets = command.kind == ast::AlterTableKind::kResetOptions;
     if (resets) TRY(check_reset(command.options));
     std::vector<ast::Option> parameters;
     for (const ast::Option& option : command.options) {
         if (option.name == "sharding" || option.name == "shards" || option.name == "colocated_with")
-            return not_supported(fmt::format("a change of \"{}\"", option.name), command.location);
+            return not_supported(fmt::format("changing the option \"{}\"", option.name), command.location);
         if (option.name != kReplicasName && option.name != kPlacementName)
             parameters.push_back(option);
     }
@@ -130,7 +127,7 @@ Status TableAlteration::set_options(const ast::AlterTableCommand& command) {
     TRY(change_expiry(parameters, resets, changed, context_));
     if (parameters.size() == command.options.size()) return save(changed);
     if (table_->temporary)
-        return Error(SqlState::kWrongObjectType, "a temporary table has no replicas");
+        return Error(SqlState::kWrongObjectType, "cannot set replicas or placement for a temporary table");
     if (resets) {
         for (const ast::Option& option : command.options) {
             if (option.name == kReplicasName) changed.replicas = 0;

@@ -7,19 +7,19 @@ namespace aerolith {
 
 struct Shard;
 
-/// On how many nodes a new table's rows are to be, and on which, as `replicas` and `placement` of
-/// WITH (...) say it, or else aerolith.default_replicas and aerolith.default_placement. 55000:
-/// there are too few such nodes.
+/// Sets a new table's replication factor and placement labels from the options `replicas` and `placement`, which
+/// default to aerolith.default_replicas and aerolith.default_placement. Fails with 55000 if too few nodes have the
+/// labels.
 Status choose_places(ast::List<ast::Option> options, RelationDescriptor& table,
                      StatementContext& context);
-/// 55000: too few nodes have the labels of its placement.
+/// Fails with 55000 if too few nodes have the labels that the table's placement requires.
 Status check_nodes(const RelationDescriptor& table, StatementContext& context);
-/// Has the leader place the rows of the table and its indexes, at once and for good, whatever
-/// becomes of the transaction. Nothing for tables that all nodes have, unless `changed`, and on a
-/// node on its own.
+/// Asks the leader to assign replicas for the table and its indexes. Takes effect immediately and is not undone by a
+/// rollback. Does nothing in single-node mode, or for a table replicated to every node unless `changed` is true.
 Status place_rows_of(const RelationDescriptor& table, StatementContext& context,
                      bool changed = false);
-/// Another node is to have the shard's rows instead. 55000: all nodes have them.
+/// Moves the replica of `shard` from node `from` to node `to`. Fails with 55000 if the shard is replicated to every
+/// node or `from` has no replica of it.
 Status move_rows(const Shard& shard, std::uint64_t from, std::uint64_t to,
                  StatementContext& context);
 

@@ -16,11 +16,11 @@
 namespace aerolith {
 namespace {
 
-/// For each common value that is looked for, as PostgreSQL does.
+/// Rows sampled per unit of statistics target, as in PostgreSQL.
 constexpr std::size_t kRowsPerTarget = 300;
 constexpr std::size_t kMostSampleRows = 300000;
 
-/// How many common values, and parts of the histogram, a column is to have.
+/// Returns the column's statistics target: the number of most common values and of histogram buckets.
 std::size_t target_of(const ColumnDescriptor& column, EvalContext& eval) {
     return static_cast<std::size_t>(column.statistics_target >= 0
                                         ? column.statistics_target
@@ -34,16 +34,16 @@ std::size_t sample_rows(const RelationDescriptor& table, EvalContext& eval) {
     return std::min(target * kRowsPerTarget, kMostSampleRows);
 }
 
-/// Longer values are taken to be all different, and are not kept: as PostgreSQL does.
+/// As in PostgreSQL, longer values are not kept and are assumed to be distinct.
 constexpr std::size_t kWidestValue = 1024;
 
-/// Terms are counted in some of the sample's rows, also where their values are wide.
+/// Terms are counted in a subset of the sampled rows, for which wider values are kept.
 constexpr std::size_t kWidestWithTerms = 32 * 1024;
 bool has_terms_counted(std::size_t place) {
     return place < 1000 || (place < 30000 && place % 10 == 0);
 }
 
-/// Null: its values have no terms.
+/// Returns the column's default inverted-index operator class, or nullptr if its values have no terms.
 const OperatorClass* default_class_of(const ColumnDescriptor& column) {
     const Result<const OperatorClass*> found = operator_class_of({.type = column.type});
     return found.ok() && (*found)->extension.empty() ? *found : nullptr;
@@ -146,7 +146,7 @@ ColumnStatistics summarise(ColumnSample sample, std::size_t sampled_rows, double
     return statistics;
 }
 
-/// Of the rows of ColumnStatistics::sample; a table that has fewer is planned well enough without.
+/// The number of rows in ColumnStatistics::sample. Smaller tables are planned well enough without it.
 constexpr std::size_t kJointRows = 1000;
 
 std::vector<std::uint16_t> sample_codes(const ColumnStatistics& statistics,
@@ -176,12 +176,12 @@ std::vector<std::uint16_t> sample_codes(const ColumnStatistics& statistics,
 struct SampleProgress {
     struct Field {
         std::uint32_t width = 0;
-        std::optional<std::string> bytes = {};  // of the value, as vectors have it
+        std::optional<std::string> bytes = {};  // the value in its in-memory representation
 
         void fields(auto& archive) { archive(width, bytes); }
     };
 
-    std::string table, position;  // its descriptor; rows below this key have been seen
+    std::string table, position;  // encoded descriptor; first key not yet read
     std::uint64_t seen = 0;
     std::vector<std::vector<Field>> rows = {};
 
@@ -240,7 +240,7 @@ Status RowSample::last_as(LastingJob& job) {
     return {};
 }
 
-/// It has the whole sample, so it is worth making only behind many times as many rows.
+/// A checkpoint contains the whole sample, so write one only after reading many times that many rows.
 Status RowSample::checkpoint(std::string position) {
     constexpr std::size_t kReadPerSampled = 256, kMostBytes = 32u << 20, kBytesOfField = 9;
     if (!lasting_ || seen_ - saved_at_ < kReadPerSampled * most_) return {};
@@ -279,7 +279,7 @@ RowSample::Keeper RowSample::keeper(const TableFormat& format, const Drawn& draw
     };
 }
 
-/// The same rows are drawn with segments as without.
+/// Draws the same rows whether or not columnar segments are used.
 Status RowSample::read(const RelationPtr& member, const Snapshot& snapshot,
                        Transaction& transaction) {
     const TableFormat format(member);

@@ -12,44 +12,46 @@ namespace aerolith {
 
 class SegmentCursor;
 
+/// One column value of a sampled row.
 struct SampledValue {
-    Value value;            // NULL too if it is too wide to be kept
-    std::size_t width = 0;  // 0: NULL
+    Value value;  // also NULL if too wide to keep
+    std::size_t width = 0;  // in bytes; 0 for SQL NULL
 };
 
-/// Draws evenly from all rows that it reads (Vitter's algorithm R), and decodes only those drawn. It needs no lock, and of
-/// the session only default_statistics_target.
+/// A uniform reservoir sample of a table's rows (Vitter's Algorithm R), from which ANALYZE computes statistics. Decodes
+/// only the sampled rows. Needs no locks, and uses no session state except default_statistics_target.
 class RowSample {
   public:
-    /// `job`: null, and no terms are counted.
+    /// `job` receives progress. If it is nullptr, term statistics for inverted indexes are not computed either.
     RowSample(RelationPtr table, EvalContext& eval, Job* job);
 
-    /// Before read(): it goes on from the job's checkpoint, unless the table has been altered, and makes further ones.
-    /// REQUIRES: the table is not partitioned.
+    /// Makes the scan resumable: restores the checkpoint of `job`, unless the table was altered since, and saves
+    /// further checkpoints to it. Call before read(). REQUIRES: the table is not partitioned.
     Status last_as(LastingJob& job);
-    /// It is called each time that some thousand rows have been read from the store.
+    /// Sets a throttling callback, which is called after every few thousand rows read from the store.
     void rest_by(std::function<void()> rest) { rest_ = std::move(rest); }
 
-    /// `member`: the table, or one of its partitions.
+    /// Samples the rows of `member`, which is the table or one of its partitions.
     Status read(const RelationPtr& member, const Snapshot& snapshot, Transaction& transaction);
+    /// Computes the statistics from the sample. Consumes the sampled values.
     Result<TableStatistics> finish();
 
   private:
     struct Drawn {
         Selection rows;
-        std::vector<std::size_t> places;  // in the sample
+        std::vector<std::size_t> places;  // their slots in the reservoir
     };
     using Keeper = std::function<void(const Chunk& rows)>;
 
-    /// Of all rows below the key.
+    /// Saves a checkpoint that covers all rows before the key `position`, if one is due.
     Status checkpoint(std::string position);
-    /// Of so many more rows.
+    /// Chooses which of the next `count` rows enter the sample.
     Drawn draw(std::size_t count);
     Status read_rows(const TableFormat& format, const KeySpan& span, const Snapshot& snapshot,
                      Transaction& transaction);
     Status read_segment(const TableFormat& format, SegmentCursor& cursor, const Snapshot& snapshot,
                         Transaction& transaction);
-    /// For the drawn rows, some at a time.
+    /// Returns a callback that stores the chosen rows, one batch at a time.
     Keeper keeper(const TableFormat& format, const Drawn& drawn);
     void keep(const Chunk& rows, std::size_t row, std::size_t place);
 
@@ -58,7 +60,7 @@ class RowSample {
     Job* const job_;
     const std::vector<std::int16_t> live_;
     const std::size_t most_;
-    std::mt19937_64 random_;  // with a fixed seed: the same rows give the same plans
+    std::mt19937_64 random_;  // fixed seed: the same rows give the same plans
     std::vector<const OperatorClass*> classes_;
     std::vector<std::vector<SampledValue>> rows_;
     std::uint64_t seen_ = 0, rested_at_ = 0, saved_at_ = 0;

@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// Of the relation that a statement makes, or makes something for; empty: it says none.
+/// Returns the schema that qualifies the element's target relation, or an empty string if unqualified.
 std::string_view schema_of_element(const ast::Statement& element) {
     if (const auto* sequence = element.try_as<ast::CreateSequenceStatement>())
         return sequence->sequence.schema;
@@ -22,7 +22,7 @@ std::string_view schema_of_element(const ast::Statement& element) {
     return {};
 }
 
-/// By their kinds, so that each finds what it is about.
+/// Runs the elements ordered by kind, so that each runs after the objects it refers to exist.
 Status run_elements(ast::List<const ast::Statement*> elements, StatementContext& context) {
     using enum ast::StatementKind;
     constexpr ast::StatementKind kOrder[] = {kCreateSequence, kCreateTable,   kCreateView,

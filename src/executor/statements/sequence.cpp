@@ -106,8 +106,7 @@ Status change_sequence(ast::List<ast::Option> options, const RelationPtr& sequen
     TRY(set_owner(options, changed, context));
     for (const ast::Option& option : options) {
         if (option.name != "restart") continue;
-        // A new generation starts at `start`: the old values come back if the transaction does not
-        // commit.
+        // RESTART starts a new generation of the sequence, so a rollback restores the old value.
         std::int64_t at = option.type == ast::Option::Type::kNone ? changed.sequence->start
                                                                   : TRY(sequence_number(option));
         if (at < changed.sequence->minimum)

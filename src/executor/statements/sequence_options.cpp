@@ -108,7 +108,7 @@ Result<SequenceDescriptor> sequence_options(ast::List<ast::Option> list,
         }
     }
     TypeRange range = TRY(range_of(options.type.oid));
-    // A bound that was its old type's becomes that of the new one; others stay as they were given.
+    // A bound equal to the old type's limit becomes the new type's limit. Other bounds are kept.
     TypeRange before = existing ? TRY(range_of(existing->type.oid)) : range;
     bool reset_maximum = existing && type_given && existing->maximum == before.high;
     bool reset_minimum = existing && type_given && existing->minimum == before.low;

@@ -58,13 +58,13 @@ Result<Oid> table_named(const std::string& name, StatementContext& context) {
     return oid;
 }
 
-/// What keeps the two from having the same shards; empty: nothing.
+/// Returns why the two tables cannot be colocated, or an empty string if they can.
 std::string misfit(const RelationDescriptor& table, const RelationDescriptor& other) {
     if (table.sharding.is_hashed() != other.sharding.is_hashed())
-        return "The rows of one lie by hash, those of the other in the order of their key.";
+        return "One table is hash-sharded and the other is range-sharded.";
     if (!table.sharding.is_hashed()) return {};
     if (table.sharding.shards != other.sharding.shards)
-        return fmt::format("One has {} shards, the other {}.", table.sharding.shards,
+        return fmt::format("One table has {} shards and the other has {}.", table.sharding.shards,
                            other.sharding.shards);
     const bool same_types = std::ranges::equal(
         table.key_columns, other.key_columns, {},
@@ -87,12 +87,12 @@ Result<Sharding> table_sharding(ast::List<ast::Option> options, bool temporary,
     else if (!temporary && !colocated)
         hashed = TRY(context.eval().setting("aerolith.default_sharding", true)) == "hash";
     if (temporary && (hashed || colocated))
-        return Error(SqlState::kInvalidTableDefinition, "a temporary table has no shards");
+        return Error(SqlState::kInvalidTableDefinition, "cannot hash-shard or colocate a temporary table");
     if (hashed) sharding.slot_hash = kSlotHash;
     if (count) {
         sharding.shards = TRY(shard_count(*count));
         if (!hashed)
-            return error(SqlState::kInvalidParameterValue, "option \"{}\" needs {} = 'hash'",
+            return error(SqlState::kInvalidParameterValue, "option \"{}\" requires {} = 'hash'",
                          kShardsName, kShardingName);
     }
     if (colocated) sharding.colocated_with = TRY(table_named(option_text(*colocated), context));
@@ -135,7 +135,7 @@ Status place_renewed_table(const RelationDescriptor& table, IndexId before,
 }
 
 std::vector<RelationPtr> colocated_tables(const RelationPtr& table, const Catalog& catalog) {
-    // A table that is gone still stands for those that were colocated with it.
+    // The OID of a dropped table still links the tables that were colocated with it.
     auto root = [&](const RelationPtr& one) {
         Oid oid = one->oid;
         for (RelationPtr at = one; at && at->sharding.colocated_with != kInvalidOid;

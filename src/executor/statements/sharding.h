@@ -5,21 +5,21 @@
 
 namespace aerolith {
 
-/// What sharding, shards and colocated_with of WITH (...) say of a new table, with
-/// aerolith.default_sharding for what they leave open.
+/// Returns a new table's sharding from the options `sharding`, `shards` and `colocated_with`. The method defaults to
+/// aerolith.default_sharding.
 Result<Sharding> table_sharding(ast::List<ast::Option> options, bool temporary,
                                 StatementContext& context);
-/// Once the key of a new table is known: takes over what the table it is colocated with has. 42P17
-/// when the two do not fit.
+/// Makes a new table default to the shard count of the table it is colocated with. Call it once the primary key is
+/// known. Fails with 42P17 if the two tables cannot be sharded identically.
 Status adopt_colocation(RelationDescriptor& table, StatementContext& context);
-/// Gives a new table its shards, at once and for good, whatever becomes of the transaction; nothing
-/// on a node on its own. `catalog`: has the table that it is colocated with.
+/// Creates the shards of a new table. Takes effect immediately and is not undone by a rollback. Does nothing in
+/// single-node mode. `catalog` must contain the table that `table` is colocated with, if any.
 Status place_new_table(const RelationDescriptor& table, const Catalog& catalog,
                        StatementContext& context);
-/// The table's rows get new storage: it is cut as the old one was, with the same groups.
+/// Shards a table's new storage like its old storage `before`, with the same boundaries and Raft groups.
 Status place_renewed_table(const RelationDescriptor& table, IndexId before,
                            StatementContext& context);
-/// The tables that share groups with it, itself first.
+/// Returns `table` followed by all tables colocated with it, which share its Raft groups.
 std::vector<RelationPtr> colocated_tables(const RelationPtr& table, const Catalog& catalog);
 
 }  // namespace aerolith

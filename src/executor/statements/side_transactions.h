@@ -8,12 +8,13 @@
 
 namespace aerolith {
 
-/// Transactions of a statement beside its own, which keeps its locks and its snapshot meanwhile.
+/// Runs autonomous transactions on behalf of a statement. The statement's own transaction keeps its locks and snapshot
+/// meanwhile.
 class SideTransactions {
   public:
     explicit SideTransactions(StatementContext& context);
 
-    /// Commits what `work` has done unless it fails.
+    /// Runs `work` in a new transaction and commits it if `work` succeeds.
     Status run(const std::function<Status(ExecContext& context)>& work);
 
   private:

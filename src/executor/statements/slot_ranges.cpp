@@ -18,7 +18,7 @@ std::string slot_key(IndexId storage, std::uint32_t slot) {
     return key;
 }
 
-/// Halves the widest range until there are as many.
+/// Halves the widest range until there are `count` ranges.
 std::vector<std::uint32_t> finer(std::vector<std::uint32_t> slots, std::size_t count) {
     while (slots.size() < count) {
         std::size_t widest = 0;
@@ -66,7 +66,7 @@ std::vector<std::uint32_t> SlotRanges::slots_of(IndexId storage) const {
         std::string_view start = (*shards_)[i].start;
         if (!start.starts_with(prefix)) break;
         start.remove_prefix(prefix.size());
-        // Others were cut within a slot, for their size.
+        // Longer start keys come from size-based splits within a slot.
         if (start.size() == sizeof(std::uint16_t))
             slots.push_back(load_big<std::uint16_t>(start.data()));
     }
@@ -77,7 +77,7 @@ std::string_view SlotRanges::key_of(IndexId storage, std::uint32_t slot) {
     return keys_.emplace_back(slot_key(storage, slot));
 }
 
-/// What comes behind the table is none of its shards' business.
+/// Adds a boundary at the end of the table, so that its last shard holds no other table's keys.
 void SlotRanges::fence(IndexId storage) {
     starts_.push_back({Group::kSame, key_of(storage + 1, 0), {}});
 }

@@ -7,30 +7,31 @@
 
 namespace aerolith {
 
-/// How many shards a table may ask for.
+/// The maximum number of shards that a table can request.
 inline constexpr std::size_t kMostHashShards = 256;
 
-/// Plans where shards of hashed tables begin, and has the leader begin them. A shard has a range of
-/// slots: to cut one in two moves no row.
+/// Plans the shard boundaries of hash-sharded tables and asks the leader to create them. Each shard owns a range of
+/// hash slots, so splitting a shard moves no rows.
 class SlotRanges {
   public:
     explicit SlotRanges(StatementContext& context);
 
     bool has_cluster() const;
-    /// Whether a shard begins with the storage's first key.
+    /// Returns true if a shard starts at the first key of `storage`.
     bool begins_at(IndexId storage) const;
-    /// New: as many equal ranges, each with a group of its own.
+    /// Plans `count` equal slot ranges for a new table, each in its own Raft group.
     void lay_evenly(const RelationDescriptor& table, std::size_t count);
-    /// New: where the other storage has shards, in the same groups; if it is not hashed, all in the
-    /// group of the other's first.
+    /// Plans shards for a new table with the same boundaries and Raft groups as the storage `other`. A table that is
+    /// not hash-sharded goes entirely into the group of the first shard of `other`.
     void lay_like(const RelationDescriptor& table, IndexId other);
-    /// Cuts the widest ranges of the first table in two until there are as many, and those of the
-    /// others at the same slots; how many there are then.
+    /// Plans to halve the widest slot ranges of the first table until it has `count` shards, and to split the other
+    /// tables at the same slots. Returns the resulting number of shards.
     std::size_t divide(const std::vector<RelationPtr>& tables, std::size_t count);
+    /// Asks the leader to create the planned shards.
     Status place();
 
   private:
-    /// The slots with which the storage's shards begin; 0 is among them in any case.
+    /// Returns the first slot of each shard of `storage`. Always includes 0.
     std::vector<std::uint32_t> slots_of(IndexId storage) const;
     std::uint64_t group_of(IndexId storage) const;
     std::string_view key_of(IndexId storage, std::uint32_t slot);

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t kEntrySizesBytes = 2 * sizeof(std::uint32_t);
 
-/// The first bytes behind the index's id, by which most keys are told apart.
+/// Returns the first 16 bytes after the index id as an integer, which distinguishes most keys.
 [[gnu::always_inline]] inline unsigned __int128 head_of_key(std::string_view key) {
     key.remove_prefix(sizeof(IndexId));
     std::uint64_t high = 0, low = 0;
@@ -38,7 +38,7 @@ struct EntryToSort {
     }
 };
 
-/// How many of the bounds are not above the key. `heads`: theirs.
+/// Returns the number of bounds that are <= `key`. `heads` holds head_of_key() of each bound.
 std::size_t range_of_key(std::string_view key, std::span<const std::string> bounds,
                          std::span<const unsigned __int128> heads) {
     if (bounds.empty()) return 0;
@@ -57,7 +57,7 @@ std::size_t range_of_key(std::string_view key, std::span<const std::string> boun
 }  // namespace
 
 void GatheredEntries::add(std::string_view key, std::string_view value) {
-    // All alike, so that one that is given back serves as the next.
+    // Blocks have a uniform size so that the allocator can reuse freed ones.
     constexpr std::size_t kBlockBytes = 32 * 1024;
     const std::size_t size = kEntrySizesBytes + key.size() + value.size();
     if (blocks_.empty() || blocks_.back().size + size > blocks_.back().room)

@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-/// Keys and values of one index as one thread comes by them.
+/// An append-only buffer of the index entries (keys and values) collected by one thread.
 class GatheredEntries {
   public:
     void add(std::string_view key, std::string_view value);
@@ -18,7 +18,7 @@ class GatheredEntries {
   private:
     friend class SortedEntries;
 
-    /// Entries side by side: the sizes of key and value (u32), and their bytes.
+    /// Holds consecutive entries, each stored as key size (u32), value size (u32), key and value.
     struct Block {
         explicit Block(std::size_t room)
             : bytes(std::make_unique_for_overwrite<char[]>(room)), room(room) {}
@@ -31,11 +31,11 @@ class GatheredEntries {
     std::size_t count_ = 0, bytes_ = 0;
 };
 
-/// A sample sort of them: they are dealt into ranges of keys that are sorted within the processor's cache, and nothing
-/// is left to merge. Memory is given back as it goes.
+/// Index entries sorted by a parallel sample sort. Entries are partitioned into key ranges that are each sorted within
+/// the CPU cache, so no merge is needed. Input memory is freed as the sort proceeds.
 class SortedEntries final : public SortedRun {
   public:
-    /// Once. The parts are used up.
+    /// Sorts the entries of `parts`, consuming them. Must be called only once.
     Status sort(std::deque<GatheredEntries> parts, const Crew& crew);
 
     Status read(const Reader& visit) const override;
@@ -44,7 +44,7 @@ class SortedEntries final : public SortedRun {
 
   private:
     static void for_each_in(const GatheredEntries::Block& block, const auto& visit);
-    /// The first keys of all ranges but the first.
+    /// Returns the splitters: the first key of every range except the first.
     std::vector<std::string> choose_bounds(const std::deque<GatheredEntries>& parts) const;
     static GatheredEntries sort_range(std::vector<GatheredEntries> shares);
 

@@ -16,13 +16,12 @@ namespace aerolith {
 Status TableAlteration::require_cluster() {
     if (context_.storage().cluster()) return {};
     return Error(SqlState::kObjectNotInPrerequisiteState,
-                 "the shards of a node on its own cannot be split or merged")
-        .hint("`aerolith cluster init` makes a cluster of its data.");
+                 "cannot split or merge shards in single-node mode").hint("Run `aerolith cluster init` to create a cluster from this node's data.");
 }
 
 Status TableAlteration::split(const std::vector<std::string>& boundaries) {
     TRY(require_cluster());
-    // What comes behind the table is none of its shards' business.
+    // Add a boundary at the end of the table, so that its last shard holds no other table's keys.
     const std::string behind = index_prefix(table_->storage + 1);
     std::vector<ShardStart> starts{{ShardStart::Group::kSame, behind, {}}};
     for (const std::string& boundary : boundaries)
@@ -55,7 +54,7 @@ Status TableAlteration::remember_shards(const std::vector<RelationPtr>& tables, 
     return {};
 }
 
-/// Cuts ranges of slots; tables that share its groups go along.
+/// Splits the hash slot ranges of the table and of the tables colocated with it.
 Status TableAlteration::split_slots(std::size_t count) {
     TRY(require_cluster());
     const std::vector<RelationPtr> tables = TRY(lock_colocated());
@@ -64,14 +63,14 @@ Status TableAlteration::split_slots(std::size_t count) {
     TRY(run_as_job("shard split", table_->name, [&](Job&) { return ranges.place(); }));
     if (reached > count)
         context_.notice(Severity::kNotice,
-                        fmt::format("table \"{}\" has {} shards already", table_->name, reached));
+                        fmt::format("table \"{}\" already has {} shards", table_->name, reached));
     return remember_shards(tables, reached);
 }
 
-/// The least key of rows whose first key columns have the values.
+/// Returns the smallest row key whose leading key columns have these values.
 Result<std::string> TableAlteration::boundary(const ast::ExprList& values) {
     if (values.size() > table_->key_columns.size())
-        return Error(SqlState::kSyntaxError, "there are more values than key columns")
+        return Error(SqlState::kSyntaxError, "SPLIT AT specifies more values than the primary key has columns")
             .at(values[table_->key_columns.size()]->location);
     BindEnvironment environment = context_.bind_environment();
     std::string key = index_prefix(table_->storage);
@@ -91,7 +90,7 @@ Result<std::string> TableAlteration::boundary(const ast::ExprList& values) {
         const Value result = TRY(
             evaluate_key_value(std::move(value), column.type, *table_, binder.coercer(), context_));
         if (result.is_null())
-            return error(SqlState::kNullValueNotAllowed, "column \"{}\" is never null", column.name)
+            return error(SqlState::kNullValueNotAllowed, "SPLIT AT value for column \"{}\" must not be null", column.name)
                 .at(values[i]->location);
         append_key_column({KeyNulls::kNotNull, false}, column.type.oid, false, result.datum(), key);
     }
@@ -101,13 +100,9 @@ Result<std::string> TableAlteration::boundary(const ast::ExprList& values) {
 Status TableAlteration::split_at(const ast::AlterTableCommand& command) {
     if (table_->sharding.is_hashed())
         return error(SqlState::kObjectNotInPrerequisiteState,
-                     "rows of table \"{}\" lie by hash, not in the order of their key",
-                     table_->name)
-            .hint("ALTER TABLE ... SPLIT INTO cuts the hashes into more ranges.");
+                     "cannot use SPLIT AT on hash-sharded table \"{}\"", table_->name).hint("Use ALTER TABLE ... SPLIT INTO to increase the number of shards.");
     if (table_->key_columns.empty())
-        return error(SqlState::kObjectNotInPrerequisiteState, "table \"{}\" has no primary key",
-                     table_->name)
-            .hint("ALTER TABLE ... SPLIT INTO cuts it where its rows are.");
+        return error(SqlState::kObjectNotInPrerequisiteState, "cannot use SPLIT AT because table \"{}\" has no primary key", table_->name).hint("Use ALTER TABLE ... SPLIT INTO, which chooses split points from the existing rows.");
     std::vector<std::string> boundaries{index_prefix(table_->storage)};
     for (const ast::ExprList& values : command.query->values)
         boundaries.push_back(TRY(boundary(values)));
@@ -117,7 +112,7 @@ Status TableAlteration::split_at(const ast::AlterTableCommand& command) {
 Status TableAlteration::split_into(const ast::AlterTableCommand& command) {
     const std::size_t most = table_->sharding.is_hashed() ? kMostHashShards : kMaxShards;
     if (command.number < 1 || static_cast<std::size_t>(command.number) > most)
-        return error(SqlState::kInvalidParameterValue, "a table has between 1 and {} shards", most)
+        return error(SqlState::kInvalidParameterValue, "number of shards must be between 1 and {}", most)
             .at(command.location);
     if (table_->sharding.is_hashed()) return split_slots(static_cast<std::size_t>(command.number));
     const KeySpan span = KeySpan::of_prefix(index_prefix(table_->storage));
@@ -128,7 +123,7 @@ Status TableAlteration::split_into(const ast::AlterTableCommand& command) {
         for (std::size_t i = 1; i < spans.size(); ++i) boundaries.push_back(spans[i].start);
         if (spans.size() < static_cast<std::size_t>(command.number))
             context_.notice(Severity::kNotice,
-                            fmt::format("table \"{}\" has rows for {} shards only", table_->name,
+                            fmt::format("table \"{}\" has enough rows for only {} shards", table_->name,
                                         spans.size()));
     }
     return split(boundaries);

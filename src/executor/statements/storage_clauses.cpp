@@ -106,7 +106,7 @@ Result<Number> number_value(const Parameter& parameter, const std::string& text)
     return value;
 }
 
-/// Whether the value is the one that holds anyway.
+/// Validates the value. Returns true if it needs no warning, for example because it is the default.
 Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
     switch (parameter.kind) {
         case Parameter::Kind::kInteger:

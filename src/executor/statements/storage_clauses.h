@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-/// What CREATE TABLE, CREATE TABLE AS and CREATE INDEX say of where and how rows are stored.
+/// The storage-related clauses of CREATE TABLE, CREATE TABLE AS and CREATE INDEX.
 struct StorageClauses {
     ast::List<ast::Option> parameters;  ///< WITH (...)
     std::string_view tablespace;
@@ -16,22 +16,22 @@ struct StorageClauses {
     ast::Persistence persistence = ast::Persistence::kPermanent;
 };
 
-/// The value of an option as text; of one without a value, "true".
+/// Returns the value of an option as text, or "true" if it has no value.
 std::string option_text(const ast::Option& option);
-/// Of one that is on or off; its name alone means on.
+/// Returns true if a Boolean option is on. An option without a value is on.
 bool option_is_on(const ast::Option& option);
-/// Returns 22023 unless `text`, the value of option `name`, is an integer from `min` to `max`.
+/// Fails with 22023 unless `text`, the value of the option `name`, is an integer from `min` to `max`.
 Status check_integer_option(std::string_view name, const std::string& text, int min, int max);
-/// 42601 for options of RESET (...) that have values.
+/// Fails with 42601 if an option of RESET (...) has a value.
 Status check_reset(ast::List<ast::Option> options);
 
-/// The parameters as pg_class.reloptions keeps them, "name=value". They tune pages and autovacuum,
-/// which our storage has none of: one that asks for other than the default, like UNLOGGED, gets a
-/// warning that it has no effect. How a table is
-/// spread over shards is in its descriptor instead, see sharding.h. Unknown names and values out of
-/// bounds are PostgreSQL's errors.
+/// Validates a table's storage clauses and returns the parameters as "name=value" strings, as in pg_class.reloptions.
+/// Most of PostgreSQL's parameters tune pages and autovacuum, which this storage engine does not have. A non-default
+/// value for those, like UNLOGGED, raises a warning that it has no effect. Sharding is stored in the descriptor instead
+/// (see sharding.h). Unknown names and out-of-range values fail with PostgreSQL's errors.
 Result<std::vector<std::string>> table_storage(const StorageClauses& clauses,
                                                StatementContext& context);
+/// Like table_storage(), for the parameters of an index access method.
 Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
                                                StatementContext& context);
 

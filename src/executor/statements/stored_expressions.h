@@ -4,21 +4,21 @@
 #include "planner/bind/stored/define.h"
 #include "planner/deparse/print_tree.h"
 
-/// What DDL statements do with stored trees (catalog/bound_tree.h), apart from defining them.
+/// Comparison, rebinding and dependency checks of stored expression trees (catalog/bound_tree.h), for DDL statements.
 namespace aerolith {
 
 /// Returns options for SQL that the server parses again: user-defined objects are qualified, and
 /// constants have the standard formats.
 PrintOptions portable_sql(CatalogView& session);
 
-/// Returns whether two expressions, each of its own table, mean the same for columns of the same
-/// names. Either tree may be null.
+/// Returns true if two expressions of different tables are equivalent when columns are matched by name. Either tree may
+/// be null.
 Result<bool> same_expression(const StoredTree& one, const RelationDescriptor& table_of_one,
                              const StoredTree& other, const RelationDescriptor& table_of_other,
                              CatalogView& session);
 
-/// Binds the columns' defaults, and the checks and indexes that read them, for their new types.
-/// `before` has the old types and `table` the new ones. Fails if one of them is no longer valid.
+/// Rebinds the defaults of `columns`, and the CHECK constraints and indexes that read them, after a type change.
+/// `before` has the old types and `table` the new ones. Fails if an expression is no longer valid.
 Status rebind_for_new_types(const RelationDescriptor& before, RelationDescriptor& table,
                             std::span<const std::int16_t> columns, CatalogView& session);
 

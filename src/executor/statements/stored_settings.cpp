@@ -57,7 +57,7 @@ Status change_settings(std::vector<std::string>& settings, const ast::SetStateme
                        StatementContext& context) {
     auto name_of = [](std::string_view setting) { return setting.substr(0, setting.find('=')); };
     if (statement.set_kind == ast::SetKind::kResetAll) {
-        // What only a superuser could set stays for the others.
+        // Keep the settings that the current role lacks the privilege to change.
         std::erase_if(settings, [&](const std::string& setting) {
             ast::SetStatement reset;
             reset.set_kind = ast::SetKind::kReset;

@@ -4,10 +4,10 @@
 
 namespace aerolith {
 
-/// SET or RESET in the "name=value" list of a database, a role or a function.
+/// Applies SET or RESET to the stored "name=value" settings of a database, role or function.
 Status change_settings(std::vector<std::string>& settings, const ast::SetStatement& statement,
                        StatementContext& context);
-/// Those that roles have for a database which goes.
+/// Removes every role's settings for a database that is being dropped.
 Status forget_role_settings(Oid database, StatementContext& context);
 
 }  // namespace aerolith

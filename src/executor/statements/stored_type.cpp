@@ -52,7 +52,7 @@ std::string column_beyond_widening(Oid type, const Catalog& catalog) {
 
 Status widen_stored_values(Oid type, std::span<const ColumnDescriptor> had, std::size_t added,
                            StatementContext& context) {
-    // All columns of a table in one pass: none may be copied with the shape that it had.
+    // Convert all columns of a table in one pass, so that none is copied in its old layout.
     std::map<Oid, std::vector<std::string>> commands;
     const CatalogNames names{context.catalog(), {}};
     for (const auto& [table, column] : columns_storing(type, context.catalog())) {

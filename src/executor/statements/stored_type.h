@@ -6,12 +6,14 @@
 
 namespace aerolith {
 
-/// A column whose stored rows have values of a type, alone or as parts: "table.column"; empty: none.
+/// Returns "table.column" for a column that stores values of `type`, directly or nested in another type. Returns an
+/// empty string if there is none.
 std::string column_storing(Oid type, const Catalog& catalog);
 
-/// The same, but for columns that widen_stored_values() can rewrite.
+/// Like column_storing(), but ignores columns that widen_stored_values() can rewrite.
 std::string column_beyond_widening(Oid type, const Catalog& catalog);
-/// A row type has got `added` fields behind those that it had: they become NULL in stored values.
+/// Rewrites the stored values of a row type after `added` fields were appended to its former fields `had`. The new
+/// fields are set to NULL.
 Status widen_stored_values(Oid type, std::span<const ColumnDescriptor> had, std::size_t added,
                            StatementContext& context);
 

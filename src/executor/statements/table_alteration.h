@@ -5,60 +5,62 @@
 
 namespace aerolith {
 
-/// A command that cuts the rows as they lie in the store, at once and for good.
+/// Returns true for SPLIT and MERGE commands, which change the table's shards immediately and cannot be rolled back.
 bool places_rows(const ast::AlterTableCommand& command);
-/// One that the table's descendants may have to follow.
+/// Returns true if the command may have to be applied to the table's descendants too.
 bool concerns_children(const ast::AlterTableCommand& command);
-/// Of ENABLE or DISABLE: see TriggerDescriptor::enabled.
+/// Returns the TriggerDescriptor::enabled code that an ENABLE or DISABLE command selects.
 char firing_mode(const ast::AlterTableCommand& command);
-/// ALTER INDEX ... SET (...) and RESET (...)
+/// Executes ALTER INDEX ... SET (...) and RESET (...).
 Status set_index_options(const ast::AlterTableStatement& statement, StatementContext& context);
-/// ALTER INDEX ... ATTACH PARTITION
+/// Executes ALTER INDEX ... ATTACH PARTITION.
 Status attach_index_partition(const ast::AlterTableStatement& statement, StatementContext& context);
 
-/// The commands of an ALTER TABLE, one after the other over the definition as the last one left it.
-/// What they mean for the rows is done at the end, in one pass (PostgreSQL manual, ALTER TABLE,
-/// "Notes").
+/// Executes ALTER TABLE on one table. Each subcommand changes the definition left by the previous one. Rows are
+/// rewritten or validated at the end, in a single pass (PostgreSQL manual, ALTER TABLE, "Notes").
 class TableAlteration {
   public:
     TableAlteration(RelationPtr table, StatementContext& context)
         : before_(table), table_(std::move(table)), context_(context) {}
 
-    /// Also to the table's descendants, where a command is for them too.
+    /// Applies the statement to the table and, for subcommands that recurse, to its descendants.
     Status apply(const ast::AlterTableStatement& statement);
-    /// The partitions of a table, if it has any, follow its indexes, foreign keys and triggers.
+    /// Propagates the indexes, foreign keys and triggers of a partitioned table to its partitions, locking them in
+    /// `mode`. Does nothing for other tables.
     static Status pass_on(const RelationDescriptor& table, RelationLockMode mode,
                           StatementContext& context);
 
-    // --- For who copies the rows while others write to the table
-    /// The definition only. REQUIRES: no command places rows.
+    // --- Used by OnlineAlteration, which copies the rows itself while the table accepts writes.
+    /// Changes only the definition and leaves the rows alone. REQUIRES: places_rows() is false for every subcommand.
     Status define(const ast::AlterTableStatement& statement);
+    /// Returns true if the changes so far require a table rewrite.
     bool writes_rows() const { return writes_rows_; }
     const NewValues& values() const { return values_; }
-    /// The table, with new storage to copy the rows to.
+    /// Returns the altered descriptor with newly allocated storage to copy the rows into.
     Result<RelationDescriptor> renewed();
-    /// The rows are there: they were copied for the same definition.
+    /// Switches the table to the storage of `renewed`, which already holds the rows converted to this definition, and
+    /// verifies foreign keys.
     Status adopt(const RelationDescriptor& renewed);
 
   private:
     Status apply(const ast::AlterTableCommand& command);
-    /// The rows follow the definition.
+    /// Rewrites or validates the rows to match the new definition.
     Status settle_rows();
-    /// Into new storage, with all indexes.
+    /// Rewrites the rows and all indexes into new storage.
     Status write_rows();
     Status check_rows();
     /// Fills the indexes the table did not have before.
     Status build_new_indexes();
-    /// Foreign keys that are new, or whose columns are.
+    /// Validates foreign keys that are new or whose columns have new values.
     Status verify_references();
     Status save(const RelationDescriptor& changed);
     Result<ColumnDescriptor*> column_of(RelationDescriptor& table, std::string_view name);
     Status check_shape_unused() const;
     Status add_column(const ast::AlterTableCommand& command);
-    /// The rows that there are get the default of the last column.
+    /// Arranges for existing rows to get the default value of the newly added last column.
     Status fill_new_column(RelationDescriptor& changed);
     Status drop_column(const ast::AlterTableCommand& command);
-    /// Columns computed from the one that goes.
+    /// Drops the generated columns that read `column`. Fails with 2BP01 without CASCADE.
     Status drop_generated_from(const ast::AlterTableCommand& command,
                                const ColumnDescriptor& column);
     Status validate_constraint(const ast::AlterTableCommand& command);
@@ -68,7 +70,7 @@ class TableAlteration {
     /// Adapts checks, indexes and foreign keys to the new types, once all columns have theirs.
     Status finish_types();
     Status forget_statistics(std::int16_t column);
-    /// Foreign keys from a column and to it.
+    /// Returns the foreign keys that include `column` on the referencing or the referenced side.
     std::vector<ForeignKeyUse> foreign_keys_with(std::int16_t column);
     Status check_references(std::int16_t column);
     Status set_default(const ast::AlterTableCommand& command);
@@ -78,27 +80,27 @@ class TableAlteration {
     Status drop_not_null(const ast::AlterTableCommand& command);
     Status alter_identity(const ast::AlterTableCommand& command);
     Status add_constraint(const ast::AlterTableCommand& command);
-    /// The rows move from hidden ids to lie under the primary key: a look-up by it is one read.
+    /// Rekeys the rows from hidden row ids to the primary key, so that a lookup by key takes one read.
     void place_under_key(RelationDescriptor& changed);
-    /// ADD CONSTRAINT ... USING INDEX
+    /// Implements ADD CONSTRAINT ... USING INDEX.
     Status adopt_index(const ast::Constraint& syntax);
     Status alter_constraint(const ast::AlterTableCommand& command);
     Status drop_constraint(const ast::AlterTableCommand& command);
-    /// Foreign keys of others stand on the key.
+    /// Drops the foreign keys that reference `key`. Fails with 2BP01 if there are any and `cascade` is false.
     Status drop_referencing(const ConstraintDescriptor& key, const IndexDescriptor& index,
                             bool cascade, RelationDescriptor& changed);
-    /// Shards of the table's rows begin at these keys, at once and for good, whatever becomes of
-    /// the transaction.
+    /// Splits the table's shards at the given keys. Takes effect immediately and is not undone by a rollback.
     Status split_at(const ast::AlterTableCommand& command);
     Status split_into(const ast::AlterTableCommand& command);
     Result<std::string> boundary(const ast::ExprList& values);
     Status split(const std::vector<std::string>& boundaries);
     Status split_slots(std::size_t count);
-    /// Neighbouring shards become one until so many are left, in the same way.
+    /// Merges adjacent shards until the requested number remains. Takes effect immediately and is not undone by a
+    /// rollback.
     Status merge_into(const ast::AlterTableCommand& command);
-    /// The tables that share the groups of this one, which stay as they are; itself first.
+    /// Locks the table and all tables colocated with it, and returns them with this table first.
     Result<std::vector<RelationPtr>> lock_colocated();
-    /// Hashed tables remember how many shards they have.
+    /// Stores the new shard count in the descriptors of the hash-sharded `tables`.
     Status remember_shards(const std::vector<RelationPtr>& tables, std::size_t count);
     Status require_cluster();
     Status set_options(const ast::AlterTableCommand& command);
@@ -110,29 +112,31 @@ class TableAlteration {
     Status set_column_options(const ast::AlterTableCommand& command);
     Status enable_triggers(const ast::AlterTableCommand& command);
     // alter_family.cpp
-    /// Refuses what would leave the table, or with ONLY its children, without what is inherited.
+    /// Rejects a command that would make the table, or with ONLY its children, inconsistent with the inherited
+    /// definition.
     Status check_inherited(const ast::AlterTableCommand& command, bool only) const;
-    /// Of a descendant: what a command that `root` has carried out means for it.
+    /// Applies to this descendant the effects of a command that was executed on `root`.
     Status follow(const ast::AlterTableCommand& command, const RelationDescriptor& root, bool only);
     Status follow_columns(const ast::AlterTableCommand& command, const RelationDescriptor& root);
-    /// What it has only by inheritance, and no parent has any more, goes or becomes its own.
+    /// Handles inherited columns and constraints that no parent has any more: makes them local if `keeps` is true, and
+    /// drops them otherwise.
     Status settle_orphans(bool keeps, ast::DropBehavior behavior);
-    /// ADD CONSTRAINT of a check that the table has inherited makes it its own, too.
+    /// Implements ADD CONSTRAINT for a CHECK that the table already inherits, by also marking it as local.
     Status adopt_check(const ast::Constraint& syntax);
     Status add_parent(const ast::AlterTableCommand& command);
     Status drop_parent(const ast::AlterTableCommand& command);
     // alter_partitions.cpp
     Status check_partitioning(const ast::AlterTableCommand& command, bool only) const;
-    /// New ones of ONLY a partitioned table, until each partition has been given one.
+    /// Marks new indexes of ALTER TABLE ONLY on a partitioned table invalid, until every partition has one attached.
     Status leave_indexes_invalid();
-    /// Of a partition: gets the parts that its parent has, and loses those that it has no more.
+    /// Synchronizes this partition's indexes, constraints and triggers with those of its parent.
     Status follow_partitioned();
     Status follow_triggers(const ast::AlterTableCommand& command);
     Status attach_partition(const ast::AlterTableCommand& command);
     // detach_partition.cpp
     Status detach_partition(const ast::AlterTableCommand& command);
     Status detach_concurrently(const ast::RelationName& name);
-    /// Of the partition: it is a table of its own from now on.
+    /// Detaches this partition from its parent, making it a standalone table.
     Status leave_parent();
     // cluster.cpp
     Status set_clustered(const ast::AlterTableCommand& command);
@@ -140,16 +144,16 @@ class TableAlteration {
     Status enable_rule(const ast::AlterTableCommand& command);
     // policy.cpp
     Status set_row_security(const ast::AlterTableCommand& command);
-    /// The sequences of its columns go along.
+    /// Changes the owner of the table and of the sequences that its columns own.
     Status change_owner(const ast::AlterTableCommand& command);
 
-    RelationPtr before_;  // what the rows are like
+    RelationPtr before_;  // the definition that the stored rows match
     RelationPtr table_;
     StatementContext& context_;
     NewValues values_;
     std::vector<std::int16_t> retyped_;  // columns that finish_types() has not seen yet
     RelationPtr before_retyping_;
-    /// Otherwise they can be read as they are.
+    /// True if the table must be rewritten. Otherwise the stored rows remain readable as they are.
     bool writes_rows_ = false;
 };
 

@@ -117,7 +117,7 @@ Result<ColumnDescriptor*> TableBuilder::place_column(ColumnDescriptor column) {
 }
 
 Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
-    if (!syntax.type) {  // of a partition, which has it already
+    if (!syntax.type) {  // a partition's column already exists
         if (!table_.find_column(syntax.name))
             return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", syntax.name);
         return add_column_constraints(*TRY(column_named(syntax.name, -1)), syntax.constraints);
@@ -208,7 +208,7 @@ Status TableBuilder::add_column_constraints(ColumnDescriptor& current,
 }
 
 Status TableBuilder::finish_columns() {
-    // A generation expression may name columns that stand behind its own.
+    // A generation expression may refer to columns that are defined later.
     for (const PendingGeneration& pending : pending_generated_) {
         TRY(set_generation(table_.columns[static_cast<std::size_t>(pending.column) - 1],
                            *pending.syntax));
@@ -252,7 +252,7 @@ Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr
     const Type type{column.type.oid,
                     column.type.oid == type_oid::kInterval ? column.type.typmod : -1};
     bound = TRY(binder.coercer().coerce(std::move(bound), type, CastContext::kAssignment));
-    // PostgreSQL keeps a NULL that it has to convert to a length.
+    // PostgreSQL stores DEFAULT NULL only if it needs a length coercion.
     if (bound->is_null_constant() && type.typmod == column.type.typmod) {
         null_defaults_.push_back(column.number);
         column.default_value.reset();
@@ -298,7 +298,7 @@ void TableBuilder::tell_of_sequence(std::string_view sequence, std::string_view 
                     is_new() ? "CREATE TABLE" : "ALTER TABLE", sequence, table_.name, column));
 }
 
-/// SEQUENCE NAME, as pg_dump writes it: in the table's own schema.
+/// Parses SEQUENCE NAME, which pg_dump emits. The sequence must be in the table's schema.
 Result<std::string_view> TableBuilder::sequence_name(const ast::Option& option) const {
     const ast::List<ast::Identifier>& names = option.names;
     bool elsewhere = names.size() > 1 &&

@@ -13,12 +13,12 @@
 namespace aerolith {
 namespace {
 
-/// Of one transaction.
+/// The size limits of one copy transaction.
 constexpr std::size_t kMostRows = 2'000, kMostBytes = 8u << 20;
-/// While nobody else commits on a node on its own: so much goes straight into the store's files, but keeps
-/// the log busy for longer.
+/// The limit in single-node mode while no other transaction commits. A batch this large is written directly to the
+/// store's files, but occupies the log for longer.
 constexpr std::size_t kMostBytesAlone = 48u << 20;
-/// Then the copy follows the table, lest old versions of its rows pile up.
+/// After this long the copy catches up and advances its snapshot, so that old row versions do not pile up.
 constexpr std::int64_t kSliceNanos = 5'000'000'000;
 
 }  // namespace
@@ -51,8 +51,7 @@ std::string TableCopy::place_key(std::string_view row_key) const {
     return key;
 }
 
-/// A transaction that was said to have failed may have been committed all the same: what it has
-/// copied behind the position goes again.
+/// A transaction reported as failed may have committed anyway, so remove any copied rows past the position.
 Status TableCopy::resume() {
     seen_.reset();
     for (Source& source : journals_) source.is_new = true;
@@ -142,7 +141,7 @@ Result<std::size_t> TableCopy::catch_up() {
     const std::optional<Snapshot> before = std::exchange(seen_, TRY(transaction.begin_statement()));
     transaction.pin(*seen_);
     std::size_t changed = 0;
-    // First all go: a row may have what another one had.
+    // Remove all changed rows before adding any back: a row may have taken over another row's unique key.
     noted_ = TRY(read_changes(before, [&](const Keys& keys) {
         changed += keys.size();
         return remove(keys);
@@ -154,7 +153,8 @@ Result<std::size_t> TableCopy::catch_up() {
     return changed;
 }
 
-/// Those that are there and have been copied before. One that two journals name is there again.
+/// Copies changed rows again if they still exist and are in the copied range. Skips a row that was already added back
+/// because two journals list it.
 Status TableCopy::add_again(const Keys& changed) {
     KeyValueBatch batch;
     RowBuffer row;
@@ -206,7 +206,7 @@ Status TableCopy::remove(const Keys& keys) {
         RowBuffer row;
         Keys copied, places;
         for (const std::string& key : keys) {
-            // These rows lie far from each other: each may have to be read from the disk.
+            // These rows are scattered, so each lookup may need a disk read.
             TRY(context_.eval().check_interrupts());
             std::string place = place_key(key);
             if (!TRY(transaction.get(exec.snapshot, place, row))) continue;
@@ -220,7 +220,7 @@ Status TableCopy::remove(const Keys& keys) {
         for (const std::string& key : copied) {
             TRY(context_.eval().check_interrupts());
             if (!TRY(transaction.get(exec.snapshot, key, row, &ahead)))
-                return Error(SqlState::kDataCorrupted, "a copied row is missing");
+                return Error(SqlState::kDataCorrupted, "online table rewrite could not find a row that it had already copied");
             batch.add(key, row.view());
         }
         batch.finish();

@@ -8,33 +8,36 @@
 
 namespace aerolith {
 
-/// A copy of a table's rows in new storage, as ALTER TABLE wants them, that follows what others
-/// write to the table meanwhile. Rows are copied in the order of their keys and in transactions of
-/// their own. At any time the copy is what the part of the table that was copied was at one
-/// snapshot, so that nothing collides in it that did not collide in the table.
+/// Copies a table's rows into new storage for an online ALTER TABLE, converting them and replaying concurrent writes
+/// from change journals. Rows are copied in key order, in separate transactions. The copy always equals the already
+/// copied key range of the table at a single snapshot, so it cannot raise a uniqueness conflict that the table did not
+/// have.
 class TableCopy {
   public:
     struct Position {
-        std::string key;  ///< rows below it are copied; empty: none is
+        std::string key;  ///< rows before this key are copied; empty if none
         std::uint64_t rows = 0;
 
         void fields(auto& archive) { archive(key, rows); }
     };
 
-    /// `values`: see AlteredRows. `places`: an index id for where each row's copy lies. `from_position`:
-    /// one that an earlier copy into these storages has had; then all of its journals have to be followed.
+    /// `values` is as for AlteredRows. `places` is the id of an index that maps each source row's key to the key of its
+    /// copy. `from_position` may come from an earlier copy into the same storage, in which case follow() must be called
+    /// for all journals of that copy.
     TableCopy(const RelationPtr& from, const RelationPtr& to, const NewValues& values,
               IndexId places, Position from_position, StatementContext& context, LastingJob& job);
 
-    /// Changes are about to be noted there, and nowhere else by the next catch_up().
+    /// Adds a journal that writers are about to use. By the next catch_up(), they must use no other journal.
     void follow(IndexId journal);
-    /// Before the first row, and when the statement has a new transaction.
+    /// Prepares to copy from the current position. Call it before the first row and whenever the statement has started
+    /// a new transaction.
     Status resume();
-    /// What was changed since the last time; how many rows.
+    /// Replays the changes made since the previous call. Returns the number of changed rows.
     Result<std::size_t> catch_up();
-    /// It takes long to look for what is new in the journal: another one had better begin.
+    /// Returns true if the current journal has grown so long that a new one should be started.
     bool has_long_journal() const { return noted_ > kMostNoted; }
-    /// The next rows of those that were never copied. REQUIRES: catch_up() was called.
+    /// Copies further rows for about five seconds, calling `reached` after each committed batch. REQUIRES: catch_up()
+    /// has been called.
     Status copy_for_a_while(const std::function<Status(const Position&)>& reached);
     bool has_all_rows() const { return has_all_rows_; }
 
@@ -44,14 +47,14 @@ class TableCopy {
 
     struct Source {
         ChangeJournal journal;
-        bool is_new = true;  // nothing of it was read
+        bool is_new = true;  // no entry has been read yet
     };
 
     Result<std::size_t> read_changes(const std::optional<Snapshot>& since,
                                      const std::function<Status(const Keys&)>& each);
     Status write(const std::function<Status(ExecContext&)>& work);
     Status copy_next(ScanCursor& rows);
-    /// Rows with their keys, into the copy.
+    /// Converts `rows` and inserts them into the copy.
     Status add(const KeyValueBatch& rows, ExecContext& exec, TableWriter& writer);
     Status add_again(const Keys& keys);
     Status remove(const Keys& keys);
@@ -61,16 +64,16 @@ class TableCopy {
     const NewValues& values_;
     IndexId places_;
     StatementContext& context_;
-    const Oid caller_ = context_.current_role();  // who has written USING and the new defaults
+    const Oid caller_ = context_.current_role();  // the author of USING and the new defaults
     LastingJob& job_;
     SideTransactions side_;
     std::unique_ptr<AlteredRows> rows_;
     Position position_;
     bool has_all_rows_ = false;
-    std::uint64_t expected_ = 0;    // rows
-    std::vector<Source> journals_;  // all but the last are ended
-    std::size_t noted_ = 0;         // in the last one
-    std::optional<Snapshot> seen_;  // pinned; what the copy is like
+    std::uint64_t expected_ = 0;  // estimated number of rows
+    std::vector<Source> journals_;  // only the last still receives writes
+    std::size_t noted_ = 0;  // number of entries in the last journal
+    std::optional<Snapshot> seen_;  // the pinned snapshot that the copy reflects
 };
 
 }  // namespace aerolith

@@ -20,7 +20,7 @@
 namespace aerolith {
 namespace {
 
-/// What the part contributes to a generated name: its column, its function, or "expr".
+/// Returns the element's part of a generated index name: its column or function name, or "expr".
 std::string index_part_name(const ast::IndexElement& element) {
     if (!element.expr) return std::string(element.column);
     const std::string name = column_name_of(*element.expr);
@@ -31,7 +31,8 @@ std::string joined_names(const IndexDescriptor& index) {
     return fmt::to_string(fmt::join(index.attribute_names, "_"));
 }
 
-/// The size of GiST's signatures, of which an ordered index has none, is all that there is.
+/// The only operator class option is GiST's siglen. It is validated and ignored, since our GiST indexes have no
+/// signatures.
 Status check_class_options(ast::List<ast::Option> options, const IndexDescriptor& index,
                            std::string_view name) {
     constexpr SqlState kState = SqlState::kInvalidParameterValue;
@@ -79,7 +80,7 @@ Status check_has_order(Type type) {
             "class for the data type.");
 }
 
-/// GiST and its kin are ordered indexes here, of the types that PostgreSQL has for them.
+/// GiST, SP-GiST and bloom are implemented as ordered indexes, for the types that PostgreSQL supports with them.
 Status check_takes_type(const IndexDescriptor& index, Type type, bool has_class,
                         StatementContext& context) {
     if (index.method != "gist" && index.method != "spgist" && index.method != "bloom")
@@ -128,7 +129,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     IndexDescriptor index;
     index.oid = TRY(context_.new_oid());
     index.storage = TRY(context_.new_oid());
-    // One that may be broken for a while is looked after like a foreign key.
+    // A deferrable key may be violated temporarily, so it is checked later, like a foreign key.
     index.unique = !syntax.deferrable;
     index.primary = primary;
     index.nulls_not_distinct = syntax.nulls_not_distinct;
@@ -176,7 +177,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     return {};
 }
 
-/// CREATE TABLE makes one index for constraints that require the same, as in PRIMARY KEY UNIQUE.
+/// CREATE TABLE creates a single index for equivalent constraints, as in PRIMARY KEY UNIQUE.
 const IndexDescriptor* TableBuilder::find_same_key(const IndexDescriptor& index,
                                                    const ast::Constraint& syntax) const {
     for (const ConstraintDescriptor& key : table_.constraints) {
@@ -208,8 +209,8 @@ void TableBuilder::tell_of_index(std::string_view constraint, std::string_view i
                                 index, table_.name));
 }
 
-/// With = alone it is a unique key that may be computed and partial, with errors of its own. Else it is
-/// looked after like a foreign key: see executor/foreign_keys/exclusion.h.
+/// An exclusion constraint that uses only = is a unique index (possibly partial or on expressions) with its own error
+/// messages. Others are checked like foreign keys: see executor/foreign_keys/exclusion.h.
 Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     IndexDescriptor index;
     index.options = TRY(
@@ -320,7 +321,7 @@ Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& ind
                      "operator class \"{}\" does not exist for access method \"btree\"", name);
     }
     TRY(check_takes_type(index, part.type, !name.empty(), context_));
-    // Texts are in the order of their bytes anyway: these change nothing but the definition.
+    // Strings are ordered bytewise anyway, so these classes only affect the printed definition.
     if (name == "text_pattern_ops" || name == "varchar_pattern_ops" ||
         name == "bpchar_pattern_ops") {
         const Oid type = base_type(part.type).oid;

@@ -33,7 +33,7 @@ void expect_rows_of(const RelationDescriptor& table, const Catalog& catalog, Nod
     Result<std::uint64_t> rows = static_cast<std::uint64_t>(statistics ? statistics->rows : 0);
     if (*rows == 0 && table.has_rows())
         rows = extrapolate_rows(table, storage.transactions(), cancel);
-    // Why they cannot be read the work itself will say.
+    // Ignore the error: the job itself will report it when it reads the rows.
     if (!rows.ok()) return;
     const std::uint64_t done = job.record().done;
     job.progress(done, std::max(done, *rows));

@@ -5,12 +5,12 @@
 
 namespace aerolith {
 
-/// Gives a job that counts the table's rows its total: what the statistics say, or else what a part of
-/// the rows lets expect.
+/// Sets the progress total of `job` to the table's estimated row count, taken from statistics or else extrapolated from
+/// a scan of part of the table.
 void expect_rows_of(const RelationDescriptor& table, const Catalog& catalog, NodeStorage& storage,
                     CancelToken& cancel, Job& job);
 
-/// run_as_job() for work that counts the table's rows.
+/// Like run_as_job(), for work whose progress is measured in rows of `table`.
 Status run_as_table_job(std::string kind, std::string target, const RelationDescriptor& table,
                         StatementContext& context, const std::function<Status(Job&)>& work);
 

@@ -6,18 +6,19 @@
 
 namespace aerolith {
 
-/// LIKE in CREATE TABLE: the columns of another relation, and what INCLUDING names of its defaults,
-/// identities, checks, indexes and comments. Stored SQL names columns, so it is taken as it is.
+/// Implements LIKE in CREATE TABLE: copies the columns of a source relation (the model), and the defaults, identities,
+/// checks, indexes and comments that INCLUDING selects.
 class TableLike {
   public:
-    /// Locks the model. `table` and `context` outlive the result.
+    /// Looks up and locks the source relation. `table` and `context` must outlive the result.
     static Result<TableLike> find(const ast::TableElement& element, RelationDescriptor& table,
                                   StatementContext& context);
 
     Status add_columns(TableBuilder& builder);
-    /// Checks, keys and other indexes, once the table has those that are written out.
+    /// Copies checks, keys and other indexes. Call it after adding the table's explicit constraints.
     Status add_constraints(TableBuilder& builder);
-    /// One index, with its constraint, for a table that has the model's columns.
+    /// Copies one index of `model`, with its constraint, to `table`, which must have the columns of `model`. Returns
+    /// the copy.
     static Result<IndexDescriptor*> copy_index(const RelationPtr& model,
                                                const IndexDescriptor& index,
                                                RelationDescriptor& table,
@@ -37,7 +38,7 @@ class TableLike {
     RelationDescriptor& table_;
     StatementContext& context_;
     std::map<std::int16_t, std::int16_t> numbers_{
-        {0, 0}};  // of columns: the model's to the table's
+        {0, 0}};  // maps the model's column numbers to the table's
 };
 
 }  // namespace aerolith

@@ -31,7 +31,7 @@ auto find_part(auto& parts, std::string_view name) {
     return std::ranges::find_if(parts, [&](const auto& part) { return part.name == name; });
 }
 
-/// The table that a partition has a trigger from; null: the part is its own.
+/// Returns the parent from which a partition inherits the trigger, or nullptr if the object is not inherited.
 RelationPtr giver_of(ast::ObjectType type, const RelationDescriptor& table, std::string_view name,
                      const Catalog& catalog) {
     const auto trigger = find_part(table.triggers, name);
@@ -40,7 +40,7 @@ RelationPtr giver_of(ast::ObjectType type, const RelationDescriptor& table, std:
     return is_copy ? catalog.relation(table.parents[0]) : nullptr;
 }
 
-/// Changes a part of a table of the user's own.
+/// Applies `change` to a trigger, policy or rule. The current role must own the table.
 Status change_part(ast::ObjectType type, const ast::ObjectReference& reference,
                    StatementContext& context, const auto& change) {
     const RelationPtr table = TRY(find_relation(reference.on, context));

@@ -5,9 +5,10 @@
 #include "parser/ast/comment.h"
 #include "parser/ast/drop.h"
 
-/// Triggers, policies and rules are named within their table, and dropped, renamed and described alike.
+/// DROP, RENAME and COMMENT for triggers, policies and rules, whose names are scoped to their table.
 namespace aerolith {
 
+/// Returns true for triggers, policies and rules.
 bool is_table_part(ast::ObjectType type);
 Result<std::string> drop_table_part(const ast::DropStatement& statement, StatementContext& context);
 Status rename_table_part(const ast::RenameStatement& statement, StatementContext& context);

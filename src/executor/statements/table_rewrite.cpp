@@ -88,7 +88,7 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
     const TableFormat format(from);
     auto cursor =
         TRY(transaction.scan(newest.snapshot(), KeySpan::of_prefix(index_prefix(order.storage))));
-    constexpr std::size_t kRowsAtOnce = 64;  // they may be long
+    constexpr std::size_t kRowsAtOnce = 64;  // rows may be large
     KeyValueBatch entries, rows;
     RowBuffer row;
     TRY(run_as_table_job("CLUSTER", from->name, *from, context, [&](Job& job) -> Status {
@@ -101,8 +101,7 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
                 const std::string key = TRY(format.row_key_of(entries.key(i), entries.value(i)));
                 if (!TRY(transaction.get(newest.snapshot(), key, row)))
                     return error(SqlState::kIndexCorrupted,
-                                 "index \"{}\" has an entry without a row", order.name)
-                        .hint("REINDEX it.");
+                                 "index \"{}\" has an entry for a row that does not exist", order.name).hint("Please REINDEX it.");
                 rows.add(key, row.view());
             }
             rows.finish();

@@ -8,9 +8,9 @@
 
 namespace aerolith {
 
-/// What is committed by now, whatever the transaction's own snapshot shows: a table's new shape,
-/// its constraints and its indexes are for all rows. Nobody writes them while the table is locked,
-/// which is what SERIALIZABLE would check.
+/// Provides a snapshot of the latest committed rows, regardless of the transaction's own snapshot, because a table's
+/// new definition, constraints and indexes must cover all rows. The reads need no SERIALIZABLE conflict check, since
+/// the table lock excludes writers.
 class NewestRows {
   public:
     explicit NewestRows(StatementContext& context) : transaction_(context.transaction()) {
@@ -30,31 +30,32 @@ class NewestRows {
 
 using RowVisitor = std::function<Status(const Chunk& rows, const std::string_view* keys)>;
 
-/// Calls `each` with the live columns of rows that the snapshot shows, some at a time.
+/// Decodes the live columns of `rows` and passes them to `each` in batches. Out-of-line values are read at `snapshot`.
 Status decode_live(const TableFormat& format, const KeyValueBatch& rows, const Snapshot& snapshot,
                    Transaction& transaction, const RowVisitor& each);
-/// Calls `each` with batches of the table's rows as they are now (live columns) and their storage
-/// keys. REQUIRES: a lock on the table that keeps writers away, unless some rows may be missed.
+/// Calls `each` with batches of the table's latest rows (live columns only) and their storage keys. REQUIRES: a table
+/// lock that blocks writers, unless the caller can tolerate missing rows.
 Status scan_rows(const RelationPtr& table, StatementContext& context, const RowVisitor& each);
-/// The same for those whose storage keys are in the span.
+/// Like the overload above, but only for rows whose storage keys are in `span`.
 Status scan_rows(const RelationPtr& table, KeySpan span, StatementContext& context,
                  const RowVisitor& each);
-/// The same as a snapshot shows them.
+/// Like the overload above, but reads at `snapshot`.
 Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapshot,
                  Transaction& transaction, EvalContext& eval, const RowVisitor& each);
-/// Copies the rows of `from` into the storage of `to`, which has its own index ids; `convert` makes
-/// the new row's live columns from the old ones. The old storage is dropped at commit.
+/// Copies the rows of `from` into the separate storage of `to`. `convert` computes the new rows' live columns from the
+/// old ones. The old storage is dropped at commit.
 Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementContext& context,
                      const std::function<Result<Chunk>(const Chunk& rows)>& convert);
-/// The same with the rows as they are, in the order of one of the indexes of `from`, which has them all.
+/// Like rewrite_table(), but copies the rows unchanged and in the order of `order`, an index of `from` that must cover
+/// all rows.
 Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
                         const RelationPtr& to, StatementContext& context);
-/// What the table, its indexes and a copy that was not finished take goes at commit.
+/// Drops the storage of the table, its indexes and any unfinished online copy when the transaction commits.
 void drop_storage(const RelationDescriptor& table, StatementContext& context);
 /// Allocates storage for large values. Returns false if the table needs none or
 /// already has it. REQUIRES: no other transaction uses the table.
 Result<bool> provide_overflow(RelationDescriptor& table, StatementContext& context);
-/// Gives a table and its indexes new storage ids.
+/// Allocates new, empty storage for a table and its indexes, and creates its shards.
 Status renew_storage(RelationDescriptor& table, StatementContext& context);
 
 }  // namespace aerolith

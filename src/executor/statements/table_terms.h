@@ -5,7 +5,8 @@
 
 namespace aerolith {
 
-/// The terms that an inverted index has of all rows that a snapshot shows.
+/// Collects the terms of an inverted index from all rows visible at `snapshot`, or only from those in the key span
+/// `only`.
 Result<std::unique_ptr<RunBuilder>> gather_terms(const RelationPtr& table,
                                                  const IndexDescriptor& index,
                                                  const Snapshot& snapshot,

@@ -79,7 +79,7 @@ Status create_text_search(const ast::TextSearchStatement& statement, StatementCo
                                  std::array{object.schema}) &&
         TRY(put_new_object(object, context)))
         return {};
-    // PostgreSQL leaves it to the index of its catalog.
+    // PostgreSQL reports this as a unique violation of its catalog index.
     const bool is_dictionary = object.kRegType == fts::kRegdictionary;
     return error(SqlState::kUniqueViolation,
                  "duplicate key value violates unique constraint \"{}\"",
@@ -88,7 +88,7 @@ Status create_text_search(const ast::TextSearchStatement& statement, StatementCo
                             is_dictionary ? "dict" : "cfg", object.name, object.schema));
 }
 
-/// Each once.
+/// Returns the statement's token types without duplicates.
 Result<std::vector<const fts::TokenType*>> token_types_of(
     const ast::TextSearchStatement& statement) {
     std::vector<const fts::TokenType*> types;
@@ -154,7 +154,7 @@ Status alter_text_search(const ast::TextSearchStatement& statement, StatementCon
                                true, context));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
-    // It may have come to ask itself.
+    // Load the dictionary to detect whether it now refers to itself.
     if (changed.source.inner) TRY(load_dictionary(oid, context.catalog(), context.eval()));
     return {};
 }
@@ -179,7 +179,7 @@ Result<std::optional<SchemaObject>> find_own_text_search(ast::ObjectType type,
     if (oid == kInvalidOid) return std::optional<SchemaObject>();
     if (oid >= kFirstUserOid) return std::optional(object_of(oid, context));
     return not_supported("changing a built-in text search configuration or dictionary")
-        .hint("Make one of your own, as with CREATE TEXT SEARCH CONFIGURATION ... (COPY = ...).");
+        .hint("Create a copy and change that instead, for example with CREATE TEXT SEARCH CONFIGURATION ... (COPY = ...).");
 }
 
 Result<std::string> execute_text_search(const ast::Statement& syntax, StatementContext& context) {

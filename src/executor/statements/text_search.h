@@ -7,17 +7,17 @@
 namespace aerolith {
 
 // text_search.cpp
-/// As find_object(); 0A000 for one that is built in.
+/// Like find_object(), for a text search dictionary or configuration. Fails with 0A000 for a built-in one.
 Result<std::optional<SchemaObject>> find_own_text_search(ast::ObjectType type,
                                                          const ast::ObjectName& name,
                                                          StatementContext& context);
 
 // dictionary_source.cpp
-/// With other values for these options, and without those that have none; its files are read anew.
-/// Fails as making the dictionary does.
+/// Adds `options` to a dictionary's definition and rereads its files. If `replaces` is true, each option overrides its
+/// old value, and an option without a value is removed. Fails if the dictionary cannot be built.
 Status set_dictionary_options(fts::DictionarySource& source, std::span<const ast::Option> options,
                               bool replaces, StatementContext& context);
-/// Of the option TEMPLATE.
+/// Resolves the value of the TEMPLATE option. Fails with 42704 for an unknown template.
 Result<Oid> dictionary_template(const ast::Option& option, StatementContext& context);
 
 }  // namespace aerolith

@@ -18,7 +18,7 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
                                                     StatementContext& context) {
     std::vector<RelationPtr> tables;
     for (const ast::RelationRef* ref : statement.relations) {
-        // Who may not empty it does not wait for it either.
+        // Check the privilege first, so that an unauthorized role cannot queue for the lock.
         RelationPtr named = TRY(find_relation(ref->name, context));
         if (named->kind == RelationKind::kTable)
             TRY(require_privilege(*named, privilege::kTruncate, context));
@@ -89,8 +89,7 @@ Status fire_triggers(const std::vector<RelationPtr>& tables,
 
 }  // namespace
 
-/// New storage for the table and its indexes: the old rows stay readable for older snapshots and go
-/// away after.
+/// Gives the table and its indexes new storage. The old rows remain readable for older snapshots and are removed later.
 Result<std::string> execute_truncate(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::TruncateStatement>();
     const std::vector<RelationPtr> tables = TRY(tables_to_truncate(statement, context));

@@ -17,7 +17,7 @@
 namespace aerolith {
 namespace {
 
-/// Between two labels, so that many more find room.
+/// The gap between the sort keys of adjacent enum labels, which leaves space to insert more.
 constexpr std::int64_t kLabelStep = std::int64_t{1} << 40;
 constexpr std::size_t kLongestLabel = 63;
 
@@ -27,7 +27,7 @@ Status check_label(std::string_view label) {
         .detail("Labels must be 63 bytes or less.");
 }
 
-/// Takes the name, and gives the type and its array what they are known by.
+/// Reserves the type's name, assigns OIDs to the type and its array type, and stores it.
 Result<std::string> put_new_type(TypeDescriptor type, const ast::ObjectName& name,
                                  std::string_view tag, StatementContext& context) {
     type.name = name.base();
@@ -61,7 +61,7 @@ Result<ColumnDescriptor> attribute_of(const ast::ColumnDefinition& definition, s
     return attribute;
 }
 
-/// The constraints of a domain, over VALUE.
+/// Adds constraints and defaults to a domain.
 class DomainChange {
   public:
     DomainChange(TypeDescriptor& domain, StatementContext& context)
@@ -196,7 +196,7 @@ class TypeChange {
         const std::int64_t place = before + (behind - before) / 2;
         if (place == before || place == behind)
             return error(SqlState::kProgramLimitExceeded,
-                         "there is no room for another label between \"{}\" and \"{}\"",
+                         "cannot add another enum label between \"{}\" and \"{}\": no sort position is left",
                          std::prev(at)->name, at->name);
         labels.insert(at, {TRY(context_.new_oid()), std::string(action.text), place});
         return {};
@@ -215,7 +215,7 @@ class TypeChange {
         return {};
     }
 
-    /// Rows that are stored have the attributes they were written with.
+    /// Stored values keep the attributes that they were written with.
     Status check_unused(bool adds) const {
         const std::string column =
             (adds ? column_beyond_widening : column_storing)(type_.oid, context_.catalog());
@@ -305,7 +305,7 @@ class TypeChange {
     StatementContext& context_;
 };
 
-/// Whether values of `type` are values of the domain, or with `as_parts` have such in them.
+/// Returns true if values of `type` belong to `domain` or, with `as_parts`, contain such values.
 bool has_values_of(Oid domain, Oid type, bool as_parts, const Catalog& catalog) {
     if (type == domain || type < kFirstUserOid) return type == domain;
     const TypeInfo& info = type_info(type);
@@ -356,7 +356,7 @@ Status check_stored_values(const TypeDescriptor& domain, bool nulls, StatementCo
 Result<std::string> execute_create_type(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateTypeStatement>();
     if (statement.form == ast::UserTypeForm::kOther)
-        return not_supported("a range, base or shell type of one's own");
+        return not_supported("a user-defined range, base or shell type");
     TypeDescriptor type;
     type.kind = statement.form == ast::UserTypeForm::kEnum ? 'e' : 'c';
     for (std::string_view label : statement.labels) {

@@ -29,12 +29,12 @@ struct VacuumOptions {
     bool full = false;  ///< compacts all keys, and not only the ranges with much garbage
 };
 
-/// An option about how VACUUM works. No row ever needs freezing, so FREEZE holds anyway; an option that
-/// would change how it works is not supported.
+/// A VACUUM option whose behavior is fixed here. Rows never need freezing, so FREEZE is always satisfied. Requesting a
+/// different behavior is not supported.
 struct Manner {
     std::string_view name;
-    bool always;  ///< holds whether it is asked for or not
-    bool ours;    ///< what we do
+    bool always;  ///< satisfied whether or not it is requested
+    bool ours;  ///< the value that matches our behavior
 };
 constexpr Manner kManners[] = {
     {"freeze", true, true},
@@ -87,7 +87,7 @@ std::string names_of(const std::vector<RelationPtr>& tables) {
     return names;
 }
 
-/// Of the keys with the prefixes; of everything when there are none.
+/// Garbage-collects the keys with these prefixes, or the whole store if `prefixes` is empty.
 Status vacuum_prefixes(std::span<const std::string> prefixes, bool is_full, StatementContext& context) {
     Status status;
     run_blocking(&context.cancel_token(), [&](std::atomic<bool>& cancelled) {
@@ -113,7 +113,7 @@ Status vacuum_storages_of(const RelationDescriptor& table, bool is_full, Stateme
     return others.empty() ? Status() : vacuum_prefixes(others, is_full, context);
 }
 
-/// Of the tables' own keys and their indexes'; of everything when no table is named.
+/// Garbage-collects the tables and their indexes, or the whole store if `tables` is empty.
 Status collect_garbage(const std::vector<RelationPtr>& tables, bool is_full, StatementContext& context) {
     return run_as_job("VACUUM", names_of(tables), context.cancel_token(), [&](Job&) -> Status {
         for (const RelationPtr& table : tables) TRY(vacuum_storages_of(*table, is_full, context));
@@ -132,7 +132,7 @@ void skip_table(StatementContext& context, SqlState state, std::string message) 
     context.notice(std::move(warning));
 }
 
-/// Its rows are made when they are asked for: nothing is left of old ones.
+/// System tables are computed on demand, so they have no old row versions.
 bool is_system_table(const ast::RelationName& name, StatementContext& context) {
     const Result<const VirtualTable*> table = find_system_table(name, context);
     return table.ok() && *table;
@@ -146,7 +146,7 @@ bool may_vacuum(const RelationDescriptor& table, StatementContext& context) {
            authority.owns(context.current_role(), database->second->owner);
 }
 
-/// Each in a transaction of its own. Tables that were not named are not waited for.
+/// Compacts each index in a separate transaction. Skips locked tables unless `waits` is true.
 Status compact_inverted_indexes(const std::vector<RelationPtr>& tables, bool waits,
                                 StatementContext& context) {
     if (context.transaction().read_only() || context.storage().disk_space().is_full()) return {};
@@ -161,11 +161,11 @@ Status compact_inverted_indexes(const std::vector<RelationPtr>& tables, bool wai
     return {};
 }
 
-/// It waits for no table while it has others locked, where it can commit: their users may be waited for.
+/// Commits before waiting, if possible, so that it holds no other table locks that could cause a deadlock.
 Result<LockOutcome> lock_next(const RelationDescriptor& table, bool waits,
                               StatementContext& context) {
     constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
-    // Its partitions may have to be waited for.
+    // Locking the partitions may require waiting.
     if (table.partition_key && context.is_whole_transaction()) TRY(context.next_transaction());
     const LockOutcome outcome =
         TRY(context.transaction().lock_relation(table.oid, kMode, WaitPolicy::kSkipLocked));
@@ -174,8 +174,8 @@ Result<LockOutcome> lock_next(const RelationDescriptor& table, bool waits,
     return context.transaction().lock_relation(table.oid, kMode);
 }
 
-/// The table, if it is this role's and, once locked, still there; else null, after a warning. Without
-/// a name VACUUM takes no locks: it cleans what there is.
+/// Locks the table and returns its latest descriptor. Returns nullptr, usually with a warning, if the role lacks
+/// permission, the lock is unavailable or the table was dropped. A plain VACUUM without table names takes no locks.
 Result<RelationPtr> lock_permitted(const RelationPtr& table, const ast::VacuumStatement& statement,
                                    const VacuumOptions& options, StatementContext& context) {
     const std::string_view word = statement.is_vacuum ? "vacuum" : "analyze";
@@ -214,7 +214,7 @@ bool needs_recount(const RelationDescriptor& table, StatementContext& context) {
                kMaxError * known->rows;
 }
 
-/// Gives those that it could lock.
+/// Updates statistics and returns the tables that could be locked.
 Result<std::vector<RelationPtr>> renew_statistics(const std::vector<RelationPtr>& tables,
                                                   const ast::VacuumStatement& statement,
                                                   const VacuumOptions& options,

@@ -44,7 +44,7 @@ Status check_replaceable(const RelationDescriptor& old, const RelationDescriptor
     return {};
 }
 
-/// One of what will go with the session goes along.
+/// A view that reads a temporary relation is temporary too.
 Result<bool> is_temporary(const ast::CreateViewStatement& statement, const BoundStatement& bound,
                           StatementContext& context) {
     if (statement.persistence == ast::Persistence::kTemporary) return true;
@@ -56,7 +56,7 @@ Result<bool> is_temporary(const ast::CreateViewStatement& statement, const Bound
     return reads_temporary;
 }
 
-/// It is the view of a recursive WITH query of its own name.
+/// Rewrites CREATE RECURSIVE VIEW as a view over a recursive CTE of the same name.
 Result<std::string> create_recursive_view(ast::CreateViewStatement statement,
                                           StatementContext& context) {
     if (statement.columns.empty())

@@ -5,8 +5,9 @@
 
 namespace aerolith {
 
-/// Sets or resets check_option, security_barrier and security_invoker. Every view is a barrier: a
-/// condition that could tell of a row never overtakes the view's own (planner/rules/condition_order.h).
+/// Sets or resets the view options check_option, security_barrier and security_invoker. Every view acts as a security
+/// barrier: a condition that could leak row contents is never evaluated before the view's own conditions
+/// (planner/rules/condition_order.h).
 Status change_view_options(RelationDescriptor& view, ast::List<ast::Option> options, bool resets,
                            StatementContext& context);
 

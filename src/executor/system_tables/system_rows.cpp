@@ -48,7 +48,7 @@ class SystemRowsCache {
     }
 
   private:
-    /// Of one table. Databases, and for some tables roles, have a version each.
+    /// Per table. Each database, and for some tables each role, has its own version.
     static constexpr std::size_t kMaxVersions = 16;
 
     struct Entry {

@@ -9,11 +9,11 @@
 
 namespace aerolith {
 
-/// All rows of a system table at one time, with hash indexes that are built on first use.
-/// Thread-safe: the rows are immutable.
+/// A snapshot of all rows of a system table, with hash indexes that are built on first use. Thread-safe: the rows are
+/// immutable.
 class SystemRows {
   public:
-    /// The rows with the same values in some columns.
+    /// A hash index on some of the columns.
     class Index {
       public:
         Index(const RowStore& rows, const std::vector<std::int16_t>& columns);
@@ -30,13 +30,13 @@ class SystemRows {
 
     explicit SystemRows(std::vector<Type> types) : rows_(std::move(types)) {}
 
-    /// Returns the table's present rows. They come from a cache of the process if the table has a
-    /// version and that is unchanged. Fails with the errors of the row source, and when cancelled.
+    /// Returns the table's current rows. If the table reports a version and it is unchanged, they come from a
+    /// process-wide cache. Fails if the row source fails or the statement is cancelled.
     static Result<std::shared_ptr<const SystemRows>> of(const VirtualTable& table,
                                                         ExecContext& context);
 
     const RowStore& rows() const { return rows_; }
-    /// `columns` are positions from 1, of types that have a key encoding.
+    /// Returns the index on `columns`, which are 1-based positions of types that have a key encoding.
     const Index& index(const std::vector<std::int16_t>& columns) const;
 
   private:
@@ -45,7 +45,7 @@ class SystemRows {
     mutable std::map<std::vector<std::int16_t>, Index> indexes_;
 };
 
-/// Runs the table's row source and pushes the `columns` (positions from 1) of its rows.
+/// Runs the table's row source and pushes the given `columns` (1-based positions) of its rows.
 Status produce_rows(const VirtualTable& table, const std::vector<std::int16_t>& columns,
                     ExecContext& context, PushTarget& target);
 

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// Rows that a statement has changed, for the triggers at its end that read them as tables.
+/// The old and new rows that AFTER triggers read as transition tables.
 struct TransitionRows;
 
 /// One operation on one table, by a statement and its foreign key actions together. Statement
@@ -19,29 +19,30 @@ struct TableChange {
     bool is_closed = false;    ///< a trigger has read the rows, so later rows start a new change
 };
 
+/// The TableChanges of one statement, including its foreign key actions.
 struct StatementChanges {
     std::map<std::pair<Oid, std::uint8_t>, std::shared_ptr<TableChange>> by_table_and_operation;
 };
 
-/// A trigger that fires at the end of the statement, or of the transaction.
+/// A queued AFTER trigger, to be fired at the end of the statement or transaction.
 struct TriggerEvent {
     RelationPtr table;
     Oid trigger = kInvalidOid;
     std::uint8_t operation = 0;
     std::vector<std::int16_t> row;  // attnum of each column of the chunks
-    /// The row is one of these; null: there is none.
+    /// The old and new row are row `at` of these chunks. A chunk is null if the operation has no such row.
     std::shared_ptr<const Chunk> before, after;
     std::size_t at = 0;
     std::shared_ptr<TableChange> change;  // null for a row trigger without transition tables
-    std::uint64_t ending = 0;             // of a statement trigger
+    std::uint64_t ending = 0;  // TableChange::ending when it was queued
 };
 
-/// The triggers of a table that a statement changes. Chunks hold the live columns.
+/// Fires or queues the triggers of a table that a statement modifies. Chunks hold the live columns.
 class Triggers {
   public:
     using Operation = std::uint8_t;  // TriggerDescriptor::kInsert ...
 
-    /// `root`: see LogicalModify.
+    /// `row` gives the attnum of each chunk column. For `root`, see LogicalModify.
     Triggers(const RelationPtr& table, std::vector<std::int16_t> row, ExecContext& context,
              RelationPtr root = nullptr);
 
@@ -50,21 +51,24 @@ class Triggers {
     void set_updated(std::vector<std::int16_t> columns);
     /// Returns whether an UPDATE can change the column: it counts as updated, or a BEFORE trigger runs.
     bool may_change(std::int16_t column) const;
-    /// Whether rows have to be written one by one, each behind what triggers say of it.
+    /// Returns true if a BEFORE ROW trigger fires for the operation, so rows must be processed one at a time.
     bool fires_before(Operation operation) const;
-    /// BEFORE EACH ROW of the only row of the chunks; may change `after`. False: it is left out.
+    /// Fires the BEFORE ROW (for a view, INSTEAD OF) triggers for single-row chunks, and may modify `after`. Returns
+    /// false if a trigger skips the row.
     Result<bool> before_row(Operation operation, const Chunk* before, Chunk* after);
-    /// Whether before_quietly() is worth a try with so many rows.
+    /// Returns true if before_quietly() is worth trying for this many rows.
     bool may_be_quiet(std::size_t rows) const { return rows > 1 && is_quiet_; }
-    /// BEFORE EACH ROW of many rows at once: the first of them as the triggers want them, as far as
-    /// those are *quiet*, which is to compute a row and do nothing else. Nobody can tell then that
-    /// the rows before were not written yet. The others have to be given to before_row().
+    /// Fires the BEFORE ROW triggers for many rows at once, as long as they are *quiet*: they only compute a new row
+    /// and have no side effects, so they cannot observe that earlier rows are still unwritten. Returns the resulting
+    /// leading rows. The caller must pass the remaining rows to before_row().
     Chunk before_quietly(Operation operation, const Chunk* before, const Chunk& after);
-    /// AFTER EACH ROW, once the statement has ended. `of_statement`: whose transition tables get the rows.
+    /// Queues the AFTER ROW triggers for the end of the statement. The rows are added to the transition tables of
+    /// operation `of_statement`.
     Status after_rows(Operation operation, const Chunk* before, const Chunk* after,
                       Operation of_statement);
-    /// FOR EACH STATEMENT
+    /// Fires the BEFORE STATEMENT triggers, once per TableChange.
     Status before_statement(Operation operation);
+    /// Queues the AFTER STATEMENT triggers.
     Status after_statement(Operation operation);
 
   private:
@@ -79,16 +83,21 @@ class Triggers {
     RelationPtr table_, root_;
     std::vector<std::int16_t> row_;
     ExecContext& context_;
-    std::vector<const TriggerDescriptor*> triggers_;  // that are awake
+    std::vector<const TriggerDescriptor*> triggers_;  // those that are enabled
     std::vector<std::int16_t> updated_;
-    bool is_quiet_ = true;  // so far
+    bool is_quiet_ = true;  // no batch has been cut short yet
 };
 
 const TriggerDescriptor& trigger_of(const TriggerEvent& event);
+/// Returns the values of row `at`.
 std::vector<Value> row_of(const Chunk& rows, std::size_t at);
+/// Returns "INSERT", "UPDATE", "DELETE" or "TRUNCATE".
 std::string_view operation_name(std::uint8_t operation);
+/// Returns the fields of a trigger's OLD and NEW records, for the attnums in `row`.
 std::vector<RowTypeField> trigger_fields(const RelationDescriptor& table,
                                          const std::vector<std::int16_t>& row);
+/// Fires a queued AFTER trigger. A statement trigger is skipped if a later event for the same TableChange supersedes
+/// it.
 Status fire_trigger(const TriggerEvent& event, InternalQueries& queries);
 
 }  // namespace aerolith

@@ -6,18 +6,19 @@
 
 namespace aerolith {
 
-/// The queued AFTER triggers of one statement while they fire at a node that does not lead. A trigger
-/// that inserts a row typically needs the leader for a sequence value and for the lock of the new key.
-/// Both are fetched in growing blocks, of at most one value for each event that is still queued.
+/// Batching state for the queued AFTER triggers of one statement on a node that is not the leader. A trigger that
+/// inserts a row typically needs the leader for a sequence value and for the lock on the new key. Both are fetched in
+/// growing blocks, of at most one value per event still queued.
 struct TriggerBatch {
+    /// A block of values reserved from one sequence.
     struct Block {
         std::int64_t last = 0;  ///< the value that was returned last
         std::int64_t increment = 1;
-        std::int64_t left = 0;  ///< the values after it, which no other session can get
-        std::int64_t used = 0;  ///< of this and the earlier blocks
+        std::int64_t left = 0;  ///< reserved values that remain after `last`
+        std::int64_t used = 0;  ///< values used from this and earlier blocks
     };
 
-    /// The events of the trigger that fires now, including the present one.
+    /// The number of remaining events of the firing trigger, including the current one.
     std::int64_t events_left = 0;
     std::map<SequenceId, Block> blocks;
 };

@@ -15,18 +15,18 @@ namespace aerolith {
 
 class WithRows;
 
-/// What a trigger function is told.
+/// The arguments and context of one call of a trigger function.
 struct TriggerCall {
     RelationPtr table;
-    const TriggerDescriptor* trigger = nullptr;   // of the table
+    const TriggerDescriptor* trigger = nullptr;  // owned by `table`
     std::string_view operation;                   // INSERT, UPDATE, DELETE, TRUNCATE
-    std::vector<RowTypeField> fields;             // of the rows: the table's live columns
-    const std::vector<Value>* old_row = nullptr;  // null: there is none
+    std::vector<RowTypeField> fields;  // the table's live columns
+    const std::vector<Value>* old_row = nullptr;  // null if the operation has none
     const std::vector<Value>* new_row = nullptr;
-    std::span<const std::int16_t> updated;  // attnum of what an UPDATE names; only BEFORE
-    /// Transition tables, by the numbers that plans have for them (ExecContext::ctes).
+    std::span<const std::int16_t> updated;  // attnums that UPDATE assigns; BEFORE only
+    /// The transition tables, keyed by their ids in ExecContext::ctes.
     std::map<std::uint32_t, WithRows*> tables;
-    std::vector<std::string> table_names;  // in the order of their numbers
+    std::vector<std::string> table_names;  // in the order of their ids
 };
 
 }  // namespace aerolith

@@ -12,7 +12,7 @@ bool has_offset(const WindowFrameBound& bound) {
     return bound.kind == BoundKind::kPreceding || bound.kind == BoundKind::kFollowing;
 }
 
-/// Below the zero of its own type.
+/// Returns true if the value is less than its type's zero.
 bool is_negative(const Value& value) {
     const TypeInfo& info = type_info(value.type().oid);
     std::string bytes;
@@ -23,7 +23,7 @@ bool is_negative(const Value& value) {
     return info.compare(value.datum(), datum) < 0;
 }
 
-/// A value of a number type by its text; empty for types that have none such.
+/// Parses a special value such as "NaN" or "Infinity". Returns nullopt for types that have none.
 std::optional<Value> special_number(Type type, std::string_view text) {
     bool may_be = type.oid == type_oid::kFloat4 || type.oid == type_oid::kFloat8 ||
                   type.oid == type_oid::kNumeric;
@@ -111,7 +111,7 @@ Result<std::size_t> FrameCursor::groups_bound(bool preceding, std::uint64_t offs
     return group_start(group_ + offset + extra);
 }
 
-/// NULLs are peers, at one end of the partition.
+/// Returns the rows with non-NULL keys. NULLs form one peer group at either end of the partition.
 Result<RowRange> FrameCursor::rows_with_keys(std::size_t key) {
     RowRange range{0, partition_.size()};
     SpoolCursor ends(partition_.rows());
@@ -122,8 +122,8 @@ Result<RowRange> FrameCursor::rows_with_keys(std::size_t key) {
     return range;
 }
 
-/// First row whose key is not before the limit (start), or is beyond it (end), among those that
-/// have a key. The limits of later rows are never nearer the front.
+/// Returns the first row with a non-NULL key that is at or past the limit (for a start bound) or past it (for an end
+/// bound). The limit never moves backward from one row to the next.
 Result<std::size_t> FrameCursor::range_bound(bool is_start) {
     Search& search = is_start ? start_search_ : end_search_;
     const RangeColumns& columns = is_start ? clause_.start_columns : clause_.end_columns;
@@ -136,7 +136,7 @@ Result<std::size_t> FrameCursor::range_bound(bool is_start) {
     bool descending = clause_.window.order.front().descending;
     const Vector& limits = rows_.rows().columns[columns.limit];
     Datum limit = limits.at(at);
-    // From an infinite key an infinite offset leads to every number, but not to NaN.
+    // An infinite offset from an infinite key reaches every number, but not NaN.
     const Vector& row_keys = rows_.rows().columns[columns.key];
     std::optional<Value> beyond;
     if (std::optional<Value> nan = special_number({row_keys.type().oid}, "NaN");

@@ -8,16 +8,15 @@
 
 namespace aerolith {
 
-/// The rows of one window partition, in order, with the peer groups among them; on disk where they
-/// do not fit into memory.
+/// The sorted rows of one window partition and the boundaries of its peer groups. Spills to disk beyond work_mem.
 class WindowPartition {
   public:
-    /// `types`: the child's slots, then what the operator computed for each row.
+    /// `types` are the child's columns, followed by the values that the operator computes for each row.
     WindowPartition(const std::vector<Type>& types, ExecContext& context);
 
-    /// `rows` go to the end.
+    /// Appends rows.
     Status add(const Chunk& rows) { return rows_.add(rows); }
-    /// The next row to come is the first of a new group.
+    /// Starts a new peer group at `row`, the next row of the partition.
     Status start_group(std::size_t row);
     Status finish();
     /// Appends the rows and groups of a finished partition to this empty one.
@@ -25,9 +24,9 @@ class WindowPartition {
 
     std::size_t size() const { return static_cast<std::size_t>(rows_.rows()); }
     std::size_t groups() const { return group_count_; }
-    /// Once finished.
+    /// REQUIRES: finish() has been called.
     SpoolPages& rows() { return *row_pages_; }
-    /// First row of each group, and size() behind the last.
+    /// Returns the first row of each peer group, followed by size(). REQUIRES: finish() has been called.
     SpoolPages& group_starts() { return *group_pages_; }
 
   private:
@@ -44,10 +43,10 @@ struct RowRange {
     bool operator==(const RowRange&) const = default;
 };
 
-/// A frame: up to three runs of rows, since EXCLUDE cuts holes; empty runs come last.
+/// A window frame: up to three row ranges, because EXCLUDE can cut holes. Empty ranges come last.
 using Frame = std::array<RowRange, 3>;
 
-/// Where the operator keeps the values a RANGE bound compares.
+/// The partition columns that hold the sort key and the limit compared by a RANGE bound.
 struct RangeColumns {
     std::size_t key = 0, limit = 0;
 };
@@ -62,12 +61,12 @@ struct FrameClause {
     Status open(ExecContext& context);
 };
 
-/// The frames and peers of a partition's rows, from the first row to the last.
+/// Computes the frame and the peers of each row of a partition, from first to last.
 class FrameCursor {
   public:
     FrameCursor(const FrameClause& clause, WindowPartition& partition);
 
-    /// REQUIRES: never back.
+    /// Makes `row` the current row. REQUIRES: `row` is not before the current row.
     Status move_to(std::size_t row);
     const RowRange& peers() const { return peers_; }
     std::size_t group() const { return group_; }
@@ -81,7 +80,7 @@ class FrameCursor {
     Result<std::size_t> range_bound(bool is_start);
     Result<RowRange> rows_with_keys(std::size_t key);
 
-    /// One bound's search for its place, which only moves on.
+    /// The search state of one RANGE bound, which only moves forward.
     struct Search {
         explicit Search(SpoolPages& rows) : keys(rows) {}
         SpoolCursor keys;
@@ -98,26 +97,26 @@ class FrameCursor {
     RowRange peers_;
 };
 
-/// One window function call, ready to run.
+/// One window function call, with the partition columns that hold its arguments and FILTER.
 struct WindowCallStep {
     const WindowCall* call = nullptr;
-    std::shared_ptr<const OwnAggregate> own;  // null: built in
+    std::shared_ptr<const OwnAggregate> own;  // null unless a user-defined aggregate
     Type result;
     std::vector<std::size_t> arguments;  // columns of the partition
     std::size_t filter = SIZE_MAX;
 };
 
-/// A call under way over one partition.
+/// The evaluation of one window function call over one partition.
 class WindowCallRun {
   public:
     virtual ~WindowCallRun() = default;
-    /// The value of the partition's row `row`, which is row `at` of `page`, goes to out[to]. Rows
-    /// come in their order.
+    /// Stores in out[to] the result for partition row `row`, which is row `at` of `page`. Rows must be requested in
+    /// order.
     virtual Status compute(std::size_t row, const Chunk& page, std::size_t at, Vector& out,
                            std::size_t to) = 0;
 };
 
-/// All arguments outlive the run.
+/// Starts evaluating a window function or aggregate over a partition. All arguments must outlive the result.
 std::unique_ptr<WindowCallRun> run_window_call(const WindowCallStep& step,
                                                WindowPartition& partition,
                                                const FrameClause& frames, ExecContext& context);

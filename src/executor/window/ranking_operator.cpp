@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-/// Tells where some values differ from those of the row before.
+/// Detects rows whose keys differ from those of the previous row.
 class KeyChanges {
   public:
     KeyChanges(std::vector<EvaluatorPtr> keys, KeyEncoder encoder)
@@ -17,7 +17,7 @@ class KeyChanges {
         for (const EvaluatorPtr& key : keys_) values_.push_back(TRY(key->evaluate(chunk)));
         return {};
     }
-    /// Of each row in its turn.
+    /// Must be called for each row in order.
     bool changes_at(std::size_t row) {
         key_.swap(before_);
         key_.clear();
@@ -98,7 +98,7 @@ class RankingOperator final : public Operator, PushTarget {
 }  // namespace
 
 OperatorPtr make_ranking(const PhysicalWindow& node, ExecContext& context) {
-    // An offset may be refused even though nobody looks at the frame.
+    // An invalid offset must raise an error even though the frame is unused.
     if (node.window.start.offset || node.window.end.offset) return nullptr;
     std::vector<WindowKind> kinds;
     for (const ExprPtr& call : node.calls) {

@@ -6,7 +6,7 @@ namespace {
 
 /// Shorter frames are cheaper to aggregate again.
 constexpr std::size_t kMinSlidingRows = 48;
-/// A suffix is kept for each block of rows. Blocks grow so that a frame has at most so many.
+/// One suffix is kept per block of rows. Blocks grow so that a frame has at most kMaxBlocks.
 constexpr std::size_t kMinBlockRows = 8, kMaxBlocks = 16384;
 
 /// Returns whether partial results can be combined in any grouping, and have a bounded size.
@@ -100,7 +100,7 @@ class WindowAggregateRun final : public WindowCallRun {
             split.suffixes.push_back(suffix);
             if (split.suffixes.size() > 1 &&
                 split.arena.bytes_reserved() > context_.work_mem_bytes) {
-                // The states hold long values, so fewer of them have to do.
+                // The states hold large values, so use fewer and larger blocks.
                 min_block_rows_ = split.block_rows * 4;
                 split_.reset();
                 return split_at_end(frame);
@@ -136,7 +136,7 @@ class WindowAggregateRun final : public WindowCallRun {
         return {};
     }
 
-    /// Takes rows past FILTER, without NULLs where the aggregate skips them.
+    /// Aggregates the rows that pass FILTER, skipping NULLs if the aggregate ignores them.
     Status add_of_page(std::size_t begin, std::size_t end, std::byte* state, Arena& arena) {
         const std::vector<Vector>& columns = rows_.rows().columns;
         const Vector* filter = step_.filter == SIZE_MAX ? nullptr : &columns[step_.filter];

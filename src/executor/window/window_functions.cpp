@@ -134,7 +134,7 @@ class WindowFunctionRun final : public WindowCallRun {
     FrameCursor frames_;
     SpoolCursor others_;
     std::optional<std::int32_t> buckets_;
-    // The row at hand, where it lies, and where its value goes.
+    // The current row, its location, and the destination of its result.
     std::size_t row_ = 0;
     const Chunk* page_ = nullptr;
     std::size_t at_ = 0;

@@ -9,8 +9,8 @@
 namespace aerolith {
 namespace {
 
-/// Window functions: rows come sorted, a partition is held (in memory or on disk) until its last
-/// row and then goes up with the values.
+/// Evaluates window functions over sorted input. Each partition is buffered, in memory or on disk, until its last row
+/// and then pushed with the results.
 class WindowOperator final : public Operator {
   public:
     WindowOperator(const PhysicalWindow& node, ExecContext& context)
@@ -49,7 +49,7 @@ class WindowOperator final : public Operator {
     }
 
   private:
-    /// A value kept beside the child's columns; its position among the partition's.
+    /// Adds a computed column after the child's columns and returns its position.
     std::size_t add_computed(const Expr& expr) {
         computed_.push_back(make_evaluator(expr, context_));
         types_.push_back(expr.type);
@@ -157,7 +157,7 @@ class WindowOperator final : public Operator {
             return {};
         }
 
-        /// Rows [at, end) of a page with their values; the first is the partition's row `first`.
+        /// Computes and pushes the rows [at, end) of a page. The first of them is row `first` of the partition.
         Status emit(const std::vector<std::unique_ptr<WindowCallRun>>& calls, std::size_t first,
                     const Chunk& page, std::size_t at, std::size_t end) {
             TRY(op.context_.eval.check_interrupts());
@@ -180,9 +180,9 @@ class WindowOperator final : public Operator {
         const FrameClause& frames;
         PushTarget& target;
         std::unique_ptr<WindowPartition> partition;
-        std::size_t rows = 0;        // of the partition so far
-        std::size_t emitted = 0;     // of these rows
-        std::size_t first_peer = 0;  // of the last row
+        std::size_t rows = 0;  // in the current partition so far
+        std::size_t emitted = 0;  // of those, already pushed
+        std::size_t first_peer = 0;  // first peer of the last row
         std::string partition_key, peer_key;
         bool stopped = false;
     };

@@ -7,17 +7,18 @@
 
 namespace aerolith {
 
-/// The functions of an aggregate, made from a state type by kAggregateCode<State>. A State is
-/// trivially copyable and has
+/// The callbacks of an aggregate, generated from a state type by kAggregateCode<State>. State must be trivially
+/// copyable and provide:
 ///   void|Status add(const VectorView* arguments, std::size_t row, Arena&)   no argument is NULL
 ///   void|Status merge(const State& other, Arena&)
 ///   void|Status finish(Vector& out, std::size_t row) const
-/// and starts as State{}. With `void fields(auto& archive)` it can travel between nodes. Of one argument
-/// it may have faster ways, which return false where they do not apply:
-///   bool add_all(const Vector&, std::size_t count, Arena&)                  it is flat, without NULLs
-///   static bool add_each(const Vector&, std::size_t count, Arena&, auto state_of_row)
-/// If it does not look at its arguments:
-///   void add_count(std::size_t count)                                       so many rows without NULLs
+/// The initial state is State{}. A state that provides `void fields(auto& archive)` can be sent to other nodes. An
+/// aggregate of one argument may provide these fast paths, which return false if they do not apply (add_all() is called
+/// only for a flat vector without NULLs):
+/// bool add_all(const Vector&, std::size_t count, Arena&)
+/// static bool add_each(const Vector&, std::size_t count, Arena&, auto state_of_row)
+/// An aggregate that ignores the values of its arguments may provide this, to add `count` rows without NULLs:
+/// void add_count(std::size_t count)
 struct AggregateCode {
     std::uint32_t state_size;
     void (*initialise)(std::byte*);
@@ -31,7 +32,7 @@ struct AggregateCode {
 
 namespace detail {
 
-/// Of a state with fields().
+/// Serializes and deserializes a State that provides fields().
 template <class State>
 struct StateCodec {
     static void encode(const std::byte* state, std::string& out) {
@@ -45,7 +46,7 @@ struct StateCodec {
     }
 };
 
-/// A state without fields stays where it is.
+/// Returns the encoder of State, or nullptr if State has no fields() and so cannot be sent to another node.
 template <class State>
 constexpr void (*encoder_of())(const std::byte*, std::string&) {
     if constexpr (requires(State state, StateWriter writer) { state.fields(writer); })
@@ -95,7 +96,7 @@ struct AggregateFunctions {
                 return {};
             }
         }
-        State local = at(state);  // may live in registers
+        State local = at(state);  // a local copy can be kept in registers
         TRY(add_rows(arguments, count, arena, [&](std::size_t) -> State& { return local; }));
         at(state) = local;
         return {};
@@ -155,6 +156,7 @@ constexpr AggregateCode kAggregateCode = {
     detail::AggregateFunctions<State>::update_one,
 };
 
+/// Defines an aggregate that skips rows with a NULL argument.
 constexpr AggregateSpec aggregate(Oid oid, std::string_view signature, const AggregateCode& code,
                                   std::string_view summary, FunctionSpec::Example example = {}) {
     return {.oid = oid,
@@ -172,7 +174,7 @@ constexpr AggregateSpec aggregate(Oid oid, std::string_view signature, const Agg
             .decode = code.decode};
 }
 
-/// `update` sees NULLs and deals with them itself.
+/// Marks `spec` as not strict: its `update` handles NULL arguments itself.
 constexpr AggregateSpec seeing_nulls(AggregateSpec spec) {
     spec.skips_nulls = false;
     return spec;

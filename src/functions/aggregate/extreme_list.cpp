@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// Whether the type's values are in the order of the C++ numbers that they are, NaN aside.
+/// Returns true if values of `type` sort like the C++ numbers that represent them, except for NaN.
 bool has_order_of_numbers(Oid type) {
     using namespace type_oid;
     constexpr Oid kTypes[] = {kInt2, kInt4, kInt8,      kFloat4,     kFloat8,
@@ -16,12 +16,12 @@ bool has_order_of_numbers(Oid type) {
     return std::ranges::count(kTypes, type) > 0;
 }
 
-/// min and max of any ordered type: the best value so far, its bytes in the arena.
+/// min and max for any ordered type. The state holds the best value so far, with variable-length data in the arena.
 template <bool smallest>
 struct Extreme {
     struct State {
         Datum best;
-        std::uint32_t room = 0;  // bytes the copy may take without a new one
+        std::uint32_t room = 0;  // capacity of the buffer that holds `best`
         Oid type = kInvalidOid;
         bool any = false;
     };
@@ -46,7 +46,7 @@ struct Extreme {
     static bool is_better(const TypeInfo& type, Datum value, const State& state) {
         if (!state.any) return true;
         int order = type.compare(value, state.best);
-        // Of 1.0 and 1.00 PostgreSQL keeps the later, of padded texts the first.
+        // Among equal values PostgreSQL keeps the last (1.0 and 1.00), but for bpchar the first.
         if (order == 0) return type.oid != type_oid::kBpchar;
         return smallest ? order < 0 : order > 0;
     }
@@ -115,7 +115,7 @@ struct Extreme {
             out.set_null(row);
         return {};
     }
-    /// The type's OID (0: no value yet), then the best value.
+    /// Writes the type's OID (0 if there is no value yet), followed by the best value.
     static void encode(const std::byte* from, std::string& out) {
         const State& state = at(const_cast<std::byte*>(from));
         append_little(out, state.any ? state.type : kInvalidOid);
@@ -128,7 +128,7 @@ struct Extreme {
         });
     }
     static Status decode(std::string_view in, std::byte* into, Arena& arena) {
-        const Error damaged(SqlState::kProtocolViolation, "state of an aggregate is damaged");
+        const Error damaged(SqlState::kProtocolViolation, "could not decode aggregate state received from another node: data is corrupt");
         Oid oid = TRY(ByteReader(in).get<Oid>());
         if (oid == kInvalidOid) return {};
         const TypeInfo* type = find_type(oid);
@@ -151,7 +151,7 @@ struct Extreme {
 };
 
 constexpr AggregateCode kMin = Extreme<true>::kCode, kMax = Extreme<false>::kCode;
-constexpr std::string_view kMinSummary = "Least value.", kMaxSummary = "Greatest value.";
+constexpr std::string_view kMinSummary = "Minimum of the non-null input values.", kMaxSummary = "Maximum of the non-null input values.";
 
 enum class Fold { kAnd, kOr, kXor };
 
@@ -188,7 +188,8 @@ struct Folded {
 template <class T, Fold fold>
 constexpr AggregateCode kFold = kAggregateCode<Folded<T, fold>>;
 
-/// string_agg. Merged states would not know the second's first delimiter.
+/// Transition function of string_agg. There is no combine function, because a state does not keep the delimiter of its
+/// first value.
 Status update_joined(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                      std::byte* const* states, Arena& arena) {
     VectorView values = arguments[0].view(), delimiters = arguments[1].view();
@@ -267,36 +268,36 @@ constexpr AggregateSpec kExtremes[] = {
     aggregate(2050, "max(anyarray) -> anyarray", kMax, kMaxSummary),
     aggregate(3526, "max(anyenum) -> anyenum", kMax, kMaxSummary),
     aggregate(2236, "bit_and(smallint) -> smallint", kFold<std::int16_t, Fold::kAnd>,
-              "Bits of all values combined."),
+              "Bitwise AND of the non-null input values."),
     aggregate(2238, "bit_and(integer) -> integer", kFold<std::int32_t, Fold::kAnd>,
-              "Bits of all values combined."),
+              "Bitwise AND of the non-null input values."),
     aggregate(2240, "bit_and(bigint) -> bigint", kFold<std::int64_t, Fold::kAnd>,
-              "Bits of all values combined."),
+              "Bitwise AND of the non-null input values."),
     aggregate(2237, "bit_or(smallint) -> smallint", kFold<std::int16_t, Fold::kOr>,
-              "Bits of all values combined."),
+              "Bitwise OR of the non-null input values."),
     aggregate(2239, "bit_or(integer) -> integer", kFold<std::int32_t, Fold::kOr>,
-              "Bits of all values combined."),
+              "Bitwise OR of the non-null input values."),
     aggregate(2241, "bit_or(bigint) -> bigint", kFold<std::int64_t, Fold::kOr>,
-              "Bits of all values combined."),
+              "Bitwise OR of the non-null input values."),
     aggregate(6164, "bit_xor(smallint) -> smallint", kFold<std::int16_t, Fold::kXor>,
-              "Bits of all values combined."),
+              "Bitwise exclusive OR of the non-null input values."),
     aggregate(6165, "bit_xor(integer) -> integer", kFold<std::int32_t, Fold::kXor>,
-              "Bits of all values combined."),
+              "Bitwise exclusive OR of the non-null input values."),
     aggregate(6166, "bit_xor(bigint) -> bigint", kFold<std::int64_t, Fold::kXor>,
-              "Bits of all values combined."),
+              "Bitwise exclusive OR of the non-null input values."),
     aggregate(2517, "bool_and(boolean) -> boolean", kFold<bool, Fold::kAnd>,
-              "True when every value is true.",
+              "True if all non-null input values are true.",
               {"SELECT bool_and(x) FROM (VALUES (true), (false)) t(x)", "f"}),
     aggregate(2519, "every(boolean) -> boolean", kFold<bool, Fold::kAnd>,
-              "True when every value is true."),
+              "True if all non-null input values are true."),
     aggregate(2518, "bool_or(boolean) -> boolean", kFold<bool, Fold::kOr>,
-              "True when some value is true.",
+              "True if any input value is true.",
               {"SELECT bool_or(x) FROM (VALUES (true), (false)) t(x)", "t"}),
     seeing_nulls(aggregate(3538, "string_agg(text, text) -> text", kJoin,
-                           "Texts joined by a delimiter.",
+                           "Concatenates the non-null input strings, separated by a delimiter.",
                            {"SELECT string_agg(x, ',') FROM (VALUES ('a'), ('b')) t(x)", "a,b"})),
     seeing_nulls(aggregate(3545, "string_agg(bytea, bytea) -> bytea", kJoin,
-                           "Byte strings joined by a delimiter.")),
+                           "Concatenates the non-null input byte strings, separated by a delimiter.")),
 };
 
 }  // namespace

@@ -8,8 +8,8 @@
 
 namespace aerolith {
 
-/// Text that an aggregate gathers: in the arena, in a buffer doubled when full, up to the length
-/// PostgreSQL allows a value.
+/// A string buffer for aggregate states. It is allocated in the arena and doubles when full, up to PostgreSQL's maximum
+/// value size (1 GB).
 struct GrowingText {
     static constexpr std::uint64_t kMaxBytes = 0x3FFFFFFF;
 
@@ -17,6 +17,7 @@ struct GrowingText {
     std::uint32_t size = 0, room = 0;
     bool any = false;
 
+    /// Appends `bytes`. Fails with 54000 if the size would reach kMaxBytes.
     Status append(std::string_view bytes, Arena& arena) {
         std::uint64_t needed = std::uint64_t{size} + bytes.size();
         if (needed >= kMaxBytes) {

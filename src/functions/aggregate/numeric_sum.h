@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// Sum of numerics in plain memory: 128-bit integer at the largest scale seen; what does not fit
-/// moves to an encoded numeric in the arena.
+/// A trivially copyable accumulator for numeric values. The sum is a 128-bit integer at the largest scale seen so far;
+/// amounts that do not fit are added to `carried`, an encoded numeric in the arena.
 struct NumericSum {
     __int128 sum = 0;
     std::int64_t count = 0;
@@ -27,7 +27,7 @@ struct NumericSum {
         ++count;
         add_any(decode_numeric(bytes), arena);
     }
-    /// The sum of so many values.
+    /// Adds `value`, which is itself the sum of `values` input values.
     void add_decimals(WideNumeric value, std::int64_t values, Arena& arena) {
         count += values;
         __int128 total;
@@ -39,7 +39,7 @@ struct NumericSum {
     void add_integer(__int128 value, Arena& arena);
     void merge(const NumericSum& other, Arena& arena);
     Numeric total() const;
-    /// NaN, or an infinity, or nothing of the kind.
+    /// Returns true if any input was NaN or infinite.
     bool special() const { return nan || positive_infinity || negative_infinity; }
 
   private:

@@ -7,7 +7,7 @@
 #include "types/datetime/interval.h"
 #include "types/type_info.h"
 
-/// Aggregates WITHIN GROUP: their rows come sorted, so the state only has to keep them.
+/// Ordered-set aggregates (WITHIN GROUP). Their input is already sorted, so the state only stores it.
 namespace aerolith {
 namespace {
 
@@ -32,7 +32,7 @@ struct SortedValues {
 struct Percentile {
     SortedValues sorted;
     double fraction;
-    std::string_view fractions;  // of an array of them
+    std::string_view fractions;  // set if the argument is an array of fractions
 };
 
 Percentile& percentile(std::byte* state) {
@@ -67,7 +67,7 @@ Status add_percentile(EvalContext&, std::span<const Vector> arguments, std::size
     return {};
 }
 
-/// Of intervals, or else of numbers.
+/// Computes percentile_cont by linear interpolation between intervals or doubles.
 Result<Datum> continuous(const SortedValues& sorted, double fraction, Oid type) {
     const double at = fraction * (sorted.count - 1), low = std::floor(at);
     const Datum* around = sorted.values + static_cast<std::size_t>(low);
@@ -104,7 +104,7 @@ Status finish_discrete(EvalContext&, const std::byte* from, Vector& out, std::si
     return {};
 }
 
-/// One value for each of an array of fractions.
+/// Returns an array with one percentile for each requested fraction.
 template <bool kContinuous>
 Status finish_many(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
     const Percentile& state = percentile(from);
@@ -192,41 +192,41 @@ constexpr AggregateSpec kOrderedSet[] = {
     ordered(aggregate(3974,
                       "percentile_cont(double precision, double precision) -> double precision",
                       percentile_code(finish_continuous),
-                      "The value at a fraction of the sorted rows, interpolated.",
+                      "Continuous percentile: the value at the given fraction of the sorted input, interpolated if needed.",
                       {"SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY x) FROM (VALUES (1), "
                        "(2), (4), (9)) t(x)",
                        "3"})),
     ordered(aggregate(3980,
                       "percentile_cont(double precision[], double precision) -> double precision[]",
                       percentile_code(finish_many<true>),
-                      "The values at some fractions of the sorted rows, interpolated.",
+                      "Array with the continuous percentile for each of the given fractions.",
                       {"SELECT percentile_cont(array[0, 0.5]) WITHIN GROUP (ORDER BY x) FROM "
                        "(VALUES (1), (3)) t(x)",
                        "{1,2}"})),
     ordered(aggregate(3976, "percentile_cont(double precision, interval) -> interval",
                       percentile_code(finish_continuous),
-                      "The interval at a fraction of the sorted rows, interpolated.",
+                      "Continuous percentile: the interval at the given fraction of the sorted input, interpolated if needed.",
                       {"SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY x) FROM (VALUES "
                        "(interval '1 day'), ('2 days')) t(x)",
                        "1 day 12:00:00"})),
     ordered(aggregate(3982, "percentile_cont(double precision[], interval) -> interval[]",
                       percentile_code(finish_many<true>),
-                      "The intervals at some fractions of the sorted rows, interpolated.")),
+                      "Array with the continuous percentile for each of the given fractions.")),
     ordered(aggregate(3972, "percentile_disc(double precision, anyelement) -> anyelement",
                       percentile_code(finish_discrete),
-                      "The first value at or behind a fraction of the sorted rows.",
+                      "Discrete percentile: the first sorted value whose position is at or after the given fraction.",
                       {"SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY x) FROM (VALUES ('a'), "
                        "('b'), ('c'), ('d')) t(x)",
                        "b"})),
     ordered(aggregate(3978, "percentile_disc(double precision[], anyelement) -> anyarray",
                       percentile_code(finish_many<false>),
-                      "The first values at or behind some fractions of the sorted rows.",
+                      "Array with the discrete percentile for each of the given fractions.",
                       {"SELECT percentile_disc(array[0, 1]) WITHIN GROUP (ORDER BY x) FROM (VALUES "
                        "(1), (3)) t(x)",
                        "{1,3}"})),
     ordered(aggregate(
         3984, "mode(anyelement) -> anyelement", kMode,
-        "The most frequent value, the first of several.",
+        "The most frequent input value; of equally frequent values, the first in sort order.",
         {"SELECT mode() WITHIN GROUP (ORDER BY x) FROM (VALUES (2), (1), (2)) t(x)", "2"})),
 };
 

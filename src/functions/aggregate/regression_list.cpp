@@ -4,11 +4,11 @@
 #include "functions/arithmetic/float_arithmetic.h"
 #include "functions/families.h"
 
-/// Aggregates of pairs (y, x): covariance, correlation, the line of least squares.
+/// Aggregates over pairs (y, x): covariance, correlation and least-squares regression.
 namespace aerolith {
 namespace {
 
-/// Counts, sums and sums of multiplied differences, by Youngs and Cramer's update.
+/// Count, sums, and sums of squared and multiplied deviations, updated by the Youngs-Cramer algorithm.
 struct PairMoments {
     double count = 0, sum_x = 0, sum_y = 0, squares_x = 0, squares_y = 0, products = 0;
     void fields(auto& archive) { archive(count, sum_x, sum_y, squares_x, squares_y, products); }
@@ -69,7 +69,7 @@ struct PairCount : PairMoments {
     }
 };
 
-/// A result that needs `least` pairs; `fn` says it, empty for NULL.
+/// Computes the result with `fn`. The result is NULL if there are fewer than `least` pairs or `fn` returns nullopt.
 template <auto fn, int least = 1>
 struct PairResult : PairMoments {
     void finish(Vector& out, std::size_t row) const {
@@ -125,23 +125,23 @@ Maybe intercept(const PairMoments& pairs) {
 
 constexpr AggregateSpec kRegression[] = {
     aggregate(2818, "regr_count(double precision, double precision) -> bigint",
-              kAggregateCode<PairCount>, "Number of pairs."),
+              kAggregateCode<PairCount>, "Number of rows in which both inputs are non-null."),
     aggregate(2819, "regr_sxx(double precision, double precision) -> double precision",
-              kAggregateCode<PairResult<squares_of_x>>, "Sum of squares of x's differences."),
+              kAggregateCode<PairResult<squares_of_x>>, "Sum of squared deviations of the independent variable (the second argument)."),
     aggregate(2820, "regr_syy(double precision, double precision) -> double precision",
-              kAggregateCode<PairResult<squares_of_y>>, "Sum of squares of y's differences."),
+              kAggregateCode<PairResult<squares_of_y>>, "Sum of squared deviations of the dependent variable (the first argument)."),
     aggregate(2821, "regr_sxy(double precision, double precision) -> double precision",
-              kAggregateCode<PairResult<sum_of_products>>, "Sum of products of differences."),
+              kAggregateCode<PairResult<sum_of_products>>, "Sum of the products of the deviations of both variables from their averages."),
     aggregate(2822, "regr_avgx(double precision, double precision) -> double precision",
-              kAggregateCode<PairResult<average_x>>, "Average of x."),
+              kAggregateCode<PairResult<average_x>>, "Average of the independent variable (the second argument)."),
     aggregate(2823, "regr_avgy(double precision, double precision) -> double precision",
-              kAggregateCode<PairResult<average_y>>, "Average of y."),
+              kAggregateCode<PairResult<average_y>>, "Average of the dependent variable (the first argument)."),
     aggregate(2824, "regr_r2(double precision, double precision) -> double precision",
-              kAggregateCode<PairResult<determination>>, "Square of the correlation."),
+              kAggregateCode<PairResult<determination>>, "Square of the correlation coefficient."),
     aggregate(2825, "regr_slope(double precision, double precision) -> double precision",
-              kAggregateCode<PairResult<slope>>, "Slope of the line of least squares."),
+              kAggregateCode<PairResult<slope>>, "Slope of the least-squares line through the (y, x) pairs."),
     aggregate(2826, "regr_intercept(double precision, double precision) -> double precision",
-              kAggregateCode<PairResult<intercept>>, "Where that line crosses x = 0."),
+              kAggregateCode<PairResult<intercept>>, "Y-intercept of the least-squares line through the (y, x) pairs."),
     aggregate(2827, "covar_pop(double precision, double precision) -> double precision",
               kAggregateCode<PairResult<covariance_population>>, "Population covariance."),
     aggregate(2828, "covar_samp(double precision, double precision) -> double precision",

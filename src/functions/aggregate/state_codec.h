@@ -9,8 +9,8 @@
 
 namespace aerolith {
 
-/// An aggregate's state on its way to another node names its fields once, `fields(archive)`, for
-/// writing and for reading; bytes that lie in the group's arena go by bytes(begin, size).
+/// Serializes an aggregate state for transfer to another node. A state lists its fields once, in `fields(archive)`,
+/// which serves both StateWriter and StateReader. Data stored in the arena is listed with bytes(begin, size).
 class StateWriter {
   public:
     explicit StateWriter(std::string& out) : out_(out) {}
@@ -38,7 +38,8 @@ class StateWriter {
     std::string& out_;
 };
 
-/// What is read from truncated bytes means nothing, and finish() says so.
+/// Deserializes the output of StateWriter, copying variable-length data into the arena. The values read are valid only
+/// if finish() succeeds.
 class StateReader {
   public:
     StateReader(std::string_view in, Arena& arena) : in_(in), arena_(arena) {}
@@ -53,9 +54,10 @@ class StateReader {
         if (failed_) size = 0;
         begin = size > 0 ? arena_.copy(piece).data() : nullptr;
     }
+    /// Fails with 08P01 if the input was truncated or has trailing bytes.
     Status finish() const {
         if (!failed_ && in_.empty()) return {};
-        return Error(SqlState::kProtocolViolation, "state of an aggregate is damaged");
+        return Error(SqlState::kProtocolViolation, "could not decode aggregate state received from another node: data is corrupt");
     }
 
   private:

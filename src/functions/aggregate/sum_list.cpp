@@ -202,8 +202,7 @@ struct SumFloats {
     }
 };
 
-/// Count, sum and sum of squared differences by Youngs and Cramer's update, as PostgreSQL keeps
-/// them.
+/// Count, sum and sum of squared deviations, updated by the Youngs-Cramer algorithm as in PostgreSQL.
 struct FloatMoments {
     double count = 0, sum = 0, squares = 0;
     void fields(auto& archive) { archive(count, sum, squares); }
@@ -328,33 +327,33 @@ constexpr AggregateSpec kSums[] = {
     aggregate(2147, "count(\"any\") -> bigint", kAggregateCode<CountRows>,
               "Number of rows where the value is not NULL.",
               {"SELECT count(x) FROM (VALUES (1), (NULL)) t(x)", "1"}),
-    aggregate(2109, "sum(smallint) -> bigint", kAggregateCode<SumSmallIntegers<Int2>>, "Sum."),
-    aggregate(2108, "sum(integer) -> bigint", kAggregateCode<SumSmallIntegers<Int4>>, "Sum.",
+    aggregate(2109, "sum(smallint) -> bigint", kAggregateCode<SumSmallIntegers<Int2>>, "Sum of the non-null input values."),
+    aggregate(2108, "sum(integer) -> bigint", kAggregateCode<SumSmallIntegers<Int4>>, "Sum of the non-null input values.",
               {"SELECT sum(x) FROM (VALUES (1), (2)) t(x)", "3"}),
-    aggregate(2107, "sum(bigint) -> numeric", kAggregateCode<WideIntegers<Int8, false>>, "Sum."),
+    aggregate(2107, "sum(bigint) -> numeric", kAggregateCode<WideIntegers<Int8, false>>, "Sum of the non-null input values."),
     aggregate(2112, "sum(money) -> money", kAggregateCode<SumSmallIntegers<Int8, sum_of_money>>,
-              "Sum."),
-    aggregate(2114, "sum(numeric) -> numeric", kAggregateCode<NumericTotal<false>>, "Sum.",
+              "Sum of the non-null input values."),
+    aggregate(2114, "sum(numeric) -> numeric", kAggregateCode<NumericTotal<false>>, "Sum of the non-null input values.",
               {"SELECT sum(x) FROM (VALUES (1.5), (2.25)) t(x)", "3.75"}),
     aggregate(
-        2113, "sum(interval) -> interval", kAggregateCode<IntervalTotal<false>>, "Sum.",
+        2113, "sum(interval) -> interval", kAggregateCode<IntervalTotal<false>>, "Sum of the non-null input values.",
         {"SELECT sum(x) FROM (VALUES (interval '1 day'), ('2 hours')) t(x)", "1 day 02:00:00"}),
     aggregate(
-        2106, "avg(interval) -> interval", kAggregateCode<IntervalTotal<true>>, "Average.",
+        2106, "avg(interval) -> interval", kAggregateCode<IntervalTotal<true>>, "Average of the non-null input values.",
         {"SELECT avg(x) FROM (VALUES (interval '1 day'), ('2 days')) t(x)", "1 day 12:00:00"}),
-    aggregate(2110, "sum(real) -> real", kAggregateCode<SumFloats<float>>, "Sum."),
+    aggregate(2110, "sum(real) -> real", kAggregateCode<SumFloats<float>>, "Sum of the non-null input values."),
     aggregate(2111, "sum(double precision) -> double precision", kAggregateCode<SumFloats<double>>,
-              "Sum."),
+              "Sum of the non-null input values."),
     aggregate(2102, "avg(smallint) -> numeric", kAggregateCode<WideIntegers<Int2, true>>,
-              "Average."),
-    aggregate(2101, "avg(integer) -> numeric", kAggregateCode<WideIntegers<Int4, true>>, "Average.",
+              "Average of the non-null input values."),
+    aggregate(2101, "avg(integer) -> numeric", kAggregateCode<WideIntegers<Int4, true>>, "Average of the non-null input values.",
               {"SELECT avg(x) FROM (VALUES (1), (2)) t(x)", "1.5000000000000000"}),
-    aggregate(2100, "avg(bigint) -> numeric", kAggregateCode<WideIntegers<Int8, true>>, "Average."),
-    aggregate(2103, "avg(numeric) -> numeric", kAggregateCode<NumericTotal<true>>, "Average."),
+    aggregate(2100, "avg(bigint) -> numeric", kAggregateCode<WideIntegers<Int8, true>>, "Average of the non-null input values."),
+    aggregate(2103, "avg(numeric) -> numeric", kAggregateCode<NumericTotal<true>>, "Average of the non-null input values."),
     aggregate(2104, "avg(real) -> double precision", kAggregateCode<FloatMoment<float, kAverage>>,
-              "Average."),
+              "Average of the non-null input values."),
     aggregate(2105, "avg(double precision) -> double precision",
-              kAggregateCode<FloatMoment<double, kAverage>>, "Average."),
+              kAggregateCode<FloatMoment<double, kAverage>>, "Average of the non-null input values."),
     aggregate(2150, "variance(smallint) -> numeric",
               kAggregateCode<ExactMoment<Int2, kVarianceSample>>, "Sample variance."),
     aggregate(2149, "variance(integer) -> numeric",

@@ -28,7 +28,8 @@ struct FloatOperator {
         else
             return l / r;
     }
-    /// PostgreSQL refuses infinities that no operand had, and products that vanish.
+    /// Like PostgreSQL, rejects an infinite result of finite operands and a product or quotient that underflows to
+    /// zero.
     static Status check(L left, R right, W result) {
         if constexpr (operation == FloatOperation::kDivide) {
             if (right == 0 && !std::isnan(left)) return division_by_zero();
@@ -42,8 +43,7 @@ struct FloatOperator {
         }
         return {};
     }
-    /// Cheap: false for every result that `check` would let pass without looking, true for a few
-    /// more.
+    /// A cheap filter: returns true for every result that check() might reject, and for a few others.
     static bool suspicious(W result) {
         constexpr W kLimit = std::numeric_limits<W>::max();
         if constexpr (operation == FloatOperation::kMultiply ||

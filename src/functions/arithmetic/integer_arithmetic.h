@@ -13,8 +13,8 @@ namespace aerolith {
 template <class L, class R>
 using Wider = std::conditional_t<(sizeof(L) > sizeof(R)), L, R>;
 
-// add, subtract, multiply or a negative number into `failed` on overflow (vectorise_checked); none
-// of them branches.
+// On overflow, add(), subtract() and multiply() OR a negative number into `failed` (see vectorise_checked). None of
+// them branches.
 template <class L, class R>
 Wider<L, R> add(L left, R right, Wider<L, R>& failed) {
     using W = Wider<L, R>;
@@ -62,7 +62,7 @@ Result<Wider<L, R>> divide(L left, R right) {
     if (right == 0) [[unlikely]]
         return division_by_zero();
     W dividend = left, divisor = right;
-    if (divisor == -1) {  // the one quotient that may not fit, and a trap in hardware
+    if (divisor == -1) {  // MIN / -1 overflows and traps in hardware
         if (dividend == std::numeric_limits<W>::min()) return integer_out_of_range<W>();
         return static_cast<W>(-dividend);
     }

@@ -32,7 +32,7 @@ T bit_not(T value) {
     return static_cast<T>(~value);
 }
 
-// Like the processor, and so PostgreSQL: the count wraps at the width of the (promoted) operand.
+// As on x86, and therefore in PostgreSQL, the shift count is taken modulo the width of the promoted operand.
 template <class T>
 T shift_left(T value, std::int32_t count) {
     constexpr int kMask = sizeof(T) == 8 ? 63 : 31;

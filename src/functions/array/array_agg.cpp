@@ -5,13 +5,13 @@
 namespace aerolith {
 namespace {
 
-/// Elements in the array's own form, in one arena buffer doubled when full.
+/// State of array_agg: the elements in array storage format, in an arena buffer that doubles when full.
 struct GatheredElements {
     char* bytes = nullptr;
     std::uint32_t size = 0, room = 0, count = 0;
     Oid element = kInvalidOid;
     bool has_nulls = false;
-    /// Of gathered arrays: what they all have.
+    /// If the inputs are arrays, the dimensions that they all share.
     const ArrayDimension* inner = nullptr;
     std::size_t inner_count = 0;
 };
@@ -57,7 +57,7 @@ Status update_gathered(EvalContext&, std::span<const Vector> arguments, std::siz
     return {};
 }
 
-/// Where the first array puts its dimensions the others must have the same.
+/// Records the dimensions of the first array and checks that later arrays match them.
 Status accept_dimensions(GatheredElements& state, const ArrayView& array, Arena& arena) {
     const std::vector<ArrayDimension> dimensions = array.dimensions();
     if (dimensions.empty())
@@ -127,7 +127,7 @@ void start_gathered(std::byte* state) {
     new (state) GatheredElements{};
 }
 
-/// Not to be split: the elements follow the rows.
+/// There is no combine function, because the elements must keep the order of the input rows.
 constexpr AggregateCode kGather = {sizeof(GatheredElements), start_gathered, update_gathered,
                                    nullptr, finish_gathered};
 
@@ -137,10 +137,10 @@ constexpr AggregateCode kGatherArrays = {sizeof(GatheredElements), start_gathere
 constexpr AggregateSpec kArrayAggregates[] = {
     seeing_nulls(aggregate(
         4053, "array_agg(anyarray) -> anyarray", kGatherArrays,
-        "Arrays of one size as an array with one dimension more.",
+        "Collects input arrays of equal dimensions into an array with one more dimension.",
         {"SELECT array_agg(x) FROM (VALUES (ARRAY[1,2]), (ARRAY[3,4])) t(x)", "{{1,2},{3,4}}"})),
     seeing_nulls(
-        aggregate(2335, "array_agg(anynonarray) -> anyarray", kGather, "An array of all values.",
+        aggregate(2335, "array_agg(anynonarray) -> anyarray", kGather, "Collects all input values, including nulls, into an array.",
                   {"SELECT array_agg(x) FROM (VALUES (1), (NULL), (2)) t(x)", "{1,NULL,2}"})),
 };
 

@@ -169,7 +169,7 @@ Error null_subscript() {
 
 constexpr Oid kPointPart = 600;
 
-/// The numbers or points that a shape is stored as, counted from 0.
+/// Returns the coordinates or points of a geometric value as an array with lower bound 0.
 template <Oid part>
 void shape_parts(Bytes shape, std::string& out) {
     constexpr std::size_t kWidth = (part == kPointPart ? 2 : 1) * sizeof(double);
@@ -180,7 +180,7 @@ void shape_parts(Bytes shape, std::string& out) {
     parts.finish({{static_cast<std::int32_t>(parts.size()), 0}}, out);
 }
 
-/// The 64 bytes that PostgreSQL stores a name in, likewise.
+/// Returns the 64 bytes in which PostgreSQL stores a name, as an array with lower bound 0.
 void name_bytes(Bytes name, std::string& out) {
     constexpr std::size_t kStoredBytes = 64;
     ArrayBuilder bytes(type_oid::kChar);
@@ -189,7 +189,7 @@ void name_bytes(Bytes name, std::string& out) {
     bytes.finish({{kStoredBytes, 0}}, out);
 }
 
-/// UPDATE t SET shape[i] = v. Where either is NULL the shape stays as it is.
+/// Implements UPDATE t SET shape[i] = v. The shape is unchanged if it or v is NULL.
 Status assign_shape_part(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                          Vector& out) {
     const Vector &shapes = arguments[0], &parts = arguments[1];
@@ -285,7 +285,7 @@ Status array_to_text(EvalContext& context, std::span<const Vector> arguments, st
         text.clear();
         ArrayView array(arguments[0].at(row).as<Bytes>());
         Bytes delimiter = arguments[1].at(row).as<Bytes>();
-        // Made room for at once: a text of many megabytes cannot be left while it is moved.
+        // Reserve the space up front, because the reallocation of a very large string cannot be canceled.
         if (array.size() > 1)
             text.reserve(std::min((array.size() - 1) * delimiter.size(), kMaxArrayBytes));
         bool shows_nulls = arguments.size() == 3 && !arguments[2].is_null(row), first = true;
@@ -326,7 +326,7 @@ Status text_to_array(EvalContext&, std::span<const Vector> arguments, std::size_
                 builder.add(Datum::of(part));
         };
         if (text.empty()) {
-        } else if (arguments[1].is_null(row)) {  // every character by itself
+        } else if (arguments[1].is_null(row)) {  // a NULL delimiter splits into characters
             for (std::size_t at = 0; at < text.size();) {
                 std::size_t length = 1;
                 while (at + length < text.size() && (text[at + length] & 0xC0) == 0x80) ++length;
@@ -365,7 +365,7 @@ Status trim_array(Bytes bytes, std::int32_t count, std::string& out) {
     return {};
 }
 
-/// ARRAY[...]::oidvector: such vectors begin at 0.
+/// Implements ARRAY[...]::oidvector and ::int2vector, whose lower bound is 0.
 Status number_vector(Bytes bytes, std::string& out) {
     ArrayView array(bytes);
     if (array.dimension_count() != 1)
@@ -411,43 +411,43 @@ constexpr FunctionSpec kArrayFunctions[] = {
     internal(679, "oidvectoreq(oidvector, oidvector) -> boolean", order_typed<IsEqual>),
     internal(619, "oidvectorne(oidvector, oidvector) -> boolean", order_typed<IsNotEqual>),
     function(2176, "array_length(anyarray, integer) -> integer", vectorise<array_length>,
-             "Number of elements in a dimension.", {"SELECT array_length(ARRAY[1,2,3], 1)", "3"}),
+             "Length of the given array dimension.", {"SELECT array_length(ARRAY[1,2,3], 1)", "3"}),
     function(2091, "array_lower(anyarray, integer) -> integer", vectorise<array_lower>,
-             "Lower bound of a dimension.",
+             "Lower bound of the given array dimension.",
              {"SELECT array_lower('[0:2]={1,2,3}'::integer[], 1)", "0"}),
     function(2092, "array_upper(anyarray, integer) -> integer", vectorise<array_upper>,
-             "Upper bound of a dimension.", {"SELECT array_upper(ARRAY[1,8,3,7], 1)", "4"}),
+             "Upper bound of the given array dimension.", {"SELECT array_upper(ARRAY[1,8,3,7], 1)", "4"}),
     function(748, "array_ndims(anyarray) -> integer", vectorise<array_ndims>,
-             "Number of dimensions.", {"SELECT array_ndims(ARRAY[[1,2,3], [4,5,6]])", "2"}),
+             "Number of dimensions of an array.", {"SELECT array_ndims(ARRAY[[1,2,3], [4,5,6]])", "2"}),
     function(747, "array_dims(anyarray) -> text", vectorise<array_dims>,
-             "Bounds of the dimensions.",
+             "Bounds of all dimensions of an array, as text.",
              {"SELECT array_dims(ARRAY[[1,2,3], [4,5,6]])", "[1:2][1:3]"}),
     function(3179, "cardinality(anyarray) -> integer", vectorise<cardinality>,
-             "Number of elements.", {"SELECT cardinality(ARRAY[[1,2],[3,4]])", "4"}),
+             "Total number of elements in an array.", {"SELECT cardinality(ARRAY[[1,2],[3,4]])", "4"}),
     function(6172, "trim_array(anyarray, integer) -> anyarray", vectorise<trim_array>,
-             "Without a number of elements at the end.",
+             "Removes the given number of elements from the end of an array.",
              {"SELECT trim_array(ARRAY[1,2,3,4,5,6], 2)", "{1,2,3,4}"}),
     on_null(function(378, "array_append(anycompatiblearray, anycompatible) -> anycompatiblearray",
-                     add_element<true>, "With an element added at the end.",
+                     add_element<true>, "Appends an element to an array.",
                      {"SELECT array_append(ARRAY[1,2], 3)", "{1,2,3}"})),
     on_null(function(379, "array_prepend(anycompatible, anycompatiblearray) -> anycompatiblearray",
-                     add_element<false>, "With an element added in front.",
+                     add_element<false>, "Prepends an element to an array.",
                      {"SELECT array_prepend(1, ARRAY[2,3])", "{1,2,3}"})),
     on_null(function(383, "array_cat(anycompatiblearray, anycompatiblearray) -> anycompatiblearray",
-                     array_cat, "Two arrays joined.",
+                     array_cat, "Concatenates two arrays.",
                      {"SELECT array_cat(ARRAY[1,2,3], ARRAY[4,5])", "{1,2,3,4,5}"})),
     by_format(function(395, "array_to_string(anyarray, text) -> text", array_to_text,
-                       "Elements as text, joined.",
+                       "Joins the non-null array elements into a string, separated by a delimiter.",
                        {"SELECT array_to_string(ARRAY[1,2,3], ',')", "1,2,3"})),
     on_null(by_format(
         function(384, "array_to_string(anyarray, text, text) -> text", array_to_text,
-                 "Elements as text, joined, with a text for NULL.",
+                 "Joins the array elements into a delimited string, writing the third argument for nulls.",
                  {"SELECT array_to_string(ARRAY[1,2,3,NULL,5], ',', '*')", "1,2,3,*,5"}))),
     on_null(function(394, "string_to_array(text, text) -> text[]", text_to_array,
-                     "A delimited text taken apart.",
+                     "Splits a string into an array at a delimiter.",
                      {"SELECT string_to_array('xx~~yy~~zz', '~~')", "{xx,yy,zz}"})),
     on_null(function(376, "string_to_array(text, text, text) -> text[]", text_to_array,
-                     "A delimited text taken apart, with a text that means NULL.",
+                     "Splits a string into an array at a delimiter; fields equal to the third argument become null.",
                      {"SELECT string_to_array('xx~~yy~~zz', '~~', 'yy')", "{xx,NULL,zz}"})),
 };
 

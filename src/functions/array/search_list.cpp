@@ -1,4 +1,4 @@
-// What looks for elements in arrays.
+// Functions that search arrays for elements.
 #include <algorithm>
 
 #include "common/stop_point.h"
@@ -13,7 +13,8 @@ namespace {
 
 using Bytes = std::string_view;
 
-/// Whether some element of `wanted` is in the array, or (`is_there` false) whether some is not.
+/// Returns true if some element of `wanted` is in the array or, if `is_there` is false, if some element is missing from
+/// it.
 template <bool is_there>
 Result<bool> has_some(Bytes array_bytes, Bytes wanted_bytes) {
     const ArrayView array(array_bytes), wanted(wanted_bytes);
@@ -24,7 +25,7 @@ Result<bool> has_some(Bytes array_bytes, Bytes wanted_bytes) {
         return compare(left, right);
     };
     auto less = [&](Datum left, Datum right) { return order(left, right) < 0; };
-    // For a few, sorting costs more than it saves.
+    // With few elements to find, sorting costs more than it saves.
     constexpr std::size_t kFew = 16;
     std::vector<Datum> sorted;
     for (auto element = array.elements(); wanted.size() > kFew && element.next();)
@@ -112,7 +113,7 @@ Status array_positions(EvalContext&, std::span<const Vector> arguments, std::siz
     return {};
 }
 
-/// How many of some ascending bounds a value has reached.
+/// Implements width_bucket: counts the ascending thresholds that are less than or equal to the value.
 Status bucket_by_bounds(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                         Vector& out) {
     const bool has_nulls = detail::propagate_nulls(arguments, count, out);
@@ -176,23 +177,23 @@ constexpr FunctionSpec kArraySearches[] = {
     internal(2749, "arraycontained(anyarray, anyarray) -> boolean", vectorise<contained_array>),
     internal(2747, "arrayoverlap(anyarray, anyarray) -> boolean", vectorise<has_some<true>>),
     on_null(function(3277, "array_position(anycompatiblearray, anycompatible) -> integer",
-                     array_position, "Where an element first occurs.",
+                     array_position, "Subscript of the first occurrence of a value in an array.",
                      {"SELECT array_position(ARRAY['sun','mon','tue'], 'mon')", "2"})),
     on_null(function(3278, "array_position(anycompatiblearray, anycompatible, integer) -> integer",
-                     array_position, "Where an element first occurs at or after a position.")),
+                     array_position, "Subscript of the first occurrence of a value in an array, searching from the given subscript.")),
     on_null(function(3167, "array_remove(anycompatiblearray, anycompatible) -> anycompatiblearray",
-                     change_elements, "Without the elements equal to a value.",
+                     change_elements, "Removes all elements equal to a value from an array.",
                      {"SELECT array_remove(ARRAY[1,2,3,2], 2)", "{1,3}"})),
     on_null(function(
         3168,
         "array_replace(anycompatiblearray, anycompatible, anycompatible) -> anycompatiblearray",
-        change_elements, "With one value in the place of another.",
+        change_elements, "Replaces each array element equal to the second argument with the third.",
         {"SELECT array_replace(ARRAY[1,2,5,4], 5, 3)", "{1,2,3,4}"})),
     on_null(function(3279, "array_positions(anycompatiblearray, anycompatible) -> integer[]",
-                     array_positions, "Everywhere that an element occurs.",
+                     array_positions, "Subscripts of all occurrences of a value in an array.",
                      {"SELECT array_positions(ARRAY['a','b','a'], 'a')", "{1,3}"})),
     function(3218, "width_bucket(anycompatible, anycompatiblearray) -> integer", bucket_by_bounds,
-             "Which bucket a value falls into, of those that begin at ascending bounds.",
+             "Number of the bucket that contains a value, given the buckets' lower bounds in ascending order.",
              {"SELECT width_bucket(5, ARRAY[1, 4, 9])", "2"}),
 };
 

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// Stands for a bound that an assignment to a slice leaves out: it is no integer.
+/// Marks an omitted bound in an assignment to an array slice. The value is outside the range of SQL's integer type.
 inline constexpr std::int64_t kOmittedBound = INT64_MAX;
 
 }  // namespace aerolith

@@ -9,7 +9,8 @@ namespace {
 
 enum class BitFold { kAnd, kOr, kXor };
 
-/// The first value's copy, into which the others are folded: all have its length.
+/// State of bit_and, bit_or and bit_xor: a copy of the first value, combined in place with the others, which must have
+/// the same length.
 template <BitFold fold>
 struct FoldedBits {
     char* stored = nullptr;
@@ -53,11 +54,11 @@ struct FoldedBits {
 
 constexpr AggregateSpec kBitAggregates[] = {
     aggregate(2242, "bit_and(bit) -> bit", kAggregateCode<FoldedBits<BitFold::kAnd>>,
-              "Ones where all have one."),
+              "Bitwise AND of the non-null input values."),
     aggregate(2243, "bit_or(bit) -> bit", kAggregateCode<FoldedBits<BitFold::kOr>>,
-              "Ones where some has one."),
+              "Bitwise OR of the non-null input values."),
     aggregate(6167, "bit_xor(bit) -> bit", kAggregateCode<FoldedBits<BitFold::kXor>>,
-              "Ones where an odd number has one."),
+              "Bitwise exclusive OR of the non-null input values."),
 };
 
 }  // namespace

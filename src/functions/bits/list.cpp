@@ -35,7 +35,7 @@ void invert_bits(std::string_view value, std::string& out) {
     Bits(bits.size(), bytes).store(out);
 }
 
-/// To the left, or for a negative distance to the right; zeros come in.
+/// Shifts left, or right if `distance` is negative, and fills with zeros.
 void shift_bits(std::string_view value, std::int64_t distance, std::string& out) {
     const Bits bits = Bits::load(value);
     const auto size = static_cast<std::int64_t>(bits.size());
@@ -74,7 +74,7 @@ std::int64_t ones(std::string_view value) {
     return count;
 }
 
-/// Places count from 1; those before the first take up length, too.
+/// Positions start at 1. Positions before the first also count toward `count`.
 Result<Bits> cut_bits(const Bits& bits, std::int64_t from, std::int64_t count) {
     if (count < 0) return Error(SqlState::kSubstringError, "negative substring length not allowed");
     const std::int64_t begin = std::max<std::int64_t>(from, 1), end = std::max(begin, from + count);
@@ -147,10 +147,10 @@ Result<Integer> bits_to_integer(std::string_view value) {
     return static_cast<Integer>(number);
 }
 
-/// The lowest bits; the sign fills what is wider than the number.
+/// Converts the low `length` bits of `number`, sign-extended if `length` exceeds its width.
 template <class Integer>
 void integer_to_bits(Integer number, std::int32_t length, std::string& out) {
-    constexpr std::int32_t kLongest = 2147483640;  // PostgreSQL takes a length beyond it for none
+    constexpr std::int32_t kLongest = 2147483640;  // PostgreSQL ignores a greater length
     Bits bits(length < 1 || length > kLongest ? 1 : static_cast<std::size_t>(length));
     constexpr std::size_t kWidth = sizeof(Integer) * 8;
     for (std::size_t at = 0; at < bits.size(); ++at) {
@@ -162,30 +162,30 @@ void integer_to_bits(Integer number, std::int32_t length, std::string& out) {
 }
 
 constexpr FunctionSpec kBitFunctions[] = {
-    function(1681, "length(bit) -> integer", vectorise<number_of_bits>, "Number of bits.",
+    function(1681, "length(bit) -> integer", vectorise<number_of_bits>, "Number of bits in a bit string.",
              {"SELECT length(B'10111')", "5"}),
-    function(1812, "bit_length(bit) -> integer", vectorise<number_of_bits>, "Number of bits."),
+    function(1812, "bit_length(bit) -> integer", vectorise<number_of_bits>, "Number of bits in a bit string."),
     function(1682, "octet_length(bit) -> integer", vectorise<bytes_of_bits>,
-             "Number of bytes that the bits need.", {"SELECT octet_length(B'1011111011')", "2"}),
-    function(6162, "bit_count(bit) -> bigint", vectorise<ones>, "Number of ones.",
+             "Number of bytes in a bit string.", {"SELECT octet_length(B'1011111011')", "2"}),
+    function(6162, "bit_count(bit) -> bigint", vectorise<ones>, "Number of bits that are set in a bit string.",
              {"SELECT bit_count(B'10111')", "4"}),
     function(1680, "substring(bit, integer, integer) -> bit", vectorise<substring_of_bits>,
-             "A part, from a place on.", {"SELECT substring(B'110010111' FROM 3 FOR 2)", "00"}),
+             "Extracts the given number of bits, starting at a position.", {"SELECT substring(B'110010111' FROM 3 FOR 2)", "00"}),
     function(1699, "substring(bit, integer) -> bit", vectorise<rest_of_bits>,
-             "What lies from a place on."),
+             "Extracts the bits from a position to the end."),
     function(3030, "overlay(bit, bit, integer, integer) -> bit", vectorise<overlay_bits_for>,
-             "With other bits in the place of some.",
+             "Replaces the given number of bits, starting at a position, with another bit string.",
              {"SELECT overlay(B'01010101010101010' PLACING B'11111' FROM 2 FOR 3)",
               "0111110101010101010"}),
     function(3031, "overlay(bit, bit, integer) -> bit", vectorise<overlay_bits>,
-             "With other bits in the place of as many."),
+             "Overwrites the bits starting at a position with another bit string."),
     function(1698, "position(bit, bit) -> integer", vectorise<position_of_bits>,
-             "Where the second lie in the first, 0 if they do not.",
+             "Position of the first occurrence of a substring in a bit string, or 0 if there is none.",
              {"SELECT position(B'010' IN B'000001101011')", "8"}),
     function(3032, "get_bit(bit, integer) -> integer", vectorise<get_one_bit>,
-             "One bit, the first being number 0.", {"SELECT get_bit(B'101010', 2)", "1"}),
+             "Extracts the bit at a position; the leftmost bit is bit 0.", {"SELECT get_bit(B'101010', 2)", "1"}),
     function(3033, "set_bit(bit, integer, integer) -> bit", vectorise<set_one_bit>,
-             "With one bit as given.", {"SELECT set_bit(B'101010', 2, 0)", "100010"}),
+             "Sets the bit at a position; the leftmost bit is bit 0.", {"SELECT set_bit(B'101010', 2, 0)", "100010"}),
     internal(1673, "bitand(bit, bit) -> bit", vectorise<combine_bit_strings<kAnd>>),
     internal(1674, "bitor(bit, bit) -> bit", vectorise<combine_bit_strings<kOr>>),
     internal(1675, "bitxor(bit, bit) -> bit", vectorise<combine_bit_strings<kXor>>),

@@ -29,7 +29,7 @@ bool order_oids(std::int32_t left, std::int32_t right) {
 template <class Is>
 constexpr ScalarKernel kOidOrder = vectorise_pure<order_oids<Is>>;
 
-/// NaN equals NaN and is above all; written without branches so that it vectorises.
+/// NaN equals NaN and is greater than every other value. Branch-free, so that the compiler can vectorize it.
 template <class Is, class L, class R>
 bool order_floats(L left, R right) {
     double l = left, r = right;

@@ -82,7 +82,7 @@ Result<std::int64_t> interval_plus_date(Interval interval, std::int32_t date) {
     return date_plus_interval(date, interval);
 }
 
-/// Months and days go by the zone's calendar, time by the clock.
+/// Adds months and days in the local time of the session's time zone, then the time field as elapsed time.
 Result<std::int64_t> timestamptz_plus(EvalContext& context, std::int64_t timestamp,
                                       Interval interval) {
     if (is_infinite_timestamp(timestamp)) return timestamp;
@@ -106,7 +106,7 @@ Result<std::int64_t> interval_plus_timestamptz(EvalContext& context, Interval in
                                                std::int64_t timestamp) {
     return timestamptz_plus(context, timestamp, interval);
 }
-/// Days of 24 hours and the rest.
+/// Returns the difference as 24-hour days plus the remaining time.
 Result<Interval> timestamp_difference(std::int64_t left, std::int64_t right) {
     if (is_infinite_timestamp(left) || is_infinite_timestamp(right))
         return Error(SqlState::kDatetimeFieldOverflow, "cannot subtract infinite timestamps");
@@ -127,7 +127,7 @@ std::int64_t time_minus(std::int64_t time, Interval interval) {
 std::int64_t interval_plus_time(Interval interval, std::int64_t time) {
     return time_plus(time, interval);
 }
-/// The zone stays what it is.
+/// The time zone offset is unchanged.
 Interval timetz_plus(Interval time, Interval interval) {
     time.microseconds = time_plus(time.microseconds, interval);
     return time;
@@ -165,7 +165,7 @@ Result<Interval> interval_plus(Interval left, Interval right) {
 Result<Interval> interval_negate(Interval value) {
     return subtract_intervals({0, 0, 0}, value);
 }
-/// Fractions of months spill into days (30 to a month), of days into time.
+/// Fractional months carry into days (30 per month), and fractional days into the time field.
 Result<Interval> scale_interval(Interval value, auto scale) {
     double months = scale(value.months), days = scale(value.days);
     if (std::isnan(months) || std::abs(months) > 2147483647.0 || std::abs(days) > 2147483647.0)
@@ -284,7 +284,7 @@ Interval age_between(std::int64_t later, std::int64_t earlier) {
         micros += kMicrosPerDay;
         --days;
     }
-    // Months are borrowed from the earlier date's, again where that one is too short.
+    // Borrow months of the length of the earlier date's month until the days are not negative.
     while (days < 0) {
         days += days_in_month(from.date.year, from.date.month);
         --months;
@@ -292,7 +292,7 @@ Interval age_between(std::int64_t later, std::int64_t earlier) {
     Interval result{micros, days, static_cast<std::int32_t>(months)};
     return negative ? negated(result).value() : result;
 }
-/// PostgreSQL 15 takes infinity for the moment that its bytes would be, which -infinity has none of.
+/// PostgreSQL 15 treats infinity as the timestamp that its bits encode. For -infinity that timestamp is out of range.
 Result<Interval> age_timestamps(std::int64_t later, std::int64_t earlier) {
     if (later == kTimestampMinusInfinity || earlier == kTimestampMinusInfinity)
         return timestamp_range();
@@ -331,12 +331,12 @@ bool finite_interval(Interval) {
 
 constexpr FunctionSpec kDateTimeArithmetic[] = {
     function(2025, "timestamp(date, time without time zone) -> timestamp without time zone",
-             vectorise<date_and_time>, "A time on a day."),
+             vectorise<date_and_time>, "Combines a date and a time into a timestamp."),
     function(1359, "timestamptz(date, time with time zone) -> timestamp with time zone",
-             vectorise<date_and_timetz>, "A time on a day."),
+             vectorise<date_and_timetz>, "Combines a date and a time into a timestamp."),
     by_format(function(1176,
                        "timestamptz(date, time without time zone) -> timestamp with time zone",
-                       vectorise<date_and_local_time>, "A time on a day in the session's zone.")),
+                       vectorise<date_and_local_time>, "Combines a date and a time in the session's time zone into a timestamp.")),
     internal(1141, "date_pli(date, integer) -> date", vectorise<date_plus>),
     internal(1142, "date_mii(date, integer) -> date", vectorise<date_minus>),
     internal(2550, "integer_pl_date(integer, date) -> date", vectorise<days_plus>),
@@ -408,41 +408,41 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
     internal(1326, "interval_div(interval, double precision) -> interval",
              vectorise<interval_divided>),
     function(1175, "justify_hours(interval) -> interval", vectorise<justify_hours>,
-             "Periods of 24 hours as days.",
+             "Converts 24-hour periods in an interval to days.",
              {"SELECT justify_hours(interval '50 hours')", "2 days 02:00:00"}),
     function(2711, "justify_interval(interval) -> interval", vectorise<justify_interval>,
-             "Periods of 24 hours as days, of 30 days as months.",
+             "Converts 24-hour periods in an interval to days and 30-day periods to months.",
              {"SELECT justify_interval(interval '1 mon -1 hour')", "29 days 23:00:00"}),
     function(6177,
              "date_bin(interval, timestamp without time zone, timestamp without time zone) -> "
              "timestamp without time zone",
-             vectorise<date_bin>, "Start of the bin a timestamp falls into."),
+             vectorise<date_bin>, "Start of the bin that contains a timestamp, given the bin width and an origin."),
     function(6178,
              "date_bin(interval, timestamp with time zone, timestamp with time zone) -> timestamp "
              "with time zone",
-             vectorise<date_bin>, "Start of the bin a timestamp falls into."),
+             vectorise<date_bin>, "Start of the bin that contains a timestamp, given the bin width and an origin."),
     function(1295, "justify_days(interval) -> interval", vectorise<justify_days>,
-             "Periods of 30 days as months.",
+             "Converts 30-day periods in an interval to months.",
              {"SELECT justify_days(interval '1 year 65 days')", "1 year 2 mons 5 days"}),
     function(
         2058, "age(timestamp without time zone, timestamp without time zone) -> interval",
-        vectorise<age_timestamps>, "Difference in years, months and days.",
+        vectorise<age_timestamps>, "Difference between two timestamps in years, months, days and time.",
         {"SELECT age(timestamp '2001-04-10', timestamp '1957-06-13')", "43 years 9 mons 27 days"}),
     function(1199, "age(timestamp with time zone, timestamp with time zone) -> interval",
              vectorise<age_timestamptz>,
-             "Difference in years, months and days in the session's zone."),
+             "Difference between two timestamps in years, months, days and time, in the session's time zone."),
     by_format(function(2059, "age(timestamp without time zone) -> interval",
-                       vectorise<age_of_timestamp>, "Difference to today's midnight.")),
+                       vectorise<age_of_timestamp>, "Subtracts a timestamp from midnight of the current date.")),
     by_format(function(1386, "age(timestamp with time zone) -> interval",
-                       vectorise<age_of_timestamptz>, "Difference to today's midnight.")),
+                       vectorise<age_of_timestamptz>, "Subtracts a timestamp from midnight of the current date.")),
     function(1373, "isfinite(date) -> boolean", vectorise<finite_date>,
-             "Whether a date is not infinite.", {"SELECT isfinite(date '2001-02-16')", "t"}),
+             "Tests whether a date is finite.", {"SELECT isfinite(date '2001-02-16')", "t"}),
     function(2048, "isfinite(timestamp without time zone) -> boolean", vectorise<finite_timestamp>,
-             "Whether a timestamp is not infinite."),
+             "Tests whether a timestamp is finite."),
     function(1389, "isfinite(timestamp with time zone) -> boolean", vectorise<finite_timestamp>,
-             "Whether a timestamp is not infinite."),
+             "Tests whether a timestamp is finite."),
     function(1390, "isfinite(interval) -> boolean", vectorise<finite_interval>,
-             "Intervals always are."),
+             "Tests whether an interval is finite, which is always true."),
 };
 
 }  // namespace

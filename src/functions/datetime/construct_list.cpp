@@ -57,7 +57,7 @@ Result<std::int64_t> make_timestamptz(EvalContext& context, std::int32_t year, s
     return session_zone(context.format())
         .to_utc(TRY(make_timestamp(year, month, day, hour, minute, second)));
 }
-/// "+2", "-03:30": a zone as this function takes it, hours counted to the east.
+/// Parses a numeric time zone such as "+2" or "-03:30" into seconds east of UTC.
 Result<std::int32_t> numeric_offset(std::string_view name) {
     std::string text(name);
     int parts[3] = {0, 0, 0}, count = 0;
@@ -146,7 +146,7 @@ Result<std::int64_t> from_zone(std::string_view name, std::int64_t local) {
     if (is_infinite_timestamp(local)) return local;
     return in_range(TRY(named_zone(name)).to_utc(local));
 }
-/// In seconds, as many as PostgreSQL counts.
+/// Converts an interval used as a time zone to whole seconds, truncated to 32 bits as in PostgreSQL.
 Result<std::int32_t> interval_offset(Interval interval) {
     if (interval.months || interval.days) {
         std::string text;
@@ -164,7 +164,7 @@ Result<std::int64_t> from_interval_zone(Interval offset, std::int64_t local) {
     if (is_infinite_timestamp(local)) return local;
     return in_range(local - TRY(interval_offset(offset)) * kMicrosPerSecond);
 }
-/// The same moment of the day, as clocks with that offset show it.
+/// Returns the same instant as a time at `offset` seconds east of UTC.
 Interval move_timetz(Interval time, std::int32_t offset) {
     const std::int64_t moved = time.microseconds + (time.days + offset) * kMicrosPerSecond;
     return {moved - floor_div(moved, kMicrosPerDay) * kMicrosPerDay, -offset, 0};
@@ -272,59 +272,59 @@ Result<Interval> fit_interval_to(Interval value, std::int32_t typmod) {
 
 constexpr FunctionSpec kDateTimeConstructors[] = {
     function(3846, "make_date(integer, integer, integer) -> date", vectorise<make_date>,
-             "A date from year, month and day.", {"SELECT make_date(2013, 7, 15)", "2013-07-15"}),
+             "Creates a date from year, month and day.", {"SELECT make_date(2013, 7, 15)", "2013-07-15"}),
     function(3847, "make_time(integer, integer, double precision) -> time without time zone",
-             vectorise<make_time>, "A time from hour, minute and second.",
+             vectorise<make_time>, "Creates a time from hour, minute and second.",
              {"SELECT make_time(8, 15, 23.5)", "08:15:23.5"}),
     function(3461,
              "make_timestamp(integer, integer, integer, integer, integer, double precision) -> "
              "timestamp without time zone",
-             vectorise<make_timestamp>, "A timestamp from its fields.",
+             vectorise<make_timestamp>, "Creates a timestamp from year, month, day, hour, minute and second.",
              {"SELECT make_timestamp(2013, 7, 15, 8, 15, 23.5)", "2013-07-15 08:15:23.5"}),
     by_format(function(3462,
                        "make_timestamptz(integer, integer, integer, integer, integer, double "
                        "precision) -> timestamp with time zone",
                        vectorise<make_timestamptz>,
-                       "A timestamp from its fields in the session's zone.")),
+                       "Creates a timestamp from year, month, day, hour, minute and second in the session's time zone.")),
     by_format(function(
         3463,
         "make_timestamptz(integer, integer, integer, integer, integer, double "
         "precision, text) -> timestamp with time zone",
-        vectorise<make_timestamptz_in_zone>, "A timestamp from its fields in a zone.",
+        vectorise<make_timestamptz_in_zone>, "Creates a timestamp from year, month, day, hour, minute and second in the given time zone.",
         {"SELECT make_timestamptz(2013, 7, 15, 8, 15, 23, 'UTC')", "2013-07-15 08:15:23+00"})),
     function(3464,
              "make_interval(integer = 0, integer = 0, integer = 0, integer = 0, integer = 0, "
              "integer = 0, double precision = 0) -> interval",
              vectorise<make_interval>,
-             "An interval from years, months, weeks, days, hours, minutes and seconds.",
+             "Creates an interval from years, months, weeks, days, hours, minutes and seconds.",
              {"SELECT make_interval(0, 0, 0, 10)", "10 days"}),
     function(1158, "to_timestamp(double precision) -> timestamp with time zone",
-             vectorise<from_epoch>, "The moment some seconds after 1970 began in UTC."),
+             vectorise<from_epoch>, "Converts Unix time (seconds since 1970-01-01 00:00 UTC) to a timestamp."),
     function(1159, "timezone(text, timestamp with time zone) -> timestamp without time zone",
-             vectorise<to_zone>, "Local time of a moment in a zone.",
+             vectorise<to_zone>, "Converts a timestamp to the local time of the given time zone.",
              {"SELECT timestamptz '2001-02-16 20:38:40+00' AT TIME ZONE 'America/Denver'",
               "2001-02-16 13:38:40"}),
     function(2069, "timezone(text, timestamp without time zone) -> timestamp with time zone",
-             vectorise<from_zone>, "The moment of a local time in a zone."),
+             vectorise<from_zone>, "Interprets a timestamp as local time in the given time zone."),
     function(1026, "timezone(interval, timestamp with time zone) -> timestamp without time zone",
-             vectorise<to_interval_zone>, "Local time of a moment at an offset."),
+             vectorise<to_interval_zone>, "Converts a timestamp to the local time at the given UTC offset."),
     function(2070, "timezone(interval, timestamp without time zone) -> timestamp with time zone",
-             vectorise<from_interval_zone>, "The moment of a local time at an offset."),
+             vectorise<from_interval_zone>, "Interprets a timestamp as local time at the given UTC offset."),
     by_format(function(2037, "timezone(text, time with time zone) -> time with time zone",
-                       vectorise<timetz_in_zone>, "A time as a zone's clocks show it.")),
+                       vectorise<timetz_in_zone>, "Converts a time of day to the given time zone.")),
     function(
         2038, "timezone(interval, time with time zone) -> time with time zone",
-        vectorise<timetz_in_interval_zone>, "A time as clocks at an offset show it.",
+        vectorise<timetz_in_interval_zone>, "Converts a time of day to the given UTC offset.",
         {"SELECT time with time zone '12:00+01' AT TIME ZONE interval '-5 hours'", "06:00:00-05"}),
     by_format(function(1299, "now() -> timestamp with time zone", vectorise<transaction_time>,
-                       "When the transaction began.",
+                       "Start time of the current transaction.",
                        {"SELECT now() = transaction_timestamp()", "t"})),
     by_format(function(2647, "transaction_timestamp() -> timestamp with time zone",
-                       vectorise<transaction_time>, "When the transaction began.")),
+                       vectorise<transaction_time>, "Start time of the current transaction.")),
     by_format(function(2648, "statement_timestamp() -> timestamp with time zone",
-                       vectorise<statement_time>, "When the statement began.")),
+                       vectorise<statement_time>, "Start time of the current statement.")),
     volatile_(function(2649, "clock_timestamp() -> timestamp with time zone", vectorise<clock_time>,
-                       "The time now, changing while a statement runs.")),
+                       "Current date and time, which changes during statement execution.")),
     by_format(internal(2027, "timestamp(timestamp with time zone) -> timestamp without time zone",
                        vectorise<timestamptz_to_timestamp>)),
     by_format(internal(2028, "timestamptz(timestamp without time zone) -> timestamp with time zone",

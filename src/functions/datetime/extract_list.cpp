@@ -13,7 +13,7 @@ namespace {
 
 using enum DateField;
 
-/// A field's value: an integer with `scale` digits behind the point.
+/// The value of a field: `unscaled` divided by 10 to the power of `scale`.
 struct FieldValue {
     __int128 unscaled = 0;
     int scale = 0;
@@ -84,7 +84,7 @@ MaybeField timestamp_field(DateField field, std::int64_t local, std::int64_t utc
     TimestampFields fields = split_timestamp(local);
     if (field == kEpoch) return FieldValue{static_cast<__int128>(utc) + kUnixEpochMicros, 6};
     if (field == kJulian) {
-        // Whole days, and the fraction of the day with the digits numeric division gives it.
+        // Whole days plus the fraction of the day, at the scale that numeric division produces.
         Numeric fraction =
             divide_numerics(Numeric::of(fields.time_of_day), Numeric::of(kMicrosPerDay)).value();
         __int128 day = fields.days + 2451545;
@@ -138,7 +138,7 @@ MaybeField interval_field_of(DateField field, const Interval& interval) {
     }
 }
 
-/// Results of the two families: extract gives numeric, date_part double precision.
+/// extract returns numeric, whereas date_part returns double precision.
 void write_numeric(const FieldValue& value, std::string& out) {
     Numeric number;
     number.negative = value.unscaled < 0;
@@ -156,7 +156,7 @@ struct Extracted {
     int infinity = 0;  // sign, for fields that grow with time
 };
 
-/// Fields that grow without end are infinite for infinite timestamps; the others are NULL.
+/// For an infinite timestamp, monotonically increasing fields are infinite and the others are NULL.
 Extracted of_infinite(DateField field, bool negative) {
     bool grows = field == kYear || field == kDecade || field == kCentury || field == kMillennium ||
                  field == kIsoYear || field == kEpoch || field == kJulian;
@@ -194,7 +194,7 @@ Result<Extracted> extract_date(EvalContext&, std::string_view unit, std::int32_t
     if (!result) return bad_date_field(unit, true, "date");
     return Extracted{result};
 }
-/// date_part() takes a date for the timestamp that it begins with.
+/// date_part() treats a date as the timestamp of its midnight.
 Result<Extracted> extract_date_as_timestamp(EvalContext& context, std::string_view unit,
                                             std::int32_t value) {
     if (is_infinite_date(value))
@@ -251,7 +251,7 @@ Result<std::optional<double>> as_float(EvalContext& context, std::string_view un
     return std::optional<double>();
 }
 
-/// In microseconds, of the units up to a day.
+/// Returns the length of a unit in microseconds, or nullopt for a unit longer than a day.
 std::optional<std::int64_t> length_of(DateField field) {
     switch (field) {
         case kMicrosecond:
@@ -271,7 +271,7 @@ std::optional<std::int64_t> length_of(DateField field) {
     }
 }
 
-/// Start of the unit a local timestamp lies in; empty for a field that has none.
+/// Truncates a local timestamp to `field`. Returns nullopt if the field is not a unit to truncate to.
 std::optional<std::int64_t> truncate_local(DateField field, std::int64_t timestamp) {
     if (const auto length = length_of(field)) return floor_div(timestamp, *length) * *length;
     TimestampFields fields = split_timestamp(timestamp);
@@ -315,7 +315,8 @@ Result<std::int64_t> truncate_in(std::string_view unit, std::int64_t local, std:
 Result<std::int64_t> truncate_timestamp(std::string_view unit, std::int64_t value) {
     return truncate_in(unit, value, "timestamp without time zone");
 }
-/// Rows mostly come in the order of their time, so most lie in the unit of the one before.
+/// Reuses the previous row's result where possible: rows are usually in time order, so neighbors tend to fall into the
+/// same unit.
 Status truncate_timestamps(EvalContext& context, std::span<const Vector> arguments,
                            std::size_t count, Vector& out) {
     const Vector& unit = arguments[0];
@@ -327,7 +328,7 @@ Status truncate_timestamps(EvalContext& context, std::span<const Vector> argumen
     const bool has_nulls = detail::propagate_nulls(arguments, count, out);
     const VectorView values = arguments[1].view();
     std::int64_t* starts = out.data<std::int64_t>();
-    // A longer unit has all of a day or nothing of it.
+    // All timestamps of one day truncate to the same week, month or longer unit.
     const std::int64_t step = length_of(*field).value_or(kMicrosPerDay);
     std::int64_t from = 0, to = 0, start = 0;
     for (std::size_t row = 0; row < count; ++row) {
@@ -350,7 +351,8 @@ Result<std::int64_t> truncate_in_zone(std::string_view unit, std::int64_t value,
     if (is_infinite_timestamp(value)) return truncate_in(unit, value, "timestamp with time zone");
     std::int64_t local = TRY(truncate_in(unit, zone.to_local(value), "timestamp with time zone"));
     auto field = find_date_field(unit);
-    // Below a day the offset of the moment itself stays, so that a repeated hour keeps its half.
+    // For units shorter than a day, keep the input's UTC offset, so that a time in the hour repeated at a DST change
+    // stays in the same occurrence.
     if (*field <= kHour) return local - zone.offset_at(value) * kMicrosPerSecond;
     return zone.to_utc(local);
 }
@@ -408,49 +410,49 @@ using I4 = std::int32_t;
 
 constexpr FunctionSpec kExtractFunctions[] = {
     function(6202, "extract(text, timestamp without time zone) -> numeric",
-             vectorise<as_numeric<I8, extract_timestamp>>, "One field of a timestamp.",
+             vectorise<as_numeric<I8, extract_timestamp>>, "Extracts a field, such as the year or hour, from a timestamp.",
              {"SELECT extract(hour FROM timestamp '2001-02-16 20:38:40')", "20"}),
     by_format(function(6203, "extract(text, timestamp with time zone) -> numeric",
                        vectorise<as_numeric<I8, extract_timestamptz>>,
-                       "One field of a timestamp in the session's zone.")),
+                       "Extracts a field, such as the year or hour, from a timestamp in the session's time zone.")),
     function(6199, "extract(text, date) -> numeric", vectorise<as_numeric<I4, extract_date>>,
-             "One field of a date.", {"SELECT extract(isodow FROM date '2001-02-18')", "7"}),
+             "Extracts a field, such as the year or month, from a date.", {"SELECT extract(isodow FROM date '2001-02-18')", "7"}),
     function(6200, "extract(text, time without time zone) -> numeric",
-             vectorise<as_numeric<I8, extract_time>>, "One field of a time.",
+             vectorise<as_numeric<I8, extract_time>>, "Extracts a field, such as the hour or minute, from a time of day.",
              {"SELECT extract(minute FROM time '20:38:40')", "38"}),
     function(6201, "extract(text, time with time zone) -> numeric",
-             vectorise<as_numeric<Interval, extract_timetz>>, "A field of a time of day."),
+             vectorise<as_numeric<Interval, extract_timetz>>, "Extracts a field, such as the hour or minute, from a time of day."),
     function(6204, "extract(text, interval) -> numeric",
-             vectorise<as_numeric<Interval, extract_interval>>, "One field of an interval.",
+             vectorise<as_numeric<Interval, extract_interval>>, "Extracts a field, such as the days or hours, from an interval.",
              {"SELECT extract(month FROM interval '2 years 3 months')", "3"}),
     function(2021, "date_part(text, timestamp without time zone) -> double precision",
-             vectorise<as_float<I8, extract_timestamp>>, "One field of a timestamp.",
+             vectorise<as_float<I8, extract_timestamp>>, "Extracts a field, such as the year or hour, from a timestamp.",
              {"SELECT date_part('hour', timestamp '2001-02-16 20:38:40')", "20"}),
     by_format(function(1171, "date_part(text, timestamp with time zone) -> double precision",
                        vectorise<as_float<I8, extract_timestamptz>>,
-                       "One field of a timestamp in the session's zone.")),
+                       "Extracts a field, such as the year or hour, from a timestamp in the session's time zone.")),
     function(1384, "date_part(text, date) -> double precision",
-             vectorise<as_float<I4, extract_date_as_timestamp>>, "One field of a date.",
+             vectorise<as_float<I4, extract_date_as_timestamp>>, "Extracts a field, such as the year or month, from a date.",
              {"SELECT date_part('year', date '2001-02-18')", "2001"}),
     function(1385, "date_part(text, time without time zone) -> double precision",
-             vectorise<as_float<I8, extract_time>>, "One field of a time."),
+             vectorise<as_float<I8, extract_time>>, "Extracts a field, such as the hour or minute, from a time of day."),
     function(1273, "date_part(text, time with time zone) -> double precision",
-             vectorise<as_float<Interval, extract_timetz>>, "A field of a time of day."),
+             vectorise<as_float<Interval, extract_timetz>>, "Extracts a field, such as the hour or minute, from a time of day."),
     function(1172, "date_part(text, interval) -> double precision",
-             vectorise<as_float<Interval, extract_interval>>, "One field of an interval.",
+             vectorise<as_float<Interval, extract_interval>>, "Extracts a field, such as the days or hours, from an interval.",
              {"SELECT date_part('month', interval '2 years 3 months')", "3"}),
     function(2020, "date_trunc(text, timestamp without time zone) -> timestamp without time zone",
-             truncate_timestamps, "Start of the unit a timestamp lies in.",
+             truncate_timestamps, "Truncates a timestamp to the given unit.",
              {"SELECT date_trunc('hour', timestamp '2001-02-16 20:38:40')", "2001-02-16 20:00:00"}),
     by_format(
         function(1217, "date_trunc(text, timestamp with time zone) -> timestamp with time zone",
-                 vectorise<truncate_timestamptz>, "Start of the unit in the session's zone.")),
+                 vectorise<truncate_timestamptz>, "Truncates a timestamp to the given unit in the session's time zone.")),
     by_format(function(
         1284, "date_trunc(text, timestamp with time zone, text) -> timestamp with time zone",
-        vectorise<truncate_at_zone>, "Start of the unit in a given zone.")),
+        vectorise<truncate_at_zone>, "Truncates a timestamp to the given unit in the given time zone.")),
     function(
         1218, "date_trunc(text, interval) -> interval", vectorise<truncate_interval>,
-        "An interval without its smaller fields.",
+        "Truncates an interval to the given unit.",
         {"SELECT date_trunc('hour', interval '2 days 3 hours 40 minutes')", "2 days 03:00:00"}),
 };
 

@@ -77,7 +77,7 @@ constexpr FieldName kFieldNames[] = {
 }  // namespace
 
 [[gnu::noinline]] std::optional<DateField> find_date_field(std::string_view name) {
-    // Row after row asks for the same.
+    // Cache the last match, because consecutive rows usually request the same field.
     static thread_local const FieldName* last = kFieldNames;
     if (equals_ignoring_case(name, last->name)) return last->field;
     for (const FieldName& entry : kFieldNames)
@@ -97,7 +97,7 @@ Error bad_date_field(std::string_view unit, bool known, std::string_view type_na
 }
 
 IsoWeek iso_week(std::int64_t days) {
-    // The week belongs to the year its Thursday lies in.
+    // A week belongs to the year that contains its Thursday.
     int weekday = (day_of_week(days) + 6) % 7;
     std::int64_t thursday = days - weekday + 3;
     std::int64_t year = civil_from_days(thursday).year;

@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-/// Units that extract, date_part and date_trunc name.
+/// The fields and units accepted by extract, date_part and date_trunc.
 enum class DateField {
     kMicrosecond,
     kMillisecond,
@@ -35,24 +35,28 @@ enum class DateField {
     kTimezoneMinute,
 };
 
+/// Looks up a field by name or abbreviation, ignoring case. Returns nullopt if the name is unknown.
 std::optional<DateField> find_date_field(std::string_view name);
-/// 22023 `unit "x" not recognized for type y`, or 0A000 "not supported".
+/// Returns the error for an invalid unit: 0A000 ("not supported") if `known`, otherwise 22023 ("not recognized").
 Error bad_date_field(std::string_view unit, bool known, std::string_view type_name);
 
-/// ISO week date: the week, 1..53, and the year it belongs to.
+/// An ISO 8601 week number (1 to 53) and the week-numbering year it belongs to.
 struct IsoWeek {
     std::int64_t year;
     int week;
 };
+/// Returns the ISO week of the date `days` days after 2000-01-01.
 IsoWeek iso_week(std::int64_t days);
 
-/// Adds an interval to a local timestamp: months (day clipped), then days, then time. Empty when
-/// out of range.
+/// Adds an interval to a local timestamp: first the months (clamping the day to the end of the month), then the days,
+/// then the time. Returns nullopt if the result is out of range.
 std::optional<std::int64_t> add_interval(std::int64_t timestamp, const Interval& interval);
-/// Fractions of months spill into days, of days into time. REQUIRES: divisor is not 0.
+/// Divides an interval. Fractional months carry into days, and fractional days into the time field.
+/// REQUIRES: `divisor` is not 0.
 Result<Interval> divide_interval(const Interval& value, double divisor);
 Result<Interval> multiply_interval(Interval value, double factor);
 Result<Interval> subtract_intervals(Interval left, Interval right);
+/// Returns the sum, or nullopt on overflow.
 std::optional<std::int32_t> add_checked(std::int32_t left, std::int32_t right);
 
 }  // namespace aerolith

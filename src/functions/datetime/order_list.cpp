@@ -7,8 +7,7 @@
 namespace aerolith {
 namespace {
 
-// Dates and timestamps of different types compare as local times, or as moments when one has a
-// zone.
+// Dates and timestamps of different types are compared as local times, or in UTC if one of them has a time zone.
 struct DateMoment {
     using Value = std::int32_t;
     static constexpr bool kHasZone = false;
@@ -45,7 +44,7 @@ template <class Is, class T>
 bool order_stored(T left, T right) {
     return Is::of(left, right);
 }
-/// Of a type whose values are in the order of the integers that they are stored as.
+/// Comparison kernel for a type whose values sort like the integers that store them.
 template <class Is, class T>
 constexpr ScalarKernel kStoredOrder = vectorise_pure<order_stored<Is, T>>;
 

@@ -8,55 +8,62 @@
 
 namespace aerolith {
 
-/// What CREATE EXTENSION can make: SQL functions under the names that PostgreSQL's extension has,
-/// which call built-in ones and are inlined; and a type with what belongs to it.
+/// Describes an extension that CREATE EXTENSION can install. It consists of SQL functions, which have the same names as
+/// in PostgreSQL's extension and are inlined into calls of built-in functions, and optionally a type with its
+/// operators, casts and aggregates.
 struct AvailableExtension {
-    /// Stands for the extension's type, which gets its OID when it is made.
+    /// Placeholder for the OID of the extension's type, which is assigned when the extension is created.
     static constexpr Oid kOwnType = 1;
 
     struct Function {
         std::string_view name;
         std::vector<Oid> arguments;
         Oid result = kInvalidOid;
-        std::string_view expression;  // over $1, $2, ...; @extschema@ is the extension's schema
+        // The function body, in terms of $1, $2, ...; @extschema@ stands for the extension's schema.
+        std::string_view expression;
         Volatility volatility = Volatility::kImmutable;
         bool returns_set = false;
         bool strict = false;
-        std::vector<std::string_view> columns = {};  // of a result that is a row of texts
+        // Column names, if the result is a row of text columns.
+        std::vector<std::string_view> columns = {};
     };
     struct Operator {
         std::string_view name;
         Oid left, right;
-        Oid function;  // built in; takes the operands as they are
+        Oid function;  // Built-in function that is called with the unconverted operands.
         Oid result = type_oid::kBool;
-        std::string_view own_function = {};  // one of `functions` instead
+        // If set, the entry of `functions` to call instead of `function`.
+        std::string_view own_function = {};
         std::string_view commutator = {}, negator = {};
-        std::string_view estimators = {};  // "eq": eqsel and eqjoinsel
+        // Prefix of the selectivity estimators: "eq" means eqsel and eqjoinsel.
+        std::string_view estimators = {};
     };
-    /// Explicit, by one of `functions`.
+    /// An explicit cast, implemented by an entry of `functions`.
     struct Conversion {
         Oid source, target;
         std::string_view function;
     };
-    /// Of one argument, whose type its state and value have.
+    /// An aggregate of one argument. Its state and its result have the argument's type.
     struct Aggregate {
         std::string_view name;
-        std::string_view transition;  // one of `functions`
+        std::string_view transition;  // name of an entry of `functions`
     };
 
-    /// All may read it.
+    /// A view that every user may read.
     struct View {
         std::string_view name, query;
     };
 
     std::string_view name, version, comment;
     std::vector<Function> functions;
-    std::string_view type = {};  // see TypeDescriptor::implementation; empty: it has none
+    // See TypeDescriptor::implementation. Empty if the extension defines no type.
+    std::string_view type = {};
     std::vector<Operator> operators = {};
     std::vector<CastSpec> casts = {};
     std::vector<Aggregate> aggregates = {};
     std::vector<Conversion> conversions = {};
-    std::optional<fts::DictionarySource> dictionary = {};  // has the extension's name
+    // A text search dictionary, named after the extension.
+    std::optional<fts::DictionarySource> dictionary = {};
     std::vector<View> views = {};
 };
 

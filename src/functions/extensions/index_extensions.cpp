@@ -1,4 +1,4 @@
-// Extensions that let indexes be what they could not be without them. They have no functions.
+// Extensions that only enable additional index methods or operator classes. They define no functions.
 #include "functions/extensions/extensions.h"
 #include "postgresql/extension_comments.h"
 

@@ -1,5 +1,5 @@
-// PostgreSQL 15 manual, F.32: the columns of its version 1.10, over what aerolith.statements has of each
-// node. Those of planning, blocks, WAL and JIT are 0.
+// The pg_stat_statements view, version 1.10 (PostgreSQL 15 manual, F.32), aggregated from the per-node rows of
+// aerolith.statements. The planning, block, WAL and JIT columns are always 0.
 #include "functions/extensions/extensions.h"
 #include "postgresql/extension_comments.h"
 

@@ -10,11 +10,11 @@
 #include "functions/vectorise.h"
 #include "postgresql/extension_comments.h"
 
-/// Hashes by OpenSSL, those of passwords by libxcrypt.
+/// Digests are computed by OpenSSL and password hashes by libxcrypt.
 namespace aerolith {
 namespace {
 
-/// A call of the library cannot be cancelled; this one takes a quarter of a second.
+/// A libxcrypt call cannot be canceled, so the cost is limited. Cost 12 takes about 250 ms.
 constexpr int kMostBlowfishCost = 12;
 
 Error no_such_hash(std::string_view name) {
@@ -55,7 +55,7 @@ Status strong_random_bytes(std::int32_t count, std::string& out) {
     return {};
 }
 
-/// `cost` 0: the usual one.
+/// A `cost` of 0 selects the default.
 Status password_salt(std::string_view method, std::int32_t cost, std::string& out) {
     if (method == "xdes") return not_supported("the password hash xdes");
     const char* prefix = method == "bf"    ? "$2a$"
@@ -91,19 +91,19 @@ Status password_hash(std::string_view password, std::string_view salt, std::stri
 
 constexpr FunctionSpec kCryptoFunctions[] = {
     function(15143, "aerolith.hash(bytea, text) -> bytea", vectorise<hash_by_name>,
-             "A hash by its name.", {}),
+             "Computes a digest with the named hash algorithm; implements pgcrypto's digest().", {}),
     function(15144, "aerolith.hash(text, text) -> bytea", vectorise<hash_by_name>,
-             "A hash by its name.", {}),
+             "Computes a digest with the named hash algorithm; implements pgcrypto's digest().", {}),
     function(15145, "aerolith.hmac(bytea, bytea, text) -> bytea", vectorise<hmac_by_name>,
-             "A hash with a key.", {}),
+             "Computes the HMAC of data with a key and the named hash algorithm.", {}),
     function(15146, "aerolith.hmac(text, text, text) -> bytea", vectorise<hmac_by_name>,
-             "A hash with a key.", {}),
+             "Computes the HMAC of data with a key and the named hash algorithm.", {}),
     function(15147, "aerolith.password_hash(text, text) -> text", vectorise<password_hash>,
-             "As crypt(3).", {}),
+             "Hashes a password with a salt, as crypt(3) does.", {}),
     volatile_(function(15148, "aerolith.password_salt(text, integer) -> text",
-                       vectorise<password_salt>, "A new salt for crypt(3).", {})),
+                       vectorise<password_salt>, "Generates a random salt for the given password hash algorithm and cost.", {})),
     volatile_(function(15149, "aerolith.random_bytes(integer) -> bytea",
-                       vectorise<strong_random_bytes>, "Bytes that nobody can guess.", {})),
+                       vectorise<strong_random_bytes>, "Generates the given number of cryptographically strong random bytes.", {})),
 };
 
 }  // namespace

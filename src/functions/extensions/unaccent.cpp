@@ -12,15 +12,15 @@
 namespace aerolith {
 namespace {
 
-/// By CLDR's transliteration, which PostgreSQL's rules are made from.
+/// Uses CLDR's Latin-ASCII transliteration, from which PostgreSQL's unaccent rules are generated.
 [[gnu::noinline]] Status without_accents(std::string_view text, std::string& out) {
     static thread_local const std::unique_ptr<icu::Transliterator> to_ascii = [] {
         UErrorCode status = U_ZERO_ERROR;
         return std::unique_ptr<icu::Transliterator>(
             icu::Transliterator::createInstance("Latin-ASCII", UTRANS_FORWARD, status));
     }();
-    if (!to_ascii) return Error(SqlState::kSystemError, "ICU has no transliteration Latin-ASCII");
-    // In pieces, between which the call can be ended.
+    if (!to_ascii) return Error(SqlState::kSystemError, "could not remove accents: ICU does not provide the Latin-ASCII transliterator");
+    // Transliterate in short pieces, so that the call can be canceled between them.
     constexpr std::size_t kPiece = 1024;
     while (!text.empty()) {
         std::size_t end = std::min(text.size(), kPiece);
@@ -47,7 +47,7 @@ struct UnaccentDictionary final : fts::Dictionary {
 
 Result<fts::DictionaryPtr> make_unaccent(const fts::DictionaryParts& parts) {
     if (parts.option("rules")->value != "unaccent")
-        return not_supported("a file of one's own with rules for unaccent");
+        return not_supported("a custom rules file for unaccent");
     return fts::DictionaryPtr(std::make_shared<UnaccentDictionary>());
 }
 
@@ -55,7 +55,7 @@ constexpr fts::TemplateOption kUnaccentOptions[] = {{"Rules", true}};
 
 constexpr FunctionSpec kUnaccentFunctions[] = {
     function(15953, "aerolith.without_accents(text) -> text", vectorise<without_accents>,
-             "Latin letters as those of ASCII.", {}),
+             "Removes accents by transliterating Latin letters to ASCII.", {}),
 };
 
 }  // namespace

@@ -5,7 +5,7 @@
 #include "functions/vectorise.h"
 #include "postgresql/extension_comments.h"
 
-/// The versions of UUIDs of RFC 4122.
+/// Generators for the UUID versions of RFC 4122.
 namespace aerolith {
 namespace {
 
@@ -21,7 +21,7 @@ Uuid uuid_of_version(std::string_view bytes, std::int32_t version) {
     return with_version(uuid, version);
 }
 
-/// The node stays random, and says so by its multicast bit.
+/// Builds a version 1 UUID. The node field stays random, which its multicast bit indicates.
 Uuid uuid_of_time(std::int64_t timestamp, Uuid uuid) {
     constexpr std::uint64_t kSecondsFrom1582To2000 = 13'165'977'600;
     const std::uint64_t ticks =
@@ -40,11 +40,11 @@ Status uuid_and_name(Uuid uuid, std::string_view name, std::string& out) {
 
 constexpr FunctionSpec kUuidFunctions[] = {
     function(15140, "aerolith.uuid_of_version(bytea, integer) -> uuid", vectorise<uuid_of_version>,
-             "The first 16 bytes, marked as a UUID of that version.", {}),
+             "Creates a UUID from the first 16 bytes of the input and sets its version and variant bits.", {}),
     function(15141, "aerolith.uuid_of_time(timestamptz, uuid) -> uuid", vectorise<uuid_of_time>,
-             "A UUID of version 1, with the second half of a random one.", {}),
+             "Creates a version 1 UUID from a timestamp and the second half of a random UUID.", {}),
     function(15142, "aerolith.uuid_and_name(uuid, text) -> bytea", vectorise<uuid_and_name>,
-             "What is hashed for a name in a namespace.", {}),
+             "Concatenates a namespace UUID and a name into the hash input of a version 3 or 5 UUID.", {}),
 };
 
 }  // namespace

@@ -6,13 +6,13 @@ namespace aerolith {
 namespace {
 
 struct Keyword {
-    std::string_view text;  // upper case; written in lower case, too
+    std::string_view text;  // upper case; also matches in lower case
     TemplateField field;
     bool is_number = false;
     int width = 0;
 };
 
-// Longer words before those they begin with.
+// A keyword must precede any keyword that is a prefix of it.
 constexpr Keyword kKeywords[] = {
     {"A.D.", TemplateField::kEraDots},
     {"A.M.", TemplateField::kMeridianDots},
@@ -75,8 +75,8 @@ bool is_name(TemplateField field) {
            field == TemplateField::kMonthName || field == TemplateField::kMonthShort;
 }
 
-/// How the word is written at the start of `text`: in capitals, small letters or, a name,
-/// capitalised.
+/// Returns true if `text` starts with `keyword` in upper case, in lower case or, for day and month names, capitalized.
+/// Stores which in `letters`.
 bool written(const Keyword& keyword, std::string_view text, TemplatePart::Case& letters) {
     if (text.size() < keyword.text.size()) return false;
     std::string lower, capital;
@@ -103,7 +103,7 @@ bool take(std::string_view& text, std::string_view upper, std::string_view lower
     return true;
 }
 
-/// FM, TM before a field; TH, th, SP behind it.
+/// Consumes a field with its prefixes (FM, TM) and suffixes (TH, th, SP).
 bool take_field(std::string_view& text, TemplatePart& part) {
     std::string_view rest = text;
     for (bool more = true; more;) {
@@ -127,7 +127,7 @@ bool take_field(std::string_view& text, TemplatePart& part) {
         text = rest;
         return true;
     }
-    // A modifier before nothing vanishes.
+    // A prefix that no field follows is dropped.
     bool modified = rest.size() != text.size();
     text = rest;
     return modified;

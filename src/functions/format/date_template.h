@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// Fields of the templates of to_char, to_date and to_timestamp.
+/// The patterns that can appear in a to_char, to_date or to_timestamp template.
 enum class TemplateField : std::uint8_t {
     kMeridian,
     kMeridianDots,
@@ -53,21 +53,22 @@ enum class TemplateField : std::uint8_t {
     kYear1,
 };
 
-/// A field or a character that stands for itself.
+/// One element of a parsed date/time template: a field or a literal character.
 struct TemplatePart {
     bool is_field = false;
     TemplateField field = TemplateField::kDay;
-    std::string_view name;  // as PostgreSQL's messages call it
-    int width = 0;          // digits a number has; of FF1 ... FF6, those of the fraction
+    std::string_view name;  // the pattern as written, for error messages
+    int width = 0;  // digits of a numeric field or of an FF1-FF6 fraction
     bool is_number = false;
     enum class Case : std::uint8_t { kUpper, kCapital, kLower } letters = Case::kUpper;
     bool fill = false;        // FM
     char ordinal = 0;         // 'T' for TH, 't' for th
     bool translated = false;  // TM
-    std::string text;         // of a character
+    std::string text;  // the literal character, if not a field
     bool quoted = false;
 };
 
+/// Splits a template into fields and literal characters. TemplatePart::name points into `text`.
 std::vector<TemplatePart> parse_date_template(std::string_view text);
 
 }  // namespace aerolith

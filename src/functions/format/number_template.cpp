@@ -61,7 +61,7 @@ bool same_letters(std::string_view text, std::string_view word) {
 class TemplateParser {
   public:
     Result<NumberTemplate> parse(std::string_view text) {
-        out_.parts.reserve(text.size());  // moving many cannot be cancelled
+        out_.parts.reserve(text.size());  // a reallocation could not be canceled
         while (!text.empty()) {
             stop_point();
             if (text[0] == '"') {

@@ -29,18 +29,19 @@ struct NumberPart {
     std::string text;
 };
 
-/// A template of to_char and to_number for numbers, checked.
+/// A parsed and validated number template for to_char and to_number.
 struct NumberTemplate {
     std::vector<NumberPart> parts;
-    int before = 0, after = 0;         // digits on either side of the point
-    int multiplier = 0;                // V: powers of ten
-    int zero_start = 0, zero_end = 0;  // first and last position of a 0, from 1
+    int before = 0, after = 0;  // digits before and after the point
+    int multiplier = 0;  // digits after V: a power of ten
+    int zero_start = 0, zero_end = 0;  // 1-based positions of the first and last 0
     bool has_zero = false, has_point = false, fill = false, brackets = false, roman = false,
          exponent = false, blank = false;
     bool sign = false, plus = false, minus = false, scaled = false;
-    int before_sign = -1;  // digits before an S; -1: it is behind the point
+    int before_sign = -1;  // digits before S; -1 if S follows the point
 };
 
+/// Parses a number template. Fails with 42601 if its patterns conflict.
 Result<NumberTemplate> parse_number_template(std::string_view text);
 
 }  // namespace aerolith

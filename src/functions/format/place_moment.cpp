@@ -1,11 +1,11 @@
-// What was read by a template, as a day and a time.
+// Converts the fields parsed by a template into a date and a time of day.
 #include "functions/format/template_reader.h"
 #include "types/datetime/calendar.h"
 
 namespace aerolith {
 namespace {
 
-/// 0 is 1 BC.
+/// Returns the astronomical year, in which 0 is 1 BC.
 std::int64_t year_of(const ReadMoment& read) {
     const std::int64_t century = read.bc ? -read.century : read.century;
     if (century && read.year == 0) return (century > 0 ? century - 1 : century) * 100 + 1;
@@ -23,7 +23,8 @@ std::int64_t first_iso_day(std::int64_t year) {
     return fourth - (day_of_week(fourth) + 6) % 7;
 }
 
-/// Fields that say more take the place of those that say less. Empty: there is no such day.
+/// Returns the date as days since 2000-01-01, or nullopt if it does not exist. More specific fields override less
+/// specific ones.
 Result<std::optional<std::int64_t>> day_of(const ReadMoment& read) {
     constexpr std::int64_t kJulianOf2000 = 2451545;
     std::int64_t year = year_of(read), month = 1, day = 1;

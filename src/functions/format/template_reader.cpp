@@ -50,8 +50,8 @@ class TemplateReader {
         for (; !fixed_ && !rest_.empty() && is_space(rest_[0]); ++spare_) rest_.remove_prefix(1);
     }
 
-    /// A separator takes any separator, another character whatever is there, unless a space has
-    /// been skipped in its place.
+    /// A separator in the template consumes any separator in the input. Another template character consumes any
+    /// character, unless a space was already skipped in its place.
     Status character(const TemplatePart& part) {
         if (strict_) TRY(check_character(part));
         auto separates = [](char c) { return is_space(c) || is_separator_char(c); };
@@ -76,7 +76,7 @@ class TemplateReader {
             .hint("Do not mix Gregorian and ISO week date conventions in a formatting template.");
     }
 
-    /// A field may be said twice, but not in two ways.
+    /// A field may be specified twice, but only with the same value.
     static Status agree(const TemplatePart& part, std::int64_t& field, std::int64_t value) {
         if (std::int64_t before = std::exchange(field, value); before == 0 || before == value)
             return {};
@@ -109,7 +109,8 @@ class TemplateReader {
             std::min(rest_.size(), std::max<std::size_t>(1, utf8_length(rest_[0]))));
     }
 
-    /// A number may run on where nothing that follows could be taken for a part of it.
+    /// Returns true if the number at part `i` may exceed its width, because what follows cannot be mistaken for more
+    /// digits.
     bool open_ended(std::size_t i) const {
         if (parts_[i].fill || parts_[i].ordinal || i + 1 == parts_.size()) return true;
         const TemplatePart& next = parts_[i + 1];
@@ -117,7 +118,7 @@ class TemplateReader {
         return !(next.text.size() == 1 && std::isdigit(static_cast<unsigned char>(next.text[0])));
     }
 
-    /// The number of digits read.
+    /// Parses a number into `value` and returns the number of characters consumed.
     Result<int> number(const TemplatePart& part, std::size_t i, std::int64_t& value,
                        int width = 0) {
         if (width == 0) width = part.width;
@@ -163,7 +164,7 @@ class TemplateReader {
         return {};
     }
 
-    /// Digits behind a decimal point, in units of the last of `places` of them.
+    /// Parses fractional digits and scales them to `places` decimal places.
     Status fraction(const TemplatePart& part, std::size_t i, int places, std::int64_t& value) {
         for (int digits = TRY(number(part, i, value)); digits < places; ++digits) value *= 10;
         moment_.micros = millis_ * 1000 + micros_;
@@ -188,7 +189,7 @@ class TemplateReader {
         return {};
     }
 
-    /// One of the words, in any case; the position, or an error.
+    /// Consumes one of `words`, ignoring case, and returns its index.
     Result<std::size_t> word(const TemplatePart& part, std::span<const std::string_view> words,
                              std::size_t length) {
         for (std::size_t i = words.size(); i-- > 0;) {
@@ -215,7 +216,7 @@ class TemplateReader {
             moment_.zone_negative = rest_[0] == '-';
             rest_.remove_prefix(1);
         } else {
-            // A separator of the template may have taken the sign.
+            // A separator in the template may already have consumed the sign.
             moment_.zone_negative = spare_ > 0 && rest_.data()[-1] == '-';
         }
         return {};
@@ -347,7 +348,8 @@ class TemplateReader {
     const std::vector<TemplatePart>& parts_;
     bool strict_;
     bool fixed_;     // FX: no spaces are skipped
-    int spare_ = 0;  // characters skipped since the last field, less those of the template
+    // Input characters skipped since the last field, minus the template characters they stand for.
+    int spare_ = 0;
     bool is_gregorian_ = false;
     std::int64_t millis_ = 0, micros_ = 0;
     ReadMoment moment_;

@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-/// What a text says by a template; nothing said is zero.
+/// The date/time fields parsed from a string by a template. Fields that the input does not specify are zero.
 struct ReadMoment {
     std::int64_t year = 0, month = 0, day = 0, day_of_year = 0, hour = 0, minute = 0, second = 0,
                  micros = 0;
@@ -22,15 +22,18 @@ struct ReadMoment {
          zone_negative = false;
 };
 
-/// `strict`: as the standard has it for SQL/JSON, every character as the template says.
+/// Parses `text` according to the template `parts`. If `strict` is true, every character must match the template, as
+/// the SQL standard requires for SQL/JSON.
 Result<ReadMoment> read_by_template(std::string_view text, const std::vector<TemplatePart>& parts,
                                     bool strict = false);
 
-/// Days and microseconds of what was read; `text` for the message when a field is out of range.
+/// A date in days since 2000-01-01 and a time of day in microseconds.
 struct Placed {
     std::int64_t days, time;
 };
 
+/// Validates the parsed fields and combines them into a date and a time. Fails with 22007, 22008 or 22009 if they are
+/// invalid. `text` is the original input, used only in error messages.
 Result<Placed> place_moment(ReadMoment read, std::string_view text);
 
 }  // namespace aerolith

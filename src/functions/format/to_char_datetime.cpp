@@ -40,7 +40,7 @@ std::string_view ordinal_suffix(std::string_view digits, bool upper) {
 
 namespace {
 
-/// What a template prints of: a moment or an interval taken apart.
+/// A timestamp or interval, split into the fields that a template prints.
 struct Moment {
     std::int64_t year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0, micros = 0;
     std::int64_t days = 0;  // since 2000-01-01
@@ -220,7 +220,7 @@ class TemplatePrinter {
         if (part.ordinal) out_ += ordinal_suffix(digits, part.ordinal == 'T');
         return {};
     }
-    /// `counts_sign`: the width is that of the number with its sign.
+    /// If `counts_sign` is true, `width` includes the minus sign.
     Status number(const TemplatePart& part, std::int64_t value, int width,
                   bool always_padded = false, bool counts_sign = false) {
         if (part.fill && !always_padded) width = 0;
@@ -327,13 +327,13 @@ Result<bool> interval_to_char(const Interval& value, std::string_view format, st
 constexpr FunctionSpec kDatetimeFormats[] = {
     by_format(
         function(2049, "to_char(timestamp without time zone, text) -> text",
-                 vectorise<timestamp_to_char>, "A timestamp after a template.",
+                 vectorise<timestamp_to_char>, "Formats a timestamp according to a template.",
                  {"SELECT to_char(timestamp '2002-04-20 17:31:12.66', 'HH12:MI:SS')", "05:31:12"})),
     by_format(function(1770, "to_char(timestamp with time zone, text) -> text",
                        vectorise<timestamptz_to_char>,
-                       "A moment after a template, in the session's zone.")),
+                       "Formats a timestamp according to a template, in the session's time zone.")),
     by_format(function(1768, "to_char(interval, text) -> text", vectorise<interval_to_char>,
-                       "An interval after a template.",
+                       "Formats an interval according to a template.",
                        {"SELECT to_char(interval '15h 2m 12s', 'HH24:MI:SS')", "15:02:12"})),
 };
 

@@ -23,7 +23,7 @@ std::string roman_numeral(std::int64_t value) {
     return text;
 }
 
-/// Writes a number's digits after a template: `digits` without sign, `after` of them behind the
+/// Formats a number according to a template. `digits` has no sign and has `format.after` digits after the decimal
 /// point.
 class NumberPrinter {
   public:
@@ -90,7 +90,7 @@ class NumberPrinter {
                     break;
             }
         }
-        // PostgreSQL's text ends where a float has run out of digits.
+        // PostgreSQL's output ends where a float runs out of significant digits.
         out_.resize(std::strlen(out_.c_str()));
         return {};
     }
@@ -103,8 +103,7 @@ class NumberPrinter {
         spaces_ = 0;
     }
 
-    /// FM: behind the last digit that is not a zero nothing is written, but where the template has
-    /// a 0.
+    /// With FM, trailing zeros are omitted except where the template has a 0. Finds the last digit to print.
     void find_relevant() {
         std::size_t point = digits_.find('.');
         if (point == std::string::npos) return;
@@ -209,7 +208,7 @@ void print_roman(const NumberTemplate& format, std::int64_t value, std::string& 
     }
 }
 
-/// In the place of a number that is not finite.
+/// Returns the EEEE output for NaN and infinity.
 std::string no_exponent_form(const NumberTemplate& format) {
     return fmt::format(" {}.{}", std::string(static_cast<std::size_t>(format.before), '#'),
                        std::string(static_cast<std::size_t>(format.after) + 4, '#'));
@@ -226,7 +225,7 @@ std::string exponent_form(Numeric value, const NumberTemplate& format) {
                        numeric_text(round_numeric(value, format.after)), exponent);
 }
 
-/// `text`: with as many digits behind the point as the template has.
+/// `text` must have as many fractional digits as the template.
 Status print_digits(std::string_view text, NumberTemplate format, std::string& out) {
     format.before += format.multiplier;
     const bool negative = text.starts_with('-');
@@ -273,7 +272,7 @@ Status integer_to_char(T value, std::string_view text, std::string& out) {
     return print_exact(Numeric::of(value), format, out);
 }
 
-/// No more digits behind the point than the type holds for certain.
+/// Prints no more fractional digits than the precision of T guarantees.
 template <class T>
 Status float_to_char(T value, std::string_view text, std::string& out) {
     NumberTemplate format = *TRY(cached_template<NumberTemplate>(text, parse_number_template));
@@ -298,19 +297,19 @@ Status float_to_char(T value, std::string_view text, std::string& out) {
 
 constexpr FunctionSpec kNumberFormats[] = {
     by_format(function(1772, "to_char(numeric, text) -> text", vectorise<numeric_to_char>,
-                       "A number after a template.",
+                       "Formats a number according to a template.",
                        {"SELECT to_char(1234.5, 'FM9,999.00')", "1,234.50"})),
     by_format(function(1773, "to_char(integer, text) -> text",
-                       vectorise<integer_to_char<std::int32_t>>, "A number after a template.",
+                       vectorise<integer_to_char<std::int32_t>>, "Formats a number according to a template.",
                        {"SELECT to_char(125, '999')", " 125"})),
     by_format(function(1774, "to_char(bigint, text) -> text",
-                       vectorise<integer_to_char<std::int64_t>>, "A number after a template.",
+                       vectorise<integer_to_char<std::int64_t>>, "Formats a number according to a template.",
                        {"SELECT to_char(-7::bigint, 'S00')", "-07"})),
     by_format(function(1775, "to_char(real, text) -> text", vectorise<float_to_char<float>>,
-                       "A number after a template.",
+                       "Formats a number according to a template.",
                        {"SELECT to_char(125.8::real, '999D9')", " 125.8"})),
     by_format(function(1776, "to_char(double precision, text) -> text",
-                       vectorise<float_to_char<double>>, "A number after a template.",
+                       vectorise<float_to_char<double>>, "Formats a number according to a template.",
                        {"SELECT to_char(0.1::float8, '0.9')", " 0.1"})),
 };
 

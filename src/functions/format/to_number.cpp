@@ -10,14 +10,14 @@
 namespace aerolith {
 namespace {
 
-/// Each part of the template takes a character of the text, whatever that is; signs and spaces may
-/// stand beside digits, and what stands for a separator or a currency never takes a digit.
+/// Parses a number for to_number. Each template part consumes one input character, whatever it is. Signs and spaces may
+/// appear next to digits, and separator and currency patterns never consume a digit.
 class NumberReader {
   public:
     NumberReader(const NumberTemplate& format, std::string_view text)
         : format_(format), rest_(text) {}
 
-    /// A sign or a space, then digits and perhaps a point.
+    /// Returns a sign or a space, followed by the digits and an optional decimal point.
     std::string read() {
         for (const NumberPart& part : format_.parts) {
             if (rest_.empty()) break;
@@ -57,7 +57,7 @@ class NumberReader {
         }
     }
 
-    /// Leaves the text at the last character that belongs to the place.
+    /// Reads one digit position, leaving the input at the last character that belongs to it.
     void read_place(NumberMark mark) {
         take(" ");
         if (sign_ == ' ' && mark != kPoint && count_ == 0 && !take_sign("+-") && format_.brackets &&
@@ -130,7 +130,7 @@ Result<bool> to_number(std::string_view text, std::string_view format_text, std:
 
 constexpr FunctionSpec kNumberReaders[] = {
     by_format(function(1777, "to_number(text, text) -> numeric", vectorise<to_number>,
-                       "The number a text holds by a template.",
+                       "Parses a number according to a template.",
                        {"SELECT to_number('12,454.8-', '99G999D9S')", "-12454.8"})),
 };
 

@@ -6,7 +6,7 @@
 namespace aerolith::fts {
 namespace {
 
-/// The words behind the first of some tokens, as far as a dictionary is asked for them.
+/// Iterates over the words after the first token, for as long as they are mapped to the given dictionary.
 class WordsOfDictionary final : public FollowingWords {
   public:
     WordsOfDictionary(std::span<const Token> tokens, const Configuration& configuration, Oid asked)
@@ -24,7 +24,7 @@ class WordsOfDictionary final : public FollowingWords {
         }
         return Next::kEnd;
     }
-    /// From the first one to the last of so many words behind it.
+    /// Returns the number of tokens from the first one through the `words`-th following word.
     std::size_t tokens_with(std::size_t words) const { return words ? places_[words - 1] + 1 : 1; }
 
   private:
@@ -35,7 +35,7 @@ class WordsOfDictionary final : public FollowingWords {
     std::vector<std::size_t> places_;
 };
 
-/// Any of the variants, with all its lexemes.
+/// Returns the OR of all variants, each of which is the AND of its lexemes.
 TsQuery any_variant(std::span<Stem> stems, const QueryNode& operand) {
     TsQuery any, all;
     for (std::size_t i = 0; i < stems.size(); ++i) {
@@ -124,7 +124,7 @@ Result<TsQuery> Analyzer::query_of(const QueryNode& operand, Op op) const {
         if (!stems) return;
         distance += stems->empty();
         for (std::span<Stem> rest(stems->data(), stems->size()); !rest.empty();) {
-            // It will be refused, however it goes on.
+            // The query is already too deep and will be rejected.
             if (!query.nodes.empty() && query.nodes.back().depth > kMostQueryLevels) return;
             const auto end = std::ranges::find_if(rest.subspan(1), &Stem::follows);
             query.join(op, any_variant({rest.begin(), end}, operand),

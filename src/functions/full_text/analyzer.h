@@ -6,28 +6,30 @@
 
 namespace aerolith::fts {
 
-/// Of a lexeme that is made of a text.
+/// The maximum number of positions that to_tsvector() keeps for one lexeme.
 inline constexpr std::size_t kMostPositionsOfText = 255;
 
-/// Makes lexemes of texts, by one configuration.
+/// Converts text to lexemes with one text search configuration.
 class Analyzer {
   public:
     Analyzer(ConfigurationPtr configuration, EvalContext& context)
         : configuration_(std::move(configuration)), context_(context) {}
 
-    /// Gets a token, or those of a phrase, and what they stand for; null: they take no position.
+    /// Receives a token, or the tokens of a phrase, with their lexemes. `stems` is nullptr if the tokens take up no
+    /// position.
     using Visitor = std::function<void(std::span<const Token> tokens, Stems* stems)>;
+    /// Tokenizes `text`, applies the dictionaries and calls `visit` for each token or phrase.
     Status read(std::string_view text, const Visitor& visit) const;
-    /// Appends its lexemes, each with one position, and counts `position` on.
+    /// Appends the lexemes of `text` to `vector`, each with one position, and advances `position`.
     Status add(std::string_view text, int& position, TsVector& vector) const;
 
-    /// The words of an operand's text with `op` between them.
+    /// Returns a query that joins the lexemes of the operand's text with `op`.
     Result<TsQuery> query_of(const QueryNode& operand, Op op) const;
-    /// Words, "phrases", or and -, as search engines take them. Nothing is a syntax error.
+    /// Parses the syntax of websearch_to_tsquery(): words, "quoted phrases", `or` and `-`. No input is a syntax error.
     Result<TsQuery> web_query(std::string_view text) const;
 
   private:
-    /// Of the first token, and of those that go with it: the others are cut off.
+    /// Returns the lexemes of the first token, and shrinks `tokens` to the tokens that the dictionary consumed.
     Result<std::optional<Stems>> lexize(std::span<const Token>& tokens) const;
 
     ConfigurationPtr configuration_;

@@ -13,7 +13,7 @@ constexpr std::pair<std::string_view, std::string_view> kStopWords[] = {
 #include "stop_words.inc"
 };
 
-/// Null: such tokens are left out.
+/// Returns nullptr if tokens of this type are ignored.
 const Language* dictionary_for(const Language& configuration, TokenKind kind) {
     using enum TokenKind;
     if (kind == kBlank || kind == kTag || kind == kProtocol || kind == kEntity) return nullptr;
@@ -58,7 +58,7 @@ DictionarySource source_of(const Language& language) {
     return source;
 }
 
-// Each thread has its own, so that none waits for another.
+// The caches are per thread, to avoid locking.
 
 [[gnu::noinline]] Result<DictionaryPtr> built_in_dictionary(Oid oid, EvalContext& context) {
     thread_local std::map<Oid, DictionaryPtr> made;

@@ -9,7 +9,7 @@
 
 namespace aerolith::fts {
 
-/// A row of pg_ts_config_map; those of one kind are asked in their order.
+/// A row of pg_ts_config_map. The dictionaries of a token type are consulted in the order of their mappings.
 struct Mapping {
     TokenKind kind = TokenKind::kNone;
     Oid dictionary = kInvalidOid;
@@ -17,15 +17,17 @@ struct Mapping {
 
 /// A text search configuration, ready for use. Immutable.
 struct Configuration {
+    /// A dictionary that is consulted for a token type.
     struct Asked {
         Oid oid;
         DictionaryPtr dictionary;
     };
     using Find = std::function<Result<DictionaryPtr>(Oid dictionary)>;
+    /// Builds a configuration from `mappings`, loading each dictionary with `find`.
     static Result<std::shared_ptr<const Configuration>> of(std::span<const Mapping> mappings,
                                                            const Find& find);
 
-    /// None: such tokens are left out.
+    /// Returns the dictionaries for a token type, in order. If there are none, such tokens are ignored.
     const std::vector<Asked>& asked_for(TokenKind kind) const {
         return by_kind[static_cast<std::size_t>(kind)];
     }
@@ -34,15 +36,15 @@ struct Configuration {
 };
 using ConfigurationPtr = std::shared_ptr<const Configuration>;
 
-// What is built in, as in PostgreSQL. 42704: there is no such one.
+// The built-in configurations and dictionaries, as in PostgreSQL. Lookups of an unknown OID fail with 42704.
 std::vector<Mapping> mappings_of(const Language& language);
 DictionarySource source_of(const Language& language);
 Result<ConfigurationPtr> built_in_configuration(Oid oid, EvalContext& context);
 Result<DictionaryPtr> built_in_dictionary(Oid oid, EvalContext& context);
-/// A word on each line; empty: the language has none.
+/// Returns the stop words of a language, one per line, or an empty string if it has none.
 std::string_view built_in_stop_words(std::string_view language);
 
-/// The one that default_text_search_config names.
+/// Returns the OID of the configuration named by default_text_search_config.
 Result<Oid> default_configuration(EvalContext& context);
 
 }  // namespace aerolith::fts

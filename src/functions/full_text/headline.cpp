@@ -64,10 +64,10 @@ class Headline {
   private:
     struct Piece {
         Token token;
-        std::vector<Lexeme> hits;  // its lexemes that the query names
+        std::vector<Lexeme> hits;  // the token's lexemes that occur in the query
         bool is_hit = false, is_word = false, may_end = false, is_shown = false;
     };
-    /// Pieces, both included.
+    /// An inclusive range of indexes into `pieces_`.
     struct Range {
         int first, last;
         int words = 0, hits = 0;
@@ -82,14 +82,14 @@ class Headline {
     void show(Range range) {
         for (int i = range.first; i <= range.last; ++i) at(i).is_shown = true;
     }
-    /// Up to `last`, or so many words.
+    /// Returns the range from `first` to `last`, cut off after `words` words.
     Range from(int first, int last, int words) {
         Range range{first, first - 1};
         while (range.last < last && range.words < words) count(range, ++range.last, 1);
         return range;
     }
 
-    /// From each of the query's words the shortest range that matches, unless it is very long.
+    /// Returns the shortest matching range that starts at each query word, except for very long ranges.
     std::vector<Range> covers() {
         const double longest =
             std::max(options_.max_words * 10.0, 100.0) * std::max(options_.max_fragments, 1);
@@ -111,7 +111,7 @@ class Headline {
         return all;
     }
 
-    /// Longer or shorter, to a length that is wanted and a word to end with.
+    /// Extends or shortens `cover` to the requested length, ending at a suitable word.
     Range fitted(Range cover) {
         Range range = from(cover.first, cover.last, options_.max_words);
         if (range.words >= options_.max_words) {
@@ -141,7 +141,7 @@ class Headline {
         show(best);
     }
 
-    /// Parts of covers that are short enough, and begin and end with words of the query.
+    /// Splits the covers into fragments of at most MaxWords words that begin and end with a query word.
     std::vector<Range> fragments() {
         std::vector<Range> all;
         for (const Range& cover : covers()) {
@@ -155,7 +155,7 @@ class Headline {
         }
         return all;
     }
-    /// Moves one end outward until the range has so many words, and back to a word to end with.
+    /// Moves one end outward until the range has `words` words, then back to a suitable boundary word.
     void stretch(Range& range, int& end, int step, int words) {
         auto is_free = [&](int i) { return i >= 0 && i < size() && !at(i).is_shown; };
         while (range.words < words && is_free(end + step)) count(range, end += step, 1);

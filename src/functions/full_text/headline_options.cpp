@@ -4,7 +4,7 @@
 namespace aerolith::fts {
 namespace {
 
-/// In one of two kinds of quotes, or up to a space or `end`.
+/// Reads a word in single or double quotes, or an unquoted word up to a space or `end`.
 std::optional<std::string> option_word(TextReader& in, char end) {
     if (!in.skip_spaces()) return std::nullopt;
     const char quote = in.take('"') ? '"' : in.take('\'') ? '\'' : '\0';

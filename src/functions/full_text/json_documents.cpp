@@ -32,7 +32,7 @@ Result<unsigned> parts_called(JsonbView names) {
     return parts;
 }
 
-/// Is told every token: a JsonPart, or 0 for null and punctuation.
+/// Called for every token. `part` is a JsonPart, or 0 for null and punctuation.
 using TokenVisitor = std::function<Status(unsigned part, std::string_view text)>;
 
 Status visit_tokens(const JsonTape& tape, std::uint32_t at, const TokenVisitor& visit) {

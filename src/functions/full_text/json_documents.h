@@ -5,12 +5,14 @@
 
 namespace aerolith::fts {
 
-/// The lexemes of a document's strings, or of what `wanted` names: "key", "string", "numeric",
-/// "boolean", "all", or an array of these. No phrase reaches from one value into the next.
+/// Returns the lexemes of a JSON document. `wanted` selects the items to index: "key", "string", "numeric", "boolean",
+/// "all", or an array of these. The default is strings. Positions are spaced so that a phrase does not match across two
+/// values.
 Result<TsVector> analyze_json(AnyJson document, std::optional<JsonbView> wanted,
                               const Analyzer& analyzer);
 
-/// Appends the document, in its own type, with other texts for its strings.
+/// Appends `document` to `out` in its own type (json or jsonb), with each string value replaced by the result of
+/// `change`.
 Status change_json_strings(AnyJson document,
                            const std::function<Result<std::string>(std::string_view)>& change,
                            std::string& out);

@@ -7,12 +7,12 @@
 namespace aerolith::fts {
 namespace {
 
-/// Where the matches of a part of a phrase end.
+/// The end positions of the matches of a subexpression of a phrase.
 struct Ends {
     std::vector<int> at;      // ascending
-    bool is_inverse = false;  // everywhere but there
-    int width = 0;            // from their first position to the last
-    bool is_unknown = false;  // a lexeme is there, without positions
+    bool is_inverse = false;  // matches at all positions except those in `at`
+    int width = 0;  // distance from the first to the last position of a match
+    bool is_unknown = false;  // a lexeme is present but has no positions
 
     bool is_nowhere() const { return at.empty() && !is_inverse && !is_unknown; }
     bool has(int position) const { return std::ranges::binary_search(at, position) != is_inverse; }

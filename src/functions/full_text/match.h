@@ -5,12 +5,12 @@
 
 namespace aerolith::fts {
 
-/// Positions of a document, both included.
+/// An inclusive range of word positions in a document.
 struct Extent {
     int first = 0, last = kLastPosition;
 };
 
-/// The operator @@, of the words within an extent.
+/// Implements the @@ operator, considering only the positions within `extent`. An empty query matches nothing.
 bool matches(const TsVector& document, const TsQuery& query, Extent extent = {});
 
 }  // namespace aerolith::fts

@@ -53,7 +53,7 @@ Result<bool> is_contained(Bytes left, Bytes right) {
     return contains(right, left);
 }
 
-/// What an index can look for: all but what is negated.
+/// Returns the indexable part of a query, that is, the query without its negated subexpressions.
 TsQuery without_negations(const QueryNode& node) {
     if (node.op == Op::kLexeme) return {{node}};
     if (node.op == Op::kNot) return {};
@@ -112,15 +112,15 @@ constexpr FunctionSpec kQueryFunctions[] = {
     internal(3691, "tsq_mcontains(tsquery, tsquery) -> boolean", vectorise<contains>),
     internal(3692, "tsq_mcontained(tsquery, tsquery) -> boolean", vectorise<is_contained>),
     function(5004, "tsquery_phrase(tsquery, tsquery, integer) -> tsquery",
-             vectorise<join_at<Op::kPhrase>>, "One so many words behind the other.",
+             vectorise<join_at<Op::kPhrase>>, "Builds a phrase query that matches the second query at the given distance after the first.",
              {"SELECT tsquery_phrase('a', 'b', 3)", "'a' <3> 'b'"}),
     function(3673, "querytree(tsquery) -> text", vectorise<indexed_part>,
-             "The part of it that an index can look for.", {"SELECT querytree('a & !b')", "'a'"}),
+             "Returns the part of a tsquery that can be used to search an index.", {"SELECT querytree('a & !b')", "'a'"}),
     function(3684, "ts_rewrite(tsquery, tsquery, tsquery) -> tsquery", vectorise<rewrite_once>,
-             "With another part in the place of one.",
+             "Replaces each occurrence of a target subquery with a substitute.",
              {"SELECT ts_rewrite('a & b', 'a'::tsquery, 'c')", "'b' & 'c'"}),
     in_turn(function(3685, "ts_rewrite(tsquery, text) -> tsquery", vectorise<rewrite_by_rules>,
-                     "The same for each row of a query.")),
+                     "Rewrites a tsquery with the target and substitute pairs returned by a SELECT command.")),
 };
 
 }  // namespace

@@ -21,7 +21,7 @@ Status QueryReader::set_query(std::string_view bytes) {
 }
 
 Status QueryReader::read(std::string_view vector, bool counts) {
-    // To ask more of them costs as much as to keep the lexeme.
+    // With more query nodes than this, testing them all costs as much as decoding the lexeme.
     constexpr std::size_t kMostAsked = 16;
     constexpr std::size_t kCountBytes = 4, kPositionBytes = 2;
     if (vector.size() < kCountBytes) return truncated_binary();

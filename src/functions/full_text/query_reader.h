@@ -5,29 +5,32 @@
 
 namespace aerolith::fts {
 
-/// Reads of one stored tsvector after the other only what a query names. What it has found out
-/// about the query it keeps for as long as that is the same.
+/// Decodes, from each of a series of stored tsvectors, only the lexemes that a query uses. The decoded query is cached
+/// for as long as the query stays the same.
 class QueryReader {
   public:
-    /// The bytes stay until the next call.
+    /// Sets the encoded tsquery. `bytes` must stay valid and unchanged until the next call.
     Status set_query(std::string_view bytes);
     const TsQuery& query() const { return query_; }
-    /// As TsQuery::lexemes().
+    /// Returns the cached result of TsQuery::lexemes().
     const std::vector<const QueryNode*>& terms() const { return terms_; }
 
-    /// Without `counts` it may stop at the last lexeme that the query names.
+    /// Decodes an encoded tsvector into found(). Unless `counts` is set, it may stop after the last lexeme that the
+    /// query uses.
     Status read(std::string_view vector, bool counts = false);
-    /// At least the lexemes that the query names.
+    /// Returns a subset of the last tsvector that includes all lexemes that the query uses.
     const TsVector& found() const { return found_; }
+    /// Returns the total number of lexemes in the last tsvector.
     std::size_t lexemes() const { return lexemes_; }
-    /// Positions of all lexemes, one for each that has none. REQUIRES: `counts`.
+    /// Returns the total number of positions in the last tsvector, counting 1 for a lexeme without positions.
+    /// REQUIRES: read() was called with `counts`.
     std::size_t length() const { return length_; }
 
   private:
     std::string_view bytes_;
     TsQuery query_;
     std::vector<const QueryNode*> terms_;
-    std::array<bool, 256> may_begin_{};  // by the first byte
+    std::array<bool, 256> may_begin_{};  // indexed by a lexeme's first byte
     unsigned char last_begin_ = 0;
     TsVector found_;
     std::size_t lexemes_ = 0, length_ = 0;

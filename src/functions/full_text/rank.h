@@ -6,11 +6,12 @@
 
 namespace aerolith::fts {
 
-/// ts_rank(tsvector, tsquery)
+/// The OID of ts_rank(tsvector, tsquery).
 inline constexpr Oid kPlainRankFunction = 3706;
 
-/// It gives no more for any document whose lexemes have at most these impacts, one for each of
-/// query.lexemes(). REQUIRES: there are some, and none is a prefix.
+/// Returns an upper bound on ts_rank() for any document whose lexemes have at most the given impacts, one for each
+/// element of query.lexemes().
+/// REQUIRES: the query has at least one lexeme, and none is a prefix.
 double greatest_rank(const TsQuery& query, std::span<const Impact> impacts);
 
 }  // namespace aerolith::fts

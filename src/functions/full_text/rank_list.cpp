@@ -18,7 +18,7 @@ using Weights = std::array<float, 4>;  // of D, C, B and A
 constexpr Weights kUsualWeights = {0.1f, 0.2f, 0.4f, 1};
 constexpr double kSumOfSeries = 1.64493406685;  // of 1 / n^2
 
-/// What a rank is divided by (PostgreSQL's manual, 12.3.3).
+/// The normalization flags, which select the divisors of a rank (PostgreSQL manual, section 12.3.3).
 enum Normalisation {
     kLogLength = 1,
     kLength = 2,
@@ -62,7 +62,7 @@ bool is_ranked_by_nearness(const TsQuery& query, std::size_t terms) {
     return (top == Op::kAnd || top == Op::kPhrase) && terms > 1;
 }
 
-/// Where it computes with float and where with double decides the last digit of a rank.
+/// Do not change the mix of float and double arithmetic: it determines the last digit of a rank.
 struct Ranking {
     /// ts_rank
     float by_words() const {
@@ -119,7 +119,7 @@ struct Ranking {
         if (lexeme.positions.empty()) return kUnknown;
         return {lexeme.positions.data(), lexeme.positions.size()};
     }
-    /// The n-th time that a word comes counts 1 / n^2, its heaviest in full.
+    /// The n-th occurrence of a word is scaled by 1 / n^2, except that the heaviest counts in full.
     float by_frequency(std::span<const QueryNode* const> terms) const {
         float rank = 0;
         for (const QueryNode* term : terms) {
@@ -179,7 +179,7 @@ struct Ranking {
     const TsQuery& query = reader.query();
 };
 
-/// [weights,] document, query [, normalisation]
+/// The arguments are [weights,] document, query [, normalization].
 template <bool by_covers>
 Status rank(EvalContext&, std::span<const Vector> arguments, std::size_t count, Vector& out) {
     const bool has_nulls = detail::propagate_nulls(arguments, count, out);
@@ -204,22 +204,22 @@ Status rank(EvalContext&, std::span<const Vector> arguments, std::size_t count, 
 
 constexpr FunctionSpec kRankFunctions[] = {
     function(3703, "ts_rank(real[], tsvector, tsquery, integer) -> real", rank<false>,
-             "How well it matches, by its words."),
+             "Ranks a document against a query by the frequency of matching lexemes."),
     function(3704, "ts_rank(real[], tsvector, tsquery) -> real", rank<false>,
-             "How well it matches, by its words."),
+             "Ranks a document against a query by the frequency of matching lexemes."),
     function(3705, "ts_rank(tsvector, tsquery, integer) -> real", rank<false>,
-             "How well it matches, by its words."),
+             "Ranks a document against a query by the frequency of matching lexemes."),
     function(kPlainRankFunction, "ts_rank(tsvector, tsquery) -> real", rank<false>,
-             "How well it matches, by its words.",
+             "Ranks a document against a query by the frequency of matching lexemes.",
              {"SELECT ts_rank('a:1 b:3A', 'a & b')", "0.31148705"}),
     function(3707, "ts_rank_cd(real[], tsvector, tsquery, integer) -> real", rank<true>,
-             "How well it matches, by cover density."),
+             "Ranks a document against a query by cover density."),
     function(3708, "ts_rank_cd(real[], tsvector, tsquery) -> real", rank<true>,
-             "How well it matches, by cover density."),
+             "Ranks a document against a query by cover density."),
     function(3709, "ts_rank_cd(tsvector, tsquery, integer) -> real", rank<true>,
-             "How well it matches, by cover density."),
+             "Ranks a document against a query by cover density."),
     function(3710, "ts_rank_cd(tsvector, tsquery) -> real", rank<true>,
-             "How well it matches, by cover density.",
+             "Ranks a document against a query by cover density.",
              {"SELECT ts_rank_cd('a:1 b:3A', 'a & b')", "0.09090909"}),
 };
 
@@ -227,7 +227,7 @@ double heaviest_weight(Impact impact) {
     return kUsualWeights[static_cast<std::size_t>(impact.heaviest())];
 }
 
-/// The heaviest position in full, and the others where they count most.
+/// Upper bound: counts the heaviest position in full, and the others in their most favorable order.
 double greatest_by_frequency(Impact impact) {
     auto series = [](int count) {
         double sum = 0;
@@ -242,7 +242,7 @@ double greatest_by_frequency(Impact impact) {
            kSumOfSeries;
 }
 
-/// What is left of 1 when all positions of two lexemes are neighbours.
+/// Returns the smallest factor by which two lexemes can scale 1 - rank, which is when all their positions are adjacent.
 double least_left_by(Impact one, Impact other) {
     auto counts_by_weight = [](Impact impact) {
         const int heavy = impact.heavy_positions();

@@ -8,7 +8,7 @@ namespace {
 
 using Tree = QueryRewriter::Tree;
 
-/// Trees take more of the stack than the nodes of a TsQuery do.
+/// Recursing over a Tree needs more stack than recursing over the nodes of a TsQuery.
 constexpr std::size_t kMostTreeLevels = 1000;
 
 bool is_commutative(const Tree& tree) {
@@ -62,7 +62,7 @@ std::size_t levels_of(const Tree& tree) {
     return below + 1;
 }
 
-/// False: nothing is left of it.
+/// Returns false if the whole tree was removed.
 bool replace_in(Tree& tree, const Tree& sought, const std::optional<Tree>& substitute) {
     if (tree.is_new) return true;
     if (compare_trees(tree, sought) == 0) {

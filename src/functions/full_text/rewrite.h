@@ -6,15 +6,17 @@
 
 namespace aerolith::fts {
 
-/// ts_rewrite: parts of a query are found whatever the order of the operands of & and |. The result
-/// has its operands in the order that PostgreSQL gives them.
+/// Implements ts_rewrite(). Subqueries match regardless of the order of the operands of & and |. The result has its
+/// operands in the same order as in PostgreSQL.
 class QueryRewriter {
   public:
     explicit QueryRewriter(const TsQuery& query);
 
-    /// An empty substitute takes the part away. 54001: the query has become too deep.
+    /// Replaces each occurrence of `sought` with `substitute`, or removes it if `substitute` is empty. Fails with 54001
+    /// if the query has become too deep.
     Status replace(const TsQuery& sought, const TsQuery& substitute);
-    /// Between two replacements: the second then finds what the first has put in.
+    /// Flattens and sorts the query. Call it between two replacements so that the second can match the output of the
+    /// first.
     void normalise();
     TsQuery query() const;
 

@@ -1,4 +1,4 @@
-// The functions of full text that return rows.
+// The set-returning functions of full-text search.
 #include <deque>
 #include <map>
 
@@ -19,7 +19,7 @@ using Arguments = std::span<const Value>;
 using Rows = std::deque<std::vector<Value>>;
 using Column = std::pair<std::string_view, Oid>;
 
-/// Of a function that has all its rows at once.
+/// A SetSource for a function that computes all its rows at once.
 template <Result<Rows> (*make)(EvalContext&, Arguments)>
 class MadeRows final : public SetSource {
   public:
@@ -82,7 +82,7 @@ Result<Rows> parsed_tokens(EvalContext& context, Arguments arguments) {
     return rows;
 }
 
-/// Each token by itself, with the first dictionary that knows it.
+/// Implements ts_debug(): looks up each token separately, in the first dictionary that recognizes it.
 Result<Rows> explained_tokens(EvalContext& context, Arguments arguments) {
     const ConfigurationPtr configuration = TRY(context.text_search_configuration(
         arguments.size() == 2 ? static_cast<Oid>(arguments[0].as<std::int32_t>())
@@ -193,24 +193,24 @@ constexpr SetFunctionSpec made_rows(Oid oid, std::string_view signature,
 using enum Volatility;
 constexpr SetFunctionSpec kFullTextSets[] = {
     made_rows<token_types>(3713, "ts_token_type(oid) -> setof record", kTokenTypeColumns,
-                           kImmutable, "The kinds of tokens that a parser knows."),
+                           kImmutable, "Lists the token types that a text search parser recognizes."),
     made_rows<token_types>(3714, "ts_token_type(text) -> setof record", kTokenTypeColumns, kStable,
-                           "The kinds of tokens that a parser knows."),
+                           "Lists the token types that a text search parser recognizes."),
     made_rows<parsed_tokens>(3715, "ts_parse(oid, text) -> setof record", kTokenColumns, kImmutable,
-                             "The tokens of a text."),
+                             "Splits text into tokens with a text search parser."),
     made_rows<parsed_tokens>(3716, "ts_parse(text, text) -> setof record", kTokenColumns, kStable,
-                             "The tokens of a text."),
+                             "Splits text into tokens with a text search parser."),
     made_rows<explained_tokens>(6183, "ts_debug(regconfig, text) -> setof record", kDebugColumns,
                                 kStable,
-                                "The tokens of a text, and what dictionaries make of them."),
+                                "Shows the tokens of a text and the lexemes that the dictionaries produce for each."),
     made_rows<explained_tokens>(6184, "ts_debug(text) -> setof record", kDebugColumns, kStable,
-                                "The tokens of a text, and what dictionaries make of them."),
+                                "Shows the tokens of a text and the lexemes that the dictionaries produce for each."),
     made_rows<each_lexeme>(3322, "unnest(tsvector) -> setof record", kLexemeColumns, kImmutable,
-                           "Its lexemes."),
+                           "Expands a tsvector into one row per lexeme."),
     made_rows<word_counts>(3689, "ts_stat(text) -> setof record", kCountColumns, kVolatile,
-                           "How often the documents of a query have each word."),
+                           "Counts the documents and occurrences of each lexeme in the tsvectors that a query returns."),
     made_rows<word_counts>(3690, "ts_stat(text, text) -> setof record", kCountColumns, kVolatile,
-                           "How often the documents of a query have each word, with some weights."),
+                           "Counts the documents and occurrences of each lexeme in the tsvectors that a query returns, for the given weights only."),
 };
 
 }  // namespace

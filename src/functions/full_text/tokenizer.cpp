@@ -9,7 +9,7 @@
 namespace aerolith::fts {
 namespace {
 
-/// Each function tries to read something that begins or goes on at a place in the text.
+/// Each scanning method tries to match one kind of token that begins or continues at a byte offset.
 class Tokenizer {
   public:
     explicit Tokenizer(std::string_view text) : text_(text) {}
@@ -107,7 +107,7 @@ class Tokenizer {
         return from_word(at);
     }
 
-    /// Letters and digits.
+    /// Scans a run of letters and digits.
     Found word(Place from) const {
         TokenKind kind = kAsciiWord;
         const Place end = skip(from, [&](Place at) {
@@ -157,7 +157,7 @@ class Tokenizer {
         const Found host = byte(at) == '@' ? address(at + 1, true) : Found();
         return host ? Found{kEmail, host.end} : Found();
     }
-    /// A host's name ends with a dot and two or more letters.
+    /// Scans a host name, email address or URL. A host name ends with a dot and two or more letters.
     Found address(Place at, bool only_host) const {
         if (!is_plain(at) || (is_digit(at) && exponent(digits(at)))) return {};
         Found host;
@@ -178,7 +178,7 @@ class Tokenizer {
     }
 
     bool begins_name(Place at) const { return is_plain(at) || byte(at) == '_'; }
-    /// From the beginning of one of its names.
+    /// Scans a file path, starting at the beginning of one of its components.
     Found file(Place at) const {
         for (Found found;; ++at) {
             if (byte(at) == '.' && byte(at + 1) == '.') {
@@ -246,7 +246,7 @@ class Tokenizer {
 
     std::string_view text_;
     Place start_ = 0;
-    bool in_script_ = false;  // or in a style: all is blank there
+    bool in_script_ = false;  // inside <script> or <style>, where all text is blank
     std::vector<Token> tokens_;
 };
 

@@ -6,7 +6,7 @@
 
 namespace aerolith::fts {
 
-/// The kinds of PostgreSQL's default parser, with its numbers (manual, 12.5).
+/// The token types of PostgreSQL's default parser, with the same numbers (PostgreSQL manual, section 12.5).
 enum class TokenKind : std::uint8_t {
     kNone,
     kAsciiWord,
@@ -34,10 +34,10 @@ enum class TokenKind : std::uint8_t {
     kEntity
 };
 
-/// What ts_token_type() says of a kind.
+/// A row of ts_token_type().
 struct TokenType {
     std::string_view alias, description;
-    /// REQUIRES: it lies in kTokenTypes.
+    /// REQUIRES: this object is an element of kTokenTypes.
     TokenKind kind() const;
 };
 inline constexpr TokenType kTokenTypes[] = {
@@ -68,22 +68,23 @@ inline constexpr TokenType kTokenTypes[] = {
 inline TokenKind TokenType::kind() const {
     return static_cast<TokenKind>(this - kTokenTypes + 1);
 }
-inline constexpr std::uint32_t kDefaultParser = 3722;  // its OID
+inline constexpr std::uint32_t kDefaultParser = 3722;  // OID of the default parser
 
 struct Token {
     TokenKind kind = TokenKind::kNone;
     std::string_view text;
 
-    /// The tokens behind it have its text once more, in parts.
+    /// Returns whether this is a URL or a hyphenated word, whose components follow as separate tokens.
     bool has_parts() const {
         return kind == TokenKind::kUrl ||
                (kind >= TokenKind::kNumCompound && kind <= TokenKind::kCompound);
     }
 };
 
-/// REQUIRES: valid UTF-8.
+/// Splits `text` into tokens as PostgreSQL's default parser does. The tokens point into `text`.
+/// REQUIRES: `text` is valid UTF-8.
 std::vector<Token> tokenize(std::string_view text);
-/// Whether a text begins with a letter or a digit.
+/// Returns whether `text` begins with a letter or a digit.
 bool begins_word(std::string_view text);
 
 }  // namespace aerolith::fts

@@ -13,7 +13,7 @@ namespace {
 
 using Bytes = std::string_view;
 
-/// Without its NULLs.
+/// Returns the non-NULL elements of a text array.
 std::set<Bytes> texts_in(Bytes array) {
     std::set<Bytes> texts;
     for (auto text = ArrayView(array).elements(); text.next();)
@@ -26,7 +26,7 @@ Result<int> weight_called(Bytes letter) {
     return error(SqlState::kInvalidParameterValue, "unrecognized weight: \"{}\"", letter);
 }
 
-/// `change` says of each lexeme whether it stays.
+/// `change` may modify each lexeme, and returns whether to keep it.
 Status change_lexemes(Bytes bytes, const std::function<bool(Lexeme&)>& change, std::string& out) {
     TsVector before = TRY(TsVector::decode(bytes)), after;
     for (Lexeme& lexeme : before.lexemes)
@@ -34,7 +34,7 @@ Status change_lexemes(Bytes bytes, const std::function<bool(Lexeme&)>& change, s
     return after.encode(out);
 }
 
-/// Of a tsvector its lexemes, of a tsquery its nodes.
+/// Returns the number of lexemes of a tsvector, or the number of nodes of a tsquery.
 std::int32_t count_parts(Bytes bytes) {
     return load_big<std::int32_t>(bytes.data());
 }
@@ -117,29 +117,29 @@ constexpr FunctionSpec kVectorFunctions[] = {
     internal(3620, "tsvector_ge(tsvector, tsvector) -> boolean", order_typed<IsGreaterEqual>),
     internal(3621, "tsvector_gt(tsvector, tsvector) -> boolean", order_typed<IsGreater>),
     internal(3622, "tsvector_cmp(tsvector, tsvector) -> integer", compare_typed),
-    function(3711, "length(tsvector) -> integer", vectorise<count_parts>, "Number of lexemes.",
+    function(3711, "length(tsvector) -> integer", vectorise<count_parts>, "Returns the number of lexemes in a tsvector.",
              {"SELECT length('a b'::tsvector)", "2"}),
     function(3672, "numnode(tsquery) -> integer", vectorise<count_parts>,
-             "Number of lexemes and operators.", {"SELECT numnode('a & b')", "3"}),
-    function(3623, "strip(tsvector) -> tsvector", vectorise<strip>, "Without positions.",
+             "Returns the number of lexemes and operators in a tsquery.", {"SELECT numnode('a & b')", "3"}),
+    function(3623, "strip(tsvector) -> tsvector", vectorise<strip>, "Removes the positions and weights from a tsvector.",
              {"SELECT strip('a:1')", "'a'"}),
     function(3624, "setweight(tsvector, \"char\") -> tsvector", vectorise<weigh_all>,
-             "With one weight for all positions.",
+             "Assigns a weight to every position of a tsvector.",
              {"SELECT setweight('a:1 b', 'A')", "'a':1A 'b'"}),
     function(3320, "setweight(tsvector, \"char\", text[]) -> tsvector", vectorise<weigh_some>,
-             "With a weight for some lexemes.",
+             "Assigns a weight to the positions of the listed lexemes.",
              {"SELECT setweight('a:1 b:2', 'C', '{b}')", "'a':1 'b':2C"}),
     internal(3625, "tsvector_concat(tsvector, tsvector) -> tsvector", vectorise<concatenate>),
     function(3321, "ts_delete(tsvector, text) -> tsvector", vectorise<delete_one>,
-             "Without a lexeme.", {"SELECT ts_delete('a b', 'a')", "'b'"}),
+             "Removes a lexeme from a tsvector.", {"SELECT ts_delete('a b', 'a')", "'b'"}),
     function(3323, "ts_delete(tsvector, text[]) -> tsvector", vectorise<delete_some>,
-             "Without some lexemes."),
-    function(3326, "tsvector_to_array(tsvector) -> text[]", vectorise<to_array>, "The lexemes.",
+             "Removes the listed lexemes from a tsvector."),
+    function(3326, "tsvector_to_array(tsvector) -> text[]", vectorise<to_array>, "Converts a tsvector to an array of lexemes.",
              {"SELECT tsvector_to_array('b:1 a')", "{a,b}"}),
     function(3327, "array_to_tsvector(text[]) -> tsvector", vectorise<from_array>,
-             "Of these lexemes.", {"SELECT array_to_tsvector('{b,a}')", "'a' 'b'"}),
+             "Converts an array of lexemes to a tsvector.", {"SELECT array_to_tsvector('{b,a}')", "'a' 'b'"}),
     function(3319, "ts_filter(tsvector, \"char\"[]) -> tsvector", vectorise<keep_weights>,
-             "Only positions of these weights.",
+             "Keeps only the positions of a tsvector that have one of the given weights.",
              {"SELECT ts_filter('a:1A,2 b:3', '{a}')", "'a':1A"}),
 };
 

@@ -51,7 +51,7 @@ bool do_boxes_overlap(const Box& a, const Box& b) {
 }
 std::optional<Box> common_part(const Box& a, const Box& b) {
     if (!do_boxes_overlap(a, b)) return std::nullopt;
-    // Of 0 and -0 it is the second box's.
+    // If the coordinates are 0 and -0, the result takes the second box's value.
     return Box{{std::min(b.high.x, a.high.x), std::min(b.high.y, a.high.y)},
                {std::max(b.low.x, a.low.x), std::max(b.low.y, a.low.y)}};
 }
@@ -62,7 +62,7 @@ double distance_of_boxes(const Box& a, const Box& b) {
 bool same_box(const Box& a, const Box& b) {
     return are_close(a.high, b.high) && are_close(a.low, b.low);
 }
-// The others compare areas.
+// The other comparison operators compare areas.
 bool equal_boxes(const Box& a, const Box& b) {
     return are_close(box_area(a), box_area(b));
 }
@@ -93,20 +93,20 @@ Result<Box> shrink_box(const Box& box, Point by) {
 }
 
 constexpr FunctionSpec kBoxFunctions[] = {
-    function(975, "area(box) -> double precision", kOverShapes<box_area>, "Area.",
+    function(975, "area(box) -> double precision", kOverShapes<box_area>, "Area of a box.",
              {"SELECT area(box '(2,2),(0,0)')", "4"}),
-    function(976, "width(box) -> double precision", kOverShapes<box_width>, "Width.",
+    function(976, "width(box) -> double precision", kOverShapes<box_width>, "Horizontal size of a box.",
              {"SELECT width(box '(1,2),(0,0)')", "1"}),
-    function(977, "height(box) -> double precision", kOverShapes<box_height>, "Height.",
+    function(977, "height(box) -> double precision", kOverShapes<box_height>, "Vertical size of a box.",
              {"SELECT height(box '(1,2),(0,0)')", "2"}),
-    function(1542, "center(box) -> point", kOverShapes<box_center>, "Its middle.",
+    function(1542, "center(box) -> point", kOverShapes<box_center>, "Center point of a box.",
              {"SELECT center(box '(1,2),(0,0)')", "(0.5,1)"}),
-    function(981, "diagonal(box) -> lseg", kOverShapes<diagonal>, "From its upper right corner.",
+    function(981, "diagonal(box) -> lseg", kOverShapes<diagonal>, "Diagonal of a box as a line segment, starting at the upper right corner.",
              {"SELECT diagonal(box '(1,2),(0,0)')", "[(1,2),(0,0)]"}),
     function(1421, "box(point, point) -> box", kOverShapes<box_of_points>,
-             "Of two corners that lie across.",
+             "Creates a box from two opposite corners.",
              {"SELECT box(point(0, 1), point(1, 0))", "(1,1),(0,0)"}),
-    function(4067, "bound_box(box, box) -> box", kOverShapes<box_around_both>, "Around both.",
+    function(4067, "bound_box(box, box) -> box", kOverShapes<box_around_both>, "Smallest box that contains two boxes.",
              {"SELECT bound_box(box '(1,1),(0,0)', box '(4,4),(3,3)')", "(4,4),(0,0)"}),
     internal(4091, "box(point) -> box", kOverShapes<box_of_point>),
     internal(138, "box_center(box) -> point", kOverShapes<box_center>),

@@ -24,12 +24,12 @@ Point circle_center(const Circle& circle) {
 Circle make_circle(Point center, double radius) {
     return {center, radius};
 }
-/// Through the corners.
+/// Returns the circle through the corners of `box`.
 Circle circle_around_box(const Box& box) {
     const Point center = middle(box.high, box.low);
     return {center, distance(center, box.high)};
 }
-/// With its corners on the circle.
+/// Returns the square inscribed in `circle`.
 Box box_in_circle(const Circle& circle) {
     const double half = circle.radius / std::sqrt(2.0);
     return {{circle.center.x + half, circle.center.y + half},
@@ -64,7 +64,7 @@ double point_to_circle(Point point, const Circle& circle) {
 bool same_circle(const Circle& a, const Circle& b) {
     return are_close(a.radius, b.radius) && are_close(a.center, b.center);
 }
-// The others compare areas.
+// The other comparison operators compare areas.
 bool equal_circles(const Circle& a, const Circle& b) {
     return are_close(circle_area(a), circle_area(b));
 }
@@ -119,19 +119,19 @@ Result<Polygon> polygon_of_circle(const Circle& circle) {
 
 constexpr FunctionSpec kCircleFunctions[] = {
     function(1475, "polygon(integer, circle) -> polygon", kOverShapes<corners_on_circle>,
-             "With so many corners on a circle.",
+             "Converts a circle to a regular polygon with the given number of vertices.",
              {"SELECT npoints(polygon(5, circle '<(0,0),1>'))", "5"}),
     internal(1544, "polygon(circle) -> polygon", kOverShapes<polygon_of_circle>),
-    function(1468, "area(circle) -> double precision", kOverShapes<circle_area>, "Area.",
+    function(1468, "area(circle) -> double precision", kOverShapes<circle_area>, "Area of a circle.",
              {"SELECT area(circle '<(0,0),2>')", "12.566370614359172"}),
-    function(1470, "radius(circle) -> double precision", kOverShapes<radius>, "Radius.",
+    function(1470, "radius(circle) -> double precision", kOverShapes<radius>, "Radius of a circle.",
              {"SELECT radius(circle '<(0,0),2>')", "2"}),
-    function(1469, "diameter(circle) -> double precision", kOverShapes<diameter>, "Diameter.",
+    function(1469, "diameter(circle) -> double precision", kOverShapes<diameter>, "Diameter of a circle.",
              {"SELECT diameter(circle '<(0,0),2>')", "4"}),
-    function(1543, "center(circle) -> point", kOverShapes<circle_center>, "Its middle.",
+    function(1543, "center(circle) -> point", kOverShapes<circle_center>, "Center point of a circle.",
              {"SELECT center(circle '<(0,0),2>')", "(0,0)"}),
     function(1473, "circle(point, double precision) -> circle", kOverShapes<make_circle>,
-             "Of its center and radius.", {"SELECT circle(point(0, 0), 2.0)", "<(0,0),2>"}),
+             "Creates a circle from its center and radius.", {"SELECT circle(point(0, 0), 2.0)", "<(0,0),2>"}),
     internal(1472, "circle_center(circle) -> point", kOverShapes<circle_center>),
     internal(1416, "point(circle) -> point", kOverShapes<circle_center>),
     internal(1479, "circle(box) -> circle", kOverShapes<circle_around_box>),

@@ -19,7 +19,7 @@ bool is_on(Point at, const LineSegment& segment) {
                      distance(segment.from, segment.to));
 }
 
-/// A segment without length counts as upright.
+/// A zero-length segment is treated as vertical.
 std::optional<Point> crossing(const LineSegment& segment, Line other) {
     Line one = Line::through(segment.from, segment.to);
     if (are_close(one.b, 0.0)) std::swap(one, other);
@@ -40,7 +40,7 @@ Line perpendicular(const LineSegment& segment, Point through) {
 
 }  // namespace
 
-// A projection would be shorter, but differs from PostgreSQL in the last digits.
+// A vector projection would be simpler, but its result differs from PostgreSQL's in the last digits.
 double distance(const LineSegment& segment, Point point) {
     const std::optional<Point> foot = crossing(segment, perpendicular(segment, point));
     return foot ? distance(*foot, point)
@@ -85,7 +85,7 @@ bool is_within(Point point, const std::vector<Point>& border) {
     for (std::size_t i = 0, before = border.size() - 1; i < border.size(); before = i++) {
         const Point a = border[before], b = border[i];
         if (are_close(distance(LineSegment{a, b}, point), 0.0)) return true;
-        // A ray to the right crosses the border an odd number of times from within.
+        // Ray casting: a ray from an interior point crosses the boundary an odd number of times.
         if ((a.y > point.y) != (b.y > point.y) &&
             point.x < (a.x - b.x) * (point.y - b.y) / (a.y - b.y) + b.x)
             inside = !inside;

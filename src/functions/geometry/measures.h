@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-// Comparisons that let a difference of a millionth pass.
+// Comparisons with a tolerance of kGeometryTolerance (1e-6).
 inline bool is_less(double a, double b) {
     return a + kGeometryTolerance < b;
 }
@@ -17,17 +17,20 @@ inline bool is_at_most(double a, double b) {
 double distance(Point a, Point b);
 double distance(const LineSegment& segment, Point point);
 Point middle(Point a, Point b);
+/// Returns the intersection point of two segments, or nullopt if they do not intersect or are parallel.
 std::optional<Point> crossing(const LineSegment& a, const LineSegment& b);
 
 Point add_points(Point a, Point b);
 Point subtract_points(Point a, Point b);
-/// As complex numbers: turned and stretched.
+/// Multiplies two points as complex numbers, which rotates and scales `a`.
 Point multiply_points(Point a, Point b);
+/// Divides two points as complex numbers. Fails with 22012 if `b` is the origin.
 Result<Point> divide_points(Point a, Point b);
 
-/// The box around some points. REQUIRES: there are some.
+/// Returns the bounding box of `points`.
+/// REQUIRES: `points` is not empty.
 Box box_around(const std::vector<Point>& points);
-/// Whether a point lies within what some points enclose, or on its border.
+/// Returns true if `point` is inside or on the boundary of the polygon with the vertices `border`.
 bool is_within(Point point, const std::vector<Point>& border);
 
 }  // namespace aerolith

@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// kOverShapes<fn> makes a kernel from a plain function over shapes and numbers; shapes are read from
-/// the bytes of the arguments, and a shape that is returned (or an optional, or a Result) written.
+/// kOverShapes<fn> builds a kernel from a plain function over geometric values and numbers. It decodes the geometric
+/// arguments and encodes a geometric result, which may be wrapped in std::optional or Result.
 namespace detail {
 
 template <class T>

@@ -64,7 +64,7 @@ Path stretch_path(const Path& path, Point by) {
     return stretched;
 }
 
-// Paths are as large as they have points.
+// Paths are compared by their number of points.
 template <auto is>
 bool compare_paths(const Path& a, const Path& b) {
     return is(a.points.size(), b.points.size());
@@ -111,7 +111,7 @@ bool has_polygon_point(const Polygon& polygon, Point point) {
 bool is_point_in_polygon(Point point, const Polygon& polygon) {
     return is_within(point, polygon.points);
 }
-/// The same points, wherever they begin and whichever way they go.
+/// Returns true if both polygons have the same vertices in cyclic order, in either direction.
 bool same_polygon(const Polygon& a, const Polygon& b) {
     const std::size_t count = a.points.size();
     if (count != b.points.size()) return false;
@@ -128,21 +128,21 @@ bool same_polygon(const Polygon& a, const Polygon& b) {
 }
 
 constexpr FunctionSpec kPathFunctions[] = {
-    function(1545, "npoints(path) -> integer", kOverShapes<points_of_path>, "Number of points.",
+    function(1545, "npoints(path) -> integer", kOverShapes<points_of_path>, "Number of points in a path.",
              {"SELECT npoints(path '[(0,0),(1,1),(2,0)]')", "3"}),
     function(1430, "isclosed(path) -> boolean", kOverShapes<is_closed_path>,
-             "Whether it ends where it begins.",
+             "Tests whether a path is closed.",
              {"SELECT isclosed(path '((0,0),(1,1),(2,0))')", "t"}),
-    function(1431, "isopen(path) -> boolean", kOverShapes<is_open_path>, "Whether it has ends.",
+    function(1431, "isopen(path) -> boolean", kOverShapes<is_open_path>, "Tests whether a path is open.",
              {"SELECT isopen(path '[(0,0),(1,1),(2,0)]')", "t"}),
-    function(1433, "pclose(path) -> path", kOverShapes<close_path>, "With its ends joined.",
+    function(1433, "pclose(path) -> path", kOverShapes<close_path>, "Converts a path to a closed path.",
              {"SELECT pclose(path '[(0,0),(1,1),(2,0)]')", "((0,0),(1,1),(2,0))"}),
-    function(1434, "popen(path) -> path", kOverShapes<open_path>, "With ends.",
+    function(1434, "popen(path) -> path", kOverShapes<open_path>, "Converts a path to an open path.",
              {"SELECT popen(path '((0,0),(1,1),(2,0))')", "[(0,0),(1,1),(2,0)]"}),
-    function(1531, "length(path) -> double precision", kOverShapes<path_length>, "Length.",
+    function(1531, "length(path) -> double precision", kOverShapes<path_length>, "Total length of a path.",
              {"SELECT length(path '((-1,0),(1,0))')", "4"}),
     function(979, "area(path) -> double precision", kOverShapes<path_area>,
-             "Of what a closed path encloses.",
+             "Area enclosed by a closed path, or null for an open path.",
              {"SELECT area(path '((0,0),(0,2),(2,2),(2,0))')", "4"}),
     internal(1432, "path_npoints(path) -> integer", kOverShapes<points_of_path>),
     internal(987, "path_length(path) -> double precision", kOverShapes<path_length>),
@@ -156,7 +156,7 @@ constexpr FunctionSpec kPathFunctions[] = {
     internal(985, "path_n_le(path, path) -> boolean", kOverShapes<compare_paths<kAtMost>>),
     internal(986, "path_n_ge(path, path) -> boolean", kOverShapes<compare_paths<kAtLeast>>),
     function(1556, "npoints(polygon) -> integer", kOverShapes<points_of_polygon>,
-             "Number of points.", {"SELECT npoints(polygon '((1,1),(0,0))')", "2"}),
+             "Number of vertices of a polygon.", {"SELECT npoints(polygon '((1,1),(0,0))')", "2"}),
     internal(1445, "poly_npoints(polygon) -> integer", kOverShapes<points_of_polygon>),
     internal(1448, "polygon(box) -> polygon", kOverShapes<polygon_of_box>),
     internal(1449, "polygon(path) -> polygon", kOverShapes<polygon_of_path>),

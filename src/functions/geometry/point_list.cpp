@@ -92,9 +92,9 @@ bool same_line(const Line& a, const Line& b) {
 
 constexpr FunctionSpec kPointFunctions[] = {
     function(1440, "point(double precision, double precision) -> point", kOverShapes<make_point>,
-             "A point of its coordinates.", {"SELECT point(23.4, -44.5)", "(23.4,-44.5)"}),
+             "Creates a point from its coordinates.", {"SELECT point(23.4, -44.5)", "(23.4,-44.5)"}),
     function(992, "slope(point, point) -> double precision", kOverShapes<slope>,
-             "Of the line through both.", {"SELECT slope(point(0, 0), point(2, 1))", "0.5"}),
+             "Slope of the line through two points.", {"SELECT slope(point(0, 0), point(2, 1))", "0.5"}),
     internal(1441, "point_add(point, point) -> point", kOverShapes<add_points>),
     internal(1442, "point_sub(point, point) -> point", kOverShapes<subtract_points>),
     internal(1443, "point_mul(point, point) -> point", kOverShapes<multiply_points>),
@@ -112,9 +112,9 @@ constexpr FunctionSpec kPointFunctions[] = {
     internal(1406, "isvertical(point, point) -> boolean", kOverShapes<are_upright>),
     internal(1407, "ishorizontal(point, point) -> boolean", kOverShapes<are_level>),
     function(993, "lseg(point, point) -> lseg", kOverShapes<make_segment>,
-             "What lies between two points.",
+             "Creates a line segment from two points.",
              {"SELECT lseg(point(-1, 0), point(1, 0))", "[(-1,0),(1,0)]"}),
-    function(1530, "length(lseg) -> double precision", kOverShapes<length_of_segment>, "Length.",
+    function(1530, "length(lseg) -> double precision", kOverShapes<length_of_segment>, "Length of a line segment.",
              {"SELECT length(lseg '[(0,0),(3,4)]')", "5"}),
     internal(1487, "lseg_length(lseg) -> double precision", kOverShapes<length_of_segment>),
     internal(225, "lseg_center(lseg) -> point", kOverShapes<middle_of_segment>),
@@ -129,7 +129,7 @@ constexpr FunctionSpec kPointFunctions[] = {
     internal(1411, "ishorizontal(lseg) -> boolean", kOverShapes<is_level_segment>),
     internal(363, "dist_ps(point, lseg) -> double precision", kOverShapes<distance_to_segment>),
     internal(380, "dist_sp(lseg, point) -> double precision", kOverShapes<distance_from_segment>),
-    function(1493, "line(point, point) -> line", kOverShapes<make_line>, "Through both.",
+    function(1493, "line(point, point) -> line", kOverShapes<make_line>, "Creates the line through two points.",
              {"SELECT line(point(-1, 0), point(1, 0))", "{0,-1,0}"}),
     internal(1492, "line_eq(line, line) -> boolean", kOverShapes<same_line>),
 };

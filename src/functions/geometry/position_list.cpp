@@ -107,7 +107,8 @@ double distance_of_polygons(const Polygon& a, const Polygon& b) {
     return least;
 }
 
-/// The border of `outer` cuts each edge of `inner` into pieces that are wholly inside or outside.
+/// The boundary of `outer` splits each edge of `inner` into pieces that are entirely inside or entirely outside, so
+/// testing their midpoints suffices.
 bool contains_polygon(const Polygon& outer, const Polygon& inner) {
     const std::vector<LineSegment> border = edges_of(outer);
     for (const LineSegment& edge : edges_of(inner)) {

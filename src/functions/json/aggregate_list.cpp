@@ -7,21 +7,21 @@
 #include "functions/json/returning.h"
 #include "functions/json/to_json.h"
 
-// json_agg, json_object_agg and their kin gather JSON texts, and close them at the end.
+// json_agg, json_object_agg and their variants accumulate JSON text and add the enclosing brackets at the end.
 namespace aerolith {
 namespace json_aggregate {
 
 enum Form : unsigned {
     kArray = 0,
     kObject = 1,
-    kStrict = 2,   // NULLs are left out
-    kUnique = 4,   // keys
-    kSqlJson = 8,  // the first arguments say whether it is strict, and unique
+    kStrict = 2,  // null values are omitted
+    kUnique = 4,  // keys must be unique
+    kSqlJson = 8,  // kStrict and kUnique are passed as leading arguments
 };
 
 struct State {
     GrowingText parts;
-    GrowingText keys;  // as JSON strings, where they must be unique
+    GrowingText keys;  // as JSON strings; only if keys must be unique
     bool has_null_key = false;
 };
 
@@ -90,13 +90,13 @@ Status finish(EvalContext& context, const std::byte* state, Vector& out, std::si
     return close(form, context, state_at(state), out, row);
 }
 
-/// Not to be split: the parts follow the rows.
+/// There is no combine function, because the output must keep the order of the input rows.
 template <unsigned form>
 constexpr AggregateSpec gathering(Oid oid, std::string_view signature,
                                   FunctionSpec::Example example = {}) {
     return seeing_nulls(aggregate(
         oid, signature, {sizeof(State), initialise, update<form>, nullptr, finish<form>},
-        form & kObject ? "Keys and values as a JSON object." : "All values as a JSON array.",
+        form & kObject ? "Collects the input keys and values into a JSON object." : "Collects the input values into a JSON array.",
         example));
 }
 

@@ -8,7 +8,8 @@
 #include "functions/spec.h"
 #include "types/array/array.h"
 
-// UPDATE t SET doc['a'][0] = value: what is missing on the way is made, gaps in arrays become null.
+// Implements UPDATE t SET doc['a'][0] = value. Missing containers along the path are created, and gaps in arrays are
+// filled with null.
 namespace aerolith {
 namespace {
 
@@ -26,7 +27,8 @@ std::optional<std::int64_t> index_of_step(const std::string& step) {
     return index;
 }
 
-/// What a step finds where nothing was: an array for a number, else an object.
+/// Returns the container to create for a missing path element: an array if the next subscript is an integer, otherwise
+/// an object.
 JsonTree container_for(const std::string& step) {
     return index_of_step(step) ? JsonTree::array() : JsonTree::object();
 }
@@ -78,7 +80,7 @@ Status assign_at(JsonTree& tree, const std::vector<std::string>& steps, JsonTree
     return {};
 }
 
-/// The document, the value, then the subscripts.
+/// The arguments are the document, the new value and the subscripts.
 Status assign_jsonb(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                     Vector& out) {
     for (std::size_t row = 0; row < count; ++row) {

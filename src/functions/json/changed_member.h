@@ -7,11 +7,12 @@
 
 namespace aerolith {
 
-/// The common case of a change, without taking the document apart: appends it with `value` in the
-/// place of a part that it has, or with `may_add` under a new last key. false: it is another case.
+/// Fast path for updating a jsonb document without decoding it into a JsonTree. Appends to `out` a copy of `document`
+/// in which the value at `path` is replaced by `value`. If `may_add` is true, the last path element may be a new object
+/// key. Returns false and appends nothing if the fast path does not apply.
 inline bool append_with_member(JsonbView document, std::span<const std::string_view> path,
                                JsonbView value, bool may_add, std::string& out) {
-    // Others have to see whether the result is nested too deeply.
+    // Longer paths and larger values take the general path, which checks the nesting depth of the result.
     constexpr std::size_t kMostSteps = 64, kMostBytes = 4096;
     if (path.empty() || path.size() > kMostSteps || document.is_scalar() ||
         (!value.is_scalar() && value.bytes().size() > kMostBytes))

@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-/// Where the string that begins at `at` ends. REQUIRES: valid JSON.
+/// Returns the offset just past the string that starts at `at`. REQUIRES: `text` is valid JSON.
 std::size_t string_end(std::string_view text, std::size_t at) {
     for (++at; text[at] != '"'; ++at) {
         if (text[at] == '\\') ++at;
@@ -14,7 +14,7 @@ std::size_t string_end(std::string_view text, std::size_t at) {
     return at + 1;
 }
 
-/// Where the value at `at` ends.
+/// Returns the offset just past the value that starts at `at`.
 std::size_t value_end(std::string_view text, std::size_t at) {
     int depth = 0;
     while (at < text.size()) {

@@ -2,21 +2,24 @@
 
 #include "types/json/json_tree.h"
 
-/// Finding the way in a text of type json. REQUIRES, all of them: it is valid.
+/// Helpers for navigating the text of a json value without parsing it into a tree.
+/// REQUIRES: the text passed to any of them is valid JSON.
 namespace aerolith {
 
 std::string_view trimmed_json(std::string_view text);
 JsonKind kind_of_json(std::string_view text);
 
-/// Fails where a string has an escape that no text can hold: \u0000, or half a surrogate pair.
+/// Fails if a string contains an escape that the text type cannot represent: \u0000 or an unpaired surrogate.
 Status check_json_strings(std::string_view text);
-/// The text that a string stands for. REQUIRES: check_json_strings() has passed.
+/// Returns the contents of a JSON string literal, with quotes removed and escapes decoded.
+/// REQUIRES: check_json_strings() has succeeded.
 std::string json_string_text(std::string_view string);
 
-/// Steps through the members of an object or the elements of an array.
+/// Iterates over the members of a JSON object or the elements of a JSON array. `container` must outlive the iterator.
 class JsonParts {
   public:
     explicit JsonParts(std::string_view container);
+    /// Advances to the next member or element. Returns false at the end, or at once for a scalar.
     bool next();
     std::string key() const { return json_string_text(key_); }
     std::string_view value() const { return value_; }

@@ -7,8 +7,8 @@
 #include "types/array/array.h"
 #include "types/json/jsonb.h"
 
-/// Operators and functions of json, which keeps the text it was given: parts are found in it, not
-/// rebuilt.
+/// Operators and functions for the json type. A json value keeps its input text, so these functions return substrings
+/// of it instead of rebuilding values.
 namespace aerolith {
 namespace {
 
@@ -19,7 +19,7 @@ bool is_array(std::string_view json) {
     return trimmed_json(json).starts_with('[');
 }
 
-/// A copy without members that are null, and without space.
+/// Appends `json` without whitespace and null members and, if `in_arrays`, without null array elements.
 void strip_json(std::string_view json, bool in_arrays, std::string& out) {
     json = trimmed_json(json);
     if (json.starts_with('"')) return append_json_string(json_string_text(json), out);
@@ -92,7 +92,7 @@ MaybeText follow_json(std::string_view json, std::string_view path) {
     return at;
 }
 
-/// As text: strings without quotes, null as no value.
+/// Appends `value` as SQL text, with strings unquoted. Returns false (SQL NULL) for a missing value or JSON null.
 Result<bool> write_as_text(const MaybeText& value, std::string& out) {
     if (!value || *value == "null") return false;
     if (value->starts_with('"'))
@@ -129,9 +129,9 @@ Status strip_json_members(std::string_view value, std::string& out) {
 constexpr FunctionSpec kJsonTextFunctions[] = {
 
     function(15150, "json_strip_nulls(json, boolean) -> json", vectorise<strip_json_nulls>,
-             "Without members, and if true elements, that are null.", {}),
+             "Removes object fields that are null, and also null array elements if the second argument is true.", {}),
     function(3261, "json_strip_nulls(json) -> json", vectorise<strip_json_members>,
-             "Without members that are null.",
+             "Removes all object fields that are null, recursively.",
              {"SELECT json_strip_nulls('{\"a\": 1, \"b\": null}')", "{\"a\":1}"}),
     internal(3947, "json_object_field(json, text) -> json", vectorise<json_part<member>>),
     internal(3948, "json_object_field_text(json, text) -> text", vectorise<json_part_text<member>>),
@@ -140,14 +140,14 @@ constexpr FunctionSpec kJsonTextFunctions[] = {
     internal(3950, "json_array_element_text(json, integer) -> text",
              vectorise<json_part_text<element, std::int32_t>>),
     function(3951, "json_extract_path(json, variadic text[]) -> json",
-             vectorise<json_part<follow_json>>, "The part a path leads to.",
+             vectorise<json_part<follow_json>>, "Extracts the JSON value at a path.",
              {"SELECT json_extract_path('{\"a\":{\"b\":[1,2]}}', 'a', 'b')", "[1,2]"}),
     function(3953, "json_extract_path_text(json, variadic text[]) -> text",
-             vectorise<json_part_text<follow_json>>, "The part a path leads to, as text.",
+             vectorise<json_part_text<follow_json>>, "Extracts the JSON value at a path, as text.",
              {"SELECT json_extract_path_text('{\"a\":\"x\"}', 'a')", "x"}),
     function(3956, "json_array_length(json) -> integer", vectorise<json_length>,
-             "Number of elements.", {"SELECT json_array_length('[1,2,3]')", "3"}),
-    function(3968, "json_typeof(json) -> text", vectorise<json_kind>, "What kind of value it is.",
+             "Number of elements in a JSON array.", {"SELECT json_array_length('[1,2,3]')", "3"}),
+    function(3968, "json_typeof(json) -> text", vectorise<json_kind>, "Type of a JSON value: object, array, string, number, boolean or null.",
              {"SELECT json_typeof('-123.4')", "number"}),
 };
 
@@ -231,26 +231,26 @@ constexpr JsonColumn kJsonElementTexts[] = {{"value", type_oid::kText}};
 constexpr SetFunctionSpec kJsonTextSets[] = {
     {.oid = 3955,
      .signature = "json_array_elements(json) -> setof json",
-     .summary = "One row per element.",
+     .summary = "Expands a JSON array into one row per element.",
      .columns = kJsonElements,
      .open = JsonSetSource<JsonPart::kElements>::open},
     {.oid = 3969,
      .signature = "json_array_elements_text(json) -> setof text",
-     .summary = "One row per element, as text.",
+     .summary = "Expands a JSON array into one row per element, as text.",
      .columns = kJsonElementTexts,
      .open = JsonSetSource<JsonPart::kElementTexts>::open},
     {.oid = 3957,
      .signature = "json_object_keys(json) -> setof text",
-     .summary = "One row per key.",
+     .summary = "Returns one row for each key of a JSON object.",
      .open = JsonSetSource<JsonPart::kKeys>::open},
     {.oid = 3958,
      .signature = "json_each(json) -> setof record",
-     .summary = "One row per member.",
+     .summary = "Expands a JSON object into key/value rows.",
      .columns = kJsonEach,
      .open = JsonSetSource<JsonPart::kEach>::open},
     {.oid = 3959,
      .signature = "json_each_text(json) -> setof record",
-     .summary = "One row per member, values as text.",
+     .summary = "Expands a JSON object into key/value rows, with the values as text.",
      .columns = kJsonEachText,
      .open = JsonSetSource<JsonPart::kEachText>::open},
 };

@@ -40,7 +40,7 @@ std::optional<Bytes> jsonb_field(Bytes value, Bytes key) {
 bool jsonb_field_text(Bytes value, Bytes key, std::string& out) {
     return write_text(JsonbView(value).find(key), out);
 }
-/// A scalar at the top counts as an array of one.
+/// A top-level scalar is treated as an array of one element.
 MaybeView element_at(JsonbView value, std::int32_t index) {
     if (value.is_scalar() && (index == 0 || index == -1)) return value;
     return value.find(std::int64_t{index});
@@ -60,7 +60,7 @@ std::optional<std::int64_t> index_of(Bytes text) {
     return index;
 }
 
-/// Steps of a path, NULLs as empty optionals.
+/// Returns the elements of a text array, with nullopt for NULL.
 std::vector<std::optional<std::string>> path_steps(Bytes array) {
     std::vector<std::optional<std::string>> steps;
     ArrayView view(array);
@@ -95,7 +95,7 @@ bool extract_path_text(Bytes value, Bytes path, std::string& out) {
     return write_text(follow(JsonbView(value), path), out);
 }
 
-/// `outer`: which of the two arguments is to contain the other.
+/// `outer` is the index of the argument that must contain the other.
 template <std::size_t outer>
 Status contains_jsonb(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                       Vector& out) {
@@ -139,7 +139,7 @@ bool jsonb_exists_all(Bytes value, Bytes keys) {
     return true;
 }
 
-/// Of equal keys the right one's value stays.
+/// If both objects have a key, the value from `right` wins.
 void merge_objects(JsonbView left, JsonbView right, std::string& out) {
     std::vector<std::pair<Bytes, JsonbView>> members;
     members.reserve(left.size() + right.size());
@@ -165,7 +165,8 @@ Status concatenate_jsonb(Bytes left_bytes, Bytes right_bytes, std::string& out) 
     }
     std::vector<JsonbView> items;
     for (JsonbView side : {left, right}) {
-        if (side.is_object()) TRY(bounded_tree(side));  // it gets a level deeper
+        // Checks the depth: it is nested one level deeper
+        if (side.is_object()) TRY(bounded_tree(side));
         if (!side.is_array()) items.push_back(side);
         for (std::size_t at = 0; side.is_array() && at < side.size(); ++at)
             items.push_back(side.item(at));
@@ -178,7 +179,7 @@ Error bad_delete(Bytes message) {
     return Error(SqlState::kInvalidParameterValue, std::string(message));
 }
 
-/// An object without some members, or an array without some strings.
+/// Copies `value` without the object keys or array strings for which `goes` returns true.
 Status delete_where(JsonbView value, const auto& goes, std::string& out) {
     if (value.is_scalar()) return bad_delete("cannot delete from scalar");
     std::vector<std::pair<Bytes, JsonbView>> members;
@@ -220,7 +221,7 @@ Status delete_index(Bytes value, std::int32_t index, std::string& out) {
     return {};
 }
 
-/// What a change does where its path ends.
+/// The operation to apply at the end of a path.
 enum class Change { kDelete, kReplace, kSet, kInsertBefore, kInsertAfter };
 using Steps = std::vector<std::optional<std::string>>;
 
@@ -327,7 +328,7 @@ Status insert_path(Bytes value, Bytes path, Bytes added, bool after, std::string
                        TRY(bounded_tree(JsonbView(added))), "cannot set path in scalar", out);
 }
 
-/// jsonb_set where an SQL NULL may be what is to be set: the last argument says what it means.
+/// Implements jsonb_set_lax: like jsonb_set, but the last argument specifies how to treat a new value of SQL NULL.
 Status set_path_lax(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                     Vector& out) {
     for (std::size_t row = 0; row < count; ++row) {
@@ -437,9 +438,9 @@ constexpr FunctionSpec kJsonbFunctions[] = {
     internal(3216, "jsonb_array_element_text(jsonb, integer) -> text",
              vectorise<jsonb_element_text>),
     function(3217, "jsonb_extract_path(jsonb, variadic text[]) -> jsonb", vectorise<extract_path>,
-             "The part a path leads to."),
+             "Extracts the JSON value at a path."),
     function(3940, "jsonb_extract_path_text(jsonb, variadic text[]) -> text",
-             vectorise<extract_path_text>, "The part a path leads to, as text."),
+             vectorise<extract_path_text>, "Extracts the JSON value at a path, as text."),
     internal(4046, "jsonb_contains(jsonb, jsonb) -> boolean", contains_jsonb<0>),
     internal(4050, "jsonb_contained(jsonb, jsonb) -> boolean", contains_jsonb<1>),
     internal(4047, "jsonb_exists(jsonb, text) -> boolean", vectorise<jsonb_exists>),
@@ -454,25 +455,25 @@ constexpr FunctionSpec kJsonbFunctions[] = {
         function(5054,
                  "jsonb_set_lax(jsonb, text[], jsonb, boolean = true, text = use_json_null) -> "
                  "jsonb",
-                 set_path_lax, "As jsonb_set, and says what becomes of NULL.",
+                 set_path_lax, "Like jsonb_set, but the last argument specifies how to treat a new value of SQL NULL.",
                  {"SELECT jsonb_set_lax('{\"a\": 1}', '{a}', null, true, 'delete_key')", "{}"})),
     function(3305, "jsonb_set(jsonb, text[], jsonb, boolean = true) -> jsonb", vectorise<set_path>,
-             "With the value at a path replaced, or added.",
+             "Replaces the value at a path, or adds it if it is missing and the last argument is true.",
              {"SELECT jsonb_set('{\"a\":1}', '{a}', '2', true)", "{\"a\": 2}"}),
     function(3579, "jsonb_insert(jsonb, text[], jsonb, boolean = false) -> jsonb",
-             vectorise<insert_path>, "With a value inserted at a path.",
+             vectorise<insert_path>, "Inserts a value at a path: before the array element there, or after it if the last argument is true.",
              {"SELECT jsonb_insert('[0,2]', '{1}', '1', false)", "[0, 1, 2]"}),
     function(15151, "jsonb_strip_nulls(jsonb, boolean) -> jsonb", vectorise<strip_nulls>,
-             "Without members, and if true elements, that are null.", {}),
+             "Removes object fields that are null, and also null array elements if the second argument is true.", {}),
     function(3262, "jsonb_strip_nulls(jsonb) -> jsonb", vectorise<strip_jsonb_members>,
-             "Without object members that are null.",
+             "Removes all object fields that are null, recursively.",
              {"SELECT jsonb_strip_nulls('{\"a\":1,\"b\":null}')", "{\"a\": 1}"}),
     function(3306, "jsonb_pretty(jsonb) -> text", vectorise<jsonb_pretty>,
-             "As text with lines and indents.", {"SELECT jsonb_pretty('[]')", "[\n]"}),
-    function(3210, "jsonb_typeof(jsonb) -> text", vectorise<jsonb_type_of>, "Kind of a value.",
+             "Formats a JSON value as indented text.", {"SELECT jsonb_pretty('[]')", "[\n]"}),
+    function(3210, "jsonb_typeof(jsonb) -> text", vectorise<jsonb_type_of>, "Type of a JSON value: object, array, string, number, boolean or null.",
              {"SELECT jsonb_typeof('-123.4')", "number"}),
     function(3207, "jsonb_array_length(jsonb) -> integer", vectorise<jsonb_array_length>,
-             "Number of elements.", {"SELECT jsonb_array_length('[1,2,3]')", "3"}),
+             "Number of elements in a JSON array.", {"SELECT jsonb_array_length('[1,2,3]')", "3"}),
     internal(3556, "bool(jsonb) -> boolean", vectorise<jsonb_to_bool>),
     internal(3449, "numeric(jsonb) -> numeric", vectorise<jsonb_to_numeric>),
     internal(3450, "int2(jsonb) -> smallint", vectorise<jsonb_to_integer<std::int16_t>>),

@@ -7,7 +7,8 @@
 
 namespace aerolith {
 
-/// Whether an object has the key; `place` is its number then. Documents are much alike: it looks there first.
+/// Returns true if `object` has `key` and stores the key's index in `place`. The initial value of `place` is tried
+/// before a binary search, because consecutive documents usually have the same keys.
 [[gnu::always_inline]] inline bool find_key_place(JsonbView object, std::string_view key,
                                                   std::uint32_t& place) {
     if (place < object.size() && equal_short(object.key(place), key)) [[likely]]

@@ -4,7 +4,7 @@
 #include "types/array/array.h"
 #include "types/json/jsonb.h"
 
-// json_object and jsonb_object: objects made of arrays of texts.
+// json_object and jsonb_object, which build objects from text arrays.
 namespace aerolith {
 namespace {
 
@@ -87,16 +87,16 @@ Status lists(Bytes keys, Bytes values, std::string& out) {
 
 constexpr FunctionSpec kPairFunctions[] = {
     function(3202, "json_object(text[]) -> json", vectorise<pairs<false>>,
-             "An object of keys and values in turn.",
+             "Builds a JSON object from a text array of alternating keys and values.",
              {"SELECT json_object('{a, 1, b, 2}')", "{\"a\" : \"1\", \"b\" : \"2\"}"}),
     function(3203, "json_object(text[], text[]) -> json", vectorise<lists<false>>,
-             "An object of keys and their values.",
+             "Builds a JSON object from an array of keys and an array of values.",
              {"SELECT json_object('{a, b}', '{1, 2}')", "{\"a\" : \"1\", \"b\" : \"2\"}"}),
     function(3263, "jsonb_object(text[]) -> jsonb", vectorise<pairs<true>>,
-             "An object of keys and values in turn.",
+             "Builds a JSON object from a text array of alternating keys and values.",
              {"SELECT jsonb_object('{a, 1, b, 2}')", "{\"a\": \"1\", \"b\": \"2\"}"}),
     function(3264, "jsonb_object(text[], text[]) -> jsonb", vectorise<lists<true>>,
-             "An object of keys and their values.",
+             "Builds a JSON object from an array of keys and an array of values.",
              {"SELECT jsonb_object('{a, b}', '{1, 2}')", "{\"a\": \"1\", \"b\": \"2\"}"}),
 };
 

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// `base`: what was there before, and the type wanted. `key`: of the member, for messages.
+/// `base` provides the previous value and the target type. `key` is the member's name, for error messages.
 Result<Value> populate_member(AnyJson json, const Value& base, std::string_view key,
                               const FormatSettings& settings);
 
@@ -16,7 +16,7 @@ class ArrayPopulation {
     ArrayPopulation(Type element, std::string_view key, const FormatSettings& settings)
         : element_(Value::null(element)), key_(key), settings_(settings), array_(element.oid) {}
 
-    /// The first elements say how many dimensions there are, and how long.
+    /// The first element at each level determines the number and the lengths of the dimensions.
     Result<std::string> of(AnyJson json) {
         for (AnyJson first = json; first.kind() == JsonKind::kArray;) {
             if (dimensions_.size() == kMaxArrayDimensions)

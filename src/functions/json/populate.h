@@ -6,20 +6,22 @@
 
 namespace aerolith {
 
-/// A value of type json or jsonb, or a part of one.
+/// A non-owning view of a json or jsonb value, or of a value nested in one.
 class AnyJson {
   public:
     AnyJson(JsonbView jsonb) : bytes_(jsonb.bytes()) {}
+    /// Wraps `bytes`, a value of type json or jsonb. Fails if a json value has a string escape that text cannot
+    /// represent.
     static Result<AnyJson> of(Oid type, std::string_view bytes);
 
     JsonKind kind() const;
     bool is_jsonb() const { return !is_text_; }
     std::string_view bytes() const { return bytes_; }
     std::string json_text() const;
-    /// As json_text(), but that a string has no quotes.
+    /// Like json_text(), but returns a string unquoted.
     std::string text() const;
     std::vector<AnyJson> elements() const;
-    /// One for each field, by its name.
+    /// Returns, for each of `fields`, the object member of the same name, or nullopt if there is none.
     std::vector<std::optional<AnyJson>> members(std::span<const RowTypeField> fields) const;
 
   private:
@@ -29,24 +31,27 @@ class AnyJson {
     bool is_text_ = false;
 };
 
-// None of these minds the constraints of domains: check_domains() does.
+// The conversions below do not check domain constraints; call check_domains() on the result.
 
-/// The text as a value of a type, by the type's own input.
+/// Converts `text` to `type` with the type's input function.
 Result<Value> value_of_text(std::string_view text, Type type, const FormatSettings& settings);
 
-/// A JSON value as one of a SQL type: arrays element by element, rows field by field, json as it
-/// is, everything else by its text, strings without their quotes. JSON null is NULL.
+/// Converts a JSON value to `type`. Arrays are converted element by element and composites field by field; json and
+/// jsonb are copied. Other types parse the value's text, with strings unquoted. JSON null becomes SQL NULL.
 Result<Value> populate(AnyJson json, Type type, const FormatSettings& settings);
-/// The members of an object as fields of a row. What it lacks is as in `base`, a row or NULL.
+/// Converts the members of a JSON object to the values of `fields`. A field without a member takes its value from
+/// `base`, which is a row or NULL. Fails with 22023 if `object` is not an object.
 Result<std::vector<Value>> populate_fields(AnyJson object, std::span<const RowTypeField> fields,
                                            const Value& base, const FormatSettings& settings);
+/// Like populate_fields(), but returns the fields as one row of the type of `base`.
 Result<Value> populate_row(AnyJson object, std::span<const RowTypeField> fields, const Value& base,
                            const FormatSettings& settings);
 
-/// Of its type, and of the types of its parts.
+/// Checks `value` against the constraints of its type, if that is a domain, and of any domains nested in it.
 Status check_domains(const Value& value, EvalContext& context);
 
-/// Whether a conversion failed for what it was given, not because the statement has to end.
+/// Returns true if `error` was caused by the input value (SQLSTATE classes 22, 23 and 42), as opposed to a condition
+/// such as cancellation that must abort the statement.
 bool is_conversion_error(const Error& error);
 
 }  // namespace aerolith

@@ -15,8 +15,8 @@ using Bytes = std::string_view;
 
 enum class Ask { kExists, kValue, kQuery };
 
-/// One call over a batch: its arguments are the document, the path, the options, PASSING's values
-/// and the defaults.
+/// Evaluates JSON_EXISTS, JSON_VALUE or JSON_QUERY for a batch. The arguments are the document, the path, the options,
+/// the PASSING values and the DEFAULT expressions.
 template <Ask ask>
 class JsonQueryCall {
   public:
@@ -61,7 +61,7 @@ class JsonQueryCall {
         if (done.ok() || !path_.is_silent() || !is_conversion_error(done.error())) return done;
         return fall_back(false);
     }
-    /// What ON EMPTY or ON ERROR says.
+    /// Applies the ON EMPTY or ON ERROR behavior.
     Status fall_back(bool is_empty) {
         const Behavior behavior = is_empty ? options_.on_empty : options_.on_error;
         Status done = behave(behavior, is_empty);
@@ -108,7 +108,7 @@ class JsonQueryCall {
         return set_text(item.is(JsonKind::kFalse) ? "f" : item.json().text());
     }
 
-    /// As its own type prints it, not as JSON does.
+    /// Formats a date/time with its type's output function instead of in JSON's ISO 8601 form.
     std::string moment_as_value(const PathMoment& moment) const {
         std::string text;
         Datum datum =

@@ -9,16 +9,17 @@
 
 namespace aerolith {
 
-/// The functions that SQL/JSON's queries and assignments to parts of a document become, by OID.
+/// OIDs of the internal functions that implement the SQL/JSON query functions and jsonb subscript assignment.
 namespace json_function {
 inline constexpr Oid kExists = 15201, kValue = 15202, kQuery = 15203, kTable = 15205,
                      kAssign = 15230;
-/// Added to the first three where time zones or formats of the session may matter.
+/// Added to kExists, kValue or kQuery to get the stable variant, which is used when the result may depend on the
+/// session's time zone or format settings.
 inline constexpr Oid kStable = 40;
 }  // namespace json_function
 
-/// What JSON_EXISTS, JSON_VALUE and JSON_QUERY say besides their arguments. It travels as one of
-/// them: a JSON text.
+/// The clauses of a JSON_EXISTS, JSON_VALUE or JSON_QUERY call. They are passed to the implementing function as one
+/// argument, encoded as JSON by text().
 struct JsonQueryOptions {
     enum class Behavior : char {
         kError = 'e',
@@ -27,17 +28,17 @@ struct JsonQueryOptions {
         kFalse = 'f',
         kEmptyArray = 'a',
         kEmptyObject = 'o',
-        kDefault = 'd',  // an argument of its own, ON EMPTY's first
+        kDefault = 'd',  // passed as an argument, ON EMPTY's first
     };
     enum class Wrapper : char { kNone = '-', kConditional = 'c', kAlways = 'w' };
 
     Behavior on_empty = Behavior::kNull, on_error = Behavior::kNull;
     Wrapper wrapper = Wrapper::kNone;
     bool omits_quotes = false;
-    std::string column;              // of JSON_TABLE
-    std::vector<std::string> names;  // of PASSING's values, which follow
+    std::string column;  // The JSON_TABLE column name, or empty.
+    std::vector<std::string> names;  // Names of the PASSING values, which are the next arguments.
 
-    /// "EMPTY ARRAY"
+    /// Returns the SQL keywords of `behavior`, such as "EMPTY ARRAY".
     static std::string_view words(Behavior behavior);
     std::string text() const;
     static JsonQueryOptions parse(std::string_view text);

@@ -3,13 +3,13 @@
 #include "functions/spec.h"
 #include "types/record/record.h"
 
-// json_populate_record, json_to_record and their kin: objects as rows.
+// json_populate_record, json_to_record and their jsonb and set-returning variants, which convert JSON objects to rows.
 namespace aerolith {
 namespace {
 
 using RowShape = std::vector<RowTypeField>;
 
-/// Of the rows that `function` makes of `base`.
+/// Returns the fields of the rows that `function` produces for the first argument `base`.
 Result<RowShape> shape_of(const Value& base, std::string_view function) {
     const TypeInfo& type = type_info(base_type(base.type()).oid);
     if (type.kind == 'c') return row_type_fields(type);
@@ -44,10 +44,11 @@ Status check_same_shape(const RowShape& made, const RowShape& wanted) {
     return {};
 }
 
-/// The rows of one call: as one value each, or as the columns that the query has defined.
+/// Produces the rows of one call, either as one composite value each or as the columns of the query's column definition
+/// list.
 class JsonRecords final : public SetSource {
   public:
-    /// `arguments`: a document, or a row and a document.
+    /// `arguments` is a document, or a base row followed by a document.
     JsonRecords(std::span<const Value> arguments, bool is_set)
         : base_(arguments.size() > 1 ? arguments[0] : Value::null({type_oid::kRecord})),
           json_(arguments[arguments.size() > 1]),
@@ -129,13 +130,13 @@ Status json_as_record(EvalContext& context, std::span<const Vector> arguments, s
 }
 
 constexpr FunctionSpec record_function(Oid oid, std::string_view signature) {
-    return on_null(stable(function(oid, signature, json_as_record<false>, "An object as a row.")));
+    return on_null(stable(function(oid, signature, json_as_record<false>, "Converts a JSON object to a row, matching keys to column names.")));
 }
 template <bool is_set>
 constexpr SetFunctionSpec record_source(Oid oid, std::string_view signature) {
     return {.oid = oid,
             .signature = signature,
-            .summary = "Objects as rows.",
+            .summary = "Converts JSON objects to rows, matching keys to column names.",
             .volatility = Volatility::kStable,
             .nulls = Nulls::kCalled,
             .takes_definitions = true,
@@ -148,7 +149,7 @@ constexpr FunctionSpec kJsonRecordFunctions[] = {
     record_function(3204, "json_to_record(json) -> record"),
     record_function(3490, "jsonb_to_record(jsonb) -> record"),
     on_null(stable(function(6338, "jsonb_populate_record_valid(anyelement, jsonb) -> boolean",
-                            json_as_record<true>, "Whether an object can become a row."))),
+                            json_as_record<true>, "Tests whether jsonb_populate_record would succeed for the given JSON object."))),
 };
 
 constexpr SetFunctionSpec kJsonRecordSources[] = {
@@ -157,7 +158,7 @@ constexpr SetFunctionSpec kJsonRecordSources[] = {
     record_source<true>(3475, "jsonb_populate_recordset(anyelement, jsonb) -> setof anyelement"),
     record_source<true>(3205, "json_to_recordset(json) -> setof record"),
     record_source<true>(3491, "jsonb_to_recordset(jsonb) -> setof record"),
-    // What the functions of these names are in FROM, before a column definition list.
+    // Used for the functions of the same names when they appear in FROM with a column definition list.
     record_source<false>(15233, "aerolith.json_populate_record(record, json) -> setof record"),
     record_source<false>(15234, "aerolith.jsonb_populate_record(record, jsonb) -> setof record"),
     record_source<false>(15235, "aerolith.json_to_record(json) -> setof record"),

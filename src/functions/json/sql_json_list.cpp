@@ -8,13 +8,13 @@
 #include "types/text/utf8.h"
 #include "types/type_info.h"
 
-// What the parser makes of SQL/JSON's constructors and of IS JSON.
+// The internal functions into which the parser rewrites the SQL/JSON constructors and IS JSON.
 namespace aerolith {
 namespace {
 
 using Bytes = std::string_view;
 
-/// JSON_OBJECT: whether NULLs are left out, whether keys must be unique, then keys and values.
+/// JSON_OBJECT. The arguments are ABSENT ON NULL, WITH UNIQUE KEYS, then alternating keys and values.
 Status make_object(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                    Vector& out) {
     constexpr std::size_t kFirst = 2;
@@ -44,7 +44,7 @@ Status make_object(EvalContext& context, std::span<const Vector> arguments, std:
     return {};
 }
 
-/// JSON_ARRAY: whether NULLs are left out, then the elements.
+/// JSON_ARRAY. The arguments are ABSENT ON NULL, then the elements.
 Status make_array(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                   Vector& out) {
     for (std::size_t row = 0; row < count; ++row) {
@@ -74,7 +74,7 @@ Status make_scalar(EvalContext& context, std::span<const Vector> arguments, std:
     return {};
 }
 
-/// The text in a string, bytea, json or jsonb.
+/// Returns the JSON text held by a string, bytea, json or jsonb value.
 Result<std::string> json_text_in(EvalContext& context, const Vector& vector, std::size_t row) {
     if (vector.type().oid == type_oid::kBytea) {
         TRY(check_utf8(vector.at(row).as<Bytes>()));
@@ -92,7 +92,7 @@ Status check_json_text(Bytes text, bool unique) {
     return has_duplicate_keys(tape) ? duplicate_json_key({}, type_oid::kJsonb) : Status();
 }
 
-/// JSON(), JSON_SERIALIZE and FORMAT JSON: the text, and perhaps whether keys must be unique.
+/// JSON(), JSON_SERIALIZE and FORMAT JSON. The arguments are the text and, optionally, WITH UNIQUE KEYS.
 Status read_json(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                  Vector& out) {
     detail::propagate_nulls(arguments, count, out);
@@ -105,7 +105,7 @@ Status read_json(EvalContext& context, std::span<const Vector> arguments, std::s
     return {};
 }
 
-/// x IS JSON, of a kind and perhaps with unique keys.
+/// IS JSON. The arguments are the value, the required kind and WITH UNIQUE KEYS.
 Status is_json(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                Vector& out) {
     bool* answers = out.data<bool>();

@@ -20,7 +20,7 @@ bool is_array_type(const TypeInfo& type) {
     return type.element != kInvalidOid && (type.category == 'A' || type.kind == 'p');
 }
 
-/// ISO 8601 with a T, whatever the session's style.
+/// Prints a date or timestamp in ISO 8601 with a "T", regardless of DateStyle. Returns false for other types.
 bool print_iso(Oid type, Datum value, const FormatSettings& settings, std::string& out) {
     if (type != type_oid::kDate && type != type_oid::kTimestamp && type != type_oid::kTimestamptz)
         return false;
@@ -36,7 +36,7 @@ bool print_iso(Oid type, Datum value, const FormatSettings& settings, std::strin
     return true;
 }
 
-/// A number's text, or a string for what JSON cannot say (NaN, Infinity).
+/// Returns a JSON number, or a string for values that JSON cannot represent (NaN, Infinity).
 JsonTree number_tree(std::string text) {
     char last = text.empty() ? '\0' : text.back();
     bool number = last >= '0' && last <= '9';
@@ -143,7 +143,7 @@ Result<JsonTree> tree_of_datum(const FormatSettings& settings, Oid type, Datum v
     info.print(value, settings, text);
     if (!is_number_type(type)) return JsonTree::string(text);
     JsonTree tree = number_tree(std::move(text));
-    // jsonb keeps numerics: 1e+20 reads as 100000000000000000000.
+    // jsonb stores numbers as numeric, so 1e+20 becomes 100000000000000000000.
     if (tree.kind == JsonKind::kNumber &&
         (tree.text.find('e') != tree.text.npos || tree.text == "-0"))
         tree.text = numeric_text(TRY(parse_numeric(tree.text)));
@@ -179,7 +179,7 @@ Status append_level(const FormatSettings& settings, const ArrayView& array,
     return {};
 }
 
-/// The text json keeps: documents as they were written, fields in their order.
+/// Appends `value` as json text, preserving the text of json values and the order of record fields.
 Status append_json(const FormatSettings& settings, Oid type, Datum value, std::string& out) {
     type = base_type({type}).oid;
     if (type == type_oid::kJson) {

@@ -6,25 +6,28 @@
 
 namespace aerolith {
 
-/// A jsonb taken apart to become part of a new one. 54001 when it is nested so deep that values made
-/// of it might outgrow a statement's stack.
+/// Decodes a jsonb value into a tree for use in a new document. Fails with 54001 if the value is nested so deeply that
+/// the new document could overflow the stack.
 Result<JsonTree> bounded_tree(JsonbView value);
-/// Any SQL value as JSON, by PostgreSQL's rules of to_jsonb: numbers and booleans as such, arrays
-/// as arrays, dates and times in ISO 8601, json as it is, everything else its text.
+/// Converts a SQL value to JSON by the rules of PostgreSQL's to_jsonb: numbers, booleans and arrays map to their JSON
+/// counterparts, dates and times to ISO 8601 strings, json to itself, and other scalars to their text.
 Result<JsonTree> tree_of_datum(const FormatSettings& settings, Oid type, Datum value);
+/// Like tree_of_datum(), for one row of a vector. SQL NULL becomes JSON null.
 Result<JsonTree> tree_of(const FormatSettings& settings, const Vector& vector, std::size_t row);
-/// The same as json text (to_json keeps json values' own text).
+/// Like tree_of(), but appends json text as to_json does, which keeps the original text of json values.
 Status json_text_of(const FormatSettings& settings, const Vector& vector, std::size_t row,
                     std::string& out);
-/// A value as an object's key; 22023 when it is NULL or not a scalar.
+/// Converts a value to an object key. Fails with 22023 if it is an array, a composite or JSON.
+/// REQUIRES: the value is not NULL.
 Result<std::string> object_key_of(const FormatSettings& settings, const Vector& vector,
                                   std::size_t row);
 
-/// Whether values of a type become arrays or objects.
+/// Returns true if values of `type` convert to JSON arrays or objects, that is, for array and composite types.
 bool has_parts(Oid type);
+/// Appends an encoded SQL array as json text. `pretty` adds line breaks between the top-level elements.
 Status append_array_json(const FormatSettings& settings, std::string_view array, bool pretty,
                          std::string& out);
-/// A record's bytes as a JSON object in the order of its fields.
+/// Appends an encoded record as a JSON object with the fields in order. `pretty` adds line breaks between them.
 Status append_record_json(const FormatSettings& settings, Oid type, std::string_view record,
                           bool pretty, std::string& out);
 

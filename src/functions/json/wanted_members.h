@@ -4,15 +4,16 @@
 
 namespace aerolith {
 
-/// jsonb_contains() of one object in many documents.
+/// Evaluates jsonb_contains() for one constant object against many documents, caching the position of each key.
 class WantedMembers {
   public:
-    /// The object outlives it.
+    /// The bytes of `object` must outlive this instance.
     explicit WantedMembers(JsonbView object) {
         for (std::size_t at = 0; at < object.size(); ++at)
             members_.push_back({object.key(at), object.member(at)});
     }
 
+    /// Returns true if `document` contains the object.
     [[gnu::flatten]] bool are_in(JsonbView document) {
         if (!document.is_object()) return false;
         for (Member& wanted : members_) {

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// What width_bucket() asks of its number, its two bounds and its count, whatever their type: 2201G.
+/// Validates the arguments of width_bucket() for any numeric type. Fails with 2201G.
 inline Status check_buckets(std::int32_t count, bool has_nan, bool are_finite, bool are_equal) {
     const char* fault = count <= 0    ? "count must be greater than zero"
                         : has_nan     ? "operand, lower bound, and upper bound cannot be NaN"
@@ -17,7 +17,7 @@ inline Status check_buckets(std::int32_t count, bool has_nan, bool are_finite, b
     return Error(SqlState::kInvalidArgumentForWidthBucketFunction, fault);
 }
 
-/// The number of the one behind the last of `count` buckets.
+/// Returns count + 1, the bucket number for values beyond the last bucket. Fails with 22003 on overflow.
 inline Result<std::int32_t> bucket_behind(std::int32_t count) {
     if (count == INT32_MAX) return Error(SqlState::kNumericValueOutOfRange, "integer out of range");
     return count + 1;

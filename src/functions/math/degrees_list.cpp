@@ -5,8 +5,8 @@
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 
-/// Trigonometry in degrees, exact at multiples of 30 and 45: every part is measured by its own
-/// value at such an angle.
+/// Trigonometry in degrees. Each function is scaled by its own value at 30, 45 or 60 degrees, so that results at
+/// multiples of 30 and 45 degrees are exact.
 namespace aerolith {
 namespace {
 
@@ -29,7 +29,7 @@ double cosine_to_90(double x) {
     return x <= 60 ? cosine_to_60(x) : sine_to_30(90 - x);
 }
 
-/// An angle brought to the first quadrant, and what the signs of its functions are.
+/// An angle reduced to the first quadrant, with the signs of its sine and cosine.
 struct Quadrant {
     double angle, sine_sign = 1, cosine_sign = 1;
 
@@ -49,7 +49,7 @@ struct Quadrant {
     }
     double sine() const { return sine_sign * sine_to_90(angle); }
     double cosine() const { return cosine_sign * cosine_to_90(angle); }
-    /// Of tangent and cotangent at 45 degrees.
+    /// Returns the computed tangent of 45 degrees, by which tangents and cotangents are scaled.
     static double unit() { return sine_to_90(45) / cosine_to_90(45); }
 };
 
@@ -110,13 +110,13 @@ Result<double> inverse_hyperbolic_tangent(double x) {
 
 constexpr FunctionSpec kDegreesFunctions[] = {
     function(2735, "sind(double precision) -> double precision", vectorise<of_degrees<sine_of>>,
-             "Sine of degrees.", {"SELECT sind(30)", "0.5"}),
+             "Sine of an angle in degrees.", {"SELECT sind(30)", "0.5"}),
     function(2736, "cosd(double precision) -> double precision", vectorise<of_degrees<cosine_of>>,
-             "Cosine of degrees.", {"SELECT cosd(60)", "0.5"}),
+             "Cosine of an angle in degrees.", {"SELECT cosd(60)", "0.5"}),
     function(2737, "tand(double precision) -> double precision", vectorise<of_degrees<tangent_of>>,
-             "Tangent of degrees.", {"SELECT tand(45)", "1"}),
+             "Tangent of an angle in degrees.", {"SELECT tand(45)", "1"}),
     function(2738, "cotd(double precision) -> double precision",
-             vectorise<of_degrees<cotangent_of>>, "Cotangent of degrees.",
+             vectorise<of_degrees<cotangent_of>>, "Cotangent of an angle in degrees.",
              {"SELECT cotd(45)", "1"}),
     function(2731, "asind(double precision) -> double precision", vectorise<arcsine_degrees>,
              "Inverse sine in degrees.", {"SELECT asind(0.5)", "30"}),
@@ -125,7 +125,7 @@ constexpr FunctionSpec kDegreesFunctions[] = {
     function(2733, "atand(double precision) -> double precision", vectorise<arctangent_degrees>,
              "Inverse tangent in degrees.", {"SELECT atand(1)", "45"}),
     function(2734, "atan2d(double precision, double precision) -> double precision",
-             vectorise<arctangent2_degrees>, "Inverse tangent of a quotient in degrees.",
+             vectorise<arctangent2_degrees>, "Inverse tangent of y/x, in degrees.",
              {"SELECT atan2d(1, 1)", "45"}),
     function(2465, "asinh(double precision) -> double precision",
              vectorise<inverse_hyperbolic_sine>, "Inverse hyperbolic sine.",

@@ -17,7 +17,7 @@ struct FunctionName {
     char value[n];
 };
 
-/// Hands a call to the session's catalog, row by row.
+/// Kernel that forwards each row's arguments, including NULLs, to EvalContext::catalog_function() under `name`.
 template <FunctionName name>
 Status ask_catalog(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                    Vector& out) {
@@ -34,7 +34,7 @@ Status ask_catalog(EvalContext& context, std::span<const Vector> arguments, std:
     return {};
 }
 
-/// A strict one: NULL arguments never reach the catalog.
+/// Like ask_catalog(), but strict: a row with a NULL argument yields NULL without a call.
 template <FunctionName name>
 Status ask_catalog_strictly(EvalContext& context, std::span<const Vector> arguments,
                             std::size_t count, Vector& out) {

@@ -1,4 +1,4 @@
-// What drivers and tools ask for on the way: keywords, encodings, positions in the log.
+// Miscellaneous functions that drivers and tools call: keywords, WAL positions, extensions and temporary files.
 #include <sstream>
 
 #include "functions/families.h"
@@ -11,7 +11,7 @@
 namespace aerolith {
 namespace {
 
-/// The specific_name of information_schema.
+/// Builds a specific_name for information_schema.
 void name_with_oid(std::string_view name, std::int32_t oid, std::string& out) {
     constexpr std::size_t kLongest = 63;
     const std::string suffix = fmt::format("_{}", static_cast<std::uint32_t>(oid));
@@ -25,12 +25,12 @@ void log_distance(std::int64_t to, std::int64_t from, std::string& out) {
     encode_numeric(Numeric::of(distance, 0), out);
 }
 
-/// Rows keep their places.
+/// Implements currtid2. The tid of a row never changes.
 std::string_view newest_place(std::string_view, std::string_view place) {
     return place;
 }
 
-// No node replays another's log as a standby of PostgreSQL does.
+// No node replays another node's WAL the way a PostgreSQL standby does.
 std::optional<std::int64_t> never_replayed() {
     return std::nullopt;
 }
@@ -46,16 +46,16 @@ constexpr FunctionSpec kClientFunctions[] = {
                        vectorise<never_replayed>)),
     volatile_(internal(3073, "pg_is_wal_replay_paused() -> boolean", vectorise<is_replay_paused>)),
     function(266, "nameconcatoid(name, oid) -> name", vectorise<name_with_oid>,
-             "A name with the object's OID behind it."),
+             "Appends an underscore and an OID to a name, truncating the name to fit."),
     function(3165, "pg_wal_lsn_diff(pg_lsn, pg_lsn) -> numeric", vectorise<log_distance>,
-             "The distance of two positions in the log."),
+             "Difference in bytes between two write-ahead log locations."),
     internal(3237, "pg_lsn_mi(pg_lsn, pg_lsn) -> numeric", vectorise<log_distance>),
     volatile_(internal(1294, "currtid2(text, tid) -> tid", vectorise<newest_place>)),
     stable(internal(3808, "pg_get_function_arg_default(oid, integer) -> text",
                     ask_catalog_strictly<"pg_get_function_arg_default">)),
     stable(function(6197, "pg_get_function_sqlbody(oid) -> text",
                     ask_catalog_strictly<"pg_get_function_sqlbody">,
-                    "The SQL of a function that was written in the standard's way.")),
+                    "Body of a function that was defined with a SQL-standard body.")),
 };
 
 struct SqlWord {
@@ -109,7 +109,7 @@ class KeywordRows final : public SetSource {
     std::size_t given_ = 0;
 };
 
-/// The session lists them once: they come and go.
+/// Lists the temporary files once, when the function is called, because files appear and disappear during the scan.
 class TemporaryFileRows final : public SetSource {
   public:
     static Result<std::unique_ptr<SetSource>> open(EvalContext& context,
@@ -151,25 +151,25 @@ constexpr std::pair<std::string_view, Oid> kExtensionColumns[] = {
 constexpr SetFunctionSpec kClientSets[] = {
     {.oid = 3082,
      .signature = "pg_available_extensions() -> setof record",
-     .summary = "What CREATE EXTENSION can make.",
+     .summary = "Lists the extensions that CREATE EXTENSION can install.",
      .columns = kExtensionColumns,
      .volatility = Volatility::kStable,
      .open = SessionRows<"pg_available_extensions">::open},
     {.oid = 5029,
      .signature = "pg_ls_tmpdir() -> setof record",
-     .summary = "The temporary files of this node.",
+     .summary = "Lists the name, size and modification time of each temporary file on this node.",
      .columns = kFileColumns,
      .volatility = Volatility::kVolatile,
      .open = TemporaryFileRows::open},
     {.oid = 5030,
      .signature = "pg_ls_tmpdir(oid) -> setof record",
-     .summary = "The temporary files of this node.",
+     .summary = "Lists the name, size and modification time of each temporary file on this node.",
      .columns = kFileColumns,
      .volatility = Volatility::kVolatile,
      .open = TemporaryFileRows::open},
     {.oid = 1686,
      .signature = "pg_get_keywords() -> setof record",
-     .summary = "The words that SQL gives a meaning.",
+     .summary = "Lists the SQL keywords and their categories.",
      .columns = kKeywordColumns,
      .volatility = Volatility::kStable,
      .open = KeywordRows::open},

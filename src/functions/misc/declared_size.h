@@ -8,14 +8,16 @@
 
 namespace aerolith {
 
-/// What information_schema says of a type's declared size; nothing: it has none.
+/// These compute the information_schema columns of the same names for `type`. They return nullopt if the column does
+/// not apply to the type.
 std::optional<std::int32_t> character_maximum_length(const Type& type);
 std::optional<std::int32_t> character_octet_length(const Type& type);
 std::optional<std::int32_t> numeric_precision(const Type& type);
 std::optional<std::int32_t> numeric_precision_radix(const Type& type);
 std::optional<std::int32_t> numeric_scale(const Type& type);
 std::optional<std::int32_t> datetime_precision(const Type& type);
-/// "DAY TO SECOND(2)"; empty: all fields, or no interval.
+/// Returns the field restriction of an interval type, such as "DAY TO SECOND(2)". Returns an empty string for an
+/// unrestricted interval or another type.
 std::string interval_fields(const Type& type);
 
 }  // namespace aerolith

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// aerolith.domain_value(value, domain): the value, when it meets what the domain asks.
+/// OID of aerolith.domain_value(value, domain), which returns the value after checking the domain's constraints.
 inline constexpr Oid kDomainValueFunction = 13960;
 
 }  // namespace aerolith

@@ -5,13 +5,13 @@
 #include "types/own/own_types.h"
 #include "types/type_info.h"
 
-/// A value of an enum is its label's place.
+/// Enum functions. An enum value is represented by the sort position of its label.
 namespace aerolith {
 namespace {
 
 using Labels = std::vector<EnumLabelPlace>;
 
-/// NULL stands for the type alone.
+/// enum_first and enum_last. Only the argument's type is used, so its value may be NULL.
 template <bool last>
 Status end_label(EvalContext&, std::span<const Vector> arguments, std::size_t count, Vector& out) {
     const TypeInfo& type = type_info(arguments[0].type().oid);
@@ -24,7 +24,7 @@ Status end_label(EvalContext&, std::span<const Vector> arguments, std::size_t co
     return {};
 }
 
-/// enum_range(any value), enum_range(first, last): NULL is the end of the enum.
+/// enum_range(value) and enum_range(first, last). A NULL bound means the start or the end of the enum.
 Status label_range(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                    Vector& out) {
     const Oid type = arguments[0].type().oid;
@@ -72,13 +72,13 @@ constexpr FunctionSpec kEnumFunctions[] = {
     internal(3524, "enum_smaller(anyenum, anyenum) -> anyenum", choose<std::less<>>),
     internal(3525, "enum_larger(anyenum, anyenum) -> anyenum", choose<std::greater<>>),
     stable(on_null(function(3528, "enum_first(anyenum) -> anyenum", end_label<false>,
-                            "The first label of an enum."))),
+                            "First value of the argument's enum type."))),
     stable(on_null(function(3529, "enum_last(anyenum) -> anyenum", end_label<true>,
-                            "The last label of an enum."))),
+                            "Last value of the argument's enum type."))),
     stable(on_null(function(3530, "enum_range(anyenum, anyenum) -> anyarray", label_range,
-                            "The labels between two, NULL being the first or last."))),
+                            "Ordered array of the enum values between two bounds; a null bound means the first or last value."))),
     stable(on_null(
-        function(3531, "enum_range(anyenum) -> anyarray", label_range, "All labels of an enum."))),
+        function(3531, "enum_range(anyenum) -> anyarray", label_range, "Ordered array of all values of the argument's enum type."))),
 };
 
 }  // namespace

@@ -1,6 +1,6 @@
-// Where a row of a table that is partitioned by hash belongs. Dumps load rows straight into
-// partitions, so for integers, texts, uuids, dates and times the hash is the one that PostgreSQL has:
-// Bob Jenkins's lookup3 (2006), seeded, with both of its results. Stored rows lie by it: never change.
+// The hash function of hash partitioning. Dumps load rows directly into partitions, so for integers, strings, UUIDs,
+// dates and times it must match PostgreSQL's: Bob Jenkins's lookup3 (2006), seeded, with a 64-bit result. The placement
+// of stored rows depends on it, so it must never change.
 #include "functions/misc/hash_partition.h"
 
 #include <bit>
@@ -59,7 +59,7 @@ class Lookup3 {
     std::array<std::uint32_t, 3> state_;
 };
 
-/// The same whatever the width of its type.
+/// Equal values hash equally regardless of the width of their integer type.
 std::uint64_t hash_integer(std::int64_t value) {
     const auto high = static_cast<std::uint32_t>(value >> 32);
     const std::uint32_t folded = static_cast<std::uint32_t>(value) ^ (value < 0 ? ~high : high);
@@ -85,7 +85,7 @@ Result<std::uint64_t> hash_value(Oid type, Datum value) {
         return error(SqlState::kUndefinedFunction,
                      "could not identify an extended hash function for type {}",
                      format_type({type}));
-    std::string key;  // of a uuid, its bytes
+    std::string key;  // for a uuid, the key is its bytes
     info.encode_key(value, key);
     return Lookup3::of(key);
 }
@@ -128,7 +128,7 @@ constexpr FunctionSpec kHashPartitionFunctions[] = {
     on_null(function(kSatisfiesHashPartition,
                      "satisfies_hash_partition(oid, integer, integer, variadic \"any\") -> boolean",
                      satisfies_hash_partition,
-                     "Whether keys belong to the partition of a modulus and a remainder.", {})),
+                     "Tests whether key values belong to the hash partition with the given modulus and remainder.", {})),
 };
 
 }  // namespace

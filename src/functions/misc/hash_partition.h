@@ -5,11 +5,11 @@
 
 namespace aerolith {
 
-/// satisfies_hash_partition(table, modulus, remainder, keys ...)
+/// OID of satisfies_hash_partition(table, modulus, remainder, keys...).
 inline constexpr Oid kSatisfiesHashPartition = 5028;
 
-/// Returns the hash of a partition key of one column; the partition is its remainder. Fails for a
-/// type without a hash.
+/// Returns the hash of a single-column partition key, or 0 for NULL. The hash modulo the partition modulus selects the
+/// partition. Fails with 42883 if the type has no hash function.
 Result<std::uint64_t> partition_hash(const Value& key);
 
 }  // namespace aerolith

@@ -4,7 +4,8 @@
 
 namespace aerolith {
 
-/// nextval() as the default of an identity column calls it. SQL cannot: it takes an `internal`.
+/// OID of the variant of nextval() that the default of an identity column calls. It takes an argument of type
+/// `internal`, so it cannot be called from SQL.
 inline constexpr Oid kNextIdentityFunction = 15906;
 
 }  // namespace aerolith

@@ -1,4 +1,4 @@
-// What TABLESAMPLE keeps of a table's rows.
+// The row filter that implements TABLESAMPLE.
 #include <bit>
 
 #include "functions/families.h"
@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// percent, and either a random number or a seed and the row's place.
+/// The arguments are the percentage and either a random number or, for REPEATABLE, a seed and the row's tid.
 Status is_sampled(EvalContext&, std::span<const Vector> arguments, std::size_t count, Vector& out) {
     const bool is_repeatable = arguments.size() > 2;
     for (std::size_t row = 0; row < count; ++row) {

@@ -1,4 +1,4 @@
-// int4send() and its kin: a value as the wire has it in binary.
+// int4send() and the other send functions, which return a value in the binary wire format.
 #include <deque>
 
 #include "functions/families.h"
@@ -26,7 +26,7 @@ Status binary_form(EvalContext&, std::span<const Vector> arguments, std::size_t 
     return {};
 }
 
-/// One for each that the catalog names.
+/// Builds a FunctionSpec for each send function in type_functions().
 struct SendFunctions {
     SendFunctions() {
         for (const TypeFunction& function : type_functions()) {

@@ -1,4 +1,4 @@
-// Sizes in bytes as people write them.
+// Conversions between byte counts and human-readable sizes.
 #include <algorithm>
 
 #include "functions/families.h"
@@ -20,7 +20,7 @@ Status print_size(Numeric size, std::string& out) {
     };
     std::size_t unit = 0;
     if (!is_below(kLimit)) {
-        // One bit more than shown is kept, to round at the end.
+        // Keep one extra bit for rounding at the end.
         size = TRY(divide_integral(size, Numeric::of(512)));
         for (unit = 1; !is_below(2 * kLimit - 1) && unit + 1 < std::size(kSizeUnits); ++unit)
             size = TRY(divide_integral(size, Numeric::of(1024)));
@@ -37,7 +37,7 @@ Status print_any_size(std::string_view size, std::string& out) {
     return print_size(decode_numeric(size), out);
 }
 
-/// How many bytes at the start of a text are a number like -1.5e3, or look as if.
+/// Returns the length of the prefix of `text` that looks like a number, such as -1.5e3.
 std::size_t number_length(std::string_view text) {
     auto skip = [&](std::size_t at, std::string_view allowed, std::size_t most = SIZE_MAX) {
         return at + std::min({text.substr(at).find_first_not_of(allowed), text.size() - at, most});
@@ -71,13 +71,13 @@ Result<std::int64_t> parse_size(std::string_view written) {
 
 constexpr FunctionSpec kSizeFunctions[] = {
     function(2288, "pg_size_pretty(bigint) -> text", vectorise<print_whole_size>,
-             "A size in bytes with a unit.",
+             "Formats a size in bytes with a unit such as kB, MB or GB.",
              {"SELECT pg_size_pretty(1000000000::bigint)", "954 MB"}),
     function(3166, "pg_size_pretty(numeric) -> text", vectorise<print_any_size>,
-             "A size in bytes with a unit.",
+             "Formats a size in bytes with a unit such as kB, MB or GB.",
              {"SELECT pg_size_pretty(sum(x)) FROM (VALUES (20000::bigint)) t(x)", "20 kB"}),
     function(3334, "pg_size_bytes(text) -> bigint", vectorise<parse_size>,
-             "The bytes of a size with a unit.", {"SELECT pg_size_bytes('1.5 kB')", "1536"}),
+             "Converts a size with a unit such as kB, MB or GB to bytes.", {"SELECT pg_size_bytes('1.5 kB')", "1536"}),
 };
 
 }  // namespace

@@ -10,7 +10,7 @@
 namespace aerolith {
 namespace {
 
-/// Bytes the value takes; of the kinds of fixed width, their type's.
+/// Implements pg_column_size: the type's length if it is fixed, otherwise the data plus PostgreSQL's varlena header.
 Status column_size(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                    Vector& out) {
     const TypeInfo& info = type_info(arguments[0].type().oid);
@@ -37,7 +37,7 @@ Status compression_in_memory(EvalContext&, std::span<const Vector>, std::size_t 
     return {};
 }
 
-/// The argument is a column of variable length as it is stored in its row.
+/// The argument is a variable-length column in its stored form.
 Status stored_compression(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                           Vector& out) {
     for (std::size_t row = 0; row < count; ++row) {
@@ -60,7 +60,7 @@ Error nested_dimensions() {
         .detail("Dimension array must be one dimensional.");
 }
 
-/// An array of equal elements: dimensions, and lower bounds where they are given.
+/// Implements array_fill. The arguments are the element, the dimensions and, optionally, the lower bounds.
 Status fill_array(EvalContext&, std::span<const Vector> arguments, std::size_t count, Vector& out) {
     for (std::size_t row = 0; row < count; ++row) {
         if (arguments[1].is_null(row) || (arguments.size() > 2 && arguments[2].is_null(row))) {
@@ -120,8 +120,8 @@ Status fill_array(EvalContext&, std::span<const Vector> arguments, std::size_t c
     return {};
 }
 
-/// Two periods share a moment; the ends of a period come in either order, and a NULL end leaves a
-/// point.
+/// Implements OVERLAPS. The endpoints of a period may be given in either order; if one is NULL, only the other is
+/// known.
 Status overlaps(EvalContext&, std::span<const Vector> arguments, std::size_t count, Vector& out) {
     const TypeInfo& info = type_info(arguments[0].type().oid);
     for (std::size_t row = 0; row < count; ++row) {
@@ -165,17 +165,17 @@ Status overlaps(EvalContext&, std::span<const Vector> arguments, std::size_t cou
 }
 
 constexpr FunctionSpec kSmallFunctions[] = {
-    stable(function(1269, "pg_column_size(\"any\") -> integer", column_size, "Bytes a value takes.",
+    stable(function(1269, "pg_column_size(\"any\") -> integer", column_size, "Number of bytes used to store a value.",
                     {"SELECT pg_column_size(1)", "4"})),
     stable(function(kColumnCompressionFunction, "pg_column_compression(\"any\") -> text",
-                    compression_in_memory, "The compression method of a stored value.",
+                    compression_in_memory, "Compression method of a stored value, or null if it is not compressed.",
                     {"SELECT pg_column_compression(1) IS NULL", "t"})),
     stable(internal(kStoredCompressionFunction, "aerolith.stored_compression(\"any\") -> text",
                     stored_compression)),
     on_null(function(1193, "array_fill(anyelement, integer[]) -> anyarray", fill_array,
-                     "An array of equal elements.", {"SELECT array_fill(7, array[2])", "{7,7}"})),
+                     "Creates an array of the given dimensions, filled with one value.", {"SELECT array_fill(7, array[2])", "{7,7}"})),
     on_null(function(1286, "array_fill(anyelement, integer[], integer[]) -> anyarray", fill_array,
-                     "An array of equal elements, with lower bounds.",
+                     "Creates an array of the given dimensions and lower bounds, filled with one value.",
                      {"SELECT array_fill(7, array[2], array[2])", "[2:3]={7,7}"})),
     on_null(internal(2041,
                      "overlaps(timestamp without time zone, timestamp without time zone, timestamp "

@@ -1,5 +1,5 @@
-// What PostgreSQL counts (pg_stat_get_*). What has no counterpart here (blocks, dead rows, the background
-// writer) or is not counted (calls of functions) stays 0.
+// PostgreSQL's statistics functions (pg_stat_get_*). Counters that have no equivalent here (blocks, dead rows, the
+// background writer) or are not tracked (function calls) are always 0.
 #include "functions/families.h"
 #include "functions/misc/ask_catalog.h"
 
@@ -159,7 +159,7 @@ constexpr FunctionSpec kStatistics[] = {
                        ask_catalog<"pg_stat_force_next_flush">)),
     volatile_(internal(15960, "aerolith.reset_statements(oid, oid, bigint) -> void",
                        ask_catalog_strictly<"aerolith.reset_statements">,
-                       "forgets the statements of a role, a database and a queryid; 0: of any")),
+                       "Discards the statement statistics for a role, database and query ID; 0 matches any.")),
 };
 
 }  // namespace

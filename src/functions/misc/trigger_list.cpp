@@ -1,4 +1,4 @@
-// Trigger functions that are built in; session/routines/built_in_triggers.cpp has what they do.
+// Catalog entries of the built-in trigger functions, which are implemented in session/routines/built_in_triggers.cpp.
 #include "functions/families.h"
 #include "functions/spec.h"
 
@@ -12,11 +12,11 @@ Status not_as_trigger(EvalContext&, std::span<const Vector>, std::size_t, Vector
 
 constexpr FunctionSpec kTriggerFunctions[] = {
     volatile_(function(1291, "suppress_redundant_updates_trigger() -> trigger", not_as_trigger,
-                       "Leaves out updates that change nothing.")),
+                       "Trigger function that skips updates that do not change the row.")),
     volatile_(on_null(function(3752, "tsvector_update_trigger() -> trigger", not_as_trigger,
-                               "Keeps a tsvector column up to date."))),
+                               "Trigger function that updates a tsvector column from text columns."))),
     volatile_(on_null(function(3753, "tsvector_update_trigger_column() -> trigger", not_as_trigger,
-                               "The same by the configuration that a column names."))),
+                               "Trigger function that updates a tsvector column, using the text search configuration stored in another column."))),
 };
 
 }  // namespace

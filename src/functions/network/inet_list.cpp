@@ -19,7 +19,7 @@ void network(std::string_view value, std::string& out) {
     store_network(address.with_host_bits(address.bits, false), out);
 }
 
-/// All ones up to the mask, or behind it.
+/// Computes the netmask or, if `of_host` is true, the host mask.
 void mask(std::string_view value, bool of_host, std::string& out) {
     NetworkAddress address = load_network(value);
     const int bits = address.bits;
@@ -56,7 +56,7 @@ void abbreviate_inet(std::string_view value, std::string& out) {
         fmt::format_to(std::back_inserter(out), "/{}", address.bits);
 }
 
-/// The words of a network, the longest run of zeros among them left out.
+/// Prints the 16-bit groups of the network prefix, omitting the longest run of zeros.
 void abbreviate_ipv6(const NetworkAddress& address, std::string& out) {
     const int words = std::max(2, (address.bits + 15) / 16);
     auto word = [&](int at) {
@@ -130,7 +130,7 @@ Status merge(std::string_view left, std::string_view right, std::string& out) {
     return {};
 }
 
-/// Whether the left network holds the right one; `strictly`, and is larger.
+/// Returns true if the left network contains the right one and, if `strictly` is true, is larger.
 bool holds(std::string_view left, std::string_view right, bool strictly) {
     if (!same_family(left, right)) return false;
     const NetworkAddress outer = load_network(left), inner = load_network(right);
@@ -225,7 +225,7 @@ Result<std::int64_t> network_distance(std::string_view left, std::string_view ri
     return static_cast<std::int64_t>(static_cast<std::uint64_t>(to - from));
 }
 
-constexpr std::string_view kGreaterOf = "The greater of two.", kLesserOf = "The lesser of two.";
+constexpr std::string_view kGreaterOf = "The greater of two network addresses.", kLesserOf = "The lesser of two network addresses.";
 
 template <bool greater>
 std::string_view choose(std::string_view left, std::string_view right) {
@@ -234,38 +234,38 @@ std::string_view choose(std::string_view left, std::string_view right) {
 }
 
 constexpr FunctionSpec kInetFunctions[] = {
-    function(598, "abbrev(inet) -> text", vectorise<abbreviate_inet>, "In its shortest form.",
+    function(598, "abbrev(inet) -> text", vectorise<abbreviate_inet>, "Abbreviated text form of a network address.",
              {"SELECT abbrev('10.1.0.0/32'::inet)", "10.1.0.0"}),
-    function(599, "abbrev(cidr) -> text", vectorise<abbreviate_cidr>, "In its shortest form.",
+    function(599, "abbrev(cidr) -> text", vectorise<abbreviate_cidr>, "Abbreviated text form of a network address.",
              {"SELECT abbrev('10.1.0.0/16'::cidr)", "10.1/16"}),
     function(698, "broadcast(inet) -> inet", vectorise<broadcast>,
-             "The address that all of the network hear.",
+             "Broadcast address of the address's network.",
              {"SELECT broadcast('192.168.1.5/24')", "192.168.1.255/24"}),
-    function(711, "family(inet) -> integer", vectorise<address_family>, "4 or 6.",
+    function(711, "family(inet) -> integer", vectorise<address_family>, "Address family: 4 for IPv4 or 6 for IPv6.",
              {"SELECT family('::1')", "6"}),
-    function(699, "host(inet) -> text", vectorise<host>, "The address without its mask.",
+    function(699, "host(inet) -> text", vectorise<host>, "IP address as text, without the netmask.",
              {"SELECT host('192.168.1.0/24')", "192.168.1.0"}),
-    function(1362, "hostmask(inet) -> inet", vectorise<hostmask>, "Ones for the bits of the host.",
+    function(1362, "hostmask(inet) -> inet", vectorise<hostmask>, "Host mask of the address's network.",
              {"SELECT hostmask('192.168.23.20/30')", "0.0.0.3"}),
     function(4063, "inet_merge(inet, inet) -> cidr", vectorise<merge>,
-             "The smallest network that holds both.",
+             "Smallest network that contains both given networks.",
              {"SELECT inet_merge('192.168.1.5/24', '192.168.2.5/24')", "192.168.0.0/22"}),
     function(4071, "inet_same_family(inet, inet) -> boolean", vectorise<same_family>,
-             "Whether both are IPv4, or both IPv6.",
+             "Tests whether two addresses belong to the same IP family.",
              {"SELECT inet_same_family('192.168.1.5/24', '::1')", "f"}),
     function(697, "masklen(inet) -> integer", vectorise<mask_length>,
-             "How many bits name the network.", {"SELECT masklen('192.168.1.5/24')", "24"}),
-    function(696, "netmask(inet) -> inet", vectorise<netmask>, "Ones for the bits of the network.",
+             "Netmask length in bits.", {"SELECT masklen('192.168.1.5/24')", "24"}),
+    function(696, "netmask(inet) -> inet", vectorise<netmask>, "Netmask of the address's network.",
              {"SELECT netmask('192.168.1.5/24')", "255.255.255.0"}),
-    function(683, "network(inet) -> cidr", vectorise<network>, "The network of an address.",
+    function(683, "network(inet) -> cidr", vectorise<network>, "Network part of an address, with the host bits set to zero.",
              {"SELECT network('192.168.1.5/24')", "192.168.1.0/24"}),
     function(605, "set_masklen(inet, integer) -> inet", vectorise<set_inet_mask>,
-             "With another mask.",
+             "Sets the netmask length of an address.",
              {"SELECT set_masklen('192.168.1.5/24'::inet, 16)", "192.168.1.5/16"}),
     function(635, "set_masklen(cidr, integer) -> cidr", vectorise<set_cidr_mask>,
-             "With another mask.",
+             "Sets the netmask length of a network and clears the bits after it.",
              {"SELECT set_masklen('192.168.1.0/24'::cidr, 16)", "192.168.0.0/16"}),
-    function(730, "text(inet) -> text", vectorise<network_text>, "Address and mask.",
+    function(730, "text(inet) -> text", vectorise<network_text>, "IP address and netmask length as text.",
              {"SELECT text('192.168.1.5'::inet)", "192.168.1.5/32"}),
     internal(1715, "cidr(inet) -> cidr", vectorise<network>),
     internal(2627, "inetnot(inet) -> inet", vectorise<invert>),

@@ -9,7 +9,7 @@ namespace {
 constexpr std::size_t kVendor = 3;
 constexpr std::string_view kMiddle = "\xFF\xFE";
 
-/// The maker's part; zeros for the device.
+/// Keeps the manufacturer prefix (the first three bytes) and zeroes the rest.
 void vendor(std::string_view value, std::string& out) {
     out += value.substr(0, kVendor);
     out.append(value.size() - kVendor, '\0');
@@ -51,12 +51,12 @@ void as_local_identifier(std::string_view value, std::string& out) {
 }
 
 constexpr FunctionSpec kMacFunctions[] = {
-    function(753, "trunc(macaddr) -> macaddr", vectorise<vendor>, "With zeros for the device.",
+    function(753, "trunc(macaddr) -> macaddr", vectorise<vendor>, "Keeps the manufacturer prefix of a MAC address and sets the remaining bytes to zero.",
              {"SELECT trunc('12:34:56:78:90:ab'::macaddr)", "12:34:56:00:00:00"}),
-    function(4112, "trunc(macaddr8) -> macaddr8", vectorise<vendor>, "With zeros for the device.",
+    function(4112, "trunc(macaddr8) -> macaddr8", vectorise<vendor>, "Keeps the manufacturer prefix of a MAC address and sets the remaining bytes to zero.",
              {"SELECT trunc('12:34:56:78:90:ab:cd:ef'::macaddr8)", "12:34:56:00:00:00:00:00"}),
     function(4125, "macaddr8_set7bit(macaddr8) -> macaddr8", vectorise<as_local_identifier>,
-             "As it stands in an address of IPv6.",
+             "Sets the seventh bit of a MAC address, producing the modified EUI-64 form used in IPv6 addresses.",
              {"SELECT macaddr8_set7bit('00:34:56:ab:cd:ef')", "02:34:56:ff:fe:ab:cd:ef"}),
     internal(4123, "macaddr8(macaddr) -> macaddr8", vectorise<to_eight_octets>),
     internal(4124, "macaddr(macaddr8) -> macaddr", vectorise<to_six_octets>),

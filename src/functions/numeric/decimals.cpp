@@ -8,13 +8,13 @@ namespace aerolith {
 namespace {
 
 constexpr int kMostDecimalBits = 63;
-/// Fewer are not worth a second form.
+/// For fewer rows, converting to the integer form costs more than it saves.
 constexpr std::size_t kLeastDecimals = 16;
 
-/// The rows of a vector as integers side by side, or the one that all are.
+/// A numeric vector as a contiguous array of scaled integers, or as a single integer if the vector is constant.
 class DecimalOperand {
   public:
-    /// false: they are not all small and of one scale.
+    /// Returns false unless all values fit in 64 bits and share one scale.
     bool load(const Vector& numerics, std::size_t count) {
         if (numerics.wide_form()) return false;
         is_constant = numerics.is_constant();
@@ -29,7 +29,7 @@ class DecimalOperand {
         return true;
     }
 
-    /// What the values are multiplied by to have the scale; nothing: they would not fit then.
+    /// Returns the factor that converts the values to `scale`, or nullopt if they might then overflow.
     std::optional<std::int64_t> rescale(int scale) {
         constexpr int kMostDigits = 18;
         if (scale - form.scale > kMostDigits) return std::nullopt;
@@ -73,7 +73,7 @@ bool are_worth_it(std::span<const Vector> operands, std::size_t count) {
     return count >= kLeastDecimals && !(operands[0].is_constant() && operands[1].is_constant());
 }
 
-/// `sign`: of the second.
+/// `sign` (1 or -1) is applied to the second operand.
 bool add_narrow(std::span<const Vector> operands, std::int64_t sign, std::size_t count,
                 Vector& out) {
     DecimalOperand left, right;

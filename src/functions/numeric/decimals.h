@@ -6,17 +6,16 @@
 
 namespace aerolith {
 
-// Numerics of one scale are computed as vectors of integers (Vector::make_decimals()), wide ones if need be. That nothing
-// overflows is known beforehand, from the bits that the operands take.
-//
-// Each of these gets two numerics and their results' vector, whose NULLs are set. false: they have to
-// be computed row by row, and nothing is changed.
+// Vectorized numeric arithmetic. Numerics that share a scale are computed as vectors of 64-bit or, if necessary,
+// 128-bit integers (Vector::make_decimals()). The bit widths of the operands prove in advance that nothing overflows.
+// Each function takes two numeric vectors and the result vector, whose NULLs must already be set. It returns false and
+// leaves `out` unchanged if the rows must be computed one by one instead.
 
 bool add_decimals(std::span<const Vector> operands, std::size_t count, Vector& out);
 bool subtract_decimals(std::span<const Vector> operands, std::size_t count, Vector& out);
 bool multiply_decimals(std::span<const Vector> operands, std::size_t count, Vector& out);
 
-/// Of integers, in the same way.
+/// Casts a vector of integers to numeric in the scaled-integer form. Returns false if the rows must be cast one by one.
 bool widen_to_decimals(const Vector& integers, std::size_t count, Vector& out);
 
 }  // namespace aerolith

@@ -5,10 +5,11 @@
 
 namespace aerolith {
 
-/// Numbers from this size on take their time: between two of them a statement may be cancelled.
+/// If the operands and the result together take at least this many bytes, an operation is slow enough that the kernel
+/// checks for cancellation after each row.
 constexpr std::size_t kSlowNumericBytes = 64;
 
-// Kernels from functions over decoded numerics.
+// Adapters that turn functions over decoded Numeric values into kernels.
 template <auto fn>
 Status numeric_unary(EvalContext& context, std::string_view value, std::string& out) {
     using R = decltype(fn(Numeric()));
@@ -29,7 +30,8 @@ Status numeric_binary(EvalContext& context, std::string_view left, std::string_v
     return {};
 }
 
-/// `decimals` does what `fn` does, for all rows, and `small` for one, where they can.
+/// Kernel for a binary operator with three implementations, tried in order: `decimals` for the whole vector, `small`
+/// for one row of 64-bit values, and the general `fn`.
 template <auto decimals, auto small, auto fn>
 Status numeric_arithmetic(EvalContext& context, std::span<const Vector> arguments,
                           std::size_t count, Vector& out) {

@@ -5,7 +5,8 @@
 
 namespace aerolith {
 
-/// The nearest float. 22003 for a finite number beyond the type's range; thread-safe.
+/// Converts a numeric to the nearest floating-point value. Fails with 22003 if a finite value is out of the target
+/// type's range. Thread-safe.
 Result<double> numeric_to_float8(const Numeric& value);
 Result<float> numeric_to_float4(const Numeric& value);
 

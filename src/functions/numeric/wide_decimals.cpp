@@ -9,7 +9,7 @@ constexpr int kMostWideBits = 127;
 
 class WideOperand {
   public:
-    /// false: they do not all fit, or are not of one scale.
+    /// Returns false unless all values fit in 128 bits and share one scale.
     bool load(const Vector& numerics, std::size_t count) {
         if (numerics.is_constant()) count = 1, step_ = 0;
         if (numerics.wide_form() && numerics.is_flat()) {
@@ -26,7 +26,7 @@ class WideOperand {
         return decode(numerics.view(), count);
     }
 
-    /// What the values are multiplied by to have the scale; nothing: a sum might not fit then.
+    /// Returns the factor that converts the values to `scale`, or nullopt if a sum might then overflow.
     std::optional<__int128> rescale(int scale) {
         constexpr int kMostDigits = 37;
         if (scale - form.scale > kMostDigits) return std::nullopt;

@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-/// The values as they came, each behind its size: ranges are joined once, at the end.
+/// Stores the input values, each prefixed with its size, and combines them only once, in finish().
 template <bool intersects>
 struct GatheredRanges {
     GrowingText values;
@@ -48,17 +48,17 @@ constexpr AggregateCode kUnion = kAggregateCode<GatheredRanges<false>>,
                         kIntersection = kAggregateCode<GatheredRanges<true>>;
 
 constexpr AggregateSpec kRangeAggregates[] = {
-    aggregate(4301, "range_agg(anyrange) -> anymultirange", kUnion, "What lies in any of them.",
+    aggregate(4301, "range_agg(anyrange) -> anymultirange", kUnion, "Union of the non-null input ranges, as a multirange.",
               {"SELECT range_agg(int4range(x, x + 2)) FROM (VALUES (1), (2), (7)) t(x)",
                "{[1,4),[7,9)}"}),
     aggregate(6227, "range_agg(anymultirange) -> anymultirange", kUnion,
-              "What lies in any of them."),
+              "Union of the non-null input ranges, as a multirange."),
     aggregate(
         4450, "range_intersect_agg(anyrange) -> anyrange", kIntersection,
-        "What lies in all of them.",
+        "Intersection of the non-null input ranges.",
         {"SELECT range_intersect_agg(int4range(x, x + 2)) FROM (VALUES (1), (2)) t(x)", "[2,3)"}),
     aggregate(4389, "range_intersect_agg(anymultirange) -> anymultirange", kIntersection,
-              "What lies in all of them."),
+              "Intersection of the non-null input ranges."),
 };
 
 }  // namespace

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// How far values of a range's subtype are apart.
+/// The subtype difference functions of the built-in range types.
 template <class T>
 double difference(T left, T right) {
     return static_cast<double>(left) - static_cast<double>(right);

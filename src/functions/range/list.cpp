@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// NULL for an end means that there is none.
+/// Range constructor. A NULL bound means that the range is unbounded on that side.
 Status construct_range(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                        Vector& out) {
     const RangeFacts& facts = *find_range_facts(out.type().oid);
@@ -39,7 +39,7 @@ Status construct_range(EvalContext&, std::span<const Vector> arguments, std::siz
     return {};
 }
 
-/// From the first end to the last.
+/// Returns the smallest range that contains all of `ranges`.
 Range span_of(const Multirange& ranges) {
     if (ranges.ranges.empty()) return {.facts = ranges.facts};
     return range_around(ranges.ranges.front(), ranges.ranges.back());
@@ -86,7 +86,7 @@ bool has_value(const Multirange& ranges, Datum value) {
     return std::ranges::any_of(ranges.ranges,
                                [&](const Range& range) { return contains_range(range, point); });
 }
-/// The value is the argument number `at`.
+/// `at` is the index of the element argument; the other argument is the range or multirange.
 template <std::size_t at>
 Status contains_value(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                       Vector& out) {
@@ -109,7 +109,7 @@ bool do_ranges_meet(std::string_view left, std::string_view right) {
     return !common_ranges(ranges_of(left), ranges_of(right)).ranges.empty();
 }
 
-// Of empty ranges none of these is true.
+// All of these are false if either range is empty.
 template <auto is>
 bool compare_spans(std::string_view left, std::string_view right) {
     const Range a = span_of(left), b = span_of(right);
@@ -196,51 +196,51 @@ Status no_ranges(EvalContext&, std::span<const Vector>, std::size_t count, Vecto
 
 constexpr FunctionSpec kRangeFunctions[] = {
     on_null(function(3840, "int4range(integer, integer) -> int4range", construct_range,
-                     "From the first up to the second.", {"SELECT int4range(1, 5)", "[1,5)"})),
+                     "Creates a range that includes the lower bound and excludes the upper bound.", {"SELECT int4range(1, 5)", "[1,5)"})),
     on_null(function(3841, "int4range(integer, integer, text) -> int4range", construct_range,
-                     "With ends as told.", {"SELECT int4range(1, 5, '[]')", "[1,6)"})),
+                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.", {"SELECT int4range(1, 5, '[]')", "[1,6)"})),
     on_null(function(3844, "numrange(numeric, numeric) -> numrange", construct_range,
-                     "From the first up to the second.")),
+                     "Creates a range that includes the lower bound and excludes the upper bound.")),
     on_null(function(3845, "numrange(numeric, numeric, text) -> numrange", construct_range,
-                     "With ends as told.")),
+                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.")),
     on_null(function(3933,
                      "tsrange(timestamp without time zone, timestamp without time zone) -> tsrange",
-                     construct_range, "From the first up to the second.")),
+                     construct_range, "Creates a range that includes the lower bound and excludes the upper bound.")),
     on_null(function(
         3934, "tsrange(timestamp without time zone, timestamp without time zone, text) -> tsrange",
-        construct_range, "With ends as told.")),
+        construct_range, "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.")),
     on_null(function(3937,
                      "tstzrange(timestamp with time zone, timestamp with time zone) -> tstzrange",
-                     construct_range, "From the first up to the second.")),
+                     construct_range, "Creates a range that includes the lower bound and excludes the upper bound.")),
     on_null(function(
         3938, "tstzrange(timestamp with time zone, timestamp with time zone, text) -> tstzrange",
-        construct_range, "With ends as told.")),
+        construct_range, "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.")),
     on_null(function(3941, "daterange(date, date) -> daterange", construct_range,
-                     "From the first up to the second.")),
+                     "Creates a range that includes the lower bound and excludes the upper bound.")),
     on_null(function(3942, "daterange(date, date, text) -> daterange", construct_range,
-                     "With ends as told.")),
+                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.")),
     on_null(function(3945, "int8range(bigint, bigint) -> int8range", construct_range,
-                     "From the first up to the second.")),
+                     "Creates a range that includes the lower bound and excludes the upper bound.")),
     on_null(function(3946, "int8range(bigint, bigint, text) -> int8range", construct_range,
-                     "With ends as told.")),
+                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.")),
     on_null(function(3848, "lower(anyrange) -> anyelement", end_value<true>,
-                     "Where it begins; NULL if nowhere.",
+                     "Lower bound of a range, or null if the range is empty or has no lower bound.",
                      {"SELECT lower(numrange(1.1, 2.2))", "1.1"})),
     on_null(function(3849, "upper(anyrange) -> anyelement", end_value<false>,
-                     "Where it ends; NULL if nowhere.",
+                     "Upper bound of a range, or null if the range is empty or has no upper bound.",
                      {"SELECT upper(numrange(1.1, 2.2))", "2.2"})),
-    function(3850, "isempty(anyrange) -> boolean", vectorise<is_empty>, "Whether it has no value.",
+    function(3850, "isempty(anyrange) -> boolean", vectorise<is_empty>, "Tests whether a range is empty.",
              {"SELECT isempty(numrange(1.1, 2.2))", "f"}),
     function(3851, "lower_inc(anyrange) -> boolean", vectorise<is_inclusive<true>>,
-             "Whether it has its lower end.", {"SELECT lower_inc(numrange(1.1, 2.2))", "t"}),
+             "Tests whether the lower bound of a range is inclusive.", {"SELECT lower_inc(numrange(1.1, 2.2))", "t"}),
     function(3852, "upper_inc(anyrange) -> boolean", vectorise<is_inclusive<false>>,
-             "Whether it has its upper end.", {"SELECT upper_inc(numrange(1.1, 2.2))", "f"}),
+             "Tests whether the upper bound of a range is inclusive.", {"SELECT upper_inc(numrange(1.1, 2.2))", "f"}),
     function(3853, "lower_inf(anyrange) -> boolean", vectorise<is_infinite<true>>,
-             "Whether it begins nowhere.", {"SELECT lower_inf('(,)'::daterange)", "t"}),
+             "Tests whether a range has no lower bound.", {"SELECT lower_inf('(,)'::daterange)", "t"}),
     function(3854, "upper_inf(anyrange) -> boolean", vectorise<is_infinite<false>>,
-             "Whether it ends nowhere.", {"SELECT upper_inf('(,)'::daterange)", "t"}),
+             "Tests whether a range has no upper bound.", {"SELECT upper_inf('(,)'::daterange)", "t"}),
     function(4057, "range_merge(anyrange, anyrange) -> anyrange", vectorise<merge_ranges>,
-             "The smallest that has both.",
+             "Smallest range that contains both given ranges.",
              {"SELECT range_merge('[1,2)'::int4range, '[3,4)'::int4range)", "[1,4)"}),
     internal(3855, "range_eq(anyrange, anyrange) -> boolean", order_typed<IsEqual>),
     internal(3856, "range_ne(anyrange, anyrange) -> boolean", order_typed<IsNotEqual>),
@@ -268,45 +268,45 @@ constexpr FunctionSpec kRangeFunctions[] = {
     internal(3868, "range_intersect(anyrange, anyrange) -> anyrange", vectorise<intersect_ranges>),
     internal(3869, "range_minus(anyrange, anyrange) -> anyrange", vectorise<subtract_range>),
     on_null(function(4235, "lower(anymultirange) -> anyelement", end_value<true>,
-                     "Where the first begins.",
+                     "Lower bound of a multirange, or null if it is empty or has no lower bound.",
                      {"SELECT lower('{[1,3),[5,7)}'::int4multirange)", "1"})),
     on_null(function(4236, "upper(anymultirange) -> anyelement", end_value<false>,
-                     "Where the last ends.",
+                     "Upper bound of a multirange, or null if it is empty or has no upper bound.",
                      {"SELECT upper('{[1,3),[5,7)}'::int4multirange)", "7"})),
     function(4237, "isempty(anymultirange) -> boolean", vectorise<is_empty>,
-             "Whether it has no range.", {"SELECT isempty('{}'::int4multirange)", "t"}),
+             "Tests whether a multirange is empty.", {"SELECT isempty('{}'::int4multirange)", "t"}),
     function(4238, "lower_inc(anymultirange) -> boolean", vectorise<is_inclusive<true>>,
-             "Whether the first has its lower end."),
+             "Tests whether the lower bound of a multirange is inclusive."),
     function(4239, "upper_inc(anymultirange) -> boolean", vectorise<is_inclusive<false>>,
-             "Whether the last has its upper end."),
+             "Tests whether the upper bound of a multirange is inclusive."),
     function(4240, "lower_inf(anymultirange) -> boolean", vectorise<is_infinite<true>>,
-             "Whether the first begins nowhere."),
+             "Tests whether a multirange has no lower bound."),
     function(4241, "upper_inf(anymultirange) -> boolean", vectorise<is_infinite<false>>,
-             "Whether the last ends nowhere."),
+             "Tests whether a multirange has no upper bound."),
     function(4228, "range_merge(anymultirange) -> anyrange", vectorise<merge_multirange>,
-             "The smallest range that has them all.",
+             "Smallest range that contains an entire multirange.",
              {"SELECT range_merge('{[1,2), [3,4)}'::int4multirange)", "[1,4)"}),
     function(4298, "multirange(anyrange) -> anymultirange", vectorise<to_multirange>,
-             "Of one range.", {"SELECT multirange('[1,2)'::int4range)", "{[1,2)}"}),
-    function(4280, "int4multirange() -> int4multirange", no_ranges, "Of no range."),
-    function(4283, "nummultirange() -> nummultirange", no_ranges, "Of no range."),
-    function(4286, "tsmultirange() -> tsmultirange", no_ranges, "Of no range."),
-    function(4289, "tstzmultirange() -> tstzmultirange", no_ranges, "Of no range."),
-    function(4292, "datemultirange() -> datemultirange", no_ranges, "Of no range."),
-    function(4295, "int8multirange() -> int8multirange", no_ranges, "Of no range."),
+             "Creates a multirange from one range.", {"SELECT multirange('[1,2)'::int4range)", "{[1,2)}"}),
+    function(4280, "int4multirange() -> int4multirange", no_ranges, "Creates an empty multirange."),
+    function(4283, "nummultirange() -> nummultirange", no_ranges, "Creates an empty multirange."),
+    function(4286, "tsmultirange() -> tsmultirange", no_ranges, "Creates an empty multirange."),
+    function(4289, "tstzmultirange() -> tstzmultirange", no_ranges, "Creates an empty multirange."),
+    function(4292, "datemultirange() -> datemultirange", no_ranges, "Creates an empty multirange."),
+    function(4295, "int8multirange() -> int8multirange", no_ranges, "Creates an empty multirange."),
     function(4282, "int4multirange(variadic int4range[]) -> int4multirange",
-             vectorise<gather_ranges>, "Of several ranges.",
+             vectorise<gather_ranges>, "Creates a multirange from the given ranges.",
              {"SELECT int4multirange('[1,3)', '[2,5)', '[7,8)')", "{[1,5),[7,8)}"}),
     function(4285, "nummultirange(variadic numrange[]) -> nummultirange", vectorise<gather_ranges>,
-             "Of several ranges."),
+             "Creates a multirange from the given ranges."),
     function(4288, "tsmultirange(variadic tsrange[]) -> tsmultirange", vectorise<gather_ranges>,
-             "Of several ranges."),
+             "Creates a multirange from the given ranges."),
     function(4291, "tstzmultirange(variadic tstzrange[]) -> tstzmultirange",
-             vectorise<gather_ranges>, "Of several ranges."),
+             vectorise<gather_ranges>, "Creates a multirange from the given ranges."),
     function(4294, "datemultirange(variadic daterange[]) -> datemultirange",
-             vectorise<gather_ranges>, "Of several ranges."),
+             vectorise<gather_ranges>, "Creates a multirange from the given ranges."),
     function(4297, "int8multirange(variadic int8range[]) -> int8multirange",
-             vectorise<gather_ranges>, "Of several ranges."),
+             vectorise<gather_ranges>, "Creates a multirange from the given ranges."),
     internal(4281, "int4multirange(int4range) -> int4multirange", vectorise<to_multirange>),
     internal(4284, "nummultirange(numrange) -> nummultirange", vectorise<to_multirange>),
     internal(4287, "tsmultirange(tsrange) -> tsmultirange", vectorise<to_multirange>),

@@ -6,8 +6,8 @@
 namespace aerolith {
 namespace {
 
-/// Sums of these tell which sets a character is in: two unlike collections have the same sum about
-/// as often as two unlike texts the same 128-bit hash.
+/// A 128-bit hash of a set's index. The sum of the marks identifies the sets that contain a character, with about the
+/// collision probability of a 128-bit hash.
 using SetMark = unsigned __int128;
 
 std::uint64_t scramble(std::uint64_t x) {
@@ -24,7 +24,7 @@ struct HashOfMark {
     std::size_t operator()(SetMark mark) const { return static_cast<std::size_t>(mark); }
 };
 
-/// From a character on, another collection of sets has it.
+/// A code point at which set membership changes.
 struct Change {
     char32_t start;
     SetMark difference;
@@ -38,8 +38,8 @@ void add_changes(const CharacterSet& characters, SetMark mark, std::vector<Chang
     }
 }
 
-/// In their order. Classes such as \w have many, which are in order already, and often come with
-/// their complement, which tells nothing new.
+/// Returns all changes in sorted order. Classes such as \w have many ranges, which are already sorted, so they are
+/// merged in. Their complements add no information and are skipped.
 std::vector<Change> all_changes(const std::vector<CharacterSet>& sets) {
     constexpr std::size_t kManyRanges = 64;
     std::vector<Change> changes{{0, 0}};

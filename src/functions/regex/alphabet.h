@@ -9,22 +9,24 @@
 
 namespace aerolith {
 
-/// Characters that no set of a pattern tells apart are one letter. The last letter stands for the
-/// ends of the text.
+/// Maps characters to equivalence classes, called letters. Two characters have the same letter if no character set of
+/// the pattern distinguishes them. The last letter, outside(), represents the start and end of the text.
 class RegexAlphabet {
   public:
     using Letter = std::uint16_t;
     static constexpr std::size_t kMostLetters = 0xFFFF;
 
+    /// `sets` must outlive the alphabet.
     explicit RegexAlphabet(const std::vector<CharacterSet>& sets);
 
-    /// Above kMostLetters it cannot be used.
+    /// Returns the number of letters. The alphabet is unusable if this exceeds kMostLetters.
     std::size_t size() const { return samples_.size() + 1; }
     Letter outside() const { return static_cast<Letter>(samples_.size()); }
+    /// Returns whether the character set with index `set` contains the characters of `letter`.
     bool has(int set, Letter letter) const;
 
     const std::array<Letter, 128>& ascii() const { return ascii_; }
-    /// The letter at `at`, which moves behind it.
+    /// Returns the letter of the character at byte offset `at`, and advances `at` past the character.
     Letter next(std::string_view text, std::size_t& at) {
         auto byte = static_cast<unsigned char>(text[at]);
         if (byte >= 0x80) return of(next_character(text, at));
@@ -40,11 +42,11 @@ class RegexAlphabet {
     Letter find(char32_t character) const;
 
     const std::vector<CharacterSet>& sets_;
-    std::vector<char32_t> starts_;  // from here on to the next all characters are one letter
+    std::vector<char32_t> starts_;  // first characters of the ranges that each map to one letter
     std::vector<Letter> letters_;
     std::vector<char32_t> samples_;  // one character of each letter
     std::array<Letter, 128> ascii_;
-    std::vector<std::unique_ptr<Page>> pages_;  // made when a text needs them
+    std::vector<std::unique_ptr<Page>> pages_;  // lookup tables, built on demand
 };
 
 }  // namespace aerolith

@@ -5,23 +5,25 @@
 
 namespace aerolith {
 
-/// The automata for the parts of a division: made when they are needed, dropped when they take too
-/// much memory. One stays good until the next is asked for.
+/// A cache of the automata for the nodes of a DivisionPlan. Automata are built on demand, and all are dropped when they
+/// use too much memory.
 class RegexAutomata {
   public:
     RegexAutomata(const DivisionPlan& plan, RegexAlphabet& alphabet)
         : alphabet_(alphabet), automata_(plan.divisions.size()) {}
 
+    /// Returns the automaton for `part`. The reference is valid until the next call.
     RegexAutomaton& of(const Division& part);
+    /// Returns the memory usage of the cached automata in bytes.
     std::size_t memory() const;
 
   private:
     struct Made {
         std::unique_ptr<RegexAutomaton> automaton;
-        std::size_t counted = 0;  // of its memory
+        std::size_t counted = 0;  // bytes included in `memory_`
     };
     RegexAlphabet& alphabet_;
-    std::vector<Made> automata_;  // by the id of the part
+    std::vector<Made> automata_;  // indexed by Division::id
     std::size_t memory_ = 0, last_ = 0;
 };
 

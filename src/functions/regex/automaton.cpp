@@ -29,8 +29,8 @@ int RegexAutomaton::add(Step step) {
     return static_cast<int>(steps_.size()) - 1;
 }
 
-/// The first step of `node`, behind which comes `next`. `text_only` is for references: they repeat
-/// a text, not what was around it.
+/// Builds the NFA for `node`, continuing at `next`, and returns its first step. `text_only` omits assertions. It is for
+/// back references, which repeat a group's text but not its context.
 int RegexAutomaton::build(const RegexNode& node, int next, bool text_only) {
     switch (node.kind) {
         case RegexNode::Kind::kSet:
@@ -59,7 +59,7 @@ int RegexAutomaton::build(const RegexNode& node, int next, bool text_only) {
     return next;
 }
 
-/// The rows of a division are sequences in sequences in sequences: no place for recursion.
+/// The sequences of a Division are nested very deeply, so they are flattened without recursion.
 int RegexAutomaton::build_sequence(const RegexNode& node, int next, bool text_only) {
     std::vector<const RegexNode*> parts = node.parts;
     while (!parts.empty() && parts.back()->kind == RegexNode::Kind::kSequence) {
@@ -123,7 +123,7 @@ bool RegexAutomaton::admits(const RegexEdge& edge, RegexAlphabet::Letter behind,
     return ahead == alphabet_.outside() ? edge.at_end : alphabet_.has(edge.ahead, ahead);
 }
 
-/// Goes from the steps in todo_ as far as one can without the next letter.
+/// Computes the epsilon closure of the steps in `todo_`, as far as is possible without the next letter.
 RegexAutomaton::Steps RegexAutomaton::settle(RegexAlphabet::Letter behind) {
     Steps waiting{kNobodyAsks};
     start_visits();
@@ -158,7 +158,7 @@ RegexAutomaton::State RegexAutomaton::begin(RegexAlphabet::Letter behind) {
     if (known != kNotMade) return known;
     todo_.assign(1, start_);
     Steps steps = settle(behind);
-    State made = state_of(std::move(steps));  // may forget all
+    State made = state_of(std::move(steps));  // may discard all states
     return begins_[behind] = made;
 }
 
@@ -180,7 +180,7 @@ void RegexAutomaton::forget() {
     ++generation_;
     memory_ = 0;
     states_.clear();
-    moves_.assign(alphabet_.size(), kDead);  // nothing leads out of the dead state
+    moves_.assign(alphabet_.size(), kDead);  // the dead state has no way out
     steps_of_.assign(1, nullptr);
     begins_.assign(alphabet_.size(), kNotMade);
 }
@@ -223,7 +223,7 @@ RegexAutomaton::Move RegexAutomaton::find_move(State state, RegexAlphabet::Lette
         }
     }
     Move move = ends ? kEndsHere : 0;
-    // One step reads whatever comes before the pattern. Has only that one read the letter?
+    // One step is the unanchored prefix loop. If only that step consumed the letter, no match is in progress.
     if (anywhere_ && reached.size() == 1) move |= kFresh;
     todo_.swap(reached);
     std::uint64_t before = generation_;

@@ -6,43 +6,47 @@
 
 namespace aerolith {
 
-/// Answers lookarounds for an automaton on its way through a text.
+/// Evaluates lookahead and lookbehind constraints for an automaton that is scanning a text.
 class RegexLooks {
   public:
     virtual ~RegexLooks() = default;
+    /// Returns whether the constraint `look` holds at byte offset `at`.
     virtual bool holds(const RegexNode& look, std::size_t at) = 0;
 };
 
-/// Reads a text letter by letter and tells where a part of a pattern can end. States are made when
-/// a text first leads to them, and forgotten when there are too many.
+/// A lazy DFA that reads a text letter by letter and reports where a subpattern can end. States are built when the text
+/// first reaches them, and are all discarded when they use too much memory.
 ///
-/// An edge of a word and the like depend on both neighbours, so whether a match ends at a place is
-/// known only with the letter behind it.
+/// Assertions such as word boundaries depend on the characters on both sides, so a match that ends at a position is
+/// only detected when the next letter is read.
 class RegexAutomaton {
   public:
-    /// A state is the offset of its row in the table of moves. A move is the next state times four,
-    /// plus the two flags.
+    /// A State is the offset of its row in the transition table. A Move (a transition) is the next state times four,
+    /// plus the flags kEndsHere and kFresh.
     using State = std::int32_t;
     using Move = std::int32_t;
     static constexpr State kDead = 0;
     static constexpr Move kUnknown = -1;
-    static constexpr Move kEndsHere = 1;  // the pattern matches up to before the letter
-    static constexpr Move kFresh = 2;     // nothing that began before the next letter goes on
+    static constexpr Move kEndsHere = 1;  // a match ends just before this letter
+    static constexpr Move kFresh = 2;  // no match that began at or before this letter can continue
     static State after(Move move) { return move >> 2; }
 
-    /// `anywhere`: the pattern may begin behind any text.
+    /// If `anywhere` is set, the search is unanchored: a match may begin at any position.
     RegexAutomaton(const RegexNode& pattern, RegexAlphabet& alphabet, bool anywhere);
 
+    /// Returns the start state for a position that is preceded by the letter `behind`.
     State begin(RegexAlphabet::Letter behind);
     const Move* moves() const { return moves_.data(); }
+    /// Returns the transition from `state` on the letter `next` at byte offset `at`, computing it if it is not cached.
     Move move(State state, RegexAlphabet::Letter next, std::size_t at, RegexLooks& looks) {
         Move known = moves_[static_cast<std::size_t>(state) + next];
         return known != kUnknown ? known : find_move(state, next, at, looks);
     }
-    /// Changes when states are forgotten: those known outside mean nothing then.
+    /// Returns a counter that changes whenever the states are discarded, which invalidates all State values that the
+    /// caller holds.
     std::uint64_t generation() const { return generation_; }
     std::size_t memory() const { return memory_; }
-    /// How many steps of the pattern it has looked at so far, to make its states.
+    /// Returns the number of NFA steps visited so far to build states.
     std::uint64_t work() const { return work_; }
 
   private:
@@ -53,8 +57,8 @@ class RegexAutomaton {
         int set = -1;                     // kRead
         const RegexNode* node = nullptr;  // kEdge, kLook
     };
-    /// The steps that wait for the next letter, in order; in front the letter behind them, if one
-    /// of them wants to know it, or kNobodyAsks.
+    /// The key of a DFA state: the sorted NFA steps that are waiting for the next letter. Element 0 is the preceding
+    /// letter if an assertion needs it, and kNobodyAsks otherwise.
     using Steps = std::vector<std::int32_t>;
     static constexpr std::int32_t kNobodyAsks = -1;
     struct Hash {
@@ -84,8 +88,8 @@ class RegexAutomaton {
 
     std::vector<Move> moves_;
     std::unordered_map<Steps, State, Hash> states_;
-    std::vector<const Steps*> steps_of_;  // by the number of the row
-    std::vector<State> begins_;           // by the letter behind
+    std::vector<const Steps*> steps_of_;  // indexed by row number
+    std::vector<State> begins_;  // start states, indexed by the preceding letter
     std::size_t memory_ = 0;
     std::uint64_t generation_ = 0, work_ = 0;
 

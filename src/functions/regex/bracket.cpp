@@ -39,7 +39,7 @@ class BracketReader {
 
     bool sees_range() const { return reader_.peek() == '-' && reader_.peek(1) != ']'; }
 
-    /// A character, with which a range may begin; nothing when it was a class, which is added.
+    /// Returns the next character, which may begin a range. If the item is a class, adds it and returns `nullopt`.
     Result<std::optional<char32_t>> item() {
         char32_t c = reader_.take();
         if (c == '\\' && options_.dialect == RegexOptions::Dialect::kAdvanced) {
@@ -98,7 +98,7 @@ class BracketReader {
         if (!options_.ignore_case) return ranges_.push_back({first, last});
         if (first == last) return add_cases(first, ranges_);
         ranges_.push_back({first, last});
-        // Only these have another case.
+        // Only characters in these classes have another case.
         for (std::string_view cased : {"upper", "lower"}) {
             for (auto [from, to] : character_class(cased)->ranges())
                 for (char32_t c = std::max(from, first); c <= std::min(to, last); ++c)

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// The characters of a bracket expression whose [ has been read.
+/// Parses a bracket expression whose opening [ has been consumed, and returns its characters. Fails with 2201B.
 Result<CharacterSet> read_bracket(PatternReader& reader, const RegexOptions& options);
 
 }  // namespace aerolith

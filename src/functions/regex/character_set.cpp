@@ -26,15 +26,15 @@ CharacterSet described(std::u16string_view description) {
     std::vector<CharacterSet::Range> ranges;
     for (std::int32_t item = 0; item < uset_getItemCount(set.get()); ++item) {
         UChar32 first = 0, last = 0;
-        // Strings come behind the ranges; classes have none.
+        // ICU lists strings after the ranges; these classes have none.
         if (uset_getItem(set.get(), item, &first, &last, nullptr, 0, &status) != 0) break;
         ranges.push_back({static_cast<char32_t>(first), static_cast<char32_t>(last)});
     }
     return CharacterSet(std::move(ranges));
 }
 
-// As the C library classifies them in C.UTF-8: digits of other scripts count as letters, and
-// punctuation is all that shows and is neither.
+// The classes follow the C library in C.UTF-8: digits of other scripts count as letters, and punctuation is every
+// visible character that is neither a letter nor a digit.
 #define BLANKS u"[:Zl:][:Zp:][[:Zs:]-[\\u00A0\\u2007\\u202F]]"
 #define NOTHING_TO_SEE u"[:Cn:][:Cc:][:Cs:]"
 

@@ -62,7 +62,7 @@ bool RegexDivider::divide_choice(const Division& choice, std::size_t begin, std:
     return false;
 }
 
-/// Without references the first middle that fits is right, so a long row takes a loop.
+/// Without back references the first split point that fits is correct, so a long concatenation is handled in a loop.
 bool RegexDivider::divide_row(const Division* row, std::size_t begin, std::size_t end) {
     while (row->kind == Division::Kind::kRow && !row->traits.has_references) {
         std::size_t middle = first_middle(*row, begin, end);
@@ -94,7 +94,7 @@ bool RegexDivider::divide_row_with_references(const Division& row, std::size_t b
 }
 
 bool RegexDivider::divide_rounds(const Division& rounds, std::size_t begin, std::size_t end) {
-    // No round at all: the first choice of a lazy body, the last of a greedy one.
+    // Zero iterations are the first choice for a non-greedy body, and the last choice for a greedy one.
     bool none_will_do = begin == end && rounds.min == 0;
     if (none_will_do && rounds.parts[0]->traits.wish == Wish::kShortest) return true;
     if (RegexRounds(rounds, scanner_, automata_, *this).find(begin, end)) return true;
@@ -114,7 +114,8 @@ std::vector<std::size_t> RegexDivider::ends_of_copies(const Division& reference,
                                                       std::size_t limit) const {
     RegexSpan original = groups_[static_cast<std::size_t>(reference.number)];
     if (!original.matched()) return {};
-    if (original.start == original.end) return {begin};  // as many as one likes
+    // An empty group can repeat any number of times
+    if (original.start == original.end) return {begin};
     std::vector<std::size_t> ends;
     std::size_t at = begin;
     for (int copies = 0; copies <= reference.max && at != RegexSpan::kNowhere; ++copies) {

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// Finds the groups of a match by the rules of its division.
+/// Determines the capture groups of a match, following the rules described at Division.
 class RegexDivider {
   public:
     RegexDivider(const RegexSyntax& syntax, RegexScanner& scanner, RegexAutomata& automata)
@@ -15,11 +15,13 @@ class RegexDivider {
           ignore_case_(syntax.ignore_case),
           groups_(static_cast<std::size_t>(syntax.groups) + 1) {}
 
-    /// Divides what the part's automaton matches from begin to end. Fails only for references,
-    /// which automata take for more than they match; its groups are forgotten then.
+    /// Assigns the groups within `part`, whose automaton has matched the text in [begin, end). Can only fail to match
+    /// because of back references, which the automata over-approximate. In that case it clears the part's groups and
+    /// returns false. Also returns false if the scanner has stopped.
     bool divide(const Division& part, std::size_t begin, std::size_t end);
+    /// Clears the captures of all groups within `part`.
     void forget(const Division& part);
-    /// By number; the first is not used.
+    /// Returns the captures, indexed by group number. Element 0 is unused.
     std::vector<RegexSpan>& groups() { return groups_; }
 
   private:
@@ -29,7 +31,7 @@ class RegexDivider {
     bool divide_choice(const Division& choice, std::size_t begin, std::size_t end);
     bool divide_rounds(const Division& rounds, std::size_t begin, std::size_t end);
     std::size_t first_middle(const Division& row, std::size_t begin, std::size_t end);
-    /// Where the part can end, in the order of its wish.
+    /// Returns the offsets at which `part` can end, in the order that its greediness prefers.
     std::vector<std::size_t> ends(const Division& part, std::size_t begin, std::size_t limit);
     std::vector<std::size_t> ends_of_copies(const Division& reference, std::size_t begin,
                                             std::size_t limit) const;

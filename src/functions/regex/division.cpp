@@ -17,7 +17,7 @@ class DivisionPlanner {
   public:
     explicit DivisionPlanner(DivisionPlan& plan) : plan_(plan) {}
 
-    /// A body of a group: branches, or one of them.
+    /// Plans the body of a group: an alternation or a single branch.
     const Division* body(Node node) {
         if (node->kind != RegexNode::Kind::kChoice) return sequence(node->parts);
         Division choice{.kind = Kind::kChoice, .traits = {.wish = Wish::kLongest}};
@@ -34,7 +34,7 @@ class DivisionPlanner {
     struct Item {
         Node node, bare;
         int min = 1, max = 1;
-        Traits asked;  // by the quantifier
+        Traits asked;  // set by the quantifier
         explicit Item(Node item) : node(item), bare(item) {
             if (item->kind != RegexNode::Kind::kRepeat) return;
             bare = item->parts[0];
@@ -43,7 +43,7 @@ class DivisionPlanner {
             asked.wish = item->wish;
         }
     };
-    /// Items that one automaton may take at once, and the item behind them that has to be divided.
+    /// A run of items that one automaton can match, and the following item that has to be divided.
     struct Stretch {
         std::vector<Node> run;
         Traits run_traits, asked;
@@ -118,7 +118,7 @@ class DivisionPlanner {
         if (!once->traits.has_groups && !once->traits.has_references)
             return plain(item.node, traits);
         if (item.min > 0 && !once->traits.has_references) {
-            // Groups show their last round: all the others may be taken at once.
+            // Groups capture their last iteration, so all earlier iterations can be matched at once.
             int max = item.max == RegexNode::kNoLimit ? item.max : item.max - 1;
             Node others = plan_.nodes.repeat(item.bare, item.min - 1, max);
             return row(plain(others, {.wish = traits.wish}), once, traits);

@@ -6,49 +6,51 @@
 
 namespace aerolith {
 
-/// How a matched text is divided among the parts of a pattern, by the rules of Henry Spencer's
-/// engine, which PostgreSQL and Tcl have (the design is his, the code is not):
-///   - a part wants the longest text or the shortest: what its first quantifier wants that wants
-///     anything. A choice wants the longest.
-///   - The whole match is the longest or the shortest from the first place where any begins.
-///   - Of two parts in a row the first gets what it wants, as far as the second fits the rest.
-///   - Of the branches of a choice the first that fits is taken.
-/// Only what has groups, references, or parts of different wishes has to be divided; an automaton
-/// matches the rest at once.
+/// A node of the plan for dividing a matched text among the subexpressions of a pattern. The rules are those of Henry
+/// Spencer's engine, which PostgreSQL and Tcl use (the design is his, the code is not):
+/// - A subexpression is greedy or non-greedy like its first quantifier that has a preference. Alternation is greedy.
+/// - The whole match is the longest or shortest one at the first position where any match begins.
+/// - In a concatenation, the first part gets its preferred length, provided the second part matches the rest.
+/// - In an alternation, the first branch that matches is taken.
+/// Only subexpressions with capture groups, back references or mixed greediness need to be divided. Anything else is
+/// matched by a single automaton.
 struct Division {
     enum class Kind : std::uint8_t {
-        kPlain,      // nothing in it is of interest
+        kPlain,  // needs no dividing
         kRow,        // parts[0], then parts[1]
         kChoice,     // one of the parts
         kRounds,     // parts[0], min to max times
-        kGroup,      // parts[0], remembered as `number`
+        kGroup,  // parts[0], captured as group `number`
         kReference,  // the text of group `number`, min to max times
     };
-    /// What its quantifiers want, and what it contains.
+    /// The greediness of a subexpression and the features that it contains.
     struct Traits {
         Wish wish = Wish::kNone;
-        bool torn = false;  // by different wishes
+        bool torn = false;  // mixes greedy and non-greedy parts
         bool has_groups = false, has_references = false;
 
         bool plain() const { return !torn && !has_groups && !has_references; }
-        /// Those of this and then the other.
+        /// Returns the traits of this subexpression followed by `other`.
         Traits then(Traits other) const;
     };
 
     Kind kind = Kind::kPlain;
     Traits traits;
-    const RegexNode* language = nullptr;  // what it matches, and with references more
+    // What the automaton matches; a superset if there are back references
+    const RegexNode* language = nullptr;
     int number = 0;
     int min = 1, max = 1;
-    std::size_t id = 0;  // each of a plan has its own, from 0 on
+    std::size_t id = 0;  // unique within the plan, counting from 0
     std::vector<const Division*> parts = {};
 };
 
+/// Owns the Division tree of one pattern.
 struct DivisionPlan {
     RegexNodes nodes;
     std::deque<Division> divisions;
     const Division* root = nullptr;
 };
+/// Builds the Division tree for `syntax`, which must outlive the result.
 DivisionPlan plan_division(const RegexSyntax& syntax);
 
 }  // namespace aerolith

@@ -21,7 +21,7 @@ Result<RegexEscape> by_number(std::optional<std::uint32_t> code) {
     return character(*code);
 }
 
-/// Up to three octal digits, as far as they make a byte.
+/// Reads up to three octal digits, as long as the value fits in a byte.
 Result<RegexEscape> octal(PatternReader& reader) {
     std::size_t before = reader.left();
     auto code = reader.digits(8, 1, 3);

@@ -6,15 +6,15 @@
 
 namespace aerolith {
 
-/// What a backslash of an advanced regular expression introduces.
+/// A backslash escape of an advanced regular expression (ARE).
 struct RegexEscape {
     enum class Kind : std::uint8_t { kCharacter, kClass, kReference, kEdge } kind;
-    char32_t value = 0;       // the character, the number of the group, the letter of the edge
-    CharacterSet characters;  // of a class
+    char32_t value = 0;  // the character, the group number, or the letter of the assertion
+    CharacterSet characters;  // for kClass
 };
 
-/// The backslash has been read. `groups` have been opened before it: more digits than one name a
-/// group only if there are so many.
+/// Parses an escape whose backslash has been consumed. `groups` is the number of capture groups opened so far: a
+/// multi-digit escape is a back reference only if that group exists, and is octal otherwise. Fails with 2201B.
 Result<RegexEscape> read_escape(PatternReader& reader, int groups);
 
 }  // namespace aerolith

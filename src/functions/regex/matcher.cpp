@@ -3,7 +3,7 @@
 namespace aerolith {
 namespace {
 
-// Some seconds. Only references can make a match take exponential time.
+// Amounts to a few seconds. Only back references can make a match take exponential time.
 constexpr std::uint64_t kMostStepsWithReferences = 2'000'000'000;
 
 }  // namespace
@@ -43,7 +43,7 @@ RegexSpan RegexMatcher::find(std::size_t from, RegexWant want) {
     return find_among(*candidates, want);
 }
 
-/// One of the candidates is the begin of a match.
+/// REQUIRES: a match begins at one of the candidates.
 RegexSpan RegexMatcher::find_among(Candidates candidates, RegexWant want) {
     const Division& whole = *plan_.root;
     std::size_t size = scanner_.text().size();
@@ -62,7 +62,7 @@ RegexSpan RegexMatcher::find_among(Candidates candidates, RegexWant want) {
     return {};
 }
 
-/// The automata take references for more than they match: each candidate has to be tried.
+/// The automata over-approximate back references, so each candidate has to be verified.
 RegexSpan RegexMatcher::find_with_references(std::size_t from) {
     std::size_t size = scanner_.text().size();
     for (std::size_t searched = from; !scanner_.stopped();) {

@@ -4,19 +4,19 @@
 
 namespace aerolith {
 
-/// How much of a match is asked for.
+/// The information that the caller needs: only whether there is a match, its position, or also its capture groups.
 enum class RegexWant : std::uint8_t { kWhether, kWhere, kGroups };
 
-/// Matches a pattern by PostgreSQL's rules, in time that grows with the text alone as long as there
-/// are no references. Learns from the texts that it sees, so one match at a time.
+/// Matches a pattern with PostgreSQL's semantics, using lazy DFAs. Without back references, the time grows only with
+/// the length of the text. Not thread-safe, because it caches DFA states between matches.
 class RegexMatcher {
   public:
-    /// `syntax` has to outlive it.
+    /// `syntax` must outlive the matcher.
     explicit RegexMatcher(const RegexSyntax& syntax);
     RegexMatcher(const RegexMatcher&) = delete;
 
-    /// The first match that begins at `from` or later: spans of the whole and of each group; only
-    /// the former unless groups are wanted, and empty when there is none.
+    /// Finds the first match that begins at or after byte offset `from`. Returns the span of the whole match and, for
+    /// kGroups, the span of each group. Returns an empty vector if there is no match.
     Result<std::vector<RegexSpan>> match(EvalContext& context, std::string_view text,
                                          std::size_t from, RegexWant want);
     std::size_t memory() const { return automata_.memory() + search_.memory(); }
@@ -33,7 +33,7 @@ class RegexMatcher {
     DivisionPlan plan_;
     RegexAlphabet alphabet_;
     RegexAutomata automata_;
-    RegexAutomaton search_;  // the whole pattern, from anywhere
+    RegexAutomaton search_;  // the whole pattern, unanchored
     RegexScanner scanner_;
     RegexDivider divider_;
 };

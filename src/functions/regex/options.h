@@ -6,11 +6,12 @@
 
 namespace aerolith {
 
-/// A pattern may begin with a director (***: or ***=) and options of its own, (?in): reads both.
+/// Consumes a leading director (***: or ***=) and embedded options such as (?in), if present, and applies them to
+/// `options`. Fails with 2201B.
 Status read_options(PatternReader& reader, RegexOptions& options);
 
-/// What an option letter changes, in a pattern or in an argument of a function; false for a letter
-/// that is none.
+/// Applies an option letter, from a pattern or from a function's flags argument. Returns false if the letter is
+/// unknown.
 bool apply_option(char32_t letter, RegexOptions& options);
 
 }  // namespace aerolith

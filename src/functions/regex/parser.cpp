@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-// Automata that are larger take too long to build. Who walks the tree recurses.
+// Larger automata take too long to build. Nesting is limited because the tree is traversed recursively.
 constexpr std::uint64_t kMostStates = 50'000;
 constexpr std::size_t kDeepestNesting = 200;
 constexpr int kMostRounds = 255;
@@ -38,7 +38,7 @@ class PatternParser {
     }
 
   private:
-    /// What has been read of a group, a lookaround or the whole.
+    /// The parse state of an open group, a lookaround constraint or the whole pattern.
     struct Level {
         RegexNode around;
         bool in_look = false;
@@ -120,7 +120,7 @@ class PatternParser {
         return add(character(c));
     }
 
-    /// What all dialects write alike.
+    /// Parses the items that have the same syntax in all dialects.
     Status common_item(char32_t c) {
         if (c == '.') {
             CharacterSet newline = CharacterSet::of('\n');
@@ -204,12 +204,12 @@ class PatternParser {
             {.kind = Kind::kReference, .number = number, .parts = {closed_[group]}}));
     }
 
-    /// Adds what may be repeated, with its quantifier.
+    /// Adds an atom, together with its quantifier if one follows.
     Status add(Node node) {
         skip_what_does_not_count();
         if (options_.dialect != Dialect::kLiteral && sees_quantifier()) {
             Quantifier q = TRY(quantifier());
-            // {1} says nothing, and {1,1} may still say which length is wanted.
+            // {1} has no effect, but {1,1} still sets the greediness.
             if (q.min != 1 || q.max != 1 || q.wish != Wish::kNone)
                 node = syntax_.nodes.repeat(node, q.min, q.max, q.wish);
             if (node->size > kMostStates) return too_complex();
@@ -252,7 +252,7 @@ class PatternParser {
         if (advanced() && reader_.eat('?') && wish != Wish::kNone) wish = Wish::kShortest;
         return Quantifier{min, max, wish};
     }
-    /// The next digit, comma or end of a bound.
+    /// Returns the next digit, comma or closing brace of a bound.
     Result<char32_t> in_bound() {
         if (options_.expanded) reader_.skip_space();
         if (reader_.done()) return invalid_regex("braces {} not balanced");
@@ -315,7 +315,7 @@ class PatternParser {
         return letter == 'y' ? add_edges({begin, end}) : add_edges({inside, outside});
     }
 
-    /// A look at one character is an edge.
+    /// A lookaround at a single character becomes a RegexEdge.
     Status add_look(RegexNode look, Node body) {
         Node one = body;
         while ((one->kind == Kind::kSequence || one->kind == Kind::kGroup) &&
@@ -338,7 +338,7 @@ class PatternParser {
     RegexOptions options_;
     RegexSyntax syntax_;
     std::vector<Level> levels_;
-    std::vector<Node> closed_;  // by the number of the group: what is in it
+    std::vector<Node> closed_;  // bodies of the closed groups, by group number
     bool after_caret_ = false;
     std::map<std::vector<CharacterSet::Range>, int> numbers_;
     std::vector<Node> set_nodes_;

@@ -7,11 +7,11 @@
 
 namespace aerolith {
 
-/// Reads an advanced, extended, basic or literal regular expression as PostgreSQL does; 2201B with
-/// its words for what it refuses.
+/// Parses an advanced, extended, basic or literal regular expression as PostgreSQL does. Fails with 2201B and
+/// PostgreSQL's message if the pattern is invalid.
 Result<RegexSyntax> parse_regex(std::string_view pattern, RegexOptions options);
 
-/// "invalid regular expression: ..."
+/// Returns the 2201B error "invalid regular expression: <why>".
 Error invalid_regex(std::string_view why);
 
 }  // namespace aerolith

@@ -6,8 +6,7 @@
 
 namespace aerolith {
 
-/// Walks over the characters of a pattern. A text of the database has no zero characters, so zero
-/// stands for its end.
+/// A cursor over the code points of a pattern. Database strings cannot contain NUL, so peek() returns 0 at the end.
 class PatternReader {
   public:
     explicit PatternReader(std::string_view pattern);
@@ -29,12 +28,14 @@ class PatternReader {
         return true;
     }
     bool eat(char32_t what) { return eat(std::u32string_view(&what, 1)); }
-    /// What comes before `end`, which is passed as well; nothing if there is no such end.
+    /// Returns the text before the next occurrence of `end` and advances past `end`. Returns `nullopt` if `end` does
+    /// not occur.
     std::optional<std::u32string_view> until(std::u32string_view end);
 
-    /// White space, and comments from # to the end of the line.
+    /// Skips white space, and comments from # to the end of the line.
     void skip_space();
-    /// A number of at least `least` and at most `most` digits, of which only the low 32 bits count.
+    /// Reads a number of `least` to `most` digits and returns its low 32 bits. Returns `nullopt` if there are too few
+    /// digits.
     std::optional<std::uint32_t> digits(std::uint32_t base, std::size_t least, std::size_t most);
 
   private:

@@ -14,21 +14,21 @@ namespace {
 
 constexpr std::size_t kUnlimited = PCRE2_UNSET;
 constexpr std::uint64_t kLargestPattern = 5'000;
-// PCRE2 takes long to compile larger ones, and to match them: \w has 772.
+// In ranges. PCRE2 is slow to compile and match larger sets; \w has 772 ranges.
 constexpr std::size_t kLargestSet = 16;
 constexpr std::uint32_t kMatchLimit = 100'000;
-// PCRE2 has 32 kB of its own, which ordinary patterns outgrow on a text of a few thousand bytes.
+// PCRE2's default JIT stack is 32 kB, which ordinary patterns exceed on a text of a few thousand bytes.
 constexpr std::size_t kFirstStack = 32 * 1024, kLargestStack = 8 << 20;
 constexpr std::uint32_t kUsualSpans = 16;
 
-// A match cannot be interrupted, so long texts are searched in pieces of so many starts that all
-// together look at this many characters.
+// A PCRE2 call cannot be interrupted, so long texts are searched in batches of start positions. The first batch
+// examines at most this many characters.
 constexpr std::size_t kLooksAtOnce = 4 << 20, kMoreEachTime = 8;
 constexpr std::size_t kLongestLook = 16 << 20;
-// From this pace on our own matcher is quicker.
+// If PCRE2 is slower than this, RegexMatcher is faster.
 constexpr std::chrono::nanoseconds kSlowPerByte{5}, kPatience{20'000};
 
-/// What a thread needs to match.
+/// Per-thread PCRE2 state.
 struct Workspace {
     pcre2_match_context* context = pcre2_match_context_create(nullptr);
     pcre2_jit_stack* stack = pcre2_jit_stack_create(kFirstStack, kLargestStack, nullptr);
@@ -45,7 +45,7 @@ struct Workspace {
     }
 };
 
-/// How many characters the longest match of the node has, and what it looks at around them.
+/// Returns the maximum number of characters that a match of `node` examines, including lookarounds.
 std::size_t reach(const RegexNode& node) {
     using Kind = RegexNode::Kind;
     if (node.kind == Kind::kSet || node.kind == Kind::kEdge) return 1;
@@ -74,7 +74,7 @@ std::unique_ptr<PerlMatcher> PerlMatcher::make(const RegexSyntax& syntax) {
     pcre2_code* code = pcre2_compile(reinterpret_cast<PCRE2_SPTR>(pattern.data()), pattern.size(),
                                      encoding | PCRE2_DOTALL | PCRE2_USE_OFFSET_LIMIT, &error,
                                      &error_offset, nullptr);
-    if (!code) return nullptr;  // such as a look backwards of no certain length
+    if (!code) return nullptr;  // e.g. a variable-length lookbehind
     matcher->code_ = code;
     if (pcre2_jit_compile(code, PCRE2_JIT_COMPLETE) != 0) return nullptr;
     std::uint32_t options = 0;

@@ -10,18 +10,18 @@
 
 namespace aerolith {
 
-/// The quick way for the questions that PCRE2 answers as PostgreSQL does: whether a pattern without
-/// references matches, and where, if the pattern is unambiguous. It backtracks, so it gives up
-/// where that takes long. Any number of threads may use one.
+/// A fast path that uses PCRE2's JIT where its result equals PostgreSQL's: to test whether a pattern without back
+/// references matches and, if the pattern is unambiguous, to locate the match. PCRE2 backtracks, so the matcher gives
+/// up when that takes too long. Thread-safe.
 class PerlMatcher {
   public:
-    /// Null when PCRE2 cannot do it, or not quickly.
+    /// Returns nullptr if PCRE2 cannot match the pattern, or cannot match it quickly.
     static std::unique_ptr<PerlMatcher> make(const RegexSyntax& syntax);
     ~PerlMatcher();
 
     enum class Answer : std::uint8_t { kMatch, kNoMatch, kUnknown };
-    /// Looks for a match that begins at `from` or later. When it gives up, none begins before the
-    /// new `from`. `spans`, if given, has room for the whole match and all groups wanted.
+    /// Searches for a match that begins at or after `from`. Returns kUnknown if it gives up, in which case no match
+    /// begins before the updated `from`. A non-empty `spans` receives the whole match and as many groups as fit.
     Result<Answer> match(EvalContext& context, const RegexText& searched, std::size_t& from,
                          std::span<RegexSpan> spans) const;
 
@@ -31,7 +31,7 @@ class PerlMatcher {
             std::span<RegexSpan> spans) const;
 
     void* code_ = nullptr;
-    std::size_t reach_ = 0;  // characters that a match can look at
+    std::size_t reach_ = 0;  // maximum number of characters that a match examines
     bool anchored_ = false, ascii_only_ = false;
 };
 

@@ -40,8 +40,8 @@ class PerlWriter {
                 return;
         }
     }
-    /// PCRE2 10.42 misses matches of (b|)c*b and its like: it remembers where c* once failed,
-    /// however it came there. It does not do so behind an assertion.
+    /// Works around a bug in PCRE2 10.42, which misses matches of patterns such as (b|)c*b: it remembers where c* once
+    /// failed, regardless of the path that led there. A leading assertion disables that optimization.
     std::string take() {
         bool starts_once =
             out_.starts_with("\\A") && syntax_.root->kind != RegexNode::Kind::kChoice;
@@ -82,7 +82,7 @@ class PerlWriter {
     }
 
     void write_class(const CharacterSet& characters, bool negated) {
-        // As Perl knows them without Unicode's properties, which is quicker than a list.
+        // Perl's shorthand classes (without Unicode properties) are faster than explicit ranges.
         static const std::pair<CharacterSet, char> kShort[] = {
             {*character_class("digit"), 'd'},
             {character_class("word")->up_to(0x7F), 'w'},
@@ -124,8 +124,8 @@ class PerlWriter {
         }
         if (edges.size() > 1) out_ += ')';
     }
-    /// PCRE2 10.42 takes the b that (?=b) looks at for another than the one that comes next, and so
-    /// misses (?=b)a?b in "b". It does not do so when a look is denied twice.
+    /// Works around a bug in PCRE2 10.42, which misses (?=b)a?b in "b" because it assumes that the lookahead and the
+    /// literal need two different b's. A doubly negated lookahead avoids this.
     template <class Write>
     void write_look(bool ahead, bool negated, Write&& write_inside) {
         bool twice = ahead && !negated;
@@ -135,7 +135,7 @@ class PerlWriter {
         out_ += twice ? "))" : ")";
     }
 
-    /// If the end of the text will do, no neighbour may be another character.
+    /// If the end of the text is acceptable, asserts that the neighbor is not a character outside the set.
     void write_neighbour(int number, bool end_will_do, std::string_view end, bool ahead) {
         if (number == RegexEdge::kAnything) return;
         if (end_will_do && set(number).empty()) {
@@ -148,7 +148,7 @@ class PerlWriter {
     }
 
     const RegexSyntax& syntax_;
-    char32_t last_;  // of the characters that count
+    char32_t last_;  // highest code point to emit
     std::string out_;
     bool has_choice_ = false, has_endless_repeat_ = false;
 };

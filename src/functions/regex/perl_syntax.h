@@ -6,9 +6,10 @@
 
 namespace aerolith {
 
-/// The pattern as PCRE2 writes it (with PCRE2_DOTALL), meaning the same but for the order in which
-/// Perl tries things. Without references. `ascii`: as far as texts of ASCII go, which makes short
-/// work of classes such as \w.
+/// Translates a pattern to PCRE2 syntax, for use with PCRE2_DOTALL. The result accepts the same strings, but Perl's
+/// rules may prefer a different match. If `ascii` is set, the result is valid for ASCII texts only, which keeps classes
+/// such as \w small.
+/// REQUIRES: the pattern has no back references.
 std::string write_for_perl(const RegexSyntax& syntax, bool ascii);
 
 }  // namespace aerolith

@@ -9,7 +9,7 @@ namespace aerolith {
 namespace {
 
 constexpr std::size_t kMostCached = 32;
-constexpr std::size_t kMostKeptMemory = 512 * 1024;  // of the tables of one, between matches
+constexpr std::size_t kMostKeptMemory = 512 * 1024;  // DFA memory kept per regex between matches
 
 struct Cached {
     std::string pattern;

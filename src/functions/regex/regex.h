@@ -8,21 +8,21 @@
 
 namespace aerolith {
 
-/// A compiled regular expression with PostgreSQL's syntax, rules and errors. Any number of threads
-/// may use one.
+/// A compiled regular expression with PostgreSQL's syntax, semantics and errors. Thread-safe.
 class Regex {
   public:
     using Span = RegexSpan;
     using Want = RegexWant;
 
-    /// From this thread's cache of recent ones, if it is there.
+    /// Compiles `pattern`, or returns it from a per-thread LRU cache. Fails with 2201B if the pattern is invalid.
     static Result<std::shared_ptr<const Regex>> compile(std::string_view pattern,
                                                         const RegexOptions& options = {});
     ~Regex();
 
+    /// Returns whether the pattern matches anywhere in `text`.
     Result<bool> matches(EvalContext& context, std::string_view text) const;
-    /// The first match that begins at `from` or later: the spans of the whole and of its groups,
-    /// as far as they are wanted. Empty when there is none.
+    /// Finds the first match that begins at or after byte offset `from`. Returns the span of the whole match and, for
+    /// kGroups, the span of each group. Returns an empty vector if there is no match.
     Result<std::vector<Span>> match(EvalContext& context, const RegexText& text,
                                     std::size_t from = 0, Want want = Want::kGroups) const;
     std::size_t group_count() const { return static_cast<std::size_t>(syntax_.groups); }
@@ -35,7 +35,7 @@ class Regex {
     RegexSyntax syntax_;
     std::unique_ptr<PerlMatcher> perl_;
     bool perl_knows_where_ = false;
-    /// One that nobody uses at the moment.
+    /// A cached matcher that no thread is currently using.
     mutable std::atomic<RegexMatcher*> idle_ = nullptr;
 };
 

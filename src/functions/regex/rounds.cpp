@@ -12,10 +12,10 @@ constexpr std::uint8_t kAlive = 0xFF;
 bool RegexRounds::find(std::size_t begin, std::size_t end) {
     begin_ = begin;
     end_ = end;
-    std::vector<std::size_t> starts{begin};  // of the rounds so far
+    std::vector<std::size_t> starts{begin};  // start of each iteration so far
     for (std::size_t found = first_end(begin); !scanner_.stopped();) {
         std::size_t from = starts.back();
-        if (found == RegexSpan::kNowhere) {  // the round before has to end elsewhere
+        if (found == RegexSpan::kNowhere) {  // backtrack to the previous iteration
             if (starts.size() == 1) return false;
             note_dead_end(from);
             starts.pop_back();
@@ -27,7 +27,7 @@ bool RegexRounds::find(std::size_t begin, std::size_t end) {
         bool good = found == end ? enough
                                  : round_ < rounds_.max && !is_dead_end(found) &&
                                        (found != from || may_be_empty(from));
-        // Without references nothing can go wrong in a round: only the last is looked at.
+        // Without back references an iteration cannot fail, so only the last one is divided.
         if (good && (found == end || body_.traits.has_references)) {
             divider_.forget(body_);
             good = divider_.divide(body_, from, found);
@@ -65,7 +65,7 @@ std::size_t RegexRounds::next_end(std::size_t from, std::size_t last) {
     return scanner_.longest(automaton, from, limit);
 }
 
-/// Only when fewer characters are left than rounds that are asked for.
+/// An iteration may be empty only if fewer characters remain than required iterations.
 bool RegexRounds::may_be_empty(std::size_t from) const {
     if (round_ >= rounds_.min) return false;
     int spare = rounds_.min - round_;
@@ -82,7 +82,7 @@ bool RegexRounds::is_dead_end(std::size_t at) const {
 
 void RegexRounds::note_dead_end(std::size_t at) {
     int done = round_ - 1;
-    if (done < least()) return;  // how many are missing matters still
+    if (done < least()) return;  // the number of missing iterations still matters
     if (dead_ends_.empty()) dead_ends_.resize(end_ - begin_ + 1, kAlive);
     if (rounds_.max == RegexNode::kNoLimit) done = least();
     std::uint8_t& known = dead_ends_[at - begin_];

@@ -4,8 +4,9 @@
 
 namespace aerolith {
 
-/// Divides a text into the rounds of a quantified part: each takes what the part wants, as far as
-/// the others can take the rest. A text can have many rounds, so this is a loop.
+/// Splits a text into the iterations of a quantified subexpression. Each iteration takes the length that the
+/// subexpression prefers, provided later iterations can match the rest. The search backtracks in a loop rather than
+/// recursively, because there can be many iterations.
 class RegexRounds {
   public:
     RegexRounds(const Division& rounds, RegexScanner& scanner, RegexAutomata& automata,
@@ -17,7 +18,8 @@ class RegexRounds {
           automata_(automata),
           divider_(divider) {}
 
-    /// At least one round, however few are asked for.
+    /// Returns whether [begin, end) can be split into iterations, and assigns the groups of the last one. Uses at least
+    /// one iteration even if the quantifier allows zero.
     bool find(std::size_t begin, std::size_t end);
 
   private:
@@ -36,8 +38,8 @@ class RegexRounds {
     RegexDivider& divider_;
 
     std::size_t begin_ = 0, end_ = 0;
-    int round_ = 1;  // the one whose end is looked for
-    /// By the place: from which round on it is known that nothing leads from there to the end.
+    int round_ = 1;  // the iteration whose end is being searched
+    /// For each offset, the iteration number from which on the end is known to be unreachable from there.
     std::vector<std::uint8_t> dead_ends_;
 };
 

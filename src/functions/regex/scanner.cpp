@@ -48,7 +48,7 @@ RegexAlphabet::Letter RegexScanner::letter_before(std::size_t at) {
     return alphabet_.next(text_, before);
 }
 
-/// One letter from `at`, which `next` is behind then.
+/// Takes the transition for the letter at `at`, and sets `next` to the offset after it.
 RegexAutomaton::Move RegexScanner::move(RegexAutomaton& automaton, RegexAutomaton::State state,
                                         std::size_t at, std::size_t& next) {
     next = at;
@@ -59,8 +59,8 @@ RegexAutomaton::Move RegexScanner::move(RegexAutomaton& automaton, RegexAutomato
     return move;
 }
 
-/// `on_end` hears of every place where a match can end, and returns whether that is enough;
-/// `on_fresh` of those where the automaton is as if it had just begun.
+/// Calls `on_end` at every offset where a match can end, until it returns true. Calls `on_fresh` at every offset where
+/// no match is in progress.
 template <class OnEnd, class OnFresh>
 void RegexScanner::scan(RegexAutomaton& automaton, std::size_t begin, std::size_t limit,
                         OnEnd&& on_end, OnFresh&& on_fresh) {
@@ -68,7 +68,7 @@ void RegexScanner::scan(RegexAutomaton& automaton, std::size_t begin, std::size_
     const char* text = text_.data();
     RegexAutomaton::State state = automaton.begin(letter_before(begin));
     for (std::size_t at = begin; state != RegexAutomaton::kDead && !stopped();) {
-        // The plain stretches: ASCII, and moves that are known.
+        // Fast path for ASCII characters with cached transitions.
         const std::size_t start = at, pause = std::min(limit, at + kStepsBetweenQuestions);
         const RegexAutomaton::Move* moves = automaton.moves();
         while (at < pause) {
@@ -158,7 +158,7 @@ bool RegexScanner::holds(const RegexNode& node, std::size_t at) {
     return found != node.negated;
 }
 
-/// Goes on from where the last question was, if that was not further.
+/// Evaluates a lookbehind. Resumes from the previous position unless that is past `at`.
 bool RegexScanner::ends_at(Look& look, std::size_t at) {
     RegexAutomaton& automaton = *look.automaton;
     if (look.at > at || look.generation != automaton.generation()) {
@@ -171,7 +171,7 @@ bool RegexScanner::ends_at(Look& look, std::size_t at) {
         look.at = next;
     }
     look.generation = automaton.generation();
-    // The letter ahead is not read yet.
+    // Peek at the next letter without consuming it.
     std::uint64_t before = look.generation;
     bool ends = move(automaton, look.state, at, next) & RegexAutomaton::kEndsHere;
     if (automaton.generation() != before) look.at = kNowhere;

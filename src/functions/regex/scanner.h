@@ -5,9 +5,9 @@
 
 namespace aerolith {
 
-/// Takes automata through a text, answers their lookarounds on the way, and asks now and then
-/// whether the statement is to end. If so, or if it has gone on for too long, nothing is found any
-/// more and `failure` says why.
+/// Runs automata over a text, evaluates their lookaround constraints and periodically checks for query cancellation.
+/// After a cancellation, or once the step limit is exceeded, stopped() is true, searches find nothing and
+/// take_failure() returns the error. All positions are byte offsets.
 class RegexScanner final : public RegexLooks {
   public:
     static constexpr std::size_t kNowhere = std::string_view::npos;
@@ -29,23 +29,26 @@ class RegexScanner final : public RegexLooks {
         return at;
     }
 
-    /// Where a match that begins at `begin` ends, at `limit` at the latest.
+    /// Returns the end of the longest match that begins at `begin` and ends at or before `limit`, or kNowhere.
     std::size_t longest(RegexAutomaton& automaton, std::size_t begin, std::size_t limit);
-    /// As early as possible, but not before `from`.
+    /// Returns the earliest end in [from, limit] of a match that begins at `begin`, or kNowhere.
     std::size_t shortest(RegexAutomaton& automaton, std::size_t begin, std::size_t from,
                          std::size_t limit);
+    /// Returns whether the automaton matches exactly [begin, end).
     bool fits(RegexAutomaton& automaton, std::size_t begin, std::size_t end);
+    /// Returns, in ascending order, all ends up to `limit` of the matches that begin at `begin`.
     std::vector<std::size_t> ends(RegexAutomaton& automaton, std::size_t begin, std::size_t limit);
 
-    /// Of an automaton that begins anywhere from `from` on: no match ends before `last`, and the
-    /// one that ends there begins at `first` or later.
+    /// The result of an unanchored search. No match ends before `last`, and the match that ends there begins at or
+    /// after `first`.
     struct Candidates {
         std::size_t first, last;
     };
+    /// Runs an unanchored automaton from `from` until a match ends. Returns `nullopt` if there is no match.
     std::optional<Candidates> search(RegexAutomaton& automaton, std::size_t from);
 
   private:
-    /// How far the automaton of a look backwards has come.
+    /// The automaton of a lookaround and, for a lookbehind, the position that it has reached.
     struct Look {
         std::unique_ptr<RegexAutomaton> automaton;
         RegexAutomaton::State state = RegexAutomaton::kDead;

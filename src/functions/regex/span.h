@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// Part of a text, in bytes.
+/// A half-open byte range of a text. Both ends are kNowhere if nothing was matched.
 struct RegexSpan {
     static constexpr std::size_t kNowhere = std::string_view::npos;
     std::size_t start = kNowhere, end = kNowhere;

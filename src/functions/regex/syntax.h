@@ -8,39 +8,40 @@
 
 namespace aerolith {
 
-/// How a pattern is to be read.
+/// The flags that control how a pattern is parsed and matched.
 struct RegexOptions {
     enum class Dialect : std::uint8_t { kBasic, kExtended, kAdvanced, kLiteral };
     Dialect dialect = Dialect::kAdvanced;
     bool ignore_case = false;
-    bool expanded = false;           // white space and comments do not count
-    bool stop_at_newline = false;    // . and [^x] match none
-    bool anchor_at_newline = false;  // ^ and $ match behind and before one too
+    bool expanded = false;  // ignore white space and comments in the pattern
+    bool stop_at_newline = false;  // . and [^x] do not match a newline
+    bool anchor_at_newline = false;  // ^ and $ also match after and before a newline
     bool operator==(const RegexOptions&) const = default;
 };
 
-/// A place between two characters. Sets are named by their number, kAnything admits any neighbour
-/// or none.
+/// A zero-width assertion about the characters on both sides of a position. `behind` and `ahead` are indexes into
+/// RegexSyntax::sets. kAnything accepts any character, and also the start or end of the text.
 struct RegexEdge {
     static constexpr int kAnything = -1;
     int behind = kAnything, ahead = kAnything;
-    bool at_start = true, at_end = true;  // whether the ends of the text will do for a neighbour
+    // Whether the start or end of the text satisfies the assertion
+    bool at_start = true, at_end = true;
 };
 
-/// What a quantifier wants: the longest text, the shortest, or nothing in particular.
+/// Whether a quantifier prefers the longest match, prefers the shortest, or has no preference.
 enum class Wish : signed char { kShortest = -1, kNone = 0, kLongest = 1 };
 
-/// A part of a parsed regular expression.
+/// A node of a parsed regular expression.
 struct RegexNode {
     enum class Kind : std::uint8_t {
         kSet,        // one character out of `set`
-        kSequence,   // all parts, one after the other
+        kSequence,  // concatenation of the parts
         kChoice,     // one of the parts
-        kRepeat,     // its part min to max times
-        kGroup,      // its part; remembered as `number` unless that is 0
-        kReference,  // the text of group `number`; its part is that group's
-        kEdge,       // no text: one of `edges`
-        kLook,       // no text: whether its part matches before or behind here
+        kRepeat,  // parts[0], min to max times
+        kGroup,  // parts[0], captured as group `number` unless that is 0
+        kReference,  // back reference to group `number`; parts[0] is that group's body
+        kEdge,  // zero-width: one of `edges` must hold
+        kLook,  // zero-width: lookahead or lookbehind for parts[0]
     };
     static constexpr int kNoLimit = std::numeric_limits<int>::max();
 
@@ -49,17 +50,17 @@ struct RegexNode {
     bool ahead = true, negated = false;  // kLook
     int set = 0, number = 0;
     int min = 1, max = 1;
-    std::uint64_t size = 0;  // of an automaton for it
+    std::uint64_t size = 0;  // approximate number of NFA states
     std::vector<const RegexNode*> parts = {};
     std::vector<RegexEdge> edges = {};
 };
 
-/// Owns nodes, and tells each its size.
+/// An arena that owns RegexNodes and computes their `size`. Node addresses are stable.
 class RegexNodes {
   public:
     RegexNodes() = default;
     // NOLINTNEXTLINE(performance-noexcept-move-constructor): moving a std::deque allocates
-    RegexNodes(RegexNodes&&) = default;  // nodes stay where they are, a copy's would refer to them
+    RegexNodes(RegexNodes&&) = default;  // not copyable: copies would point to the original nodes
 
     const RegexNode* add(RegexNode node);
     const RegexNode* sequence(std::vector<const RegexNode*> parts);

@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// A text that is searched, maybe many times: what matchers ask about all of it is found out once.
-/// One thread at a time. Has to be outlived by the bytes.
+/// A text to be searched, possibly many times. Caches the properties of the whole text that matchers need. Does not own
+/// the bytes. Not thread-safe.
 class RegexText {
   public:
     template <std::convertible_to<std::string_view> Text>
@@ -19,7 +19,7 @@ class RegexText {
         if (ascii_ == Known::kNot) ascii_ = is_ascii(text_) ? Known::kYes : Known::kNo;
         return ascii_ == Known::kYes;
     }
-    /// Whether so many matches were looked for that the statement may have been cancelled since.
+    /// Counts a search and returns true on every 16th, when the caller should check for query cancellation.
     bool is_time_to_ask() const { return ++searches_ % 16 == 0; }
 
   private:

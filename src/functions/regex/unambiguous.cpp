@@ -5,8 +5,8 @@ namespace {
 
 constexpr std::size_t kMostPlaces = 400;
 
-/// Numbers the places where the pattern reads a character, quantified parts written out, and finds
-/// for each which can be next (Glushkov's construction).
+/// Glushkov's construction: numbers the positions at which the pattern reads a character, with quantifiers expanded,
+/// and computes the positions that can follow each.
 class OneWayReader {
   public:
     explicit OneWayReader(const RegexSyntax& syntax) : syntax_(syntax) {}
@@ -21,7 +21,7 @@ class OneWayReader {
 
   private:
     using Places = std::vector<std::size_t>;
-    /// Of a part: its first and last places, and whether it may read nothing.
+    /// The first and last positions of a subexpression, and whether it can match the empty string.
     struct Ends {
         Places first, last;
         bool may_be_empty = true;
@@ -107,7 +107,7 @@ class OneWayReader {
         return all;
     }
 
-    /// A group that a later round can pass by: Perl leaves it the text of the round before.
+    /// Detects a group that a later iteration can skip, in which case Perl keeps the capture of the earlier iteration.
     static bool keeps_old_group(const RegexNode& node, bool passable) {
         if (node.kind == RegexNode::Kind::kGroup && node.number && passable) return true;
         passable = passable || node.kind == RegexNode::Kind::kChoice ||
@@ -117,7 +117,7 @@ class OneWayReader {
         return false;
     }
 
-    /// No character fits two of the places.
+    /// Returns whether no character matches two of the positions.
     bool apart(const Places& places) const {
         auto set = [&](std::size_t i) -> const CharacterSet& {
             return syntax_.sets[static_cast<std::size_t>(sets_[places[i]])];
@@ -130,8 +130,8 @@ class OneWayReader {
 
     const RegexSyntax& syntax_;
     bool possible_ = true;
-    std::vector<int> sets_;     // by the place
-    std::vector<Places> next_;  // the same
+    std::vector<int> sets_;  // character set of each position
+    std::vector<Places> next_;  // follow set of each position
 };
 
 }  // namespace

@@ -4,9 +4,9 @@
 
 namespace aerolith {
 
-/// Whether a text can be read by the pattern in one way only, each character deciding how it goes
-/// on, and every quantifier takes what it can. Then Perl's rules and PostgreSQL's agree on where a
-/// match ends and what its groups are.
+/// Returns whether the pattern is deterministic (each character decides how the match continues) and all its
+/// quantifiers are greedy. For such patterns Perl's and PostgreSQL's rules agree on the end of a match and on its
+/// groups.
 bool is_unambiguous(const RegexSyntax& syntax);
 
 }  // namespace aerolith

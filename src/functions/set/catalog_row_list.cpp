@@ -1,4 +1,4 @@
-// Rows that the views of information_schema, and clients that ask as they do, take apart.
+// Set-returning catalog functions used by the information_schema views and by clients that run similar queries.
 #include "functions/families.h"
 #include "functions/set/session_rows.h"
 #include "types/array/array.h"
@@ -19,7 +19,7 @@ constexpr PrivilegeWord kPrivileges[] = {
     {'s', "SET"},      {'A', "ALTER SYSTEM"},
 };
 
-/// A role's name in front of an item, quoted or not; takes it off.
+/// Removes the leading role name, quoted or not, from an aclitem and returns it.
 std::string take_name(std::string_view& item) {
     std::string name;
     bool quoted = false;
@@ -74,7 +74,7 @@ class AclRows final : public SetSource {
         return found.is_null() ? 0 : found.as<std::int32_t>();
     }
 
-    /// grantee=letters/grantor; a star follows what may be granted on.
+    /// Parses an aclitem of the form grantee=letters/grantor. An asterisk after a letter marks the grant option.
     Status add(std::string_view item, EvalContext& context) {
         const std::int32_t grantee = TRY(role(take_name(item), context));
         const std::size_t slash = std::min(item.find('/'), item.size());
@@ -93,7 +93,7 @@ class AclRows final : public SetSource {
     std::size_t given_ = 0;
 };
 
-/// Elements of an array with their places, from 1 on.
+/// Returns the elements of an array with their 1-based positions.
 class ArrayRows final : public SetSource {
   public:
     explicit ArrayRows(const Value& array)
@@ -161,31 +161,31 @@ constexpr std::pair<std::string_view, Oid> kIdentityColumns[] = {{"type", type_o
 constexpr SetFunctionSpec kCatalogRowSets[] = {
     {.oid = 1689,
      .signature = "aclexplode(aclitem[]) -> setof record",
-     .summary = "Privileges of an access list, one row each.",
+     .summary = "Expands an access control list into one row per privilege.",
      .columns = kAclColumns,
      .volatility = Volatility::kStable,
      .open = AclRows::open},
     {.oid = 3839,
      .signature = "pg_identify_object(oid, oid, integer) -> setof record",
-     .summary = "The kind and the full name of an object that a user has made.",
+     .summary = "Type, schema, name and identity of a user-defined object.",
      .columns = kIdentityColumns,
      .volatility = Volatility::kStable,
      .open = SessionRows<"pg_identify_object">::open},
     {.oid = 3566,
      .signature = "pg_event_trigger_dropped_objects() -> setof record",
-     .summary = "In an event trigger on sql_drop: what the statement has dropped.",
+     .summary = "Lists the objects dropped by the current command, in a sql_drop event trigger.",
      .columns = kDroppedColumns,
      .volatility = Volatility::kStable,
      .open = SessionRows<"pg_event_trigger_dropped_objects">::open},
     {.oid = 4568,
      .signature = "pg_event_trigger_ddl_commands() -> setof record",
-     .summary = "In an event trigger on ddl_command_end: what the statement has made or changed.",
+     .summary = "Lists the objects created or changed by the current command, in a ddl_command_end event trigger.",
      .columns = kCommandColumns,
      .volatility = Volatility::kStable,
      .open = SessionRows<"pg_event_trigger_ddl_commands">::open},
     {.oid = 15901,
      .signature = "information_schema._pg_expandarray(anyarray) -> setof record",
-     .summary = "Elements of an array with their places.",
+     .summary = "Expands an array into one row per element, with its position.",
      .columns = kArrayColumns,
      .open = ArrayRows::open},
 };

@@ -134,7 +134,7 @@ class TimestampSeries final : public SetSource {
     bool forward_;
 };
 
-/// Rows made all at once.
+/// A SetSource over rows that are computed in advance.
 class ReadyRows final : public SetSource {
   public:
     explicit ReadyRows(Oid type) : type_(type) {}
@@ -232,7 +232,7 @@ constexpr SetFunctionSpec set_function(Oid oid, std::string_view signature,
 
 using Int4Series = IntegerSeries<std::int32_t, type_oid::kInt4>;
 using Int8Series = IntegerSeries<std::int64_t, type_oid::kInt8>;
-constexpr std::string_view kSeries = "Values from a start to a stop, both included.";
+constexpr std::string_view kSeries = "Generates a series of values from start to stop inclusive, in the given steps (default 1).";
 
 constexpr SetFunctionSpec kSetFunctions[] = {
     set_function(1067, "generate_series(integer, integer) -> setof integer", Int4Series::open,
@@ -258,31 +258,31 @@ constexpr SetFunctionSpec kSetFunctions[] = {
                  "setof timestamp with time zone",
                  TimestampSeries<true>::open, kSeries, {}, Nulls::kReturnNull, Volatility::kStable),
     set_function(2331, "unnest(anyarray) -> setof anyelement", unnest,
-                 "One row per element of an array.",
+                 "Expands an array into one row per element.",
                  {"SELECT sum(x) FROM unnest(ARRAY[1,2]) x", "3"}),
     set_function(1293, "unnest(anymultirange) -> setof anyrange", unnest_ranges,
-                 "One row per range.",
+                 "Expands a multirange into one row per range.",
                  {"SELECT count(*) FROM unnest('{[1,2),[3,4)}'::int4multirange)", "2"}),
     set_function(1192, "generate_subscripts(anyarray, integer) -> setof integer",
-                 generate_subscripts, "Subscripts of a dimension of an array.",
+                 generate_subscripts, "Generates the valid subscripts of an array dimension.",
                  {"SELECT count(*) FROM generate_subscripts(ARRAY[7,8], 1)", "2"}),
     set_function(1191, "generate_subscripts(anyarray, integer, boolean) -> setof integer",
-                 generate_subscripts, "Subscripts of a dimension, backwards when asked."),
+                 generate_subscripts, "Generates the valid subscripts of an array dimension, in reverse order if the third argument is true."),
     set_function(6160, "string_to_table(text, text) -> setof text", string_to_table,
-                 "One row per field of a delimited text.",
+                 "Splits a string at a delimiter and returns one row per field.",
                  {"SELECT count(*) FROM string_to_table('a,b', ',')", "2"}, Nulls::kCalled),
     set_function(6161, "string_to_table(text, text, text) -> setof text", string_to_table,
-                 "One row per field, with a text that means NULL.", {}, Nulls::kCalled),
+                 "Splits a string at a delimiter into rows; fields equal to the third argument become null.", {}, Nulls::kCalled),
     set_function(2763, "regexp_matches(text, text) -> setof text[]", open_regexp_matches,
-                 "Groups of the first match of a regular expression.",
+                 "Captured substrings of the first match of a regular expression.",
                  {"SELECT regexp_matches('foobarbequebaz', '(bar)(beque)')", "{bar,beque}"}),
     set_function(2764, "regexp_matches(text, text, text) -> setof text[]", open_regexp_matches,
-                 "Groups of every match with flag g."),
+                 "Captured substrings of the first match of a regular expression, or of every match with the g flag."),
     set_function(2765, "regexp_split_to_table(text, text) -> setof text", open_regexp_split,
-                 "One row per part between matches of a regular expression.",
+                 "Splits a string at the matches of a regular expression and returns one row per field.",
                  {"SELECT count(*) FROM regexp_split_to_table('hello world', '\\s+')", "2"}),
     set_function(2766, "regexp_split_to_table(text, text, text) -> setof text", open_regexp_split,
-                 "One row per part, with flags."),
+                 "Splits a string into rows at the matches of a regular expression, with flags."),
 };
 
 }  // namespace

@@ -4,7 +4,7 @@
 namespace aerolith {
 namespace {
 
-/// "name=value" texts as rows of two columns; a text without '=' has a null value.
+/// Splits "name=value" strings into rows of two columns. A string without '=' has a NULL value.
 class OptionRows final : public SetSource {
   public:
     explicit OptionRows(std::string_view array) : array_(array) {}
@@ -47,7 +47,7 @@ constexpr std::pair<std::string_view, Oid> kColumns[] = {{"option_name", type_oi
 constexpr SetFunctionSpec kOptionSets[] = {
     {.oid = 2289,
      .signature = "pg_options_to_table(text[]) -> setof record",
-     .summary = "Options of a relation, one row each.",
+     .summary = "Expands an array of name=value storage options into rows.",
      .columns = kColumns,
      .open = OptionRows::open},
 };

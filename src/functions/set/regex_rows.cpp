@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-/// A chunk of one column, filled by `next`, which returns false at the end.
+/// Fills a one-column chunk with the values from `next`, which returns nullopt at the end.
 template <class Next>
 Status fill_chunk(Oid type, Chunk& out, Next&& next) {
     out.columns.clear();

@@ -4,10 +4,10 @@
 
 namespace aerolith {
 
-/// regexp_matches(text, pattern [, flags])
+/// Implements regexp_matches(text, pattern [, flags]).
 Result<std::unique_ptr<SetSource>> open_regexp_matches(EvalContext& context,
                                                        std::span<const Value> arguments);
-/// regexp_split_to_table(text, pattern [, flags])
+/// Implements regexp_split_to_table(text, pattern [, flags]).
 Result<std::unique_ptr<SetSource>> open_regexp_split(EvalContext& context,
                                                      std::span<const Value> arguments);
 

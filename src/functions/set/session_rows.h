@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// Rows that a catalog function knows. With the arguments of the call it says how many they are, and
-/// with the numbers of a row and a column behind them what is there.
+/// A SetSource backed by EvalContext::catalog_function(). Called with the SQL arguments alone, the function `name`
+/// returns the number of rows. Called with a row index and a column index appended, it returns the value of that cell.
 template <FunctionName name>
 class SessionRows final : public SetSource {
   public:

@@ -6,7 +6,7 @@
 #include "functions/vectorise.h"
 #include "types/text/utf8.h"
 
-/// Bits and parts of bytea, values in their binary form, Unicode escapes.
+/// Bit access, overlay and trimming for bytea, and Unicode escapes.
 namespace aerolith {
 namespace {
 
@@ -61,7 +61,7 @@ std::string_view trim_bytes_right(std::string_view bytes, std::string_view set) 
     return bytes.substr(0, bytes.find_last_not_of(set) + 1);
 }
 
-/// The number behind an escape's letter, 0 digits for a backslash of its own.
+/// Parses the Unicode escape at `at`, advances `at` past it and returns its code point.
 Result<char32_t> escaped_character(std::string_view text, std::size_t& at) {
     char kind = at + 1 < text.size() ? text[at + 1] : '\0';
     std::size_t letters = kind == 'u' || kind == 'U' || kind == '+' ? 1 : 0;
@@ -114,25 +114,25 @@ Status decode_unicode(std::string_view text, std::string& out) {
 }
 
 constexpr FunctionSpec kByteaFunctions[] = {
-    function(723, "get_bit(bytea, bigint) -> integer", vectorise<bit_of>, "A bit by its number.",
+    function(723, "get_bit(bytea, bigint) -> integer", vectorise<bit_of>, "Extracts the bit at a position, counted from 0.",
              {"SELECT get_bit('\\x1234567890'::bytea, 30)", "1"}),
     function(724, "set_bit(bytea, bigint, integer) -> bytea", vectorise<with_bit>,
-             "The bytes with one bit set.",
+             "Sets the bit at a position, counted from 0, to the given value.",
              {"SELECT set_bit('\\x1234567890'::bytea, 30, 0)", "\\x1234563890"}),
-    function(6163, "bit_count(bytea) -> bigint", vectorise<count_bits>, "Number of bits set.",
+    function(6163, "bit_count(bytea) -> bigint", vectorise<count_bits>, "Number of bits that are set in a byte string.",
              {"SELECT bit_count('\\x1234567890'::bytea)", "15"}),
     function(749, "overlay(bytea, bytea, integer, integer) -> bytea", vectorise<overlay_count>,
-             "Replaces a part.",
+             "Replaces the given number of bytes, starting at a position, with another byte string.",
              {"SELECT overlay('\\x1234567890'::bytea, '\\xff', 2, 3)", "\\x12ff90"}),
     function(752, "overlay(bytea, bytea, integer) -> bytea", vectorise<overlay_all>,
-             "Replaces a part."),
+             "Overwrites the bytes starting at a position with another byte string."),
     function(6195, "ltrim(bytea, bytea) -> bytea", vectorise<trim_bytes_left>,
-             "Takes bytes of a set off the start.",
+             "Removes any of the given bytes from the start of a byte string.",
              {"SELECT ltrim('\\x1234567890'::bytea, '\\x9012')", "\\x34567890"}),
     function(6196, "rtrim(bytea, bytea) -> bytea", vectorise<trim_bytes_right>,
-             "Takes bytes of a set off the end.",
+             "Removes any of the given bytes from the end of a byte string.",
              {"SELECT rtrim('\\x1234567890'::bytea, '\\x9012')", "\\x12345678"}),
-    function(6198, "unistr(text) -> text", vectorise<decode_unicode>, "Decodes Unicode escapes.",
+    function(6198, "unistr(text) -> text", vectorise<decode_unicode>, "Decodes the Unicode escapes in a string.",
              {"SELECT unistr('d\\0061t\\+000061')", "data"}),
 };
 

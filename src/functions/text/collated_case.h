@@ -14,8 +14,8 @@ enum class LetterCase : std::uint8_t { kLower, kUpper, kInitials };
 void append_in_case(LetterCase wanted, const Collation& collation, std::string_view text,
                     std::string& out);
 
-/// Returns whether lower() and upper() need append_in_case() under the collation. The others use
-/// Unicode's simple mappings, as the default collation does.
+/// Returns true if lower() and upper() must use append_in_case() under the collation. Other collations use Unicode's
+/// simple case mappings, as the default collation does.
 inline bool has_own_case_mapping(const Collation& collation) {
     return collation.provider == 'i' ||
            (collation.provider == 'c' && collation.locale.empty() && collation.name != "C.utf8");

@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// Between the sort key and the text, whose bytes decide what the collation does not.
+/// Separates the sort key from the original string, whose bytes break ties.
 constexpr char kEndOfKey = '!';
 
 Status mark(EvalContext&, std::span<const Vector> arguments, std::size_t count, Vector& out) {

@@ -47,7 +47,7 @@ Status concat_separated(EvalContext& context, std::span<const Vector> arguments,
     return {};
 }
 
-/// One value of format()'s argument list as text; empty optional for NULL.
+/// Returns one argument of format() as text, or nullopt for NULL.
 std::optional<std::string> format_argument(EvalContext& context, std::span<const Vector> arguments,
                                            std::size_t at, std::size_t row) {
     if (arguments[at].is_null(row)) return std::nullopt;
@@ -63,7 +63,7 @@ Error too_few_arguments() {
     return bad_format("too few arguments for format()");
 }
 
-/// One conversion of format(): %[position$][-][width]type.
+/// Evaluates one call of format(). A conversion has the form %[position$][-][width]type.
 class FormatCall {
   public:
     FormatCall(EvalContext& context, std::span<const Vector> arguments, std::size_t row)
@@ -207,7 +207,7 @@ Status format_values(EvalContext& context, std::span<const Vector> arguments, st
     return {};
 }
 
-/// As the cast to text has them, which for some types is not how they print: true, 10.0.0.1/32.
+/// Applies the cast to text, which for some types differs from the output function ("true", "10.0.0.1/32").
 Result<Vector> cast_to_text(EvalContext& context, const Vector& values, std::size_t count) {
     const Registry& registry = Registry::instance();
     const CastSpec* cast = registry.find_cast(values.type().oid, type_oid::kText);
@@ -222,7 +222,7 @@ Result<Vector> cast_to_text(EvalContext& context, const Vector& values, std::siz
     return texts;
 }
 
-/// The built-in function of that OID over texts, for arguments of any type.
+/// Casts all arguments to text and calls the built-in function with the OID `of_texts`.
 template <Oid of_texts>
 Status over_texts(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                   Vector& out) {
@@ -235,26 +235,26 @@ constexpr Oid kTextConcatenation = 1258, kQuoteLiteral = 1283, kQuoteNullable = 
 
 constexpr FunctionSpec kConcatFunctions[] = {
     on_null(by_format(function(3058, "concat(variadic \"any\") -> text", concat_all,
-                               "Texts of all arguments that are not NULL.",
+                               "Concatenates the text forms of all non-null arguments.",
                                {"SELECT concat('abcde', 2, NULL, 22)", "abcde222"}))),
     on_null(by_format(function(3059, "concat_ws(text, variadic \"any\") -> text", concat_separated,
-                               "Texts of the arguments that are not NULL, joined by the first.",
+                               "Concatenates the non-null arguments after the first, using the first as the separator.",
                                {"SELECT concat_ws(',', 'abcde', 2, NULL, 22)", "abcde,2,22"}))),
     on_null(
         by_format(function(3539, "format(text, variadic \"any\") -> text", format_values,
-                           "Fills %s, %I and %L with the arguments.",
+                           "Formats the arguments according to a format string with %s, %I and %L specifiers.",
                            {"SELECT format('Hello %s, %1$s', 'World')", "Hello World, World"}))),
     on_null(by_format(function(3540, "format(text) -> text", format_values,
-                               "Checks a format without arguments.",
+                               "Evaluates a format string that takes no arguments.",
                                {"SELECT format('100%%')", "100%"}))),
     by_format(
         internal(2003, "textanycat(text, anynonarray) -> text", over_texts<kTextConcatenation>)),
     by_format(
         internal(2004, "anytextcat(anynonarray, text) -> text", over_texts<kTextConcatenation>)),
     by_format(function(1285, "quote_literal(anyelement) -> text", over_texts<kQuoteLiteral>,
-                       "Its text as a string literal.", {"SELECT quote_literal(42.5)", "'42.5'"})),
+                       "Converts a value to text and quotes it as a SQL string literal.", {"SELECT quote_literal(42.5)", "'42.5'"})),
     on_null(by_format(function(1290, "quote_nullable(anyelement) -> text",
-                               over_texts<kQuoteNullable>, "Its text as a string literal, or NULL.",
+                               over_texts<kQuoteNullable>, "Converts a value to text and quotes it as a SQL string literal; returns the string NULL for null.",
                                {"SELECT quote_nullable(NULL::int)", "NULL"}))),
 };
 

@@ -1,4 +1,4 @@
-// Character sets: texts are UTF-8, bytea may hold others.
+// Encoding conversions. Text is always UTF-8; bytea values may hold other encodings.
 #include <algorithm>
 
 #include "functions/families.h"
@@ -21,7 +21,7 @@ Error no_conversion(const Encoding& from, const Encoding& to) {
                  from.name, to.name);
 }
 
-/// Character sets that PostgreSQL converts into each other without a step between.
+/// Returns true if PostgreSQL has a direct conversion between the two encodings.
 bool are_related(const Encoding& a, const Encoding& b) {
     constexpr std::string_view kRelated[] = {" KOI8R WIN1251 WIN866 ISO_8859_5 ", " EUC_JP SJIS ",
                                              " EUC_TW BIG5 ", " LATIN2 WIN1250 ",
@@ -83,16 +83,16 @@ Result<std::int32_t> count_in_encoding(std::string_view bytes, std::string_view 
 
 constexpr FunctionSpec kConversionFunctions[] = {
     stable(function(1714, "convert_from(bytea, name) -> text", vectorise<convert_from>,
-                    "Text out of bytes in an encoding.",
+                    "Converts bytes in the given encoding to text.",
                     {"SELECT convert_from('\\xe9', 'LATIN1')", "é"})),
     stable(function(1717, "convert_to(text, name) -> bytea", vectorise<convert_to>,
-                    "Text as bytes in an encoding.",
+                    "Converts text to bytes in the given encoding.",
                     {"SELECT convert_to('é', 'LATIN1')", "\\xe9"})),
     stable(function(1813, "convert(bytea, name, name) -> bytea", vectorise<convert>,
-                    "Bytes from one encoding to another.",
+                    "Converts bytes from one encoding to another.",
                     {"SELECT convert('\\xc3a9', 'UTF8', 'LATIN1')", "\\xe9"})),
     stable(function(1713, "length(bytea, name) -> integer", vectorise<count_in_encoding>,
-                    "Number of characters in an encoding.",
+                    "Number of characters in a byte string of the given encoding.",
                     {"SELECT length('\\xc3a9', 'UTF8')", "1"})),
 };
 

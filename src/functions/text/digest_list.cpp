@@ -34,7 +34,7 @@ Status md5_hex(std::string_view bytes, std::string& out) {
     return {};
 }
 
-/// Bob Jenkins' lookup3, which PostgreSQL hashes texts with.
+/// Bob Jenkins's lookup3, the hash function that PostgreSQL uses for strings.
 struct Lookup3 {
     std::uint32_t a, b, c;
 
@@ -85,23 +85,23 @@ std::int32_t hash_text(std::string_view text) {
     }
     hash.a += word(0);
     hash.b += word(4);
-    hash.c += word(8) << 8;  // the lowest byte is the length's
+    hash.c += word(8) << 8;  // the lowest byte is reserved for the length
     hash.finish();
     return static_cast<std::int32_t>(hash.c);
 }
 
 constexpr FunctionSpec kDigestFunctions[] = {
-    function(2311, "md5(text) -> text", vectorise<md5_hex>, "MD5 hash in hexadecimal digits.",
+    function(2311, "md5(text) -> text", vectorise<md5_hex>, "MD5 hash of the input, in hexadecimal.",
              {"SELECT md5('abc')", "900150983cd24fb0d6963f7d28e17f72"}),
-    function(2321, "md5(bytea) -> text", vectorise<md5_hex>, "MD5 hash in hexadecimal digits.",
+    function(2321, "md5(bytea) -> text", vectorise<md5_hex>, "MD5 hash of the input, in hexadecimal.",
              {"SELECT md5('abc'::bytea)", "900150983cd24fb0d6963f7d28e17f72"}),
-    function(3419, "sha224(bytea) -> bytea", vectorise<digest<EVP_sha224>>, "SHA-224 hash.", {}),
-    function(3420, "sha256(bytea) -> bytea", vectorise<digest<EVP_sha256>>, "SHA-256 hash.",
+    function(3419, "sha224(bytea) -> bytea", vectorise<digest<EVP_sha224>>, "SHA-224 hash of a byte string.", {}),
+    function(3420, "sha256(bytea) -> bytea", vectorise<digest<EVP_sha256>>, "SHA-256 hash of a byte string.",
              {"SELECT sha256('abc'::bytea)",
               "\\xba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"}),
-    function(3421, "sha384(bytea) -> bytea", vectorise<digest<EVP_sha384>>, "SHA-384 hash.", {}),
-    function(3422, "sha512(bytea) -> bytea", vectorise<digest<EVP_sha512>>, "SHA-512 hash.", {}),
-    function(400, "hashtext(text) -> integer", vectorise<hash_text>, "Hash of a text.", {}),
+    function(3421, "sha384(bytea) -> bytea", vectorise<digest<EVP_sha384>>, "SHA-384 hash of a byte string.", {}),
+    function(3422, "sha512(bytea) -> bytea", vectorise<digest<EVP_sha512>>, "SHA-512 hash of a byte string.", {}),
+    function(400, "hashtext(text) -> integer", vectorise<hash_text>, "32-bit hash of a string, compatible with PostgreSQL.", {}),
 };
 
 }  // namespace

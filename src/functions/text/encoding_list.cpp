@@ -48,7 +48,7 @@ Status decode_hex(std::string_view text, std::string& out) {
     return {};
 }
 
-/// A line ends after 76 letters, unless the group that fills it is padded.
+/// Inserts a newline after every 76 characters, unless the group that completes the line is padded.
 void encode_base64(std::string_view bytes, std::string& out) {
     std::size_t line = 0;
     for (; !bytes.empty(); bytes.remove_prefix(std::min<std::size_t>(bytes.size(), 3))) {
@@ -163,10 +163,10 @@ Status decode_bytes(std::string_view text, std::string_view encoding, std::strin
 
 constexpr FunctionSpec kEncodingFunctions[] = {
     function(1946, "encode(bytea, text) -> text", vectorise<encode_bytes>,
-             "Bytes as text in hex, base64 or escape form.",
+             "Encodes bytes as text in hex, base64 or escape format.",
              {"SELECT encode('\\x123456', 'base64')", "EjRW"}),
     function(1947, "decode(text, text) -> bytea", vectorise<decode_bytes>,
-             "Bytes of a text in hex, base64 or escape form.",
+             "Decodes text in hex, base64 or escape format to bytes.",
              {"SELECT decode('EjRW', 'base64')", "\\x123456"}),
 };
 

@@ -9,7 +9,7 @@ std::size_t find_part(std::string_view text, std::string_view part, std::size_t 
     constexpr std::size_t kWindow = 4 << 20, kShortPart = 64;
     if (part.empty() || from >= text.size()) return text.find(part, from);
     while (true) {
-        // All that can begin in the window.
+        // Extend the window so that it contains every match that starts in its first kWindow bytes.
         std::string_view window = text.substr(from, kWindow + part.size() - 1);
         if (part.size() <= kShortPart) {
             if (std::size_t at = window.find(part); at != window.npos) return from + at;

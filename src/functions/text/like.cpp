@@ -16,7 +16,7 @@ Error pattern_ends_with_escape() {
                  "LIKE pattern must not end with escape character");
 }
 
-/// What `_` and an escape stand for: a character of a text, or a byte.
+/// Returns the byte length of the unit that `_` or an escape matches: one character for text, one byte for bytea.
 using StepLength = std::size_t (*)(char first);
 std::size_t character_width(char first) {
     return utf8_length(first);
@@ -25,14 +25,14 @@ std::size_t byte_width(char) {
     return 1;
 }
 
-/// Most characters are one byte, and most differ in the first: memcmp() is not called for those.
+/// Avoids memcmp() in the common cases of a single-byte character or a differing first byte.
 bool stands_at(std::string_view text, std::size_t at, std::string_view character) {
     return text[at] == character[0] &&
            (character.size() == 1 || text.substr(at).starts_with(character));
 }
 
-/// PostgreSQL looks at what follows a % and its neighbours before it looks for it: an escape with
-/// nothing behind it fails there, whether or not the text goes so far.
+/// After a %, PostgreSQL skips the adjacent wildcards and reads the next pattern character before searching for it. A
+/// trailing escape there is therefore an error even if matching would never reach it.
 template <StepLength length_of>
 bool ends_in_escape_after_wildcards(std::string_view text, std::string_view pattern,
                                     std::string_view escape) {
@@ -48,7 +48,7 @@ bool ends_in_escape_after_wildcards(std::string_view text, std::string_view patt
 template <StepLength length_of>
 Result<bool> matches_pattern(std::string_view text, std::string_view pattern,
                              std::string_view escape) {
-    // Greedy with one point of return: after a %, only the last one need be retried.
+    // Greedy matching with one backtracking point: only the most recent % needs to be retried.
     std::size_t at = 0, place = 0, retry_text = std::string_view::npos, retry_pattern = 0;
     const auto is_literal = [&](char byte) {
         return byte != '%' && byte != '_' && !escape.starts_with(byte);
@@ -186,24 +186,24 @@ constexpr FunctionSpec kLikeFunctions[] = {
     internal(1660, "bpchariclike(character, text) -> boolean", kMatchesILike),
     internal(1661, "bpcharicnlike(character, text) -> boolean", kMatchesNotILike),
     function(1569, "like(text, text) -> boolean", kMatchesLike,
-             "Whether a text matches a LIKE pattern.", {"SELECT \"like\"('abc', 'a%')", "t"}),
+             "Tests whether a string matches a LIKE pattern.", {"SELECT \"like\"('abc', 'a%')", "t"}),
     function(1570, "notlike(text, text) -> boolean", kMatchesNotLike,
-             "Whether a text does not match a LIKE pattern."),
+             "Tests whether a string does not match a LIKE pattern."),
     function(1571, "like(name, text) -> boolean", kMatchesLike,
-             "Whether a name matches a LIKE pattern."),
+             "Tests whether a string matches a LIKE pattern."),
     function(1572, "notlike(name, text) -> boolean", kMatchesNotLike,
-             "Whether a name does not match a LIKE pattern."),
+             "Tests whether a string does not match a LIKE pattern."),
     function(1637, "like_escape(text, text) -> text", vectorise<like_escape<character_width>>,
-             "A LIKE pattern with its escape character made a backslash.",
+             "Rewrites a LIKE pattern to use a backslash instead of the given escape character.",
              {"SELECT like_escape('a#%', '#')", "a\\%"}),
     internal(2005, "bytealike(bytea, bytea) -> boolean", vectorise<like_bytes<false>>),
     internal(2006, "byteanlike(bytea, bytea) -> boolean", vectorise<like_bytes<true>>),
     function(2007, "like(bytea, bytea) -> boolean", vectorise<like_bytes<false>>,
-             "Whether bytes match a LIKE pattern."),
+             "Tests whether a byte string matches a LIKE pattern."),
     function(2008, "notlike(bytea, bytea) -> boolean", vectorise<like_bytes<true>>,
-             "Whether bytes do not match a LIKE pattern."),
+             "Tests whether a byte string does not match a LIKE pattern."),
     function(2009, "like_escape(bytea, bytea) -> bytea", vectorise<like_escape<byte_width>>,
-             "A LIKE pattern with its escape byte made a backslash."),
+             "Rewrites a LIKE pattern to use a backslash instead of the given escape character."),
 };
 
 }  // namespace

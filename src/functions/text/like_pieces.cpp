@@ -9,8 +9,8 @@
 namespace aerolith {
 namespace {
 
-/// Asks eight places at once whether they have the piece's first and last byte (Muła, "SIMD-friendly
-/// algorithms for substring searching", 2016): in short texts a call of memchr costs more.
+/// Tests eight positions at once for the first and last byte of `piece` (Muła, "SIMD-friendly algorithms for substring
+/// searching", 2016). For short strings this is faster than calling memchr.
 std::size_t find_piece(std::string_view text, std::string_view piece) {
     constexpr std::size_t kShortText = 512;
     constexpr std::uint64_t kOnes = 0x0101010101010101;

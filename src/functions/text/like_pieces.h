@@ -6,10 +6,11 @@
 
 namespace aerolith {
 
-/// A pattern of LIKE whose only wildcards are %, as the texts between them. The pattern outlives it.
+/// A fast matcher for LIKE patterns whose only wildcard is %. It stores views of the literal substrings between the
+/// wildcards, so the pattern must outlive it.
 class LikePieces {
   public:
-    /// Nothing: it has no %, or _ or an escape.
+    /// Returns nullopt if `pattern` has no %, contains _ or a backslash, or is longer than 4096 bytes.
     static std::optional<LikePieces> of(std::string_view pattern);
     bool matches(std::string_view text) const;
 

@@ -19,7 +19,7 @@ constexpr SpecialWord kSpecialWords[] = {
 };
 static_assert(std::ranges::is_sorted(kSpecialWords, {}, &SpecialWord::word));
 
-/// Whether it is no plain identifier everywhere.
+/// Returns true if `word` is a keyword that cannot be used as an unquoted identifier in every context.
 bool is_special(std::string_view word) {
     const auto* found = std::ranges::lower_bound(kSpecialWords, word, {}, &SpecialWord::word);
     return found != std::end(kSpecialWords) && found->word == word && found->category != 'U';
@@ -45,12 +45,12 @@ void quote_ident(EvalContext& context, std::string_view name, std::string& out) 
 
 constexpr FunctionSpec kQuoteFunctions[] = {
     function(1282, "quote_ident(text) -> text", vectorise<quote_ident>,
-             "As an identifier, quoted when it must be.",
+             "Quotes a string as a SQL identifier, if quoting is necessary.",
              {"SELECT quote_ident('Foo bar')", "\"Foo bar\""}),
-    function(1283, "quote_literal(text) -> text", vectorise<quote_literal>, "As a string literal.",
+    function(1283, "quote_literal(text) -> text", vectorise<quote_literal>, "Quotes a string as a SQL string literal.",
              {"SELECT quote_literal(E'O\\'Reilly')", "'O''Reilly'"}),
     on_null(function(1289, "quote_nullable(text) -> text", nullable_literal,
-                     "As a string literal, or NULL.", {"SELECT quote_nullable(NULL)", "NULL"})),
+                     "Quotes a string as a SQL string literal; returns the string NULL for null.", {"SELECT quote_nullable(NULL)", "NULL"})),
 };
 
 }  // namespace

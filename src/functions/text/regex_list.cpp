@@ -35,7 +35,7 @@ void append_replacement(std::string_view text, std::string_view replacement,
     }
 }
 
-/// Whether the replacement shows any group but the whole match.
+/// Returns true if `replacement` refers to a capture group (\1 to \9).
 bool names_groups(std::string_view replacement) {
     for (std::size_t at = 0; at + 1 < replacement.size(); ++at) {
         if (replacement[at] != '\\') continue;
@@ -45,7 +45,7 @@ bool names_groups(std::string_view replacement) {
     return false;
 }
 
-/// Replaces match number `nth`, or all from it on when `nth` is 0.
+/// Replaces the `nth` match at or after byte offset `start`, or all such matches if `nth` is 0.
 Status replace_matches(EvalContext& context, std::string_view text, std::string_view pattern,
                        std::string_view replacement, const RegexOptions& options, std::size_t start,
                        int nth, std::string& out) {
@@ -148,7 +148,7 @@ constexpr ScalarKernel kMatches = vectorise<matches<false, false>>,
                        kMatchesIgnoringCase = vectorise<matches<true, false>>,
                        kMatchesNotIgnoringCase = vectorise<matches<true, true>>;
 
-constexpr std::string_view kSimilar = "Pattern of SIMILAR TO as a regular expression.";
+constexpr std::string_view kSimilar = "Converts a SIMILAR TO pattern to a POSIX regular expression.";
 
 constexpr FunctionSpec kRegexFunctions[] = {
     internal(1254, "textregexeq(text, text) -> boolean", kMatches),
@@ -167,33 +167,33 @@ constexpr FunctionSpec kRegexFunctions[] = {
              "Replaces the first match of a regular expression.",
              {"SELECT regexp_replace('Thomas', '.[mN]a.', 'M')", "ThM"}),
     function(2285, "regexp_replace(text, text, text, text) -> text",
-             vectorise<regexp_replace_flags>, "Replaces matches, with flags such as g.",
+             vectorise<regexp_replace_flags>, "Replaces the first match of a regular expression, or every match with the g flag.",
              {"SELECT regexp_replace('foobar', 'o', '0', 'g')", "f00bar"}),
     function(6253, "regexp_replace(text, text, text, integer) -> text",
-             vectorise<regexp_replace_from>, "Replaces the first match behind a start.",
+             vectorise<regexp_replace_from>, "Replaces the first match of a regular expression at or after a start position.",
              {"SELECT regexp_replace('A PostgreSQL function', 'a|e|i|o|u', 'X', 4)",
               "A PXstgreSQL function"}),
     function(6252, "regexp_replace(text, text, text, integer, integer) -> text",
-             vectorise<regexp_replace_nth>, "Replaces one match, or all for 0.",
+             vectorise<regexp_replace_nth>, "Replaces the n-th match of a regular expression from a start position, or all matches if n is 0.",
              {"SELECT regexp_replace('A PostgreSQL function', 'a|e|i|o|u', 'X', 1, 2)",
               "A PostgrXSQL function"}),
     function(6251, "regexp_replace(text, text, text, integer, integer, text) -> text",
-             vectorise<regexp_replace_nth_flags>, "Replaces one match, or all for 0, with flags."),
+             vectorise<regexp_replace_nth_flags>, "Replaces the n-th match of a regular expression from a start position, or all matches if n is 0, with flags."),
     function(2073, "substring(text, text) -> text", vectorise<substring_matching>,
-             "The part a regular expression matches, or its first group.",
+             "Extracts the first match of a regular expression, or its first capture group if it has one.",
              {"SELECT substring('Thomas' FROM '...$')", "mas"}),
     function(2074, "substring(text, text, text) -> text", vectorise<substring_similar>,
-             "The part between the separators of an SQL regular expression.",
+             "Extracts the substring that matches the marked part of a SIMILAR TO pattern.",
              {"SELECT substring('Thomas' SIMILAR '%#\"o_a#\"_' ESCAPE '#')", "oma"}),
     function(1987, "similar_to_escape(text) -> text", vectorise<similar_to_escape>, kSimilar,
              {"SELECT similar_to_escape('a%')", "^(?:a.*)$"}),
     function(1986, "similar_to_escape(text, text) -> text", vectorise<similar_to_escape_by>,
              kSimilar),
     function(6263, "regexp_like(text, text) -> boolean", kMatches,
-             "Whether a regular expression matches.",
+             "Tests whether a regular expression matches within a string.",
              {"SELECT regexp_like('Hello World', 'world')", "f"}),
     function(6264, "regexp_like(text, text, text) -> boolean", vectorise<regexp_like>,
-             "Whether a regular expression matches, with flags.",
+             "Tests whether a regular expression matches within a string, with flags.",
              {"SELECT regexp_like('Hello World', 'world', 'i')", "t"}),
 };
 

@@ -15,7 +15,7 @@ Result<RegexFlags> parse_regex_flags(std::string_view letters, std::string_view 
             flags.global = true;
             continue;
         }
-        // As an argument, e means what b does: PostgreSQL clears one bit too many.
+        // As a function flag, e acts like b, because PostgreSQL clears one option bit too many.
         if (apply_option(letter == 'e' ? U'b' : letter, flags.options)) continue;
         return error(SqlState::kInvalidParameterValue, "invalid regular expression option: \"{}\"",
                      letters.substr(start, at - start));

@@ -8,17 +8,19 @@ struct RegexFlags {
     RegexOptions options;
     bool global = false;
 };
-/// PostgreSQL's flag letters ("gi"); 22023 for one it does not know, and for g unless it is allowed.
+/// Parses PostgreSQL's regular expression flags, such as "gi". Fails with 22023 for an unknown flag, and for g unless
+/// `allow_global` is true. `function` names the SQL function in the error.
 Result<RegexFlags> parse_regex_flags(std::string_view letters, std::string_view function,
                                      bool allow_global);
 
-/// Offset to search on from behind a match: an empty one must not be found again.
+/// Returns the offset at which to resume searching after the match `whole`. Skips one character after an empty match,
+/// so that it is not found again.
 inline std::size_t behind_match(std::string_view text, Regex::Span whole) {
     if (whole.end > whole.start) return whole.end;
     return whole.end + (whole.end < text.size() ? utf8_length(text[whole.end]) : 1);
 }
 
-/// Calls `visit` with the spans of one match after the other, until it returns false.
+/// Calls `visit` with the spans of each successive match from byte offset `from`, until `visit` returns false.
 template <class Visit>
 Status each_match(EvalContext& context, const Regex& regex, const RegexText& text, std::size_t from,
                   Regex::Want want, Visit&& visit) {
@@ -30,17 +32,17 @@ Status each_match(EvalContext& context, const Regex& regex, const RegexText& tex
     return {};
 }
 
-/// The groups of a match as a text[], or the whole match when there are none.
+/// Appends the capture groups of a match as a text[] value, or the whole match if there are no groups.
 void append_groups(std::string_view text, const std::vector<Regex::Span>& spans, std::string& out);
 
-/// Walks over what lies between matches. Empty matches at either end or right behind a match do not
-/// split.
+/// Iterates over the substrings between the matches of a regular expression. Empty matches at either end of the string
+/// or directly after another match are ignored.
 class RegexSplitter {
   public:
-    /// `text` has to outlive it.
+    /// `text` must outlive the splitter.
     RegexSplitter(std::shared_ptr<const Regex> regex, std::string_view text)
         : regex_(std::move(regex)), text_(text) {}
-    /// Nothing behind the last part.
+    /// Returns the next substring, or nullopt after the last one.
     Result<std::optional<std::string_view>> next(EvalContext& context);
 
   private:

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// Where a search starts, which of the matches is wanted, and which group of it.
+/// The start position of a search, and the match and capture group to return.
 struct SearchOptions {
     std::int32_t start = 1, nth = 1, group = 0;
     std::string_view letters;
@@ -18,7 +18,7 @@ Error bad_parameter(std::string_view name, std::int32_t value) {
                  value);
 }
 
-/// Byte offset of character number `start`, counted from 1; empty when the text ends before it.
+/// Returns the byte offset of the 1-based character position `start`, or nullopt if the string is too short.
 Result<std::optional<std::size_t>> start_offset(std::string_view text, std::int32_t start) {
     if (start <= 0) return bad_parameter("start", start);
     auto characters = static_cast<std::size_t>(start - 1);
@@ -26,7 +26,7 @@ Result<std::optional<std::size_t>> start_offset(std::string_view text, std::int3
     return std::optional(character_offset(text, characters));
 }
 
-/// The wanted group of the wanted match; an unmatched span when there is none.
+/// Returns the requested group of the requested match, or an unmatched span if there is none.
 Result<Regex::Span> find_match(EvalContext& context, std::string_view text,
                                std::string_view pattern, const SearchOptions& options,
                                std::string_view function) {
@@ -37,7 +37,7 @@ Result<Regex::Span> find_match(EvalContext& context, std::string_view text,
     auto regex = TRY(Regex::compile(pattern, flags.options));
     Regex::Span found;
     auto from = TRY(start_offset(text, options.start));
-    // Without groups the whole match is the first one.
+    // If the pattern has no groups, group 1 means the whole match.
     std::size_t group = static_cast<std::size_t>(options.group);
     if (group == 1 && regex->group_count() == 0) group = 0;
     if (!from || group > regex->group_count()) return found;
@@ -187,10 +187,10 @@ Status regexp_split_to_array(EvalContext& context, std::string_view text, std::s
 }
 
 constexpr std::string_view kCount = "Number of matches of a regular expression.",
-                           kInstr = "Position of a match of a regular expression.",
-                           kSubstr = "Text a regular expression matches.",
-                           kMatch = "Groups of the first match of a regular expression.",
-                           kSplit = "Parts of a text between matches of a regular expression.";
+                           kInstr = "Position of a match of a regular expression, or 0 if there is none.",
+                           kSubstr = "Extracts the substring that matches a regular expression.",
+                           kMatch = "Captured substrings of the first match of a regular expression.",
+                           kSplit = "Splits a string into an array at the matches of a regular expression.";
 
 constexpr FunctionSpec kRegexSearchFunctions[] = {
     function(6254, "regexp_count(text, text) -> integer", vectorise<regexp_count>, kCount,

@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-/// Follows bracket expressions well enough to know where they end.
+/// Tracks just enough of a bracket expression's syntax to find its end.
 class BracketTracker {
   public:
     bool inside() const { return depth_ > 0; }
@@ -26,7 +26,7 @@ class BracketTracker {
     }
 
   private:
-    /// A ] that is the first character, but for a ^, is one of the characters.
+    /// A ] is literal if it is the first character, or the first after ^.
     static constexpr int kFirst = 1, kFurther = 3;
     int depth_ = 0, place_ = 0;
 };
@@ -56,7 +56,7 @@ std::string_view plain_meaning(char32_t c) {
 
 Status translate_similar(std::string_view pattern, std::optional<char32_t> escape,
                          std::string& out) {
-    // The first part takes as little as it can, the second as much: {1,1} says so.
+    // The quantifiers make the first section non-greedy ({1,1}?) and the second greedy ({1,1}).
     constexpr std::string_view kSeparators[] = {"){1,1}?(", "){1,1}(?:"};
     BracketTracker bracket;
     bool escaped = false;

@@ -8,24 +8,26 @@
 
 namespace aerolith {
 
-// Letters by Unicode's simple mappings of single code points.
+// These append `text` with its case converted, using Unicode's simple (one-to-one) case mappings.
 void lower_text(std::string_view text, std::string& out);
 void upper_text(std::string_view text, std::string& out);
 void initcap_text(std::string_view text, std::string& out);
 
 bool contains_character(std::string_view set, std::string_view character);
 
-/// LIKE's matcher. `escape` is one character or empty for none. 22025 when the pattern ends with
-/// it.
+/// Returns true if `text` matches the LIKE `pattern`. `escape` is one character, or empty for none. Fails with 22025 if
+/// the pattern ends with the escape character.
 Result<bool> matches_like(std::string_view text, std::string_view pattern, std::string_view escape);
 
-/// A name as SQL has to write it: quoted when it is a keyword or no plain identifier.
+/// Appends `name` as a SQL identifier. Quotes it if it is not a plain lower-case identifier, if it is a keyword that
+/// needs quoting, or if `always` is true.
 void quote_identifier(std::string_view name, std::string& out, bool always = false);
 std::string quoted_name(std::string_view name, bool always = false);
+/// Appends `text` as a SQL string literal, using the E'...' form if it contains a backslash.
 void quote_literal(std::string_view text, std::string& out);
 
-/// Where `part` begins at `from` or later, or npos: in time that grows with the text alone, and the
-/// statement can be ended meanwhile.
+/// Returns the offset of the first occurrence of `part` at or after `from`, or npos. Takes time linear in the length of
+/// `text` and checks for cancellation periodically.
 std::size_t find_part(std::string_view text, std::string_view part, std::size_t from = 0);
 
 }  // namespace aerolith

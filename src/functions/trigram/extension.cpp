@@ -58,14 +58,14 @@ enum : Oid {
 
 constexpr FunctionSpec kTrigramFunctions[] = {
     function(15400, "aerolith.trigram_similarity(text, text) -> real",
-             vectorise<trigram_similarity>, "The share of two texts' trigrams that both have.", {}),
+             vectorise<trigram_similarity>, "Trigram similarity of two strings, from 0 to 1: the fraction of their trigrams that they share.", {}),
     function(15440, "aerolith.trigram_word_similarity(text, text) -> real",
              vectorise<word_similarity>,
-             "The greatest similarity between the first text and a part of the second."),
+             "Greatest trigram similarity between the first string and any continuous extent of the second."),
     function(15441, "aerolith.trigram_strict_word_similarity(text, text) -> real",
-             vectorise<strict_word_similarity>, "The same for parts that consist of whole words."),
+             vectorise<strict_word_similarity>, "Greatest trigram similarity between the first string and any sequence of whole words in the second."),
     function(15442, "aerolith.trigram_list(text) -> text[]", vectorise<list_trigrams>,
-             "The distinct trigrams of a text, sorted."),
+             "Sorted array of the distinct trigrams of a string."),
     stable(internal(trigram_function::kSimilar, "aerolith.trigram_similar(text, text) -> boolean",
                     reaches_threshold<trigram_similarity, kSimilarityThreshold>)),
     stable(internal(trigram_function::kHasWord, "aerolith.trigram_word_in(text, text) -> boolean",

@@ -98,8 +98,8 @@ class RunSearch {
 
     const std::vector<PackedTrigram> wanted_, sequence_;
     const bool is_strict_;
-    std::vector<std::size_t> ids_;   // by place in the sequence: a number for its trigram
-    std::vector<std::size_t> last_;  // by that number: its last place in the run
+    std::vector<std::size_t> ids_;  // trigram id for each position in `sequence_`
+    std::vector<std::size_t> last_;  // last position in the run for each trigram id
     Run run_;
 };
 

@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// Slides over the characters of a text.
+/// A sliding window of three characters over a string.
 class TrigramWindow {
   public:
     explicit TrigramWindow(const TrigramVisitor& visit) : visit_(visit) {}
@@ -25,7 +25,7 @@ class TrigramWindow {
         window_ = "  ";
         characters_ = 2;
     }
-    /// Nothing is known of what stands here.
+    /// Handles a wildcard: no trigram can span the unknown characters.
     void skip() {
         is_in_word_ = false;
         window_.clear();

@@ -7,13 +7,14 @@
 
 namespace aerolith {
 
-/// Trigrams as pg_trgm has them: three characters in a row of a word, in small letters. A word is
-/// letters and digits, with two spaces before it and one behind. Indexes store them: never change.
+/// Receives trigrams as pg_trgm defines them: three consecutive characters of a lower-cased word. A word is a run of
+/// letters and digits, padded with two spaces before and one after. Indexes store trigrams, so this definition must
+/// never change.
 using TrigramVisitor = std::function<void(std::string_view trigram)>;
 
-/// Some may come again.
+/// Calls `visit` for each trigram of `text` in order, including duplicates.
 void each_trigram(std::string_view text, const TrigramVisitor& visit);
-/// Those that every text has which matches a pattern of LIKE or ILIKE.
+/// Calls `visit` for the trigrams that every string matching the LIKE or ILIKE `pattern` must contain.
 void each_pattern_trigram(std::string_view pattern, const TrigramVisitor& visit);
 
 std::span<const FunctionSpec> trigram_functions();

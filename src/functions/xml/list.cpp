@@ -29,22 +29,22 @@ Status make_comment(std::string_view text, std::string& out) {
 }
 
 constexpr FunctionSpec kXmlFunctions[] = {
-    stable(function(2896, "xml(text) -> xml", vectorise<text_to_xml>, "Text as XML content.",
+    stable(function(2896, "xml(text) -> xml", vectorise<text_to_xml>, "Converts text to XML content, checking that it is well formed.",
                     {"SELECT xml('<a>1</a>')", "<a>1</a>"})),
-    function(2922, "text(xml) -> text", vectorise<xml_to_text>, "XML as text.",
+    function(2922, "text(xml) -> text", vectorise<xml_to_text>, "Converts an XML value to text.",
              {"SELECT text('<a/>'::xml)", "<a/>"}),
-    function(2895, "xmlcomment(text) -> xml", vectorise<make_comment>, "An XML comment.",
+    function(2895, "xmlcomment(text) -> xml", vectorise<make_comment>, "Creates an XML comment with the given text.",
              {"SELECT xmlcomment('hello')", "<!--hello-->"}),
     stable(function(
         3051, "xml_is_well_formed(text) -> boolean", vectorise<is_well_formed<XmlForm::kContent>>,
-        "Whether a text is well-formed XML content.", {"SELECT xml_is_well_formed('<a>')", "f"})),
+        "Tests whether a string is well-formed XML content.", {"SELECT xml_is_well_formed('<a>')", "f"})),
     function(3052, "xml_is_well_formed_document(text) -> boolean",
              vectorise<is_well_formed<XmlForm::kDocument>>,
-             "Whether a text is a well-formed XML document.",
+             "Tests whether a string is a well-formed XML document.",
              {"SELECT xml_is_well_formed_document('abc')", "f"}),
     function(3053, "xml_is_well_formed_content(text) -> boolean",
              vectorise<is_well_formed<XmlForm::kContent>>,
-             "Whether a text is well-formed XML content.",
+             "Tests whether a string is well-formed XML content.",
              {"SELECT xml_is_well_formed_content('abc')", "t"}),
 };
 

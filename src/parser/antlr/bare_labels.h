@@ -8,7 +8,8 @@
 
 namespace aerolith::antlr_glue {
 
-/// Words that mostly go on with an expression or a statement, and that PostgreSQL yet takes for a label without AS.
+/// Returns true for keywords that usually continue an expression or statement, but that PostgreSQL also accepts as a
+/// column label without AS.
 inline bool is_doubtful_label(std::uint32_t type) {
     switch (type) {
         case sql::K_ALL:
@@ -38,7 +39,7 @@ inline bool is_doubtful_label(std::uint32_t type) {
     }
 }
 
-/// Of a list of SELECT or RETURNING.
+/// Returns true if a token of this type ends a SELECT or RETURNING list.
 inline bool ends_targets(std::uint32_t type) {
     switch (type) {
         case sql::K_EXCEPT:
@@ -67,7 +68,7 @@ inline bool ends_targets(std::uint32_t type) {
     }
 }
 
-/// Whether more of an expression has to follow it.
+/// Returns true if a token of this type must be followed by an operand.
 inline bool wants_operand(std::uint32_t type) {
     switch (type) {
         case sql::K_AT:
@@ -104,10 +105,11 @@ inline bool wants_operand(std::uint32_t type) {
     }
 }
 
-/// Makes plain names of doubtful labels: those words where they stand behind an expression in a list of SELECT or
-/// RETURNING, and nothing more of the item follows. A grammar needs two tokens to tell. `tokens` end with kEnd.
+/// Changes an is_doubtful_label() keyword to IDENT where it is a column label: it follows an expression in a SELECT or
+/// RETURNING list and is the last token of the item. The grammar would need two tokens of lookahead to decide this.
+/// `tokens` must end with kEnd.
 inline void name_bare_labels(std::span<SqlToken> tokens) {
-    std::vector<int> lists;  // how deep in brackets each lies that has begun
+    std::vector<int> lists;  // bracket depth of each open target list
     int depth = 0;
     for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
         const auto before = [&](std::size_t by) {
@@ -118,7 +120,7 @@ inline void name_bare_labels(std::span<SqlToken> tokens) {
             (before(1) == sql::K_AS && type != sql::K_SELECT && type != sql::LP))
             continue;
         const bool is_in_list = !lists.empty() && lists.back() == depth;
-        // IS DISTINCT FROM, DISTINCT ON, WITHIN GROUP, COLLATION FOR
+        // These do not end the list: IS DISTINCT FROM, DISTINCT ON, WITHIN GROUP, COLLATION FOR.
         const bool goes_on =
             (before(1) == sql::K_DISTINCT && (type == sql::K_FROM || type == sql::K_ON)) ||
             (type == sql::K_GROUP && next == sql::LP) || (type == sql::K_FOR && next == sql::LP);

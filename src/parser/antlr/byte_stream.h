@@ -7,8 +7,8 @@
 
 namespace aerolith::antlr_glue {
 
-/// SQL text as ANTLR's input, byte by byte, so that token offsets are byte offsets: ASCII letters
-/// are shown in lower case, every byte from 0x80 on as U+0080 (the grammar's "any other letter").
+/// Presents SQL text to ANTLR one byte at a time, so that token offsets are byte offsets. ASCII letters are mapped to
+/// lower case, and every byte >= 0x80 to U+0080, which the grammar treats as a letter.
 class ByteStream final : public antlr4::CharStream {
   public:
     void reset(std::string_view text) {

@@ -68,7 +68,8 @@ std::uint16_t LexerTables::enter(antlr4::dfa::DFAState* state) {
     if (simulator_->is_error(state)) return kNone;
     auto id = static_cast<std::size_t>(state->stateNumber) + 2;
     ASSERT(id < kMaxStates);
-    if (states_[id] != nullptr) return static_cast<std::uint16_t>(id);  // Others may be reading it.
+    // Other threads may be reading it
+    if (states_[id] != nullptr) return static_cast<std::uint16_t>(id);
     states_[id] = state;
     accepts_[id] = state->isAcceptState ? static_cast<std::uint16_t>(state->prediction) : 0;
     return static_cast<std::uint16_t>(id);

@@ -11,19 +11,20 @@
 
 namespace aerolith::antlr_glue {
 
-/// The lexer's automaton as a dense table over bytes, filled from ANTLR's lazily built one: ANTLR's
-/// own simulator takes a process-wide lock twice per character. It runs only where the table has a
-/// gap. One object serves all threads.
+/// Caches ANTLR's lazily built lexer DFA in a dense transition table indexed by byte. ANTLR's own simulator takes a
+/// process-wide lock twice per character, so it runs only for transitions that are not yet in the table. Thread-safe;
+/// all threads share one instance.
 class LexerTables {
   public:
-    /// `make` makes the generated lexer, which reads the stream.
+    /// `make` must construct the generated lexer over the given stream.
     explicit LexerTables(std::unique_ptr<antlr4::Lexer> (*make)(antlr4::CharStream*));
     ~LexerTables();
 
     struct Match {
-        std::size_t type;  ///< 0: no token begins here
+        std::size_t type;  ///< The token type, or 0 if no token matches.
         std::size_t end;
     };
+    /// Returns the type and end offset of the longest token that starts at offset `begin`.
     Match match(std::string_view text, std::size_t begin);
 
   private:

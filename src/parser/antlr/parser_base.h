@@ -12,15 +12,16 @@
 
 namespace aerolith::antlr_glue {
 
-/// The superclass of the generated parser. Its members shadow those of antlr4::Parser that
-/// generated code calls unqualified, so that they inline, and it builds SyntaxNodes instead of
-/// ANTLR's tree. This depends on the exact output of tool 4.7.2; with antlr4::Parser as superclass
-/// the grammar still works, slower.
+/// Base class of the generated parser. Its members shadow the antlr4::Parser members that generated code calls
+/// unqualified, so that those calls can be inlined, and it builds SyntaxNodes instead of ANTLR's parse tree. This
+/// depends on the exact output of ANTLR 4.7.2. The grammar also works with antlr4::Parser as base class, but more
+/// slowly.
 class ParserBase : public antlr4::Parser {
   public:
     explicit ParserBase(antlr4::TokenStream* input)
         : Parser(input), _input(static_cast<SqlTokenStream*>(input)), _errHandler{_input} {}
 
+    /// Resets the parser to the first token and discards the nodes of the previous parse.
     void begin(const StackGuard& guard) {
         _tracker.arena.clear();
         nodes_.clear();
@@ -33,7 +34,8 @@ class ParserBase : public antlr4::Parser {
     const std::vector<SyntaxNode>& nodes() const { return nodes_; }
 
   protected:
-    /// Contexts own nothing while parsing succeeds, so they are dropped without being destroyed.
+    /// Allocates ANTLR's rule contexts. They own no resources during a successful parse, so their destructors are never
+    /// run.
     struct ContextArena {
         Arena arena{64 * 1024};
         template <class T, class... Args>
@@ -41,6 +43,7 @@ class ParserBase : public antlr4::Parser {
             return new (arena.allocate(sizeof(T))) T(std::forward<Args>(args)...);
         }
     };
+    /// Replaces ANTLR's error strategy: throws UnexpectedToken at the first error instead of recovering.
     struct FailFast {
         SqlTokenStream* input;
         FailFast* operator->() { return this; }
@@ -73,14 +76,14 @@ class ParserBase : public antlr4::Parser {
         return static_cast<T*>(_interpreter);
     }
 
-    // Not inlined, like consume(): the generated parser has thousands of calls to them.
+    // enterRule() and consume() are not inlined, because the generated parser calls them in thousands of places.
     [[gnu::noinline]] void enterRule(antlr4::ParserRuleContext* context, std::size_t state,
                                      std::size_t rule) final {
         if (guard_.exceeded()) [[unlikely]]
             guard_.fail();
         state_ = state;
         _ctx = context;
-        // In this order: when one fails, exitRule() of the rule outside finds its own node.
+        // Order matters: if either push_back throws, the enclosing rule's exitRule() must still find its own node.
         nodes_.push_back({_input->position(), 0, static_cast<std::uint16_t>(rule), true});
         open_.push_back(static_cast<std::uint32_t>(nodes_.size() - 1));
     }

@@ -13,8 +13,8 @@ bool starts_query(std::uint32_t type) {
     return std::ranges::count(kFirst, type) > 0;
 }
 
-/// A query in the past is bound again while it runs. Grouping sets give an expression another value
-/// depending on whether its literals equal those of a grouping key.
+/// An AS OF SYSTEM TIME query is bound again during execution. With grouping sets, the value of an expression depends
+/// on whether its literals equal those of a grouping key.
 bool prevents_reuse(const SqlToken& token, std::string_view word) {
     return token.type == sql::BAD || token.type == sql::AS_OF || token.type == sql::K_ROLLUP ||
            token.type == sql::K_CUBE || token.type == sql::K_SETS || word == ";" ||

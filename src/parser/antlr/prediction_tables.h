@@ -11,13 +11,15 @@
 
 namespace aerolith::antlr_glue {
 
-/// Dense tables over the decision automata that ANTLR builds lazily, for the decisions that need
-/// more than one token. One object serves all threads; ANTLR itself runs under its mutex.
+/// Caches ANTLR's lazily built prediction DFAs in dense tables, for the parser decisions that need more than one token
+/// of lookahead. Thread-safe; all threads share one instance. Lookups take no lock, and a miss runs ANTLR's own
+/// prediction under `mutex_`.
 class PredictionTables {
   public:
     PredictionTables(std::size_t decisions, std::size_t token_types);
 
-    /// Replaces the parser's simulator; the parser owns it.
+    /// Returns a new simulator that uses these tables, to replace `stock` in `parser`. The parser takes ownership of
+    /// it.
     antlr4::atn::ParserATNSimulator* attach(antlr4::Parser* parser,
                                             antlr4::atn::ParserATNSimulator* stock);
 

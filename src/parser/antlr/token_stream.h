@@ -10,12 +10,12 @@
 
 namespace aerolith::antlr_glue {
 
-/// Thrown at the first token that does not fit.
+/// Thrown at the first token that the grammar does not accept. `index` is its position in the token array.
 struct UnexpectedToken {
     std::uint32_t index;
 };
 
-/// ANTLR's view of one SqlToken: only its place matters, everything else is asked of the stream.
+/// Adapts an SqlToken to antlr4::Token. Provides only the type and the byte range, not the text.
 class TokenView final : public antlr4::Token {
   public:
     SqlToken token;
@@ -35,8 +35,8 @@ class TokenView final : public antlr4::Token {
     std::string toString() const override { return {}; }
 };
 
-/// The tokens of one text. LT() hands out one of a few views, which is all that ANTLR's error path
-/// needs.
+/// Adapts the tokens of one SQL text to antlr4::TokenStream. LT() and get() return a shared view that the next call
+/// overwrites, which is sufficient for ANTLR's error path.
 class SqlTokenStream final : public antlr4::TokenStream {
   public:
     std::vector<SqlToken> tokens;
@@ -52,8 +52,10 @@ class SqlTokenStream final : public antlr4::TokenStream {
         advance();
         furthest_ = std::max(furthest_, position_);
     }
-    /// How far prediction looked: where it fails is the token to blame.
+    /// Resets furthest() to the current position.
     void forget_furthest() { furthest_ = position_; }
+    /// Returns the furthest position that prediction reached. If prediction fails, the syntax error is reported at that
+    /// token.
     std::uint32_t furthest() const { return furthest_; }
     std::size_t LA(ssize_t k) override {
         return k > 0 ? external(type_at(position_ + static_cast<std::size_t>(k) - 1)) : 0;

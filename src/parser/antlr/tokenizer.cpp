@@ -51,7 +51,7 @@ std::uint32_t operator_type(std::string_view op) {
     }
 }
 
-/// Before a parenthesis; without one it may be a name.
+/// Returns true for keywords that start special syntax when a parenthesis follows, and may be names otherwise.
 bool begins_construct(std::uint32_t type) {
     switch (type) {
         case sql::K_COALESCE:
@@ -193,7 +193,7 @@ std::size_t Tokenizer::one_token(std::size_t at) {
     return end;
 }
 
-/// Where a plain string ends whose backslashes mean something.
+/// Returns the end offset of the plain string at `at`, treating backslashes as escapes.
 std::size_t Tokenizer::escaped_string(std::size_t at) {
     bool warned = false;
     for (std::size_t i = at + 1; i < text_.size(); ++i) {
@@ -230,7 +230,7 @@ void Tokenizer::push(std::uint32_t type, std::size_t begin, std::size_t end) {
         {type, static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(end - begin)});
 }
 
-// Constants with a line break between them are one constant: 'a' <newline> 'b'.
+// String constants separated by whitespace that includes a newline are one constant: 'a' <newline> 'b'.
 std::size_t Tokenizer::string_token(std::uint32_t type, std::size_t at, std::size_t end) {
     char first = text_[at] | 0x20;
     for (std::size_t next = continuation(end); next != 0; next = continuation(end)) {
@@ -253,7 +253,7 @@ std::size_t Tokenizer::string_token(std::uint32_t type, std::size_t at, std::siz
     return end;
 }
 
-// The quote that continues a constant that ended at `end`, or 0.
+// Returns the offset of the quote that continues the string ending at `end`, or 0 if there is none.
 std::size_t Tokenizer::continuation(std::size_t end) const {
     bool new_line = false;
     for (std::size_t i = end; i < text_.size(); ++i) {
@@ -295,8 +295,8 @@ std::size_t Tokenizer::block_comment(std::size_t at) {
     fail("unterminated /* comment", at, text_.size());
 }
 
-// A comment ends an operator, and + or - may end one of several characters only if it holds one of
-// ~!@#^&|`?%.
+// PostgreSQL's rules: the start of a comment ends an operator, and a multi-character operator may end in + or - only if
+// it contains one of ~!@#^&|`?%.
 std::size_t Tokenizer::operator_token(std::size_t at, std::size_t end) {
     std::string_view op = text_.substr(at, end - at);
     std::size_t comment = std::min(op.find("--"), op.find("/*"));
@@ -314,7 +314,7 @@ std::size_t Tokenizer::operator_token(std::size_t at, std::size_t end) {
     return at + op.size();
 }
 
-// Words that mean something else before certain others.
+// Changes the type of keywords whose meaning depends on the neighboring tokens.
 void Tokenizer::look_ahead() {
     for (std::size_t i = 0; i + 1 < tokens_.size(); ++i) {
         SqlToken& token = tokens_[i];
@@ -335,7 +335,7 @@ void Tokenizer::look_ahead() {
                 if (next == sql::K_SETS) token.type = sql::GROUPING_LA;
                 break;
             case sql::K_ROWS:
-                // A column may be called rows, and be the last before FROM.
+                // ROWS may also be a column name at the end of the select list, directly before FROM.
                 if (next == sql::K_FROM && tokens_[i + 2].type == sql::LP &&
                     !(i > 0 && tokens_[i - 1].type == sql::K_AS) &&
                     tokens_[i + 3].type != sql::K_SELECT)
@@ -350,7 +350,8 @@ void Tokenizer::look_ahead() {
             case sql::K_IS:
             case sql::K_ISNULL:
             case sql::K_NOTNULL:
-                // The name of a function, unless a PL/pgSQL cursor is declared with IS (query).
+                // Before a parenthesis this is a function name, except in a PL/pgSQL cursor declaration with IS
+                // (query).
                 if (next == sql::LP && i > 0 && tokens_[i - 1].type != sql::RP &&
                     tokens_[i - 1].type != sql::K_CURSOR)
                     token.type = sql::IDENT;
@@ -391,7 +392,8 @@ bool Tokenizer::follows_is(std::size_t index) const {
     return tokens_[index - 1].type == sql::K_IS;
 }
 
-// IS JSON and the words behind it that belong to it: elsewhere they may follow an expression.
+// Gives the keywords of an IS JSON predicate their own token types, because elsewhere the same keywords may follow an
+// expression with another meaning.
 void Tokenizer::mark_json_test(std::size_t index) {
     constexpr std::pair<std::uint32_t, std::uint32_t> kKinds[] = {
         {sql::K_VALUE, sql::JSON_TEST_VALUE},
@@ -415,7 +417,7 @@ void Tokenizer::mark_json_test(std::size_t index) {
     if (tokens_[at + 2].type == sql::K_KEYS) tokens_[at + 2].type = sql::JSON_TEST_KEYS;
 }
 
-// U&'...' UESCAPE 'c' becomes one token that knows its escape character.
+// Merges U&'...' UESCAPE 'c' into one token that records the escape character.
 void Tokenizer::join_uescape(std::size_t index) {
     SqlToken& token = tokens_[index];
     if ((text_[token.begin] | 0x20) != 'u' || token.length < 2 || text_[token.begin + 1] != '&')

@@ -12,25 +12,25 @@ namespace aerolith::antlr_glue {
 
 class LexerTables;
 
-/// A scanner's or parser's complaint; thrown inside src/parser only, caught by Parser.
+/// Carries a scanner or parser error. Thrown only inside src/parser, and caught by Parser.
 struct ParseFailure {
     Error error;
 };
 
-/// SQL text to the parser's tokens: what the automaton cannot know is done here (continued strings,
-/// dollar quotes, nested comments, PostgreSQL's rules for operators, one word of lookahead).
+/// Splits SQL text into tokens. Handles the cases that the generated lexer cannot: continued strings, dollar quoting,
+/// nested comments, PostgreSQL's operator rules, and keywords whose meaning depends on the next token.
 class Tokenizer {
   public:
     Tokenizer(LexerTables& tables, std::vector<SqlToken>& tokens)
         : tables_(tables), tokens_(tokens) {}
 
-    /// Replaces the tokens by those of `text`, the last one kEnd. Where the text stops being tokens
-    /// a BAD one stands: a syntax error before it comes first, as in PostgreSQL. `escapes`: plain
-    /// strings have them, as before standard_conforming_strings.
+    /// Replaces the contents of the token vector with the tokens of `text`, followed by kEnd. Invalid input becomes a
+    /// BAD token, so that an earlier syntax error is reported first, as in PostgreSQL. If `escapes` is true,
+    /// backslashes in plain strings start escapes (standard_conforming_strings = off).
     void run(std::string_view text, bool escapes = false);
-    /// Of the first escape in each plain string.
+    /// Returns and clears the warnings: one for the first backslash escape in each plain string.
     std::vector<Error> take_warnings() { return std::exchange(warnings_, {}); }
-    /// What is wrong with the BAD token.
+    /// Returns the error that caused the BAD token. REQUIRES: run() produced a BAD token.
     Error take_error() { return std::move(*error_); }
 
   private:

@@ -15,11 +15,11 @@ enum class AdministrationVerb : std::uint8_t {
     kSetLabels,
     kResetLabels,
     // ALTER SHARD
-    kLead,         ///< the shard's group, by the node
-    kMoveReplica,  ///< from the node to another
+    kLead,  ///< Transfers the shard's leadership to `node`.
+    kMoveReplica,  ///< Moves the shard's replica from `node` to `to_node`.
     // ALTER CLUSTER
     kSetReplication,
-    kUpgrade,  ///< to the newest version
+    kUpgrade,  ///< Upgrades the cluster to the newest version.
 };
 
 /// ALTER NODE, ALTER SHARD and ALTER CLUSTER.
@@ -27,10 +27,11 @@ struct AdministrationStatement : StatementOf<StatementKind::kAdministration> {
     AdministrationVerb verb = AdministrationVerb::kDrain;
     std::int64_t node = 0;
     std::int64_t shard = 0;
-    std::int64_t to_node = 0;  ///< kMoveReplica
-    List<Option> labels;       ///< kSetLabels, kResetLabels
-    std::string_view mode;     ///< kSetReplication
-    int target_location = -1;  ///< of the number, or of the mode
+    std::int64_t to_node = 0;  ///< Destination node for kMoveReplica.
+    List<Option> labels;  ///< Used by kSetLabels and kResetLabels.
+    std::string_view mode;  ///< Replication mode for kSetReplication.
+    /// Location of the node or shard number, or of `mode`, for error reports.
+    int target_location = -1;
 };
 
 }  // namespace aerolith::ast

@@ -1,6 +1,7 @@
 #pragma once
 
-/// Every statement of statements.def; include the single headers where one statement is enough.
+/// Includes the header of every statement in statements.def. Code that needs only one statement should include that
+/// statement's header instead.
 #include "parser/ast/administration.h"
 #include "parser/ast/alter_object.h"
 #include "parser/ast/alter_table.h"

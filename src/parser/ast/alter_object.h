@@ -5,21 +5,21 @@
 
 namespace aerolith::ast {
 
-/// ALTER <object> ... RENAME TO. For columns and constraints `relation_type` is the kind of their
-/// relation.
+/// ALTER <object> ... RENAME TO. When a column or constraint is renamed, `relation_type` is the kind of the relation
+/// that contains it.
 struct RenameStatement : StatementOf<StatementKind::kRename> {
     ObjectType object_type = ObjectType::kTable;
     ObjectType relation_type = ObjectType::kTable;
-    RelationName relation;      ///< Relations, columns, constraints.
-    ObjectReference object;     ///< Everything else.
-    std::string_view old_name;  ///< Column or constraint.
+    RelationName relation;  ///< Set when renaming a relation, column or constraint.
+    ObjectReference object;  ///< Set when renaming any other kind of object.
+    std::string_view old_name;  ///< Current name of the column or constraint.
     std::string_view new_name;
     bool if_exists = false;
     bool only = false;
     DropBehavior behavior = DropBehavior::kRestrict;
 };
 
-/// ALTER <object> ... OWNER TO for what is not a relation (those are an AlterTableCommand).
+/// ALTER <object> ... OWNER TO for objects other than relations. Relations use AlterTableKind::kChangeOwner.
 struct AlterOwnerStatement : StatementOf<StatementKind::kAlterOwner> {
     ObjectType object_type = ObjectType::kSchema;
     ObjectReference object;

@@ -5,6 +5,8 @@
 
 namespace aerolith::ast {
 
+/// The subcommands of ALTER TABLE. The comment on an enumerator lists the fields of AlterTableCommand that hold its
+/// operands.
 enum class AlterTableKind : std::uint8_t {
     kAddColumn,
     kDropColumn,
@@ -56,14 +58,15 @@ enum class AlterTableKind : std::uint8_t {
     kMergeInto,        ///< number
 };
 
+/// One subcommand of ALTER TABLE. `kind` determines which fields are set.
 struct AlterTableCommand {
     AlterTableKind kind = AlterTableKind::kAddColumn;
-    std::string_view name;  ///< The column, constraint or other object.
+    std::string_view name;  ///< Name of the column, constraint or other affected object.
     std::string_view name2;
     const ColumnDefinition* definition = nullptr;
     const Constraint* constraint = nullptr;
     const Expr* expr = nullptr;
-    std::string_view expr_text;  ///< SET DEFAULT's and USING's expression as written.
+    std::string_view expr_text;  ///< Source text of the SET DEFAULT or USING expression.
     List<Option> options;
     const RoleSpec* owner = nullptr;
     RelationName relation;
@@ -72,12 +75,12 @@ struct AlterTableCommand {
     const SelectStatement* query = nullptr;
     int number = 0;
     DropBehavior behavior = DropBehavior::kRestrict;
-    bool missing_ok = false;  ///< IF EXISTS or IF NOT EXISTS of this command.
+    bool missing_ok = false;  ///< True if the subcommand has IF EXISTS or IF NOT EXISTS.
     int location = -1;
 };
 
-/// ALTER TABLE, INDEX, VIEW, SEQUENCE, MATERIALIZED VIEW with their commands. RENAME and SET SCHEMA
-/// are statements of their own.
+/// ALTER TABLE, INDEX, VIEW, SEQUENCE or MATERIALIZED VIEW with a list of subcommands. RENAME and SET SCHEMA are
+/// separate statements (alter_object.h).
 struct AlterTableStatement : StatementOf<StatementKind::kAlterTable> {
     ObjectType object_type = ObjectType::kTable;
     RelationName relation;

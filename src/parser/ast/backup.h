@@ -7,16 +7,17 @@ namespace aerolith::ast {
 
 enum class BackupVerb : std::uint8_t { kBackup, kRestore, kVerify, kShow };
 
-/// A table, and the name under which it is to come back.
+/// A table to back up, restore or undrop, with an optional new name for the restored table.
 struct TableAs {
     RelationName name;
-    Identifier new_name;  ///< empty: its own
+    Identifier new_name;  ///< Empty if the table keeps its name.
 };
 
 /// BACKUP, RESTORE, VERIFY BACKUP and SHOW BACKUPS.
 struct BackupStatement : StatementOf<StatementKind::kBackup> {
     BackupVerb verb = BackupVerb::kBackup;
-    List<Identifier> databases;  ///< without these and `tables` it is of the cluster
+    /// If both this and `tables` are empty, the statement covers the whole cluster.
+    List<Identifier> databases;
     List<TableAs> tables;
     std::string_view repository;
     List<Option> options;

@@ -6,7 +6,7 @@
 namespace aerolith::ast {
 
 struct DoStatement : StatementOf<StatementKind::kDo> {
-    std::string_view language;  ///< Empty: plpgsql.
+    std::string_view language;  ///< Empty for the default language, plpgsql.
     std::string_view body;
 };
 

@@ -32,26 +32,27 @@ struct ExclusionElement {
     ObjectName operator_name;
 };
 
-/// A constraint of a column or of a table; NULL, DEFAULT and the like are constraints of a column
-/// too.
+/// A column or table constraint. As in PostgreSQL, the column clauses NULL, DEFAULT and GENERATED are also represented
+/// as constraints.
 struct Constraint {
     ConstraintKind kind = ConstraintKind::kCheck;
-    std::string_view name;  ///< CONSTRAINT name, else empty.
+    std::string_view name;  ///< Name given with CONSTRAINT; empty if unnamed.
     int location = -1;
     bool deferrable = false;
     bool initially_deferred = false;
     bool not_valid = false;
     bool no_inherit = false;
 
-    const Expr* expr = nullptr;  ///< DEFAULT, CHECK, GENERATED ... STORED
-    /// The expression's text as written: what a stored default or check is parsed from again.
+    const Expr* expr = nullptr;  ///< Expression of DEFAULT, CHECK or GENERATED ... STORED.
+    /// Source text of `expr`. Stored defaults and checks are re-parsed from this text.
     std::string_view expr_text;
 
-    bool generated_always = false;  ///< Identity: ALWAYS, else BY DEFAULT.
-    List<Option> sequence_options;  ///< Identity.
+    /// For identity columns: true for ALWAYS, false for BY DEFAULT.
+    bool generated_always = false;
+    List<Option> sequence_options;  ///< Sequence options of an identity column.
 
-    List<Identifier>
-        columns;  ///< PRIMARY KEY, UNIQUE, FOREIGN KEY; empty in a column's constraint.
+    /// Columns of a PRIMARY KEY, UNIQUE or FOREIGN KEY constraint. Empty in a column constraint.
+    List<Identifier> columns;
     List<Identifier> including;
     bool nulls_not_distinct = false;
     List<Option> with_options;

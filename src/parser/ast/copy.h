@@ -5,15 +5,15 @@
 
 namespace aerolith::ast {
 
-/// Old option syntax arrives as the options of the new one: format, delimiter, null, header, quote,
-/// escape, force_quote, force_not_null, force_null, encoding, freeze.
+/// COPY FROM and COPY TO. The parser translates the legacy option syntax into the modern options: format, delimiter,
+/// null, header, quote, escape, force_quote, force_not_null, force_null, encoding and freeze.
 struct CopyStatement : StatementOf<StatementKind::kCopy> {
     RelationName relation;
     List<Identifier> columns;
     const Statement* query = nullptr;  ///< COPY (query) TO
     bool is_from = false;
     bool is_program = false;
-    bool is_stdio = false;  ///< STDIN or STDOUT, else `file`.
+    bool is_stdio = false;  ///< True for STDIN or STDOUT; otherwise `file` is set.
     std::string_view file;
     List<Option> options;
     const Expr* where = nullptr;

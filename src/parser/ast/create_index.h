@@ -6,10 +6,10 @@
 namespace aerolith::ast {
 
 struct CreateIndexStatement : StatementOf<StatementKind::kCreateIndex> {
-    std::string_view name;  ///< Empty: chosen by the server.
+    std::string_view name;  ///< Empty if the server is to generate the name.
     RelationName relation;
     bool only = false;
-    std::string_view access_method;  ///< Empty: btree.
+    std::string_view access_method;  ///< Empty for the default, btree.
     bool unique = false;
     bool concurrently = false;
     bool if_not_exists = false;
@@ -19,7 +19,7 @@ struct CreateIndexStatement : StatementOf<StatementKind::kCreateIndex> {
     List<Option> options;
     std::string_view tablespace;
     const Expr* where = nullptr;
-    std::string_view where_text;  ///< As written.
+    std::string_view where_text;  ///< Source text of `where`.
 };
 
 }  // namespace aerolith::ast

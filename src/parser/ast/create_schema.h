@@ -6,10 +6,11 @@
 namespace aerolith::ast {
 
 struct CreateSchemaStatement : StatementOf<StatementKind::kCreateSchema> {
-    std::string_view name;  ///< Empty: that of the role.
+    std::string_view name;  ///< Empty if the schema is named after `owner`.
     const RoleSpec* owner = nullptr;
     bool if_not_exists = false;
-    List<const Statement*> elements;  ///< CREATE TABLE, VIEW, INDEX, SEQUENCE, GRANT inside.
+    /// Nested CREATE TABLE, VIEW, INDEX, SEQUENCE and GRANT statements.
+    List<const Statement*> elements;
 };
 
 }  // namespace aerolith::ast

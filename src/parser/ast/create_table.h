@@ -29,12 +29,12 @@ enum LikeOption : std::uint16_t {
     kLikeAll = 0x7FFF,
 };
 
-/// One of the three.
+/// An item in the element list of CREATE TABLE. Exactly one of `column`, `constraint` and `like` is set.
 struct TableElement {
     const ColumnDefinition* column = nullptr;
     const Constraint* constraint = nullptr;
-    RelationName like;  ///< LIKE relation: name not empty.
-    std::uint16_t like_options = 0;
+    RelationName like;  ///< Source of a LIKE clause; the name is empty otherwise.
+    std::uint16_t like_options = 0;  ///< Bit mask of LikeOption.
 };
 
 struct PartitionElement {
@@ -51,8 +51,8 @@ struct PartitionBy {
     int location = -1;
 };
 
-/// FOR VALUES ... or DEFAULT. MINVALUE and MAXVALUE are column references of that name, as in
-/// PostgreSQL.
+/// A partition bound: FOR VALUES ... or DEFAULT. As in PostgreSQL, MINVALUE and MAXVALUE are represented as column
+/// references with those names.
 struct PartitionBound {
     enum class Kind : std::uint8_t { kDefault, kList, kRange, kHash };
     Kind kind = Kind::kDefault;
@@ -77,11 +77,11 @@ struct CreateTableStatement : StatementOf<StatementKind::kCreateTable> {
     OnCommit on_commit = OnCommit::kNone;
     std::string_view tablespace;
     std::string_view access_method;
-    std::string_view server;  ///< Of CREATE FOREIGN TABLE.
+    std::string_view server;  ///< Server name in CREATE FOREIGN TABLE.
     List<Option> server_options;
 };
 
-/// The table that CREATE TABLE AS, SELECT INTO and CREATE MATERIALIZED VIEW fill.
+/// The target table of CREATE TABLE AS, SELECT INTO or CREATE MATERIALIZED VIEW.
 struct IntoClause {
     RelationName relation;
     List<Identifier> columns;

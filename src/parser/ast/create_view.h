@@ -10,7 +10,7 @@ struct CreateViewStatement : StatementOf<StatementKind::kCreateView> {
     RelationName view;
     List<Identifier> columns;
     const SelectStatement* query = nullptr;
-    std::string_view query_text;  ///< The query as written.
+    std::string_view query_text;  ///< Source text of `query`.
     Persistence persistence = Persistence::kPermanent;
     bool replace = false;
     bool recursive = false;

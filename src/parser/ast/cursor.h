@@ -17,7 +17,8 @@ struct DeclareCursorStatement : StatementOf<StatementKind::kDeclareCursor> {
 
 enum class FetchDirection : std::uint8_t { kForward, kBackward, kAbsolute, kRelative };
 
-/// NEXT is forward 1, PRIOR backward 1, FIRST absolute 1, LAST absolute -1.
+/// FETCH and MOVE. The parser normalizes NEXT to FORWARD 1, PRIOR to BACKWARD 1, FIRST to ABSOLUTE 1 and LAST to
+/// ABSOLUTE -1.
 struct FetchStatement : StatementOf<StatementKind::kFetch> {
     static constexpr std::int64_t kAll = INT64_MAX;
     FetchDirection direction = FetchDirection::kForward;
@@ -27,7 +28,7 @@ struct FetchStatement : StatementOf<StatementKind::kFetch> {
 };
 
 struct ClosePortalStatement : StatementOf<StatementKind::kClosePortal> {
-    std::string_view name;  ///< Empty: ALL.
+    std::string_view name;  ///< Empty for CLOSE ALL.
 };
 
 }  // namespace aerolith::ast

@@ -8,10 +8,12 @@ namespace aerolith::ast {
 
 struct CreateDatabaseStatement : StatementOf<StatementKind::kCreateDatabase> {
     std::string_view name;
-    List<Option> options;  ///< owner, template, encoding, lc_collate, ... ; DEFAULT is Type::kNone
+    /// Options such as owner, template and encoding. The value DEFAULT is Option::Type::kNone.
+    List<Option> options;
 };
 
-/// Options, or one SET / RESET. RENAME and OWNER are statements of their own.
+/// ALTER DATABASE with either a list of options or one SET or RESET. RENAME and OWNER TO are separate statements
+/// (alter_object.h).
 struct AlterDatabaseStatement : StatementOf<StatementKind::kAlterDatabase> {
     std::string_view name;
     List<Option> options;

@@ -3,14 +3,15 @@
 #include "parser/ast/option.h"
 #include "parser/ast/routine.h"
 
-/// Aggregates, operators and casts. In their options the name of a function is an Option::Type::kType,
-/// that of an operator a kName.
+/// Statements that define aggregates, operators and casts. In their options, a function name is stored as
+/// Option::Type::kType and an operator name as Option::Type::kName.
 namespace aerolith::ast {
 
 struct CreateAggregateStatement : StatementOf<StatementKind::kCreateAggregate> {
     ObjectName name;
     bool replace = false;
-    bool has_parameters = false;  ///< Else BASETYPE says what it takes.
+    /// False for the old syntax, where the BASETYPE option gives the input type.
+    bool has_parameters = false;
     List<RoutineParameter> parameters;
     List<Option> options;
 };
@@ -27,7 +28,7 @@ struct AlterOperatorStatement : StatementOf<StatementKind::kAlterOperator> {
 };
 
 struct CreateCastStatement : StatementOf<StatementKind::kCreateCast> {
-    ObjectReference types;  ///< argument_types: source and target.
+    ObjectReference types;  ///< `argument_types` holds the source and target type.
     char method = 'f';      ///< pg_cast.castmethod
     ObjectReference function;
     char context = 'e';  ///< pg_cast.castcontext

@@ -5,7 +5,7 @@
 
 namespace aerolith::ast {
 
-/// A column that INSERT or UPDATE writes: name, then .field or [index] steps.
+/// A target column of INSERT or UPDATE, optionally followed by .field or [index] steps.
 struct AssignmentTarget {
     std::string_view column;
     List<IndirectionStep> steps;
@@ -17,10 +17,11 @@ struct Assignment {
     const Expr* value = nullptr;  ///< May be SetToDefault or MultiAssign.
 };
 
+/// A key of an index or of an ON CONFLICT target: either a column or an expression.
 struct IndexElement {
-    std::string_view column;     ///< Or
-    const Expr* expr = nullptr;  ///< an expression.
-    std::string_view expr_text;  ///< As written.
+    std::string_view column;  ///< Empty if the key is an expression.
+    const Expr* expr = nullptr;  ///< Null if the key is a column.
+    std::string_view expr_text;  ///< Source text of `expr`.
     ObjectName collation;
     ObjectName operator_class;
     List<Option> class_options;
@@ -46,7 +47,7 @@ struct InsertStatement : StatementOf<StatementKind::kInsert> {
     RelationName relation;
     std::string_view alias;
     List<AssignmentTarget> columns;
-    const SelectStatement* source = nullptr;  ///< Null: DEFAULT VALUES.
+    const SelectStatement* source = nullptr;  ///< Null for DEFAULT VALUES.
     Overriding overriding = Overriding::kNone;
     const OnConflict* on_conflict = nullptr;
     List<Target> returning;

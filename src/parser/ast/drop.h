@@ -5,7 +5,7 @@
 
 namespace aerolith::ast {
 
-/// DROP of everything but databases and roles.
+/// DROP for every object type except databases and roles.
 struct DropStatement : StatementOf<StatementKind::kDrop> {
     ObjectType object_type = ObjectType::kTable;
     List<ObjectReference> objects;

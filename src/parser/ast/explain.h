@@ -5,7 +5,8 @@
 
 namespace aerolith::ast {
 
-/// EXPLAIN ANALYZE VERBOSE arrives as the options analyze and verbose without a value.
+/// EXPLAIN. The legacy syntax EXPLAIN ANALYZE VERBOSE is translated into the options analyze and verbose, without
+/// values.
 struct ExplainStatement : StatementOf<StatementKind::kExplain> {
     List<Option> options;
     const Statement* statement = nullptr;

@@ -32,7 +32,8 @@ enum class ExprKind : std::uint8_t {
     kJsonCall,
 };
 
-/// Base of all expressions; `as<ColumnRef>()` after looking at `kind`.
+/// Base class of all expression nodes. Check `kind` or is<T>() before downcasting with as<T>(), or use try_as<T>(),
+/// which returns nullptr for another kind.
 struct Expr {
     ExprKind kind;
     int location = -1;

@@ -9,9 +9,9 @@ namespace aerolith::ast {
 struct SelectStatement;
 struct WindowDefinition;
 
-/// a, t.a, s.t.a, *, t.*
+/// A column reference or wildcard: a, t.a, s.t.a, * or t.*.
 struct ColumnRef : ExprOf<ExprKind::kColumnRef> {
-    List<std::string_view> parts;  ///< Without the star.
+    List<std::string_view> parts;  ///< The name components, excluding the star.
     bool star = false;
 };
 
@@ -19,7 +19,7 @@ struct Constant : ExprOf<ExprKind::kConstant> {
     enum class Type : std::uint8_t {
         kNull,
         kBoolean,    ///< `integer` is 0 or 1
-        kInteger,    ///< fits int4
+        kInteger,  ///< `integer`: a value that fits in int4
         kNumeric,    ///< `text`: wider integers and fractions; the binder chooses int8 or numeric
         kString,     ///< `text`, escapes resolved; type unknown until resolved
         kBitString,  ///< `text` is 'b' or 'x' followed by the digits
@@ -29,19 +29,19 @@ struct Constant : ExprOf<ExprKind::kConstant> {
     std::string_view text;
 };
 
-/// $n
+/// A parameter reference, $n.
 struct Param : ExprOf<ExprKind::kParam> {
     int number = 0;
 };
 
-/// CAST(x AS t), x::t, t 'literal'. Boolean literals are Constants, not casts.
+/// A cast: CAST(x AS t), x::t or t 'literal'. Boolean literals are Constants, not casts.
 struct TypeCast : ExprOf<ExprKind::kTypeCast> {
     const Expr* operand = nullptr;
     const TypeName* type = nullptr;
 };
 
 enum class OperatorKind : std::uint8_t {
-    kPlain,        ///< left may be null: prefix operator
+    kPlain,  ///< `left` is null for a prefix operator
     kAny,          ///< left op ANY (array)
     kAll,          ///< left op ALL (array)
     kDistinct,     ///< IS DISTINCT FROM, name "="
@@ -57,19 +57,19 @@ enum class OperatorKind : std::uint8_t {
     kNotBetweenSymmetric,
 };
 
-/// An operator application; location is the operator's, as in PostgreSQL. Long chains of one
-/// operator are deep on the left: walk `left` in a loop where thousands of terms must work.
+/// An operator application. As in PostgreSQL, `location` points at the operator. A long chain of one operator forms a
+/// left-deep tree, so code that must handle thousands of terms should iterate over `left` instead of recursing.
 struct Operator : ExprOf<ExprKind::kOperator> {
     OperatorKind op_kind = OperatorKind::kPlain;
     ObjectName name;  ///< OPERATOR(schema.op) has more than one part.
     const Expr* left = nullptr;
-    const Expr* right = nullptr;  ///< For LIKE ... ESCAPE a call of like_escape.
-    ExprList list;                ///< IN: the elements; BETWEEN: low and high.
+    const Expr* right = nullptr;  ///< For LIKE ... ESCAPE, a call of like_escape().
+    ExprList list;  ///< The elements of IN, or the two bounds of BETWEEN.
 };
 
 enum class BoolKind : std::uint8_t { kAnd, kOr, kNot };
 
-/// AND and OR are flat: a AND b AND c has three arguments.
+/// AND, OR or NOT. Chains of AND and OR are flattened: a AND b AND c has three arguments.
 struct BoolExpr : ExprOf<ExprKind::kBool> {
     BoolKind op = BoolKind::kAnd;
     ExprList arguments;
@@ -117,22 +117,23 @@ struct MinMaxExpr : ExprOf<ExprKind::kMinMax> {
 
 struct FunctionArgument {
     const Expr* value = nullptr;
-    std::string_view name;  ///< name => value or name := value, else empty.
+    std::string_view name;  ///< Set for named notation (=> or :=); otherwise empty.
     int location = -1;
 };
 
 struct FunctionCall : ExprOf<ExprKind::kFunctionCall> {
     ObjectName name;
     List<FunctionArgument> arguments;
-    List<SortItem> order_by;  ///< Inside the call, or of WITHIN GROUP.
+    List<SortItem> order_by;  ///< ORDER BY inside the call or in WITHIN GROUP.
     const Expr* filter = nullptr;
     const WindowDefinition* over = nullptr;
     bool within_group = false;
     bool star = false;  ///< count(*)
     bool distinct = false;
     bool variadic = false;  ///< The last argument is VARIADIC.
-    bool sql_syntax =
-        false;  ///< Written as EXTRACT, SUBSTRING, AT TIME ZONE, ...: pg_catalog.extract(...), ...
+    /// True if the call was written in special SQL syntax, such as EXTRACT, SUBSTRING or AT TIME ZONE. `name` is then
+    /// the implementing function, for example pg_catalog.extract.
+    bool sql_syntax = false;
 };
 
 enum class SqlValueKind : std::uint8_t {
@@ -151,13 +152,13 @@ enum class SqlValueKind : std::uint8_t {
 
 struct SqlValueFunction : ExprOf<ExprKind::kSqlValueFunction> {
     SqlValueKind value = SqlValueKind::kCurrentDate;
-    int precision = -1;  ///< current_time(n) and the like, -1 when absent.
+    int precision = -1;  ///< The n in current_time(n) and similar forms; -1 if absent.
 };
 
 enum class SubLinkKind : std::uint8_t { kExists, kAny, kAll, kScalar, kArray };
 
-/// A subquery in an expression. `x IN (SELECT ...)` is kAny with an empty operator name,
-/// `x NOT IN (SELECT ...)` is NOT over it, as in PostgreSQL.
+/// A subquery in an expression. As in PostgreSQL, `x IN (SELECT ...)` is kAny with an empty operator name, and `x NOT
+/// IN (SELECT ...)` is the same node wrapped in NOT.
 struct SubLink : ExprOf<ExprKind::kSubLink> {
     SubLinkKind sub_kind = SubLinkKind::kScalar;
     const Expr* test = nullptr;  ///< Left side of ANY / ALL / IN.
@@ -171,7 +172,7 @@ struct RowExpr : ExprOf<ExprKind::kRow> {
     bool explicit_row = false;
 };
 
-/// ARRAY[...]; inner brackets are ArrayExpr too.
+/// ARRAY[...]. Nested brackets are ArrayExpr nodes as well.
 struct ArrayExpr : ExprOf<ExprKind::kArray> {
     ExprList elements;
 };
@@ -181,8 +182,8 @@ struct IndirectionStep {
     enum class Kind : std::uint8_t { kField, kStar, kIndex, kSlice };
     Kind kind = Kind::kField;
     std::string_view field;
-    const Expr* lower = nullptr;  ///< Slice bounds may be absent.
-    const Expr* upper = nullptr;  ///< The index of kIndex.
+    const Expr* lower = nullptr;  ///< Lower bound of kSlice; null if omitted.
+    const Expr* upper = nullptr;  ///< Index of kIndex, or upper bound of kSlice (null if omitted).
     int location = -1;
 };
 
@@ -204,10 +205,11 @@ struct GroupingExpr : ExprOf<ExprKind::kGrouping> {
 /// DEFAULT in VALUES and SET.
 struct SetToDefault : ExprOf<ExprKind::kSetToDefault> {};
 
-/// Value `column` of `count` of SET (a, b) = source; all of one assignment share `source`.
+/// One value of a multi-column assignment, SET (a, b) = source: field number `column` out of `count`. All nodes of one
+/// assignment point to the same `source`.
 struct MultiAssign : ExprOf<ExprKind::kMultiAssign> {
     const Expr* source = nullptr;
-    int column = 0;  ///< From 1.
+    int column = 0;  ///< 1-based.
     int count = 0;
 };
 

@@ -6,8 +6,8 @@
 namespace aerolith::ast {
 
 struct Privilege {
-    std::string_view
-        name;  ///< Lower case: select, create, all, or a role's name before the object is known.
+    /// A lower-case privilege name, such as select, create or all. In GRANT of a role, the role's name.
+    std::string_view name;
     List<Identifier> columns;
     int location = -1;
 };
@@ -19,13 +19,13 @@ struct GrantStatement : StatementOf<StatementKind::kGrant> {
     bool is_grant = true;
     GrantTarget target = GrantTarget::kObject;
     ObjectType object_type = ObjectType::kTable;
-    List<Privilege> privileges;  ///< Empty: ALL.
+    List<Privilege> privileges;  ///< Empty for ALL PRIVILEGES.
     List<ObjectReference> objects;
     List<RoleSpec> grantees;
     bool grant_option = false;
     const RoleSpec* granted_by = nullptr;
     DropBehavior behavior = DropBehavior::kRestrict;
-    // ALTER DEFAULT PRIVILEGES
+    // Used only by ALTER DEFAULT PRIVILEGES.
     List<RoleSpec> for_roles;
     List<Identifier> in_schemas;
 };

@@ -13,12 +13,12 @@ struct JsonFormat {
 };
 
 struct JsonReturning {
-    const TypeName* type = nullptr;  ///< Null: unsaid.
+    const TypeName* type = nullptr;  ///< Null if there is no RETURNING clause.
     JsonFormat format;
 };
 
-/// A constructor, an aggregate, IS JSON or a value with FORMAT JSON: a call of a function of schema
-/// aerolith, with rules of its own for the types of arguments and result.
+/// An SQL/JSON constructor or aggregate, IS JSON, or a value with FORMAT JSON. It is represented as a call of a
+/// function in schema aerolith, but has special rules for its argument and result types.
 struct JsonCall : ExprOf<ExprKind::kJsonCall> {
     enum class Form : std::uint8_t {
         kFormat,
@@ -31,11 +31,11 @@ struct JsonCall : ExprOf<ExprKind::kJsonCall> {
     };
     Form form = Form::kContainer;
     const Expr* call = nullptr;
-    JsonFormat format;  ///< Of kFormat.
+    JsonFormat format;  ///< Used by Form::kFormat.
     JsonReturning returning;
 };
 
-/// What stands before ON EMPTY or ON ERROR.
+/// The behavior specified in an ON EMPTY or ON ERROR clause.
 struct JsonBehavior {
     enum class Kind : std::uint8_t {
         kNone,
@@ -49,7 +49,7 @@ struct JsonBehavior {
         kDefault,
     };
     Kind kind = Kind::kNone;
-    const Expr* value = nullptr;  ///< Of kDefault.
+    const Expr* value = nullptr;  ///< The expression of Kind::kDefault.
     int location = -1;
 };
 
@@ -67,10 +67,11 @@ struct JsonQuery : ExprOf<ExprKind::kJsonQuery> {
     JsonWrapper wrapper = JsonWrapper::kUnsaid;
     JsonQuotes quotes = JsonQuotes::kUnsaid;
     JsonBehavior on_empty, on_error;
-    std::string_view column;  ///< Of JSON_TABLE, for messages.
+    std::string_view column;  ///< Name of the JSON_TABLE column, for error messages.
 };
 
-/// A path of JSON_TABLE. Its columns have no document; the one FOR ORDINALITY has no path either.
+/// A row path of JSON_TABLE with its columns and NESTED paths. `document` is null in all of `columns`; in a FOR
+/// ORDINALITY column, `path` is null as well.
 struct JsonTablePath {
     const Expr* path = nullptr;
     std::string_view name;

@@ -10,7 +10,7 @@ struct VacuumRelation {
     List<Identifier> columns;
 };
 
-/// VACUUM and ANALYZE; VACUUM FULL VERBOSE t arrives as options.
+/// VACUUM and ANALYZE. Legacy keywords, as in VACUUM FULL VERBOSE t, are translated into options.
 struct VacuumStatement : StatementOf<StatementKind::kVacuum> {
     bool is_vacuum = true;
     List<Option> options;
@@ -21,9 +21,9 @@ enum class ReindexKind : std::uint8_t { kIndex, kTable, kSchema, kSystem, kDatab
 
 struct ReindexStatement : StatementOf<StatementKind::kReindex> {
     ReindexKind target = ReindexKind::kIndex;
-    RelationName relation;  ///< Index or table; else `name`.
+    RelationName relation;  ///< Set for an index or table; other targets use `name`.
     std::string_view name;
-    List<Option> options;  ///< CONCURRENTLY is one.
+    List<Option> options;  ///< CONCURRENTLY is stored as an option.
 };
 
 struct ClusterStatement : StatementOf<StatementKind::kCluster> {

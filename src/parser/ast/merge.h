@@ -11,10 +11,10 @@ struct MergeWhen {
     bool matched = false;
     const Expr* condition = nullptr;
     Action action = Action::kNothing;
-    List<Assignment> assignments;    ///< Of UPDATE.
-    List<AssignmentTarget> columns;  ///< Of INSERT.
+    List<Assignment> assignments;  ///< Used by kUpdate.
+    List<AssignmentTarget> columns;  ///< Used by kInsert.
     Overriding overriding = Overriding::kNone;
-    ExprList values;  ///< Empty: DEFAULT VALUES. May be SetToDefault.
+    ExprList values;  ///< Empty for DEFAULT VALUES. An element may be SetToDefault.
 };
 
 struct MergeStatement : StatementOf<StatementKind::kMerge> {

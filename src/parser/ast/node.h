@@ -4,18 +4,18 @@
 #include <span>
 #include <string_view>
 
-/// The syntax tree in the shape of PostgreSQL's raw parse tree, not of our grammar.
+/// The abstract syntax tree. Its shape follows PostgreSQL's raw parse tree rather than our grammar.
 ///
-/// Every node lives in the arena of its statement (parser.h, RawStatement) and is never destroyed
-/// by itself: nodes are trivially destructible, hold plain pointers, views into the arena, and are
-/// immutable once parsed. A `location` is a byte offset into the parsed text, -1 when unknown.
+/// Every node is allocated in the arena of its statement (RawStatement in parser.h) and is freed with the arena. Nodes
+/// are trivially destructible, hold raw pointers and views into the arena, and are immutable once parsed. A `location`
+/// is a byte offset into the parsed text, or -1 if unknown.
 namespace aerolith::ast {
 
 template <class T>
 using List = std::span<const T>;
 
-/// A name of one or more parts, already folded to lower case and cut to 63 bytes: function, type,
-/// operator, ...
+/// A possibly qualified name of a function, type, operator or similar object. The components are already case-folded
+/// and truncated to 63 bytes.
 struct ObjectName {
     List<std::string_view> parts;
     int location = -1;
@@ -33,7 +33,7 @@ struct RelationName {
     int location = -1;
 };
 
-/// A single name with its place, for lists of columns and the like.
+/// An unqualified name and its location, for example an entry in a column list.
 struct Identifier {
     std::string_view name;
     int location = -1;

@@ -14,7 +14,7 @@ struct ListenStatement : StatementOf<StatementKind::kListen> {
 };
 
 struct UnlistenStatement : StatementOf<StatementKind::kUnlisten> {
-    std::string_view channel;  ///< Empty: *.
+    std::string_view channel;  ///< Empty for UNLISTEN *.
 };
 
 }  // namespace aerolith::ast

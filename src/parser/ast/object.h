@@ -4,7 +4,7 @@
 
 namespace aerolith::ast {
 
-/// What DROP, COMMENT, ALTER ... RENAME / OWNER / SET SCHEMA and GRANT may be about.
+/// The kinds of objects that DROP, COMMENT, GRANT and ALTER ... RENAME / OWNER TO / SET SCHEMA can name.
 enum class ObjectType : std::uint8_t {
     kAccessMethod,
     kAggregate,
@@ -52,19 +52,19 @@ enum class ObjectType : std::uint8_t {
     kView,
 };
 
-/// An object by its name, with what some kinds need beside it.
+/// Identifies an object by name, plus the extra qualifiers that some object types need.
 struct ObjectReference {
     ObjectName name;
-    /// Functions and aggregates: argument types; null entry: NONE (operators). Types and domains:
-    /// one entry.
+    /// The argument types of a function, aggregate or operator; a null entry is an operator's NONE. For a type or
+    /// domain, holds one entry: the type itself.
     List<const TypeName*> argument_types;
-    bool arguments_given = false;  ///< f() as opposed to f
-    RelationName on;               ///< Constraint, policy, rule, trigger ON relation.
-    std::string_view method;       ///< Operator classes: USING method.
+    bool arguments_given = false;  ///< True for f(), false for a bare f.
+    RelationName on;  ///< The ON relation of a constraint, policy, rule or trigger.
+    std::string_view method;  ///< The USING method of an operator class.
     int location = -1;
 };
 
-/// name, CURRENT_USER, CURRENT_ROLE, SESSION_USER, PUBLIC.
+/// A role specification: a name, CURRENT_USER, CURRENT_ROLE, SESSION_USER or PUBLIC.
 struct RoleSpec {
     enum class Type : std::uint8_t { kName, kCurrentRole, kCurrentUser, kSessionUser, kPublic };
     Type type = Type::kName;

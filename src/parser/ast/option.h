@@ -4,21 +4,21 @@
 
 namespace aerolith::ast {
 
-/// name [= value] of WITH (...), COPY, EXPLAIN, CREATE ROLE, CREATE DATABASE, SEQUENCE and the
-/// like. The value is what was written: its reader decides what it means.
+/// A generic option, name [= value], as used by WITH (...), COPY, EXPLAIN, CREATE ROLE, CREATE DATABASE and CREATE
+/// SEQUENCE. The value is stored as written; the code that consumes the option interprets it.
 struct Option {
     enum class Type : std::uint8_t {
         kNone,     ///< Only the name was given.
         kString,   ///< 'quoted', or a word (true, on, csv)
         kInteger,  ///< `integer`
         kNumeric,  ///< `text`
-        kBoolean,  ///< `integer` is 0 or 1, from the syntax itself (NOLOGIN, NO CYCLE)
+        kBoolean,  ///< `integer` is 0 or 1, implied by keywords (NOLOGIN, NO CYCLE)
         kType,     ///< AS bigint
         kName,     ///< `names`: OWNED BY a.b, FORCE_QUOTE (a, b)
         kStar,     ///< FORCE_QUOTE *
     };
     std::string_view name;
-    std::string_view name_space;  ///< toast.autovacuum_enabled
+    std::string_view name_space;  ///< The prefix, such as toast in toast.autovacuum_enabled.
     Type type = Type::kNone;
     std::string_view text;
     std::int64_t integer = 0;

@@ -6,14 +6,14 @@
 
 namespace aerolith::ast {
 
-/// CREATE POLICY, or ALTER POLICY, which leaves as it is what is not given.
+/// CREATE POLICY or ALTER POLICY. ALTER POLICY leaves omitted clauses unchanged.
 struct PolicyStatement : StatementOf<StatementKind::kPolicy> {
-    bool is_new = true;
+    bool is_new = true;  ///< True for CREATE, false for ALTER.
     std::string_view name;
     RelationName table;
     bool permissive = true;
-    char command = '*';              ///< Of pg_policy.polcmd.
-    List<RoleSpec> roles;            ///< Empty: not given.
+    char command = '*';  ///< Encoded as in pg_policy.polcmd.
+    List<RoleSpec> roles;  ///< Empty if there is no TO clause.
     const Expr* visible = nullptr;   ///< USING
     const Expr* writable = nullptr;  ///< WITH CHECK
 };

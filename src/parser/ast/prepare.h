@@ -18,7 +18,7 @@ struct ExecuteStatement : StatementOf<StatementKind::kExecute> {
 };
 
 struct DeallocateStatement : StatementOf<StatementKind::kDeallocate> {
-    std::string_view name;  ///< Empty: ALL.
+    std::string_view name;  ///< Empty for DEALLOCATE ALL.
 };
 
 }  // namespace aerolith::ast

@@ -6,12 +6,12 @@
 
 namespace aerolith::ast {
 
-/// Options by PostgreSQL's names: password (kNone: PASSWORD NULL), superuser, inherit, createrole,
-/// createdb, canlogin, isreplication, bypassrls (kBoolean), connectionlimit (kInteger), validUntil
-/// (kString), sysid.
+/// An option of CREATE ROLE or ALTER ROLE. Options use PostgreSQL's internal names: password (kNone for PASSWORD NULL);
+/// superuser, inherit, createrole, createdb, canlogin, isreplication and bypassrls (kBoolean); connectionlimit
+/// (kInteger); validUntil (kString); and sysid.
 struct RoleOption {
     Option option;
-    List<RoleSpec> roles;  ///< rolemembers, adminmembers, addroleto
+    List<RoleSpec> roles;  ///< Value of the options rolemembers, adminmembers and addroleto.
 };
 
 struct CreateRoleStatement : StatementOf<StatementKind::kCreateRole> {
@@ -24,7 +24,7 @@ struct CreateRoleStatement : StatementOf<StatementKind::kCreateRole> {
 struct AlterRoleStatement : StatementOf<StatementKind::kAlterRole> {
     RoleSpec role;
     List<RoleOption> options;
-    int action = 1;  ///< ALTER GROUP: 1 ADD, -1 DROP
+    int action = 1;  ///< For ALTER GROUP: 1 for ADD USER, -1 for DROP USER.
 };
 
 struct AlterRoleSetStatement : StatementOf<StatementKind::kAlterRoleSet> {

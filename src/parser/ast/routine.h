@@ -13,7 +13,8 @@ enum class ParameterMode : char {  ///< pg_proc.proargmodes
     kTable = 't'
 };
 
-/// A type, or that of something else: table.column%TYPE.
+/// The type of a parameter or result. If `is_reference` is true, it was written as table.column%TYPE and `name` names
+/// the column.
 struct RoutineType {
     const TypeName* name = nullptr;
     bool is_reference = false;
@@ -27,8 +28,10 @@ struct RoutineParameter {
     int location = -1;
 };
 
+/// The options of CREATE and ALTER FUNCTION. The comment on an enumerator lists the fields of RoutineOption that hold
+/// its value.
 enum class RoutineOptionKind : std::uint8_t {
-    kAs,  ///< text: the body; text2: a symbol behind it
+    kAs,  ///< text: the body; text2: the link symbol, if any
     kLanguage,
     kTransform,
     kWindow,
@@ -56,13 +59,14 @@ struct CreateRoutineStatement : StatementOf<StatementKind::kCreateRoutine> {
     ObjectName name;
     bool replace = false;
     bool is_procedure = false;
-    List<RoutineParameter> parameters;  ///< The columns of RETURNS TABLE included, behind.
-    RoutineType returns;                ///< name null: none was said.
+    List<RoutineParameter> parameters;  ///< The columns of RETURNS TABLE are appended at the end.
+    RoutineType returns;  ///< `returns.name` is null if there is no RETURNS clause.
     bool returns_table = false;
     List<RoutineOption> options;
-    /// The standard's body: statements as written, RETURN as SELECT.
-    int body_location = -1;  ///< Of the body's text, where it stands as it is.
+    /// Location of the AS body's text if it appears verbatim in the source; otherwise -1.
+    int body_location = -1;
     bool has_standard_body = false;
+    /// The source text of an SQL-standard body (BEGIN ATOMIC or RETURN), with RETURN rewritten as SELECT.
     std::string_view standard_body;
 };
 

@@ -10,9 +10,9 @@ struct CreateRuleStatement : StatementOf<StatementKind::kCreateRule> {
     std::string_view name;
     StatementKind event = StatementKind::kSelect;
     RelationName table;
-    std::string_view condition;  ///< As written; empty: none.
+    std::string_view condition;  ///< Source text of the WHERE condition; empty if none.
     bool instead = false;
-    List<std::string_view> actions;  ///< As written; none: NOTHING.
+    List<std::string_view> actions;  ///< Source text of each action; empty for DO NOTHING.
 };
 
 }  // namespace aerolith::ast

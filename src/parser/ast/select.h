@@ -16,7 +16,8 @@ struct Target {
 struct GroupItem {
     enum class Kind : std::uint8_t { kExpr, kEmpty, kRollup, kCube, kSets };
     Kind kind = Kind::kExpr;
-    const Expr* expr = nullptr;  ///< kExpr; a RowExpr without ROW is a set of columns.
+    /// For kExpr. A RowExpr without the ROW keyword is a set of columns.
+    const Expr* expr = nullptr;
     List<GroupItem> items;
     int location = -1;
 };
@@ -36,10 +37,10 @@ struct FrameBound {
     const Expr* offset = nullptr;
 };
 
-/// OVER (...), OVER name, WINDOW name AS (...).
+/// A window specification: OVER (...), OVER name or WINDOW name AS (...).
 struct WindowDefinition {
-    std::string_view name;       ///< In WINDOW, and of OVER name.
-    std::string_view reference;  ///< OVER (name ...): the window that this one refines.
+    std::string_view name;  ///< The name in WINDOW name AS (...) or OVER name.
+    std::string_view reference;  ///< The base window in OVER (name ...).
     ExprList partition_by;
     List<SortItem> order_by;
     bool has_frame = false;
@@ -56,7 +57,7 @@ enum class LockWait : std::uint8_t { kBlock, kSkipLocked, kNoWait };
 struct LockingClause {
     LockStrength strength = LockStrength::kUpdate;
     LockWait wait = LockWait::kBlock;
-    List<RelationName> relations;  ///< OF ...; empty: all.
+    List<RelationName> relations;  ///< The OF list; empty to lock all relations.
     int location = -1;
 };
 
@@ -98,18 +99,18 @@ struct IntoClause;  // create_table.h
 
 enum class SetOperation : std::uint8_t { kNone, kUnion, kIntersect, kExcept };
 
-/// SELECT, VALUES, TABLE, and set operations over two of them.
+/// A SELECT, VALUES or TABLE query, or a set operation that combines two queries.
 struct SelectStatement : StatementOf<StatementKind::kSelect> {
-    // A set operation: the fields of a plain select are empty.
+    // Set operation. The fields of a plain SELECT are then empty.
     SetOperation set_operation = SetOperation::kNone;
     bool all = false;
     const SelectStatement* left = nullptr;
     const SelectStatement* right = nullptr;
 
-    // VALUES: rows of equal length are not checked here.
+    // VALUES. The parser does not check that the rows have equal length.
     List<ExprList> values;
 
-    // A plain select.
+    // Plain SELECT.
     bool distinct = false;
     ExprList distinct_on;
     const IntoClause* into = nullptr;
@@ -122,14 +123,15 @@ struct SelectStatement : StatementOf<StatementKind::kSelect> {
     const Expr* having = nullptr;
     List<WindowDefinition> windows;
 
-    // Of any of them.
+    // Clauses that apply to all three forms.
     const WithClause* with = nullptr;
     List<SortItem> order_by;
     const Expr* limit = nullptr;  ///< LIMIT ALL and LIMIT NULL are a null Constant.
     const Expr* offset = nullptr;
     bool with_ties = false;
     List<LockingClause> locking;
-    std::size_t text_hash = 0;  ///< Of a subquery, with its parentheses; 0: unknown.
+    /// Hash of a subquery's source text, including its parentheses; 0 if unknown.
+    std::size_t text_hash = 0;
 };
 
 }  // namespace aerolith::ast

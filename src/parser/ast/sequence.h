@@ -4,9 +4,8 @@
 
 namespace aerolith::ast {
 
-/// Options: as (type), cache, cycle, increment, maxvalue, minvalue, owned_by (names), start,
-/// restart. NO MAXVALUE and NO MINVALUE are Type::kNone; CYCLE is boolean; RESTART without a value
-/// Type::kNone.
+/// CREATE SEQUENCE. The options are as (a type), cache, cycle (a boolean), increment, maxvalue, minvalue, owned_by
+/// (names), start and restart. NO MAXVALUE, NO MINVALUE and RESTART without a value have Option::Type::kNone.
 struct CreateSequenceStatement : StatementOf<StatementKind::kCreateSequence> {
     RelationName sequence;
     Persistence persistence = Persistence::kPermanent;

@@ -17,10 +17,10 @@ enum class SetKind : std::uint8_t {
     kTransactionSnapshot,  ///< SET TRANSACTION SNAPSHOT 'id': `values[0]`
 };
 
-/// One value of SET: a word, a string, a number, or INTERVAL '...' (type set).
+/// One value in a SET statement: a word, a string, a number, or INTERVAL '...' (in which case `type` is set).
 struct SettingValue {
     const Constant* constant = nullptr;
-    bool is_word = false;            ///< on, utf8, "quoted name"
+    bool is_word = false;  ///< True for an identifier or keyword: on, utf8, "quoted name".
     const TypeName* type = nullptr;  ///< SET TIME ZONE INTERVAL '...'
     int location = -1;
 };
@@ -33,7 +33,7 @@ enum class IsolationLevel : std::uint8_t {
     kSerializable
 };
 
-/// ISOLATION LEVEL, READ ONLY, DEFERRABLE in the order given; later ones win.
+/// The transaction modes ISOLATION LEVEL, READ ONLY and DEFERRABLE. If a mode is repeated, the last occurrence wins.
 struct TransactionModes {
     IsolationLevel isolation = IsolationLevel::kDefault;
     bool read_only_given = false;
@@ -43,8 +43,8 @@ struct TransactionModes {
     const Expr* as_of = nullptr;  ///< AS OF SYSTEM TIME expr
 };
 
-/// SET, RESET. SET NAMES, ROLE, SESSION AUTHORIZATION, TIME ZONE, SCHEMA arrive under their
-/// setting's name (client_encoding, role, session_authorization, timezone, search_path).
+/// SET and RESET. The special forms SET NAMES, ROLE, SESSION AUTHORIZATION, TIME ZONE and SCHEMA are translated into
+/// the settings client_encoding, role, session_authorization, timezone and search_path.
 struct SetStatement : StatementOf<StatementKind::kSet> {
     SetKind set_kind = SetKind::kValue;
     bool is_local = false;
@@ -62,7 +62,7 @@ struct ShowStatement : StatementOf<StatementKind::kShow> {
 };
 
 struct SetConstraintsStatement : StatementOf<StatementKind::kSetConstraints> {
-    List<RelationName> constraints;  ///< Empty: ALL.
+    List<RelationName> constraints;  ///< Empty for SET CONSTRAINTS ALL.
     bool deferred = false;
 };
 

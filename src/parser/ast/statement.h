@@ -10,7 +10,7 @@ enum class StatementKind : std::uint8_t {
 #undef STATEMENT
 };
 
-/// "Select", "CreateTable", ...: for logs and tests.
+/// Returns the name of `kind`, such as "Select" or "CreateTable", for logs and tests.
 constexpr std::string_view statement_kind_name(StatementKind kind) {
     constexpr std::string_view kNames[] = {
 #define STATEMENT(name, header) #name,
@@ -21,7 +21,8 @@ constexpr std::string_view statement_kind_name(StatementKind kind) {
     return kNames[static_cast<int>(kind)];
 }
 
-/// Base of all statements; `as<SelectStatement>()` after looking at `kind`.
+/// Base class of all statement nodes. Check `kind` or is<T>() before downcasting with as<T>(), or use try_as<T>(),
+/// which returns nullptr for another kind.
 struct Statement {
     StatementKind kind;
     int location = -1;

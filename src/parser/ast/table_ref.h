@@ -11,10 +11,11 @@ struct FunctionCall;
 enum class TableRefKind : std::uint8_t { kRelation, kSubquery, kFunction, kJoin, kJsonTable };
 
 struct Alias {
-    std::string_view name;  ///< Empty: no alias.
+    std::string_view name;  ///< Empty if there is no alias.
     List<Identifier> columns;
 };
 
+/// Base class of the items of a FROM clause. Check `kind` before downcasting with as<T>().
 struct TableRef {
     TableRefKind kind;
     Alias alias;
@@ -59,11 +60,11 @@ struct RelationRef : TableRefOf<TableRefKind::kRelation> {
 
 struct SubqueryRef : TableRefOf<TableRefKind::kSubquery> {
     const SelectStatement* query = nullptr;
-    bool is_one_column = false;  ///< It has to be.
+    bool is_one_column = false;  ///< True if the subquery must return exactly one column.
     bool lateral = false;
 };
 
-/// name type [COLLATE c] in AS t(name type, ...).
+/// One entry, name type [COLLATE c], of a column definition list: AS t(name type, ...).
 struct ColumnDefinitionItem {
     std::string_view name;
     const TypeName* type = nullptr;
@@ -72,12 +73,12 @@ struct ColumnDefinitionItem {
 };
 
 struct TableFunction {
-    const Expr* call =
-        nullptr;  ///< A FunctionCall, or what reads like one (COALESCE, CURRENT_DATE, CAST, ...).
+    /// A FunctionCall, or an expression with function-like syntax such as COALESCE, CURRENT_DATE or CAST.
+    const Expr* call = nullptr;
     List<ColumnDefinitionItem> columns;
 };
 
-/// f(...) or ROWS FROM (f(...), ...).
+/// A function in FROM: f(...) or ROWS FROM (f(...), ...).
 struct FunctionRef : TableRefOf<TableRefKind::kFunction> {
     List<TableFunction> functions;
     bool rows_from = false;
@@ -88,7 +89,7 @@ struct FunctionRef : TableRefOf<TableRefKind::kFunction> {
 
 enum class JoinKind : std::uint8_t { kInner, kLeft, kRight, kFull };
 
-/// CROSS JOIN is an inner join without a condition.
+/// A JOIN. CROSS JOIN is represented as an inner join without a condition.
 struct JoinRef : TableRefOf<TableRefKind::kJoin> {
     JoinKind join = JoinKind::kInner;
     bool natural = false;

@@ -12,7 +12,7 @@ struct TextSearchStatement : StatementOf<StatementKind::kTextSearch> {
         kSetOptions,
         kAddMapping,
         kAlterMapping,
-        kReplaceDictionary,  ///< The first of `dictionaries` by the second.
+        kReplaceDictionary,  ///< Replaces `dictionaries[0]` with `dictionaries[1]`.
         kDropMapping,
     };
     Change change = Change::kCreate;

@@ -20,7 +20,7 @@ enum class TransactionKind : std::uint8_t {
 
 struct TransactionStatement : StatementOf<StatementKind::kTransaction> {
     TransactionKind transaction = TransactionKind::kBegin;
-    std::string_view name;  ///< Savepoint, or the prepared transaction's id.
+    std::string_view name;  ///< Savepoint name, or identifier of the prepared transaction.
     bool chain = false;     ///< AND CHAIN
     TransactionModes modes;
 };

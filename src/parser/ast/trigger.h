@@ -21,7 +21,7 @@ struct CreateTriggerStatement : StatementOf<StatementKind::kCreateTrigger> {
     RelationName table;
     bool each_row = false;
     const Expr* when = nullptr;
-    std::string_view when_text;  ///< As written.
+    std::string_view when_text;  ///< Source text of `when`.
     ObjectName function;
     List<std::string_view> arguments;
     std::string_view old_table, new_table;  ///< REFERENCING
@@ -42,7 +42,7 @@ struct CreateEventTriggerStatement : StatementOf<StatementKind::kCreateEventTrig
     ObjectName function;
 };
 
-/// ENABLE and DISABLE.
+/// ALTER EVENT TRIGGER ... ENABLE or DISABLE.
 struct AlterEventTriggerStatement : StatementOf<StatementKind::kAlterEventTrigger> {
     ObjectReference trigger;
     char enabled = 'O';  ///< pg_event_trigger.evtenabled

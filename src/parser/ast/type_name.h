@@ -15,9 +15,9 @@ enum IntervalField : std::uint16_t {
     kIntervalFullRange = 0x7FFF,
 };
 
-/// A type as written. Keyword types are already PostgreSQL's own: `int` is pg_catalog.int4,
-/// float(n) is float4 or float8, char is bpchar(1), `timestamp with time zone` is timestamptz. An
-/// interval's fields are its type modifiers as in PostgreSQL: [field mask, precision].
+/// An unresolved type name. SQL keyword types are already translated to PostgreSQL's internal names: `int` is
+/// pg_catalog.int4, float(n) is float4 or float8, char is bpchar(1), and `timestamp with time zone` is timestamptz. As
+/// in PostgreSQL, the type modifiers of an interval are [field mask, precision].
 struct TypeName {
     ObjectName name;
     ExprList type_modifiers;

@@ -4,8 +4,8 @@
 
 namespace aerolith::ast {
 
-/// A statement of PostgreSQL that is recognised by its first words only, "CREATE FUNCTION" for
-/// example: refused by name (0A000), not as a syntax error.
+/// A PostgreSQL statement that is not implemented and is recognized only by its leading keywords, which `name` holds.
+/// It fails with feature_not_supported (0A000) instead of a syntax error.
 struct UnsupportedStatement : StatementOf<StatementKind::kUnsupported> {
     std::string_view name;
 };

@@ -7,7 +7,7 @@ namespace aerolith::ast {
 
 enum class UserTypeForm : std::uint8_t { kEnum, kComposite, kOther };
 
-/// CREATE TYPE; kOther (range, base and shell types) is refused by name.
+/// CREATE TYPE. The form kOther (range, base and shell types) is parsed but rejected as not supported.
 struct CreateTypeStatement : StatementOf<StatementKind::kCreateType> {
     ObjectName name;
     UserTypeForm form = UserTypeForm::kEnum;
@@ -17,18 +17,20 @@ struct CreateTypeStatement : StatementOf<StatementKind::kCreateType> {
 
 struct CreateDomainStatement : StatementOf<StatementKind::kCreateDomain> {
     ObjectName name;
-    ColumnDefinition definition;  ///< Its type and constraints; no name.
+    ColumnDefinition definition;  ///< The base type and constraints; the name is unused.
 };
 
+/// The actions of ALTER TYPE and ALTER DOMAIN. The comment on an enumerator lists the fields of AlterTypeAction that
+/// hold its operands.
 enum class AlterTypeKind : std::uint8_t {
-    kAddValue,     ///< text; text2: the neighbour; after
-    kRenameValue,  ///< text to text2
+    kAddValue,  ///< text: the new label; text2: the BEFORE or AFTER label; after
+    kRenameValue,  ///< text: the old label; text2: the new label
     kRenameAttribute,
     kAddAttribute,   ///< definition
     kDropAttribute,  ///< text
     kChangeAttribute,
-    // Of domains:
-    kSetDefault,  ///< constraint.expr; none: DROP DEFAULT
+    // ALTER DOMAIN only:
+    kSetDefault,  ///< constraint.expr, which is null for DROP DEFAULT
     kSetNotNull,
     kDropNotNull,
     kAddConstraint,

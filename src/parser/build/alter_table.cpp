@@ -15,7 +15,7 @@ const ast::Statement* TreeBuilder::alter_table(Cursor c) {
     return alter_relation(type, *target_table, if_exists, c);
 }
 
-// RENAME and SET SCHEMA stand alone and are statements of their own.
+// RENAME and SET SCHEMA cannot be combined with other actions and have their own statement nodes.
 const ast::Statement* TreeBuilder::alter_relation(ast::ObjectType type,
                                                   const ast::RelationRef& relation, bool if_exists,
                                                   Cursor& c) {
@@ -145,7 +145,7 @@ ast::AlterTableCommand TreeBuilder::alter_action(Cursor c) {
     return command;
 }
 
-// What concerns the relation as a whole.
+// Builds the actions that apply to the whole relation.
 void TreeBuilder::relation_action(Cursor& c, std::uint32_t word, ast::AlterTableCommand& command) {
     switch (word) {
         case sql::K_INHERIT:
@@ -276,7 +276,7 @@ void TreeBuilder::alter_column(Cursor c, ast::AlterTableCommand& command) {
     }
 }
 
-// SET ..., and the identity's options, of which there may be several.
+// Builds ALTER COLUMN ... SET, including a list of identity options.
 void TreeBuilder::set_column(Cursor& c, ast::AlterTableCommand& command) {
     Cursor start = c;
     bool is_set = c.accept(sql::K_SET);

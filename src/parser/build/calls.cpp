@@ -50,7 +50,7 @@ void TreeBuilder::filter_and_window(Cursor& c, ast::FunctionCall& call) {
     call.over = keep(over);
 }
 
-// Name and arguments, as far as FROM allows.
+// Builds a call from its name and arguments only, which is the form allowed in FROM.
 ast::FunctionCall* TreeBuilder::plain_call(ast::ObjectName name, Cursor c, int location) {
     auto* call = make<ast::FunctionCall>(location);
     call->name = name;

@@ -63,7 +63,7 @@ void TreeBuilder::column_constraint_body(Cursor& c, ast::Constraint& constraint)
             constraint.kind = Kind::kDefault;
             std::uint32_t first = c.token();
             std::uint32_t next =
-                nodes_[c.next_node()].token;  // There is one: the end of input at last.
+                nodes_[c.next_node()].token;  // always exists: at worst it is the end of input
             Cursor value = c.enter();
             constraint.expr = climb(value, 0, true);
             if (!value.done()) syntax_error(value.token());
@@ -155,7 +155,7 @@ void TreeBuilder::table_constraint_body(Cursor& c, ast::Constraint& constraint) 
     }
 }
 
-// LP expr RP, with its text.
+// Builds a parenthesized expression and also records its source text.
 void TreeBuilder::checked_expr(Cursor& c, ast::Constraint& constraint) {
     c.accept(sql::LP);
     std::uint32_t first = c.token();
@@ -222,7 +222,7 @@ void TreeBuilder::constraint_attribute(Cursor c, ast::Constraint& constraint) {
     }
 }
 
-// After REFERENCES.
+// `c` is positioned after REFERENCES.
 void TreeBuilder::foreign_key(Cursor& c, ast::Constraint& constraint) {
     constraint.kind = ast::ConstraintKind::kForeignKey;
     constraint.referenced = relation_name(c.enter());

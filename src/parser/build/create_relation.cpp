@@ -337,7 +337,7 @@ ast::RoleOption TreeBuilder::role_option(Cursor c) {
     return role_word(text, option.location);
 }
 
-// LOGIN, NOSUPERUSER, ...: words that are not keywords.
+// Builds role options that are not keywords, such as LOGIN and NOSUPERUSER.
 ast::RoleOption TreeBuilder::role_word(std::string_view text, int location) {
     constexpr struct {
         std::string_view word, name;

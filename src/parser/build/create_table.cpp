@@ -61,7 +61,7 @@ const ast::Statement* TreeBuilder::create_table(Cursor c, int location) {
     return table;
 }
 
-// CREATE TABLE t (a, b): only AS may follow.
+// Returns true if the column list has only names, as in CREATE TABLE t (a, b), which must be followed by AS.
 bool TreeBuilder::only_names(const ast::CreateTableStatement& table) {
     for (const ast::TableElement& element : table.elements) {
         const ast::ColumnDefinition* column = element.column;

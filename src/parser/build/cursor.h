@@ -7,9 +7,8 @@
 
 namespace aerolith::build {
 
-/// Walks the children of one syntax node in order. Building code reads like the grammar's rule:
-/// what is optional there is asked for here, everything else is there because the parser accepted
-/// it.
+/// Iterates over the children of one syntax node. Code that uses a Cursor mirrors the grammar rule: it tests for
+/// optional elements, and may assume that required ones are present because the parser accepted the input.
 class Cursor {
   public:
     Cursor(const SyntaxNode* nodes, std::uint32_t node)
@@ -23,33 +22,33 @@ class Cursor {
         return !done() && nodes_[at_].is_rule && nodes_[at_].symbol == rule;
     }
     bool is_rule() const { return !done() && nodes_[at_].is_rule; }
-    /// Token type or rule number of the next child; ask is_rule() which.
+    /// Returns the rule number of the next child if is_rule(), and otherwise its token type.
     std::uint32_t symbol() const { return nodes_[at_].symbol; }
-    /// The first token of the next child; past the last one, the token after the rule.
+    /// Returns the index of the next child's first token or, if done(), of the token after the rule.
     std::uint32_t token() const { return nodes_[at_].token; }
 
-    /// Steps over the next child when it is this token.
+    /// Skips the next child if it is a token of this type. Returns true if it was skipped.
     bool accept(std::uint32_t type) {
         if (!is(type)) return false;
         ++at_;
         return true;
     }
-    /// The index of the node after the next child.
+    /// Returns the index of the node that follows the next child's subtree.
     std::uint32_t next_node() const { return nodes_[at_].end; }
     void skip() { at_ = nodes_[at_].end; }
-    /// Steps over the next child, a rule, and walks into it.
+    /// Skips the next child, which must be a rule, and returns a cursor over that child's children.
     Cursor enter() {
         Cursor child(nodes_, at_);
         skip();
         return child;
     }
-    /// Past a token that is there.
+    /// Returns a copy of this cursor, advanced past the next child if that is a token of this type.
     Cursor skipped(std::uint32_t type) const {
         Cursor after = *this;
         after.accept(type);
         return after;
     }
-    /// Walks into it without stepping over it.
+    /// Returns a cursor over the next child's children without advancing this cursor.
     Cursor peek() const { return Cursor(nodes_, at_); }
 
   private:

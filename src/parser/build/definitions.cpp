@@ -17,7 +17,7 @@ const ast::Statement* TreeBuilder::create_aggregate(Cursor c) {
             for (Cursor each = inside.enter(); !each.done(); each.accept(sql::COMMA))
                 parameters.push_back(routine_parameter(each.enter()));
         if (inside.is(sql::K_ORDER))
-            refuse(not_supported("an ordered-set aggregate of one's own", place(inside.token())));
+            refuse(not_supported("a user-defined ordered-set aggregate", place(inside.token())));
         aggregate->parameters = list(parameters);
     }
     aggregate->options = definition(c.enter());

@@ -55,7 +55,7 @@ ast::Overriding TreeBuilder::overriding(Cursor& c) {
     return o.is(sql::K_USER) ? ast::Overriding::kUser : ast::Overriding::kSystem;
 }
 
-/// Behind their opening parenthesis.
+/// Builds a list of target columns. `c` is positioned after the opening parenthesis.
 ast::List<ast::AssignmentTarget> TreeBuilder::target_columns(Cursor& c) {
     std::vector<ast::AssignmentTarget> columns;
     do {
@@ -194,7 +194,7 @@ ast::List<ast::Assignment> TreeBuilder::assignments(Cursor& c) {
     return list(items);
 }
 
-// (a, b) = (1, 2) is two assignments of a MultiAssign each.
+// (a, b) = (1, 2) becomes two assignments, each with a MultiAssign as its value.
 void TreeBuilder::assignment(Cursor c, std::vector<ast::Assignment>& out) {
     if (!c.accept(sql::LP)) {
         ast::AssignmentTarget target = assignment_target(c.enter());

@@ -60,7 +60,7 @@ const ast::Statement* TreeBuilder::create_foreign_table(Cursor c) {
     c.accept(sql::RP);
     if (untyped_column_ != 0) syntax_error(untyped_column_);
     if (!c.accept(sql::K_SERVER)) {
-        refuse(not_supported("a foreign table with parents", place(c.token())));
+        refuse(not_supported("a foreign table that inherits from another table", place(c.token())));
         return table;
     }
     table->server = ident(c);
@@ -75,7 +75,7 @@ const ast::Statement* TreeBuilder::alter_foreign_object(Cursor c) {
     object.location = place(c.token());
     object.name = plain_name(ident(c), object.location);
     if (!c.is(sql::K_RENAME) && !c.is(sql::K_OWNER))
-        refuse(not_supported("this change of a foreign server or its wrapper", place(c.token())));
+        refuse(not_supported("this form of ALTER SERVER or ALTER FOREIGN DATA WRAPPER", place(c.token())));
     return alter_object(kind, object, c, location);
 }
 

@@ -16,7 +16,7 @@ const ast::TableRef* TreeBuilder::table_ref(Cursor c) {
     return ref;
 }
 
-// A lone subquery may still lack its alias: in parentheses it is a query.
+// A single subquery needs no alias yet: inside further parentheses it is only a parenthesized query.
 const ast::TableRef* TreeBuilder::joined_tables(Cursor c) {
     if (guard_.exceeded()) guard_.fail();
     const ast::TableRef* left = table_primary(c.enter());
@@ -111,7 +111,7 @@ const ast::TableRef* TreeBuilder::table_primary(Cursor c) {
     return named_table(c);
 }
 
-// A relation or a function by its name.
+// Builds a FROM item that starts with a name: a relation or a function call.
 const ast::TableRef* TreeBuilder::named_table(Cursor& c) {
     Cursor ahead = c;
     int location = place(c.token());
@@ -228,7 +228,7 @@ void TreeBuilder::alias(Cursor& c, ast::TableRef& ref) {
     }
 }
 
-// Plain names go to `names`; with types they are column definitions.
+// Stores plain column names in `names`. If the columns have types, returns them as column definitions instead.
 ast::List<ast::ColumnDefinitionItem> TreeBuilder::alias_columns(Cursor c,
                                                                 ast::List<ast::Identifier>& names) {
     std::vector<ast::Identifier> plain;

@@ -10,7 +10,7 @@ const ast::Statement* TreeBuilder::job(Cursor c) {
                                             : Verb::kCancel;
     c.skip();
     c.accept(sql::K_JOB);
-    // To the lexer what does not fit 32 bits is no INTEGER.
+    // The lexer returns integers that exceed 32 bits as NUMERIC, so check the digits instead of the token type.
     if (raw(c.token()).find_first_not_of("0123456789") != std::string_view::npos)
         syntax_error(c.token());
     statement->number = integer_value(c.token());

@@ -1,7 +1,7 @@
 #include "parser/build/tree_builder.h"
 
-// The functions of SQL/JSON. Those that make or test JSON become calls of functions in schema
-// aerolith; those that ask it have a node of their own.
+// SQL/JSON functions. Constructors and predicates become calls to functions in schema aerolith. The query functions
+// (JSON_EXISTS, JSON_VALUE, JSON_QUERY) have their own node, ast::JsonQuery.
 namespace aerolith::build {
 
 const ast::Expr* TreeBuilder::json_function(Cursor c) {
@@ -34,7 +34,7 @@ const ast::Expr* TreeBuilder::json_function(Cursor c) {
                              JsonForm::kParse);
         }
         default:
-            syntax_error(c.token() - 1);  // JSON_TABLE stands in FROM only.
+            syntax_error(c.token() - 1);  // JSON_TABLE is only allowed in FROM.
     }
 }
 
@@ -58,7 +58,7 @@ const ast::Expr* TreeBuilder::boolean(bool truth) {
     return constant;
 }
 
-/// A value; with FORMAT JSON what its text says.
+/// Builds an input value. With FORMAT JSON, the value's text is interpreted as JSON.
 const ast::Expr* TreeBuilder::json_input(Cursor c) {
     return json_formatted(expr_next(c), c);
 }
@@ -109,7 +109,7 @@ ast::JsonReturning TreeBuilder::json_returning(Cursor& c) {
     return {type_name(returning.enter()), json_format(returning)};
 }
 
-/// With the RETURNING that follows.
+/// Wraps `call` in an ast::JsonCall and consumes the optional RETURNING clause.
 ast::JsonCall* TreeBuilder::json_made(Cursor& c, const ast::Expr* call, JsonForm form) {
     auto* made = make<ast::JsonCall>(call->location);
     made->form = form;
@@ -147,12 +147,12 @@ const ast::Expr* TreeBuilder::json_array(Cursor& c, int location) {
     std::vector<const ast::Expr*> items;
     for (; c.is_rule(sql::RuleJsonInput); c.accept(sql::COMMA))
         items.push_back(json_input(c.enter()));
-    // NULLs are left out unless it says otherwise.
+    // The default for arrays is ABSENT ON NULL.
     items.insert(items.begin(), boolean(json_making(c).absent.value_or(true)));
     return json_made(c, json_call("json_array", items, location));
 }
 
-/// JSON_ARRAY(query): coalesce((SELECT JSON_ARRAYAGG(item) FROM (query) rows(item)), '[]').
+/// Rewrites JSON_ARRAY(query) as coalesce((SELECT JSON_ARRAYAGG(item) FROM (query) rows(item)), '[]').
 const ast::Expr* TreeBuilder::json_array_of(Cursor& c, int location) {
     auto* rows = make<ast::SubqueryRef>(location);
     rows->query = nested_query(c.enter());
@@ -196,7 +196,7 @@ const ast::Expr* TreeBuilder::json_aggregate(Cursor& c, bool object, int locatio
     return result;
 }
 
-/// IS JSON and what stands behind it.
+/// Builds an IS JSON predicate. `c` is positioned after JSON.
 const ast::Expr* TreeBuilder::json_test(Cursor& c, const ast::Expr* value, int location) {
     constexpr std::pair<std::uint32_t, std::string_view> kKinds[] = {
         {sql::JSON_TEST_VALUE, "value"},
@@ -239,7 +239,7 @@ void TreeBuilder::json_behaviors(Cursor& c, ast::JsonBehavior& empty, ast::JsonB
         std::uint32_t token = c.token();
         bool on_empty = false;
         ast::JsonBehavior behavior = json_behavior(c.enter(), on_empty);
-        // ON EMPTY comes first, and each once.
+        // ON EMPTY must precede ON ERROR, and each may appear only once.
         bool is_late = error.kind != ast::JsonBehavior::Kind::kNone ||
                        (on_empty && empty.kind != ast::JsonBehavior::Kind::kNone);
         if (is_late) syntax_error(token);

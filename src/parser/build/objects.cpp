@@ -30,7 +30,7 @@ const ast::Statement* TreeBuilder::drop(Cursor c) {
     }
 }
 
-// The words of an object's kind; stops at the first child that is not one of them.
+// Consumes the keywords that name an object type, such as MATERIALIZED VIEW.
 ObjectType TreeBuilder::object_type(Cursor& c) {
     std::uint32_t word = c.symbol();
     c.skip();

@@ -1,6 +1,7 @@
 #include "parser/build/tree_builder.h"
 
-// Operators in PostgreSQL's precedences, climbed over the grammar's flat sequences (manual, 4.1.6).
+// The grammar yields flat sequences of operands and operators. This file applies PostgreSQL's operator precedence to
+// them (PostgreSQL manual, 4.1.6) by precedence climbing.
 namespace aerolith::build {
 
 namespace {
@@ -52,7 +53,7 @@ int word_precedence(std::uint32_t token) {
             return kOr;
         case sql::K_AND:
             return kAnd;
-        case sql::K_NOT:  // NOT IN and the like; a prefix NOT does not stand here.
+        case sql::K_NOT:  // NOT IN, NOT LIKE, etc.; operand() handles prefix NOT
         case sql::K_IN:
         case sql::K_LIKE:
         case sql::K_ILIKE:
@@ -129,7 +130,7 @@ const ast::Expr* TreeBuilder::operand(Cursor& c, bool restricted) {
     }
 }
 
-// A number takes its sign, as in PostgreSQL: -32768::int2 is still -(32768::int2).
+// Folds a minus sign into a numeric constant, as PostgreSQL does. -32768::int2 is still -(32768::int2).
 const ast::Expr* TreeBuilder::negate(const ast::Expr* value, int location) {
     using Type = ast::Constant::Type;
     const auto* constant = value->try_as<ast::Constant>();
@@ -151,7 +152,7 @@ const ast::Expr* TreeBuilder::negate(const ast::Expr* value, int location) {
     return negative;
 }
 
-// One operator with its right side, if it binds at least as strongly as `minimum`.
+// Consumes one operator and its right operand if its precedence is at least `minimum`. Otherwise returns false.
 bool TreeBuilder::binary(Cursor& c, const ast::Expr*& left, int minimum, bool restricted,
                          int& last_nonassociative) {
     bool qualified = c.is_rule(sql::RuleQualifiedOperator);

@@ -11,7 +11,7 @@ ast::List<ast::Option> TreeBuilder::option_list(Cursor c) {
     return list(options);
 }
 
-// Of relations: a value needs its '='.
+// Builds storage parameters. Unlike in option_list(), a value must be preceded by '='.
 ast::List<ast::Option> TreeBuilder::storage_options(Cursor c) {
     std::vector<ast::Option> options;
     while (!c.is(sql::RP)) {

@@ -68,14 +68,14 @@ const ast::Expr* TreeBuilder::primary_head(Cursor& c) {
     }
 }
 
-// current_date and the like, which need no parentheses.
+// Returns true for functions that are called without parentheses, such as current_date.
 bool TreeBuilder::is_value_function(std::uint32_t word) {
     return (word >= sql::K_CURRENT_CATALOG && word <= sql::K_CURRENT_USER) ||
            word == sql::K_LOCALTIME || word == sql::K_LOCALTIMESTAMP || word == sql::K_USER ||
            word == sql::K_SESSION_USER;
 }
 
-// The word of a sqlFunction without parentheses, where it is a column's or table's name.
+// Returns true if a sqlFunction node is only a keyword without parentheses, used as a column or table name.
 bool TreeBuilder::is_bare_name(Cursor function) {
     if (function.is_rule()) function = function.peek();
     std::uint32_t word = function.symbol();
@@ -139,7 +139,7 @@ const ast::Expr* TreeBuilder::keyword_expr(Cursor& c) {
     return with_steps(row, c);
 }
 
-// A column, a call, or a literal of a type by name.
+// Builds an expression that starts with a name: a column reference, a function call or a typed literal.
 const ast::Expr* TreeBuilder::named(Cursor& c) {
     int location = place(c.token());
     bool function_word = c.is_rule(sql::RuleKwTypeFunction);
@@ -191,7 +191,7 @@ const ast::Expr* TreeBuilder::column_or_steps(const std::vector<std::string_view
     auto* column = make<ast::ColumnRef>(location);
     column->parts = list(parts);
     if (c.is_rule(sql::RuleIndirection) && !c.peek().is(sql::LB)) {
-        c.skip();  // Only a star is left.
+        c.skip();  // only ".*" can follow here
         column->star = true;
         if (c.is_rule(sql::RuleIndirection)) {
             refuse(error(SqlState::kSyntaxError, "improper use of \"*\"").at(location));
@@ -333,7 +333,8 @@ const ast::Expr* TreeBuilder::parenthesis(Cursor c, int location) {
     return row;
 }
 
-// The parenthesis that is all of a primary: what IN and ANY want.
+// Returns a cursor into the parentheses that make up all of `primary`, as IN and ANY require. Anything else is a syntax
+// error.
 Cursor TreeBuilder::only_parenthesis(Cursor primary, std::uint32_t token) {
     if (!primary.is_rule(sql::RuleParenthesis)) syntax_error(token);
     Cursor inner = primary.enter();
@@ -341,8 +342,8 @@ Cursor TreeBuilder::only_parenthesis(Cursor primary, std::uint32_t token) {
     return inner;
 }
 
-// (SELECT ...), ((SELECT ...)), ((SELECT ...) UNION ...): the query, or null when it is an
-// expression.
+// Returns the query in (SELECT ...), ((SELECT ...)) or ((SELECT ...) UNION ...), or nullptr if the parentheses contain
+// an expression.
 const ast::SelectStatement* TreeBuilder::query_in_parenthesis(Cursor c) {
     const ast::SelectStatement* query = enclosed_query(c);
     if (!query) return nullptr;

@@ -165,7 +165,8 @@ ast::RoutineOption TreeBuilder::routine_option(Cursor c) {
     return option;
 }
 
-/// RETURN x is SELECT x; the parts of BEGIN ATOMIC ... END come one after the other, each with a semicolon.
+/// Returns the text of a SQL-standard routine body. RETURN x becomes SELECT x, and the statements of BEGIN ATOMIC ...
+/// END are concatenated, each ending in a semicolon.
 std::string_view TreeBuilder::standard_body(Cursor c) {
     std::string text;
     auto add_return = [&](Cursor& at) {
@@ -210,7 +211,7 @@ const ast::Statement* TreeBuilder::alter_routine(Cursor c) {
     return alter_object(type, routine, c, location);
 }
 
-/// RENAME TO, OWNER TO, SET SCHEMA: the same for all kinds of objects.
+/// Builds RENAME TO, OWNER TO or SET SCHEMA, which have the same syntax for every object type.
 const ast::Statement* TreeBuilder::alter_object(ast::ObjectType type,
                                                 const ast::ObjectReference& object, Cursor& c,
                                                 int location) {

@@ -1,6 +1,6 @@
 #include "parser/build/tree_builder.h"
 
-/// Rules are kept as they are written, and parsed when they fire.
+/// Rules are stored as source text and parsed when they fire.
 namespace aerolith::build {
 
 const ast::Statement* TreeBuilder::create_rule(Cursor c) {

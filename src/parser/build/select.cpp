@@ -23,7 +23,7 @@ const ast::Statement* TreeBuilder::query_statement(Cursor c) {
     }
 }
 
-/// SELECT ... INTO is CREATE TABLE AS; in a chain of set operations the first arm says it.
+/// Turns SELECT ... INTO into CREATE TABLE AS. In a set operation, INTO belongs to the leftmost SELECT.
 const ast::Statement* TreeBuilder::top_query_statement(Cursor c) {
     const ast::Statement* query = query_statement(c);
     if (query->kind != ast::StatementKind::kSelect) return query;
@@ -44,7 +44,7 @@ const ast::SelectStatement* TreeBuilder::nested_query(Cursor c) {
     return simple_select(c);
 }
 
-// A select that does not begin with a parenthesis, then queryTail?
+// Builds a SELECT that does not start with a parenthesis, and its optional queryTail.
 ast::SelectStatement* TreeBuilder::simple_select(Cursor& c) {
     ast::SelectStatement* first = nullptr;
     if (c.is_rule(sql::RuleSelectCore)) {
@@ -85,7 +85,7 @@ ast::SelectStatement* TreeBuilder::select_operand(Cursor c) {
     return const_cast<ast::SelectStatement*>(query(c.enter()));
 }
 
-// INTERSECT binds more tightly than UNION and EXCEPT; all of them to the left.
+// INTERSECT binds more tightly than UNION and EXCEPT. All three are left-associative.
 ast::SelectStatement* TreeBuilder::set_operations(ast::SelectStatement* first, Cursor& c) {
     std::vector<ast::SelectStatement*> operands{first};
     std::vector<ast::SelectStatement*> pending;
@@ -137,7 +137,7 @@ void TreeBuilder::query_options(ast::SelectStatement& select, Cursor& c) {
             Cursor peeked = lock;
             peeked.skip();
             if (!peeked.is(sql::K_READ))
-                locking.push_back(locking_clause(lock));  // FOR READ ONLY says nothing.
+                locking.push_back(locking_clause(lock));  // FOR READ ONLY has no effect.
         }
     }
     select.locking = list(locking);
@@ -264,7 +264,7 @@ ast::SelectStatement* TreeBuilder::values_clause(Cursor c) {
     auto* select = make<ast::SelectStatement>(place(c.token()));
     c.accept(sql::K_VALUES);
     std::vector<ast::ExprList> rows;
-    std::vector<const ast::Expr*> values;  // of one row after the other
+    std::vector<const ast::Expr*> values;  // scratch buffer, reused for each row
     do {
         rows.push_back(values_row(c.enter(), values));
     } while (c.accept(sql::COMMA));

@@ -136,7 +136,7 @@ ast::SettingValue TreeBuilder::setting_value(Cursor c) {
     return {&value->as<ast::Constant>(), false, nullptr, location};
 }
 
-// After SHOW, RESET and in SET: words, or a dotted name.
+// Builds the possibly dotted setting name of SHOW, RESET or SET.
 std::string_view TreeBuilder::setting_name(Cursor& c) {
     std::string name(ident(c));
     while (c.accept(sql::DOT)) name.append(".").append(ident(c));

@@ -33,7 +33,7 @@ bool is_value_word(std::uint32_t type) {
 bool ShapeFinder::keeps_numbers(std::uint32_t node) const {
     if (is_rule(node, sql::RuleTypeName) || is_rule(node, sql::RuleTypeModifiers)) return true;
     const bool is_item = is_rule(node, sql::RuleSortItem) || is_rule(node, sql::RuleGroupItem);
-    // An expression, a primary, a token.
+    // A bare integer item has exactly three descendants: an expression, a primary and a token.
     return is_item && nodes_[node + 1].end == node + 4 && type_at(node) == sql::INTEGER;
 }
 

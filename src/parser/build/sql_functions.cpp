@@ -1,6 +1,6 @@
 #include "parser/build/tree_builder.h"
 
-// Functions that SQL gives a syntax of their own.
+// Functions that have special syntax in SQL.
 namespace aerolith::build {
 
 const ast::Expr* TreeBuilder::sql_function(Cursor c) {
@@ -80,7 +80,7 @@ const ast::Expr* TreeBuilder::value_function(Cursor& c, std::uint32_t word, int 
     return function;
 }
 
-// What takes a plain list: COALESCE, GREATEST, LEAST, NULLIF, NORMALIZE.
+// Builds the functions that take a plain argument list: COALESCE, GREATEST, LEAST, NULLIF and NORMALIZE.
 const ast::Expr* TreeBuilder::list_function(Cursor& c, std::uint32_t word, int location) {
     c.accept(sql::LP);
     std::uint32_t list_token = c.token();
@@ -125,7 +125,7 @@ const ast::Expr* TreeBuilder::extract(Cursor& c, int location) {
     return make_call("extract", {field, expr_next(c)}, location);
 }
 
-// substring(a, b, c) is an ordinary call by name; the forms with words are pg_catalog's.
+// substring(a, b, c) is an ordinary call resolved by search path. The keyword forms always call pg_catalog.substring.
 const ast::Expr* TreeBuilder::substring(Cursor& c, int location) {
     c.accept(sql::LP);
     Cursor similar = c.is_rule(sql::RuleArgument) ? c.peek() : c;

@@ -140,7 +140,7 @@ ast::List<ast::RelationName> TreeBuilder::relation_names(Cursor c) {
     return list(names);
 }
 
-// Of a colIdList, or of a columnList with its parentheses.
+// Accepts a colIdList, or a columnList including its parentheses.
 ast::List<ast::Identifier> TreeBuilder::identifiers(Cursor c) {
     if (c.accept(sql::LP)) return identifiers(c.enter());
     std::vector<ast::Identifier> names;
@@ -189,7 +189,7 @@ std::int64_t TreeBuilder::integer_value(std::uint32_t token) const {
     return value;
 }
 
-// signedInteger, or a signedNumber where only an integer will do.
+// Accepts a signedInteger, or a signedNumber in a place that requires an integer.
 std::int64_t TreeBuilder::signed_integer(Cursor c) {
     bool negative = c.accept(sql::MINUS);
     c.accept(sql::PLUS);

@@ -15,20 +15,23 @@
 
 namespace aerolith::build {
 
-/// Turns syntax nodes into the tree of ast/. One object per parse; throws ParseFailure for what the
-/// grammar accepts and PostgreSQL does not. Its members lie in the files of this folder by
-/// statement.
+/// Builds the AST (see ast/) from the concrete syntax tree, allocating it in `arena`. Use one instance per statement.
+/// Throws ParseFailure for input that the grammar accepts but that is invalid in PostgreSQL or not supported. The
+/// member functions are defined in the files of this folder, grouped by statement.
 class TreeBuilder {
   public:
     TreeBuilder(std::string_view text, std::span<const SqlToken> tokens,
                 std::span<const SyntaxNode> nodes, Arena& arena, StackGuard guard)
         : text_(text), tokens_(tokens), nodes_(nodes.data()), arena_(arena), guard_(guard) {}
 
+    /// Treats backslashes in plain string literals as escapes (standard_conforming_strings = off).
     void take_escapes_in_plain_strings() { escapes_ = true; }
 
-    /// `node` is a statement, an expression root or a type name root.
+    /// Builds the AST of the statement at node index `node`.
     const ast::Statement* statement(std::uint32_t node);
+    /// Builds the AST of the expressionRoot rule at node index `node`.
     const ast::Expr* expression_root(std::uint32_t node);
+    /// Builds the AST of the typeNameRoot rule at node index `node`.
     const ast::TypeName* type_name_root(std::uint32_t node);
     /// Returns the literals of the tree that was built, in its arena.
     std::span<const ParsedLiteral> literals();
@@ -61,7 +64,7 @@ class TreeBuilder {
     std::string_view raw(std::uint32_t token) const {
         return text_.substr(tokens_[token].begin, tokens_[token].length);
     }
-    /// The text from one token up to another, exclusive, without the space at its end.
+    /// Returns an arena copy of the source text of tokens [begin, end), without trailing whitespace.
     std::string_view text_between(std::uint32_t begin, std::uint32_t end);
     [[noreturn]] void syntax_error(std::uint32_t token) const;
     [[noreturn]] void refuse(Error error) const;
@@ -166,7 +169,7 @@ class TreeBuilder {
     const ast::Expr* integer_constant(int value, int location);
     ast::IndirectionStep step(Cursor c);
     std::vector<ast::IndirectionStep> steps(Cursor& c);
-    /// The query when a primary is just a parenthesised query.
+    /// Returns the query if `primary` is only a parenthesized query, and otherwise nullptr.
     const ast::SelectStatement* bare_query(Cursor primary);
     const ast::SelectStatement* enclosed_query(Cursor c);
     void hash_text(const ast::SelectStatement& query, std::uint32_t begin, std::uint32_t end) const;
@@ -193,7 +196,8 @@ class TreeBuilder {
 
     // json.cpp
     struct JsonMaking {
-        std::optional<bool> absent;  // ABSENT ON NULL; empty: unsaid
+        // True: ABSENT ON NULL; false: NULL ON NULL; nullopt: not specified
+        std::optional<bool> absent;
         bool unique = false;
     };
     using JsonForm = ast::JsonCall::Form;
@@ -397,7 +401,7 @@ class TreeBuilder {
     const ast::Statement* drop_operators_or_cast(Cursor c);
     ast::List<ast::Option> definition(Cursor c);
     ast::Option definition_item(Cursor c);
-    /// Of an operator, or a cast.
+    /// Builds a reference to an operator or cast, which is identified by its two types.
     ast::ObjectReference reference_by_types(Cursor c);
 
     // policies.cpp
@@ -478,7 +482,8 @@ class TreeBuilder {
     std::vector<ParsedLiteral> literals_;
     StackGuard guard_;
     bool escapes_ = false;
-    std::uint32_t untyped_column_ = 0;  ///< The token where the first column's type is missing.
+    /// Index of the token at which a column's type was first found missing, or 0.
+    std::uint32_t untyped_column_ = 0;
 };
 
 }  // namespace aerolith::build

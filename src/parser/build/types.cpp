@@ -125,7 +125,7 @@ void TreeBuilder::float_type(Cursor& c, ast::TypeName& type) {
     if (digits->integer <= 24) set_system_type(type, "float4");
 }
 
-// After INTERVAL: (p), or fields.
+// Builds the precision "(p)" or the field list that follows INTERVAL.
 void TreeBuilder::interval_type(Cursor& c, ast::TypeName& type) {
     set_system_type(type, "interval");
     if (c.accept(sql::LP)) {

@@ -29,12 +29,11 @@ const ast::Statement* TreeBuilder::create_type(Cursor c) {
     return type;
 }
 
-/// Types of one's own order texts by their bytes.
+/// Rejects linguistic collations, because domains and composite types always compare strings bytewise.
 void TreeBuilder::refuse_language(const ast::ObjectName& collation) {
     for (std::string_view by_bytes : {"", "default", "C", "POSIX", "ucs_basic"})
         if (collation.base() == by_bytes) return;
-    refuse(not_supported("the collation of a language in a domain or composite type",
-                         collation.location));
+    refuse(not_supported("a linguistic collation in a domain or composite type", collation.location));
 }
 
 ast::ColumnDefinition TreeBuilder::type_attribute(Cursor c) {

@@ -263,7 +263,8 @@ const ast::Statement* TreeBuilder::do_statement(Cursor c) {
     return statement;
 }
 
-// The name is the leading words up to anyTokens, without those that only modify.
+// Builds an UnsupportedStatement. Its name consists of the keywords before anyTokens, omitting modifiers such as OR
+// REPLACE.
 const ast::Statement* TreeBuilder::unsupported(std::string_view verb, Cursor c, int location) {
     std::string name(verb);
     auto add = [&](std::uint32_t token) {

@@ -37,7 +37,7 @@ constexpr Operator kOperators[] = {
 const Operator* find_operator(std::uint32_t token) {
     for (const Operator& op : kOperators)
         if (op.token == token) return &op;
-    return nullptr;  // starts with, like_regex, is unknown: on the level of comparisons
+    return nullptr;  // STARTS WITH, LIKE_REGEX and IS UNKNOWN have comparison precedence
 }
 
 ParseFailure refusal(std::string_view message) {
@@ -74,7 +74,7 @@ Builder::Part Builder::expression(Cursor& at) {
     return climb(at, kOrLevel);
 }
 
-/// A value stands on the right or behind a sign: what is none fails where that shows.
+/// Returns the node of `part`. Raises a syntax error if `part` is a predicate instead of a value.
 std::uint32_t Builder::value(const Part& part) {
     if (part.is_condition) fail(part.is_enclosed ? part.end : part.first);
     return part.node;
@@ -104,7 +104,7 @@ Builder::Part Builder::climb(Cursor& at, int level) {
     return left;
 }
 
-/// `starts with`, `like_regex` or `is unknown` behind what it is about.
+/// Parses the postfix predicate `starts with`, `like_regex` or `is unknown` that follows `left`.
 Builder::Part Builder::condition_behind(const Part& left, Cursor& at) {
     std::uint32_t word = at.token();
     bool is_unknown = at.is(K_IS);
@@ -166,7 +166,7 @@ Builder::Part Builder::operand(Cursor& outside) {
     std::uint32_t last = part.node;
     while (tree_.nodes[last].next) last = tree_.nodes[last].next;
     while (!at.done()) {
-        // A condition that has accessors behind it must be in parentheses; then it is a value.
+        // A predicate followed by accessors must be parenthesized. The result is a value.
         bool is_negated = !signs.empty() && tokens_[signs.back()].type == NOT;
         if (part.is_condition && (!part.is_enclosed || is_negated)) fail(at.token());
         part.is_condition = false;
@@ -290,7 +290,7 @@ std::uint32_t Builder::member(Cursor at) {
     return add(std::move(method));
 }
 
-/// What does not fit fails where PostgreSQL's grammar would.
+/// Parses the arguments of `method`. Reports invalid arguments at the same token as PostgreSQL's grammar.
 void Builder::arguments(Cursor at, JsonPathNode& method) {
     using enum JsonPathArguments;
     JsonPathArguments wanted = find_json_path_method(method.text)->arguments;

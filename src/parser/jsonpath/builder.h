@@ -7,25 +7,26 @@
 
 namespace aerolith::jsonpath {
 
-/// Makes the tree of a path from what the generated parser accepted: finds out what operators bind,
-/// and refuses conditions where values belong and the other way round.
+/// Builds a JsonPathTree from the syntax nodes of the generated parser. Applies operator precedence (precedence
+/// climbing) and rejects a predicate where a value is required, and vice versa.
 class Builder {
   public:
     Builder(const std::vector<SqlToken>& tokens, const std::vector<SyntaxNode>& nodes,
             Tokenizer& tokenizer, const StackGuard& guard)
         : tokens_(tokens), nodes_(nodes), tokenizer_(tokenizer), guard_(guard) {}
 
+    /// Builds the tree. Throws antlr_glue::ParseFailure if the path is invalid.
     JsonPathTree path();
 
   private:
     using Cursor = build::Cursor;
     using Kind = JsonPathKind;
 
-    /// A part of an expression, and its tokens: from `first` up to `end`.
+    /// A subexpression and its token range [first, end).
     struct Part {
         std::uint32_t node = 0;
         bool is_condition = false;
-        bool is_enclosed = false;  // in parentheses of its own
+        bool is_enclosed = false;  // true if directly enclosed in parentheses
         std::uint32_t first = 0, end = 0;
     };
 

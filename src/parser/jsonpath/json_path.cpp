@@ -17,7 +17,7 @@ antlr_glue::LexerTables& json_path_lexer() {
     return tables;
 }
 
-/// What reading one path takes, kept for the next.
+/// Tokenizer and parser state, reused across calls on the same thread.
 struct Reader {
     antlr_glue::SqlTokenStream stream;
     jsonpath::Tokenizer tokenizer{json_path_lexer(), stream.tokens};
@@ -26,7 +26,8 @@ struct Reader {
 
 }  // namespace
 
-// Not inlined: between two calls a fiber may change its thread, and with it the reader.
+// Must not be inlined: a fiber can migrate to another thread between calls, so the address of the thread-local reader
+// must not be cached.
 [[gnu::noinline]] Result<JsonPathTree> parse_json_path(std::string_view text) {
     thread_local Reader reader;
     StackGuard guard = StackGuard::here();

@@ -9,14 +9,14 @@
 
 namespace aerolith {
 
-/// What a step of an SQL/JSON path does. `left` and `right` are numbers of other nodes unless it
-/// says otherwise.
+/// The kind of a node in an SQL/JSON path. The comment on an enumerator describes the fields of JsonPathNode that it
+/// uses. Unless noted otherwise, `left` and `right` are node indexes.
 enum class JsonPathKind : std::uint8_t {
     // Values.
     kNull,
     kTrue,
     kFalse,
-    kNumber,    // text: as it was written, with a sign
+    kNumber,  // text: the literal as written, including its sign
     kString,    // text
     kVariable,  // text: its name
     kRoot,      // $
@@ -27,8 +27,8 @@ enum class JsonPathKind : std::uint8_t {
     kAnyKey,      // .*
     kAnyElement,  // [*]
     kElements,    // left: the first subscript
-    kSubscript,   // left to right, or left alone; next: the next one
-    kLevels,      // .**{left to right}; both are levels, kLastLevel for `last`
+    kSubscript,  // [left to right], or [left] if right is 0; next: the following subscript
+    kLevels,  // .**{left to right}; both are nesting depths, kLastLevel for `last`
     kFilter,      // left: the condition
     kMethod,      // text: its name; left, right: its arguments
     // Arithmetic.
@@ -52,9 +52,10 @@ enum class JsonPathKind : std::uint8_t {
     kIsUnknown,
     kExists,
     kStartsWith,
-    kLikeRegex,  // left; text: the pattern; right: JsonPathFlags
+    kLikeRegex,  // left: the operand; text: the pattern; right: JsonPathFlags
 };
 
+/// The flags of like_regex, with the letter that selects each.
 enum JsonPathFlags : std::uint32_t {
     kIgnoreCase = 1,    // i
     kDotAll = 2,        // s
@@ -63,24 +64,25 @@ enum JsonPathFlags : std::uint32_t {
     kLiteralText = 16,  // q
 };
 
+/// Represents `last` (unbounded depth) in .**{m to n}.
 inline constexpr std::uint32_t kLastLevel = UINT32_MAX;
 
 struct JsonPathNode {
     JsonPathKind kind = JsonPathKind::kNull;
-    std::uint32_t next = 0;  // the accessor that goes on with what this one gives; 0: none
+    std::uint32_t next = 0;  // index of the accessor applied to this node's result; 0 if none
     std::uint32_t left = 0, right = 0;
     std::string text;
 };
 
-/// Nodes refer to each other by number; 0 is none of them.
+/// A parsed SQL/JSON path. Nodes refer to each other by index into `nodes`; index 0 means no node.
 struct JsonPathTree {
     bool lax = true;
-    std::uint32_t root = 0;  // 0: the text was empty
+    std::uint32_t root = 0;  // 0 if the input was empty
     std::vector<JsonPathNode> nodes = std::vector<JsonPathNode>(1);
 };
 
-/// Fails with PostgreSQL's errors for type jsonpath; regular expressions and numbers are not looked
-/// into.
+/// Parses an SQL/JSON path. Fails with the same errors as PostgreSQL's jsonpath input function. Does not compile
+/// regular expressions or convert numeric literals.
 Result<JsonPathTree> parse_json_path(std::string_view text);
 
 }  // namespace aerolith

@@ -5,11 +5,12 @@
 
 namespace aerolith {
 
+/// The argument list that a jsonpath item method accepts.
 enum class JsonPathArguments : std::uint8_t {
     kNone,
-    kTemplate,   // perhaps a string
-    kPrecision,  // perhaps a whole number
-    kDecimal,    // perhaps precision, perhaps scale
+    kTemplate,  // an optional string
+    kPrecision,  // an optional unsigned integer
+    kDecimal,  // an optional precision and an optional scale
     kTwoTexts,
     kTextAndNumber,
 };
@@ -19,7 +20,7 @@ struct JsonPathMethod {
     JsonPathArguments arguments = JsonPathArguments::kNone;
 };
 
-/// PostgreSQL 15's, 17's and 19's, in this order.
+/// The supported item methods: first those of PostgreSQL 15, then those added in 17, then those added in 19.
 inline constexpr JsonPathMethod kJsonPathMethods[] = {
     {"abs"},
     {"ceiling"},
@@ -50,7 +51,7 @@ inline constexpr JsonPathMethod kJsonPathMethods[] = {
     {"upper"},
 };
 
-/// Null when there is none of this name.
+/// Returns the method with the lower-case `name`, or nullptr if there is none.
 constexpr const JsonPathMethod* find_json_path_method(std::string_view name) {
     for (const JsonPathMethod& method : kJsonPathMethods)
         if (method.name == name) return &method;

@@ -123,7 +123,7 @@ std::size_t Tokenizer::quoted(std::uint32_t type, std::size_t begin, std::size_t
     return at + 1;
 }
 
-/// Pieces without escapes and escapes, in any order.
+/// Scans a word, which is any sequence of plain characters and escape sequences.
 std::size_t Tokenizer::word(std::size_t at) {
     std::string value;
     std::size_t begin = at;
@@ -132,7 +132,7 @@ std::size_t Tokenizer::word(std::size_t at) {
             at = escape(at, value);
             continue;
         }
-        // A number may begin here, too: what counts is how far plain characters go.
+        // The text here may look like a number, so scan to the next special character instead of using the lexer.
         std::size_t end = std::min(text_.find_first_of("?%$.[]{}()|&!=<>@#,*:-+/\\\" \t\n\r\f", at),
                                    text_.size());
         if (end == at) break;
@@ -163,7 +163,7 @@ std::size_t Tokenizer::escape(std::size_t at, std::string& out) {
     return at + 2;
 }
 
-/// One after the other, for the halves of a pair must follow each other.
+/// Decodes a run of consecutive Unicode escapes together, because the halves of a surrogate pair must be adjacent.
 std::size_t Tokenizer::unicode_escapes(std::size_t at, std::string& out) {
     constexpr std::string_view kLowAlone = "Unicode low surrogate must follow a high surrogate.";
     std::vector<std::uint32_t> codes;
@@ -203,7 +203,8 @@ Error Tokenizer::unexpected(std::uint32_t index) {
     std::string_view near = text_.substr(token.begin, token.length);
     if (token.type == STRING || (token.type == VARIABLE && near.ends_with('"'))) near = "\"";
     if (is_word(token.type)) {
-        // A word ends with the space behind it, which is then what was read last.
+        // PostgreSQL's scanner ends a word by consuming the whitespace after it, and reports that whitespace as the
+        // error context.
         std::size_t end = std::min(text_.find_first_not_of(" \t\n\r\f", token.end()), text_.size());
         near = text_.substr(token.end(), end - token.end());
     }

@@ -14,20 +14,21 @@ class LexerTables;
 
 namespace aerolith::jsonpath {
 
-/// The text of a path as the parser's tokens, the last one SqlToken::kEnd. Where the text stops
-/// being tokens a BAD one stands.
+/// Splits the text of a JSON path into tokens for the parser. The last token is always SqlToken::kEnd. A lexical error
+/// ends the scan with a BAD token; unexpected() returns the error for it.
 class Tokenizer {
   public:
     Tokenizer(antlr_glue::LexerTables& tables, std::vector<SqlToken>& tokens)
         : tables_(tables), tokens_(tokens) {}
 
+    /// Tokenizes `text`, replacing the previous tokens. `text` must stay valid while the tokens are used.
     void run(std::string_view text);
-    /// What a word, string or variable says, without its escapes.
+    /// Returns the value of a word, string or variable token, with escape sequences decoded.
     const std::string& value(std::uint32_t token) const { return values_[token]; }
     std::string source(std::uint32_t token) const {
         return std::string(text_.substr(tokens_[token].begin, tokens_[token].length));
     }
-    /// PostgreSQL's complaint of this token, which is where it stopped reading.
+    /// Returns the error that PostgreSQL reports when parsing stops at `token`.
     Error unexpected(std::uint32_t token);
 
   private:
@@ -46,7 +47,8 @@ class Tokenizer {
     std::optional<Error> error_;
 };
 
-/// `what at or near "near" of jsonpath input`, or at its end.
+/// Returns the syntax error `<what> at or near "<near>" of jsonpath input`, or `<what> at end of jsonpath input` if
+/// `near` is empty.
 Error complaint(std::string_view what, std::string_view near);
 
 }  // namespace aerolith::jsonpath

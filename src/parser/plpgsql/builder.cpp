@@ -3,7 +3,7 @@
 #include "parser/antlr/tokenizer.h"
 #include "plpgsql_symbols.h"
 
-/// Statements that hold statements.
+/// Builds compound statements: blocks, conditionals and loops.
 namespace aerolith::plpgsql {
 
 Function Builder::function() {
@@ -25,7 +25,7 @@ Function Builder::function() {
             throw antlr_glue::ParseFailure{
                 error(SqlState::kFeatureNotSupported, "#{} {} is not supported in PL/pgSQL", name,
                       word_at(value))
-                    .hint("Remove the line: it changes only what is reported.")
+                    .hint("Remove the directive. It affects only diagnostic output.")
                     .at(static_cast<int>(tokens_[value].begin))};
         }
     }
@@ -116,7 +116,7 @@ Statement Builder::statement(Cursor c) {
 
 namespace {
 
-/// The tokens of the next child, a rule.
+/// Returns the token range of the next child, which must be a rule, and advances past it.
 template <class Range>
 Range next_range(build::Cursor& c) {
     const std::uint32_t first = c.token();
@@ -199,7 +199,7 @@ Statement Builder::for_loop(Range head, Body inside) {
     ForQuery loop;
     loop.targets = std::move(variables);
     loop.body = std::move(inside);
-    // A name alone, or with arguments, is a cursor.
+    // A bare name, optionally followed by arguments, is a cursor.
     Range rest = head;
     if (type(rest.at) == IDENT) {
         Target cursor = target(rest);

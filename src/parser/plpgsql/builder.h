@@ -13,20 +13,21 @@
 
 namespace aerolith::plpgsql {
 
-/// Makes the tree of a function from what the generated parser accepted, which is the nesting of its
-/// statements: reads what they say, and cuts the SQL out.
+/// Builds the syntax tree of a PL/pgSQL function. The generated parser recognizes only how statements nest; this class
+/// parses the tokens of each statement and extracts the embedded SQL as text.
 class Builder {
   public:
     Builder(std::string_view text, const std::vector<SqlToken>& tokens,
             const std::vector<SyntaxNode>& nodes, const StackGuard& guard)
         : text_(text), tokens_(tokens), nodes_(nodes), guard_(guard) {}
 
+    /// Builds the tree. Throws antlr_glue::ParseFailure on a syntax error.
     Function function();
 
   private:
     using Cursor = build::Cursor;
 
-    /// Tokens from `at` up to `end`, read from the left.
+    /// The token range [at, end). Parsing consumes it by advancing `at`.
     struct Range {
         std::uint32_t at = 0, end = 0;
         bool empty() const { return at == end; }
@@ -58,12 +59,12 @@ class Builder {
     Declaration declaration(Range range);
     void cursor_declaration(Range range, Declaration& declared);
 
-    // ranges.cpp: tokens
+    // ranges.cpp: helpers for tokens and token ranges
     std::uint32_t type(std::uint32_t token) const { return tokens_[token].type; }
     bool is(const Range& range, std::uint32_t wanted) const {
         return !range.empty() && type(range.at) == wanted;
     }
-    /// A word that means something only here.
+    /// Returns true if the next token is `word` (lower case), a keyword that has no token type of its own.
     bool is_word(const Range& range, std::string_view word) const {
         return !range.empty() && word_at(range.at) == word;
     }
@@ -79,10 +80,12 @@ class Builder {
     bool is_name(std::uint32_t token) const;
     int line_of(std::uint32_t token) const;
     Sql sql_of(Range range) const;
+    /// Like sql_of(), but raises "missing expression" at token `next` if `range` is empty.
     Sql needed_sql(Range range, std::uint32_t next) const;
-    /// The first token of one of the types outside parentheses; the end: there is none.
+    /// Returns the first token outside parentheses and brackets that has one of `types`, or `range.end` if there is
+    /// none.
     std::uint32_t find(Range range, std::initializer_list<std::uint32_t> types) const;
-    /// Cuts off what stands before the first such token, and steps over that.
+    /// Returns the tokens before the token that find() locates, and advances `range` past that token.
     Range take_until(Range& range, std::initializer_list<std::uint32_t> types) const;
     std::vector<Range> split(Range range) const;
     std::vector<Sql> list(Range range) const;
@@ -102,7 +105,7 @@ class Builder {
     StackGuard guard_;
 };
 
-/// `syntax error at or near "x"`
+/// Returns the error `syntax error at or near "<token>"` (or `at end of input`), positioned at `token`.
 Error syntax_error(std::string_view text, const SqlToken& token);
 
 }  // namespace aerolith::plpgsql

@@ -18,7 +18,7 @@ antlr_glue::LexerTables& sql_lexer() {
     return tables;
 }
 
-/// What reading one function takes, kept for the next.
+/// Tokenizer and parser state, reused across calls on the same thread.
 class BodyReader {
   public:
     Result<plpgsql::Function> read(std::string_view body) {
@@ -39,10 +39,11 @@ class BodyReader {
     }
 
   private:
-    /// Words that mean something in PL/pgSQL only, some of them only where a statement begins.
+    /// Assigns PL/pgSQL token types to keywords that the SQL lexer does not know. Some of them are keywords only at the
+    /// start of a statement.
     void mark_words(std::string_view body) {
         std::vector<SqlToken>& tokens = stream_.tokens;
-        bool begins = true;  // a statement
+        bool begins = true;  // true at the start of a statement
         int depth = 0;
         for (std::size_t at = 0; at < tokens.size(); ++at) {
             SqlToken& token = tokens[at];
@@ -56,11 +57,11 @@ class BodyReader {
                     tokens[close].type = PlPgSqlParser::LABEL_CLOSE;
             } else if (token.type == PlPgSqlParser::OP && begins && raw == "#") {
                 token.type = PlPgSqlParser::DIRECTIVE;
-                at += 2;  // and another may follow
+                at += 2;  // skip the name and value; another directive may follow
                 continue;
             }
             depth = depth_behind(token.type, depth);
-            // In brackets they are SQL's, and end nothing.
+            // Inside parentheses or brackets these keywords belong to the SQL text and do not end an expression.
             if (depth > 0 &&
                 (token.type == PlPgSqlParser::K_THEN || token.type == PlPgSqlParser::K_WHEN ||
                  token.type == PlPgSqlParser::K_LOOP))
@@ -108,7 +109,8 @@ class BodyReader {
 
 }  // namespace
 
-// Not inlined: between two calls a fiber may change its thread, and with it the reader.
+// Must not be inlined: a fiber can migrate to another thread between calls, so the address of the thread-local reader
+// must not be cached.
 [[gnu::noinline]] Result<plpgsql::Function> parse_plpgsql(std::string_view body) {
     thread_local BodyReader reader;
     return reader.read(body);

@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// The body of a PL/pgSQL function. Errors are PostgreSQL's, their positions offsets in the body. The
-/// SQL in it is read when it first runs, or by check_plpgsql().
+/// Parses the body of a PL/pgSQL function. Errors match PostgreSQL's, and their positions are byte offsets into `body`.
+/// Embedded SQL is not parsed here, but on first execution or by check_plpgsql().
 Result<plpgsql::Function> parse_plpgsql(std::string_view body);
 
 }  // namespace aerolith

@@ -7,7 +7,7 @@
 #include "parser/plpgsql/builder.h"
 #include "plpgsql_symbols.h"
 
-/// What the builder asks of runs of tokens.
+/// Builder's helpers for tokens and token ranges.
 namespace aerolith::plpgsql {
 
 Error syntax_error(std::string_view text, const SqlToken& token) {
@@ -103,7 +103,7 @@ std::vector<Sql> Builder::list(Range range) const {
     return parts;
 }
 
-/// Steps over a parenthesis and gives what is in it.
+/// Consumes a parenthesized or bracketed group and returns the tokens inside it.
 Builder::Range Builder::inside(Range& range) const {
     int depth = 0;
     const std::uint32_t first = range.at;
@@ -125,7 +125,7 @@ Target Builder::target(Range& range) const {
         target.name.push_back(name_at(range.at++));
     } while (accept(range, DOT));
     const std::uint32_t first = range.at;
-    bool is_element = true;  // not a slice, nor a field of an element
+    bool is_element = true;  // false for a slice or a field selection
     while (is(range, LB) || is(range, DOT)) {
         if (accept(range, DOT)) {
             name_at(range.at++);
@@ -149,7 +149,7 @@ std::vector<Target> Builder::targets(Range& range) const {
     return found;
 }
 
-/// EXECUTE text USING values, or a query.
+/// Parses either EXECUTE text [USING values] or a static query.
 Query Builder::query(Range range) const {
     Query made;
     if (accept(range, K_EXECUTE)) {

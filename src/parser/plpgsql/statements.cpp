@@ -2,7 +2,7 @@
 #include "parser/plpgsql/builder.h"
 #include "plpgsql_symbols.h"
 
-/// Statements that end with a semicolon.
+/// Builds simple statements, which contain no nested statements.
 namespace aerolith::plpgsql {
 
 namespace {
@@ -78,7 +78,7 @@ Statement Builder::sql(Range range) {
         Range rest{at + 1, range.end};
         statement.strict = accept(rest, K_STRICT);
         statement.into = targets(rest);
-        // The rest keeps its place.
+        // Blank out the INTO clause so that the remaining text keeps its positions.
         for (std::uint32_t i = tokens_[at].begin; i < tokens_[rest.at - 1].end(); ++i)
             if (text[i - begin] != '\n') text[i - begin] = ' ';
         break;
@@ -130,7 +130,7 @@ Statement Builder::raise(Range range) {
     if (!range.empty() && std::ranges::find(kLevels, word_at(range.at)) != std::end(kLevels))
         raise.level = word_at(range.at++);
     else if (range.empty())
-        raise.level.clear();  // the error at hand, again
+        raise.level.clear();  // a bare RAISE rethrows the current error
     if (is(range, STRING)) {
         raise.format = string_at(range.at++);
         const std::uint32_t end = find(range, {K_USING});
@@ -211,7 +211,7 @@ Statement Builder::fetch(Range range, bool moves) {
     Fetch statement;
     statement.moves = moves;
     Range head = take_until(range, {K_INTO});
-    // The cursor is the last word.
+    // The cursor is the last, possibly qualified, name before INTO.
     std::uint32_t cursor = head.end;
     while (cursor > head.at &&
            (cursor == head.end || type(cursor) == DOT || type(cursor - 1) == DOT))

@@ -7,23 +7,23 @@
 #include <variant>
 #include <vector>
 
-/// The syntax tree of a PL/pgSQL function. SQL in it is text, for the SQL parser.
+/// The syntax tree of a PL/pgSQL function. Embedded SQL is kept as text and is parsed later by the SQL parser.
 namespace aerolith::plpgsql {
 
-/// SQL as it stands in the function's body.
+/// A fragment of SQL text from the function body, with its position.
 struct Sql {
     std::string text;
-    int line = 0;       // in the body, from 1
+    int line = 0;  // 1-based line number in the body
     int position = -1;  // byte offset in the body
 
     bool empty() const { return text.empty(); }
 };
 
-/// A name of one or more parts, with subscripts behind: a.b[1]
+/// A reference to a variable: a possibly qualified name with optional subscripts, such as a.b[1].
 struct Target {
     std::vector<std::string> name;
-    std::vector<Sql> subscripts;
-    Sql part;  // all that stands behind the name: [1], [2:3], [1].field
+    std::vector<Sql> subscripts;  ///< set only for a plain array element (no slice or field)
+    Sql part;  // all text after the name: [1], [2:3], [1].field
     int line = 0;
     int position = -1;
 };
@@ -45,7 +45,7 @@ struct Declaration {
     bool not_null = false;
     Sql value;
     std::vector<std::string> alias_of;  // x ALIAS FOR $1
-    // Of a bound cursor:
+    // Fields of a bound cursor:
     bool is_cursor = false;
     std::optional<bool> scroll;
     std::vector<CursorArgument> arguments;
@@ -53,7 +53,7 @@ struct Declaration {
 };
 
 struct Handler {
-    std::vector<std::string> conditions;  // names, or SQLSTATEs; others
+    std::vector<std::string> conditions;  // condition names, SQLSTATE codes or "others"
     Body body;
 };
 struct Block {
@@ -71,14 +71,14 @@ struct If {
 };
 struct Case {
     struct Branch {
-        Sql values;  // one or more with commas between, or a condition
+        Sql values;  // a comma-separated list of values, or a condition
         Body body;
     };
-    Sql operand;  // empty: a searched case
+    Sql operand;  // empty for a searched CASE
     std::vector<Branch> branches;
     std::optional<Body> otherwise;
 };
-struct Loop {  // LOOP, or with a condition WHILE
+struct Loop {  // WHILE, or a plain LOOP if `condition` is empty
     Sql condition;
     Body body;
 };
@@ -88,7 +88,7 @@ struct ForRange {
     Sql from, to, step;
     Body body;
 };
-/// The query of EXECUTE, or one that stands there.
+/// A static query, or the query string and arguments of a dynamic EXECUTE.
 struct Query {
     Sql text;
     bool is_dynamic = false;
@@ -97,7 +97,7 @@ struct Query {
 struct ForQuery {
     std::vector<Target> targets;
     Query query;
-    Target cursor;  // instead of a query: FOR r IN c (arguments)
+    Target cursor;  // set instead of `query` in FOR r IN c (arguments)
     std::vector<Sql> arguments;
     Body body;
 };
@@ -119,7 +119,7 @@ struct Return {
 };
 struct Raise {
     std::string level = "exception";
-    std::string condition;  // a name or an SQLSTATE
+    std::string condition;  // a condition name or an SQLSTATE code
     std::optional<std::string> format;
     std::vector<Sql> arguments;
     struct Option {
@@ -138,7 +138,7 @@ struct Assign {
 struct Perform {
     Sql query;
 };
-/// Any other statement of SQL, or EXECUTE.
+/// An embedded SQL statement or a dynamic EXECUTE.
 struct Execute {
     Query query;
     std::vector<Target> into;
@@ -155,11 +155,11 @@ struct GetDiagnostics {
 struct Open {
     Target cursor;
     std::optional<bool> scroll;
-    std::optional<Query> query;  // none: a bound cursor
+    std::optional<Query> query;  // nullopt for a bound cursor
     std::vector<Sql> arguments;
 };
 struct Fetch {
-    std::string direction;  // as SQL has it, without FROM
+    std::string direction;  // in the syntax of SQL FETCH, without FROM
     Target cursor;
     std::vector<Target> into;
     bool moves = false;

@@ -11,7 +11,7 @@ bool is_polymorphic_array(Oid type) {
     return type == type_oid::kAnyArray || type == type_oid::kAnyCompatibleArray;
 }
 
-/// Enough to say what a definition gives; each call is looked at with the types that it has.
+/// An approximate check that suffices for validating a definition. Each call is resolved again with its concrete types.
 Oid result_for_polymorphic(const Signature& function, std::span<const Oid> arguments,
                            const Catalog& catalog) {
     Oid result = function.result;

@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// What a function of an aggregate gives when it is called with values of these types as they are,
-/// some of which may be polymorphic themselves; invalid: it cannot be.
+/// Returns the result type of an aggregate's support function when it is called with `arguments`, which may themselves
+/// be polymorphic types. Returns kInvalidOid if the function cannot accept these types without a run-time conversion.
 Oid result_for_arguments(const Signature& function, std::span<const Oid> arguments,
                          const Catalog& catalog);
 

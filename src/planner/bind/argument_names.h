@@ -13,7 +13,8 @@ inline std::vector<BoundParameter> input_parameters(const FunctionDescriptor& ro
     return inputs;
 }
 
-/// The inputs of a function of language SQL, each a parameter of its number.
+/// Resolves the names of a SQL function's input parameters to $1, $2, ... A column takes precedence over a parameter of
+/// the same name.
 class ArgumentNames final : public Variables {
   public:
     ArgumentNames(std::string function, std::vector<BoundParameter> inputs)

@@ -15,56 +15,60 @@ class EvalContext;
 class LiteralParameters;
 struct PartitionChoice;
 
-/// Where a statement may have AS OF SYSTEM TIME.
+/// Specifies where a statement may use AS OF SYSTEM TIME.
 enum class PastReads : std::uint8_t {
     kNone,
-    kQueries,    ///< each query that says so is run apart: see PastQuery
-    kStatement,  ///< the same, but the outermost one tells the moment of the whole statement
+    kQueries,  ///< Each query with the clause runs separately; see PastQuery.
+    /// Like kQueries, but the clause of the outermost query sets the read timestamp of the whole statement.
+    kStatement,
 };
 
-/// What becomes of a bound statement.
+/// Specifies how the bound statement will be used.
 enum class BindPurpose : std::uint8_t {
     kExecute,
-    /// It is only inspected or printed. Policies and EXECUTE are left out, so check_access() rejects it.
+    /// The statement is only inspected or printed. The binder skips row-level security policies and EXECUTE privileges,
+    /// so check_access() rejects the result.
     kDescribe,
 };
 
-/// What binding needs of its surroundings. References have to outlive the binding only.
+/// The session state that the binder needs. Referenced objects must stay valid during binding, but not afterwards.
 struct BindEnvironment {
     const Catalog& catalog;
-    /// Schemas in search order, pg_catalog where it belongs included.
+    /// Schemas in search order, including pg_catalog at its effective position.
     std::vector<Oid> search_path;
     std::string database;
     EvalContext& eval;
     Parser& parser;
-    /// What pg_temp stands for.
+    /// The name of the session's temporary schema, to which pg_temp resolves.
     std::string temporary_schema = {};
     /// The current user; an invalid OID has only the privileges of PUBLIC.
     Oid role = kInvalidOid;
     Oid database_oid = kInvalidOid;
-    /// What a table's rows take in the store, for tables that ANALYZE has not seen.
+    /// Returns the size of a table in storage, in bytes. Used to estimate tables that have not been analyzed.
     std::function<double(const RelationDescriptor&)> stored_bytes = {};
-    /// Of the function that the SQL is of; null: of none.
+    /// The variables of the function that contains the SQL; null outside a function.
     Variables* variables = nullptr;
-    /// What the node's column segments may take.
+    /// The node's memory budget for column segments, in bytes.
     double segment_bytes = 0;
-    /// Functions whose calls stand for the expression that is bound, the outermost first.
+    /// The functions that are currently being inlined, outermost first.
     std::vector<Oid> inlined = {};
     BindPurpose purpose = BindPurpose::kExecute;
-    /// Of SQL that the server wrote to enforce a constraint: the tables whose policies do not apply,
-    /// because the constraint covers all their rows. Other tables keep their policies.
+    /// Set for SQL that the server generated to enforce a constraint: the tables whose row-level security policies are
+    /// bypassed because the constraint covers all their rows. Policies of other tables still apply.
     std::vector<Oid> constrained_tables = {};
-    /// See BoundStatement::positioned.
+    /// True when binding the query of a cursor. See BoundStatement::positioned.
     bool is_for_cursor = false;
-    /// No constraint may count on rows that are about to leave.
+    /// Controls whether partitions that are being detached concurrently are included. Constraint checks must not rely
+    /// on their rows.
     Detaching detaching = Detaching::kBySnapshot;
-    /// Unless it is kNone, the syntax tree has to outlive the plan's runs.
+    /// Unless this is kNone, the syntax tree must outlive all executions of the plan.
     PastReads past_reads = PastReads::kNone;
     /// The table that CREATE TABLE is defining. It is not in the catalog yet, but a regclass
     /// constant can name it.
     const RelationDescriptor* new_table = nullptr;
-    LiteralParameters* literals = nullptr;  ///< null: the plan is not kept for other texts
-    PartitionChoice* partitions = nullptr;  ///< null: tables have all their partitions
+    /// Null if the plan is not cached for reuse with other literals.
+    LiteralParameters* literals = nullptr;
+    PartitionChoice* partitions = nullptr;  ///< Null to expand tables to all their partitions.
 };
 
 }  // namespace aerolith

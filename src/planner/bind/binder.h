@@ -13,43 +13,50 @@ namespace aerolith {
 
 class BindContext;
 
-/// Turns syntax trees into logical operators (PostgreSQL's parse analysis). One per statement. This
-/// is the door of the folder: README.md says which part does what.
+/// Resolves names and types in syntax trees and produces logical operators, like PostgreSQL's parse analysis. Use one
+/// Binder per statement. This is the entry point of the directory; README.md describes the components.
 class Binder {
   public:
     Binder(BindEnvironment& environment, ParameterTypes& parameters);
     Binder(const Binder&) = delete;
     ~Binder();
 
+    /// Binds a SELECT, INSERT, UPDATE, DELETE or MERGE statement.
     Result<BoundStatement> bind(const ast::Statement& statement);
 
-    /// An expression that may name the columns of one table (CHECK, index expressions), or none
-    /// (`row` empty).
+    /// Binds an expression that may reference the columns `row` of one table, such as a CHECK constraint or an index
+    /// expression. If `row` is empty, the expression cannot reference any column.
     Result<ExprPtr> bind_table_expression(const ast::Expr& expr, const RelationDescriptor* table,
                                           const std::vector<ScanColumn>& row, ExprPlace place);
-    /// A stored expression over the columns `row` of `table`; see bind_stored().
+    /// Binds a stored expression over the columns `row` of `table`. See the free function bind_stored().
     Result<ExprPtr> bind_stored(const BoundTree& tree, const RelationDescriptor* table,
                                 const std::vector<ScanColumn>& row);
     using BoundCall = aerolith::BoundCall;
+    /// Resolves the procedure of a CALL statement and coerces its arguments.
     Result<BoundCall> bind_call(const ast::FunctionCall& call);
-    /// The default of a column converted to its type: its DEFAULT, identity, or NULL.
+    /// Returns the default value of `column`, coerced to the column's type: its DEFAULT expression, its next identity
+    /// value, or NULL.
     Result<ExprPtr> bind_default(const ColumnDescriptor& column);
     Result<Type> bind_type_name(const ast::TypeName& name);
-    /// Target columns, in table order, of a COPY or INSERT without a source: used by COPY FROM.
+    /// Builds the INSERT plan for COPY FROM into `columns` of `table`. Sets `inputs` to the plan columns that the COPY
+    /// stream must fill, and `uses` to the tables that the plan accesses. `where` may be null.
     Result<LogicalPtr> bind_copy_insert(const RelationPtr& table,
                                         const std::vector<std::int16_t>& columns,
                                         std::vector<OutputColumn>& inputs,
                                         std::vector<TableUse>& uses, const ast::Expr* where);
-    /// Expressions and predicate of an index over the columns `row`.
+    /// Binds the key expressions and the predicate of `index` over the columns `row`.
     Result<IndexExpressions> bind_index(const RelationDescriptor& table,
                                         const IndexDescriptor& index,
                                         const std::vector<ScanColumn>& row);
+    /// Looks up a relation. If it does not exist, returns null if `missing_ok` and otherwise fails with 42P01.
     Result<RelationPtr> find_relation(const ast::RelationName& name, bool missing_ok = false);
-    /// Relations the statement names, with the columns it reads of each.
+    /// Returns the relations referenced so far, with the privileges and columns needed on each.
     const std::vector<RelationAccess>& accesses() const;
-    /// Functions of the catalog that it calls.
+    /// Returns the user-defined functions referenced so far.
     const std::vector<RoutinePtr>& routines() const;
+    /// Returns the first unused column id.
     ColumnId next_column() const;
+    /// Ensures that column ids allocated from now on are at least `first`.
     void reserve_columns(ColumnId first);
     const Coercer& coercer() const;
 
@@ -57,8 +64,8 @@ class Binder {
     const std::unique_ptr<BindContext> context_;
 };
 
-/// The binding of one whole statement, with parameter types given by the client (0: unknown).
-/// Without `more_parameters` the given ones are all there are.
+/// Binds a complete statement. `parameter_types` are the types that the client specified, with 0 for unknown. If
+/// `more_parameters` is false, a reference to a parameter beyond that list fails with 42P02.
 Result<BoundStatement> bind_statement(const ast::Statement& statement, BindEnvironment& environment,
                                       std::vector<Oid> parameter_types,
                                       bool more_parameters = false);

@@ -10,14 +10,14 @@
 
 namespace aerolith {
 
-/// A result column as RowDescription and CREATE TABLE AS need it.
+/// Describes a result column for RowDescription and CREATE TABLE AS.
 struct ResultField {
     std::string name;
     Type type;
     ColumnId id = 0;
-    Oid table = kInvalidOid;  // of a plain column reference
+    Oid table = kInvalidOid;  // set only for a plain column reference
     std::int16_t attribute = 0;
-    std::string collation = {};  // empty: its type's
+    std::string collation = {};  // empty for the type's default collation
 };
 
 enum class TableAccess : std::uint8_t { kRead, kLockRows, kWrite };
@@ -27,17 +27,17 @@ struct TableUse {
     TableAccess access = TableAccess::kRead;
 };
 
-/// What a statement does with a relation, and in whose name.
+/// The privileges that a statement needs on a relation, and the role that must hold them.
 struct RelationAccess {
     Oid relation = kInvalidOid;
-    Oid role =
-        kInvalidOid;  // invalid: the current user; else the owner of the view it is read through
-    Privileges needed = 0;                               // beside or without columns
-    std::set<std::int16_t> selected, inserted, updated;  // columns
+    /// The owner of the view through which the relation is accessed; kInvalidOid for the current user.
+    Oid role = kInvalidOid;
+    Privileges needed = 0;  // in addition to those implied by the column sets
+    std::set<std::int16_t> selected, inserted, updated;  // column numbers
 };
 
-/// A function that a statement calls or a schema that it names. It is checked as the current user,
-/// also inside a view or a rule.
+/// A function that a statement calls or a schema that it names. Privileges on it are checked for the current user, even
+/// inside a view or a rule.
 struct ObjectAccess {
     AclKind kind = AclKind::kFunction;
     Oid object = kInvalidOid;
@@ -45,10 +45,10 @@ struct ObjectAccess {
     bool operator==(const ObjectAccess&) const = default;
 };
 
-/// A query or data change with all names and types settled.
+/// A query or data-modifying statement with all names and types resolved.
 struct BoundStatement {
     LogicalPtr plan;
-    std::vector<ResultField> fields;  // empty with returns_rows false
+    std::vector<ResultField> fields;  // empty unless returns_rows
     bool returns_rows = false;
     ast::StatementKind kind = ast::StatementKind::kSelect;
     std::vector<TableUse> tables;
@@ -57,15 +57,15 @@ struct BoundStatement {
     bool is_executable = true;  // false if it was bound for BindPurpose::kDescribe
     bool is_for_cursor = false;
     std::vector<Oid> parameters;
-    /// Of a cursor's query: the tables that WHERE CURRENT OF can change. Behind `fields` the plan has
-    /// a column for each, the ctid of its row.
+    /// For a cursor's query: the tables that WHERE CURRENT OF can modify. After `fields`, the plan outputs one extra
+    /// column per table, containing the ctid of the current row.
     std::vector<Oid> positioned;
-    std::vector<RoutinePtr> routines;  // that the plan points to
-    ExprPtr as_of;                     // AS OF SYSTEM TIME of the whole statement; null: none
-    ColumnId next_column = 0;          // first id the statement has not used
+    std::vector<RoutinePtr> routines;  // keeps alive the routines that the plan points to
+    ExprPtr as_of;  // statement-wide AS OF SYSTEM TIME; null if none
+    ColumnId next_column = 0;  // first unused column id
 };
 
-/// CALL: the procedure and its arguments.
+/// A bound CALL statement: the procedure and its arguments.
 struct BoundCall {
     RoutinePtr routine;
     std::vector<ExprPtr> arguments;

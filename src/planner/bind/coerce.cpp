@@ -57,7 +57,7 @@ CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalo
     if (source->kind == 'c' && to == type_oid::kRecord) return {Pathway::kRelabel};
     if (source->kind == 'c' && target->kind == 'c' && is_row_of_descendant(from, to, catalog))
         return {Pathway::kAncestorRow};
-    // What fields a record has is known only when it is there.
+    // The fields of an anonymous record are known only at run time.
     if (from == type_oid::kRecord && target->kind == 'c') return {Pathway::kInOut};
     if (target->element == type_oid::kRecord && source->element &&
         type_info(source->element).kind == 'c')
@@ -71,7 +71,7 @@ CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalo
     auto is_true_array = [](const TypeInfo& info) {
         return info.element && type_info(info.element).array == info.oid;
     };
-    // int2vector and oidvector become arrays, but nothing becomes them.
+    // int2vector and oidvector can be cast to arrays, but not the reverse.
     bool from_elements = source->element != kInvalidOid && source->category == 'A';
     if (from_elements && is_true_array(*target)) {
         CoercionPathway element =
@@ -90,7 +90,7 @@ bool is_domain(Oid oid) {
     return info && info->kind == 'd';
 }
 
-/// Whether values have parts of a domain, which reading their text does not check.
+/// Returns whether the type has elements or fields of a domain type. Input functions do not check their constraints.
 bool holds_domains(Oid oid) {
     const TypeInfo* info = oid < kFirstCatalogType ? nullptr : find_type(oid);
     if (!info || info->kind == 'd') return false;
@@ -101,7 +101,7 @@ bool holds_domains(Oid oid) {
            });
 }
 
-/// A value of a domain's base type as one of the domain, whose constraints it has to meet.
+/// Converts a value of a domain's base type to the domain, checking the domain's constraints.
 ExprPtr as_domain(ExprPtr value, Type domain, bool is_explicit) {
     const int location = value->location;
     std::vector<ExprPtr> arguments;
@@ -114,11 +114,11 @@ ExprPtr as_domain(ExprPtr value, Type domain, bool is_explicit) {
     return checked;
 }
 
-/// Drops the fields of a stored ROW(...) that its type has lost, and adds NULL for new ones.
-/// `positions`: see Symbols::field_positions().
+/// Adapts a stored ROW(...) to the current definition of its type: removes dropped fields and adds NULL for new ones.
+/// For `positions`, see Symbols::field_positions().
 void fit_present_fields(Expr& row, const std::vector<std::ptrdiff_t>& positions) {
     RowCall& call = row.get<RowCall>();
-    // A whole-row reference has the present fields already.
+    // A whole-row reference already has the current fields.
     if (positions.empty() || !call.alias.empty()) return;
     call.literals.resize(row.children.size());
     std::vector<ExprPtr> fields;
@@ -319,7 +319,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
         return coerce(std::move(expr), to, context, location);
     }
     if (from == type_oid::kUnknown && expr->is_constant()) {
-        // A relation's name is looked up in the catalog: that cast is a function of text.
+        // A relation name needs a catalog lookup, so this cast becomes a function call on text.
         if (to.oid == type_oid::kRegclass) {
             if (expr->value().is_null()) return make_constant(Value::null(to), location);
             if (auto relation = TRY(read_relation_literal(expr->value().as<std::string_view>())))
@@ -353,7 +353,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
                 .at(location);
         case Pathway::kAncestorRow:
             if (!keep_form_) return as_row_of_ancestor(std::move(child[0]), to.oid);
-            [[fallthrough]];  // it is printed like any cast
+            [[fallthrough]];  // deparsed like any other cast
         case Pathway::kRelabel:
             converted = make_expr(ExprKind::kRelabel, {to.oid}, std::move(child), location);
             break;
@@ -363,7 +363,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
             if (holds_domains(to.oid)) return as_domain(std::move(converted), to, is_explicit);
             break;
         case Pathway::kElements: {
-            // The modifier is one of the elements.
+            // The type modifier applies to the elements.
             ExprPtr element =
                 make_expr(ExprKind::kElement, {type_info(from).element}, {}, location);
             child.push_back(
@@ -388,7 +388,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
     return apply_typmod(std::move(converted), to, is_explicit);
 }
 
-/// ROW(...) as a row of a composite type: field by field.
+/// Coerces ROW(...) to a composite type, field by field.
 Result<ExprPtr> Coercer::coerce_row(ExprPtr row, Type to, CastContext context) const {
     const std::vector<RowTypeField> fields = row_type_fields(type_info(to.oid));
     RowCall& call = row->get<RowCall>();
@@ -442,7 +442,7 @@ Result<ExprPtr> Coercer::apply_typmod(ExprPtr expr, Type to, bool is_explicit) c
 }
 
 Result<ExprPtr> Coercer::coerce_argument(ExprPtr expr, Oid to) const {
-    // A function of any record finds the present names of the fields in the argument's type.
+    // Keep the composite type: a function that takes `record` reads the current field names from it.
     if (to == type_oid::kRecord && type_info(base_type(expr->type).oid).kind == 'c') return expr;
     return coerce(std::move(expr), {to}, CastContext::kImplicit);
 }

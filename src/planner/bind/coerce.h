@@ -12,21 +12,24 @@
 
 namespace aerolith {
 
-/// PostgreSQL's type conversion (manual, chapter 10). Parameters of unknown type take the type they
-/// are coerced to: `ParameterTypes` remembers it.
+/// Tracks the types of a statement's parameters. A parameter of unknown type takes the type that it is first coerced
+/// to.
 class ParameterTypes {
   public:
     explicit ParameterTypes(std::vector<Oid> given = {}, bool may_grow = true)
         : types_(std::move(given)), may_grow_(may_grow) {}
-    /// kUnknown while undetermined; an error when $n is out of the given list.
+    /// Returns the type of the parameter with 0-based `index`, or kUnknown if it is not yet determined. Fails with
+    /// 42P02 if the index is beyond the given types and the list may not grow.
     Result<Oid> type_of(std::uint32_t index, int location);
-    /// Their values come from outside: nobody has checked them.
+    /// Returns whether the parameter values come from a client, and so have not been checked against domain
+    /// constraints.
     bool are_of_client() const { return may_grow_; }
-    /// Without the parameters of type void, by which JDBC marks the places of OUT parameters.
+    /// Returns `arguments` without the parameters of type void, which JDBC sends as placeholders for OUT parameters.
     std::vector<ast::FunctionArgument> without_void(
         ast::List<ast::FunctionArgument> arguments) const;
+    /// Records `type` for a parameter. Fails with 42P08 if the parameter already has a different type.
     Status deduce(std::uint32_t index, Oid type, int location);
-    /// Fails on the first parameter whose type nothing told (42P18).
+    /// Returns the final types. Fails with 42P18 on the first parameter whose type is undetermined.
     Result<std::vector<Oid>> finish() const;
 
   private:
@@ -36,12 +39,12 @@ class ParameterTypes {
 
 class Symbols;
 
-/// Where casts and operators are looked for beside the built-in ones.
+/// The context for looking up user-defined casts and operators in addition to the built-in ones.
 struct CatalogScope {
     const Catalog& catalog;
     const std::vector<Oid>& search_path;
-    /// Of a function that an expression is to call: it has to be kept as long as that, and may be
-    /// refused.
+    /// Called for each function that an expression will call. Keeps the function alive as long as the expression, and
+    /// returns an error if the call is not permitted.
     std::function<Status(const ScalarFunction&)> use;
     Symbols* symbols = nullptr;                     ///< null outside the binder
     const RelationDescriptor* new_table = nullptr;  ///< see BindEnvironment
@@ -55,35 +58,41 @@ inline auto keep_in(std::vector<RoutinePtr>& routines, Authority authority, Oid 
     };
 }
 
+/// Implements PostgreSQL's type conversion rules (PostgreSQL manual, chapter 10).
 class Coercer {
   public:
     Coercer(EvalContext& eval, ParameterTypes& parameters, CatalogScope scope)
         : eval_(eval), parameters_(parameters), scope_(std::move(scope)) {}
 
     const CatalogScope& scope() const { return scope_; }
-    /// That of a cast or an operator, for a call.
+    /// Returns the function that implements a cast or operator, after passing it to CatalogScope::use. Fails with 42883
+    /// if it does not exist.
     Result<const ScalarFunction*> use_function(Oid function) const;
 
-    /// Whether a value of type `from` may become `to` in this context, without doing it.
+    /// Returns whether a value of type `from` can be coerced to `to` in `context`.
     bool can_coerce(Oid from, Oid to, CastContext context) const;
-    /// Converts; `what` words the error where the context is an assignment: see the callers.
+    /// Coerces `expr` to `to`. Fails with 42846 if `context` allows no such cast. Callers that want a more specific
+    /// message, such as assignments, check can_coerce() first.
     Result<ExprPtr> coerce(ExprPtr expr, Type to, CastContext context, int location = -1) const;
-    /// Implicit conversion that is known to be possible (after function resolution).
+    /// Implicitly coerces a function or operator argument. Overload resolution must have established that the coercion
+    /// is possible.
     Result<ExprPtr> coerce_argument(ExprPtr expr, Oid to) const;
-    /// To boolean, for WHERE and its kin: "argument of WHERE must be type boolean, not type
-    /// integer".
+    /// Coerces the argument of `construct` (WHERE, HAVING, ...) to boolean. Fails with 42804, for example "argument of
+    /// WHERE must be type boolean, not type integer".
     Result<ExprPtr> coerce_to_boolean(ExprPtr expr, std::string_view construct) const;
     Result<ExprPtr> coerce_to_bigint(ExprPtr expr, std::string_view construct) const;
-    /// UNION, CASE, VALUES, ARRAY, COALESCE ...: the type all of them become.
+    /// Returns the common type of `exprs` for UNION, CASE, VALUES, ARRAY, COALESCE and similar constructs. Fails with
+    /// 42804, naming `context`, if the types cannot be matched.
+    /// REQUIRES: `exprs` is not empty.
     Result<Oid> common_type(std::span<const Expr* const> exprs, std::string_view context) const;
     Result<ExprPtr> coerce_to_common(ExprPtr expr, Oid type, std::string_view context) const;
-    /// Literals and parameters nobody gave a type become text.
+    /// Coerces a literal or parameter of unknown type to text. Returns other expressions unchanged.
     Result<ExprPtr> resolve_unknown(ExprPtr expr) const;
-    /// Literals do; of a parameter somebody else has to say the type.
+    /// Like resolve_unknown(), but leaves a parameter unknown so that another use can determine its type.
     Result<ExprPtr> resolve_unknown_literal(ExprPtr expr) const;
-    /// Shortens or pads to a modifier when the expression does not have it already.
+    /// Applies the type modifier of `to`, for example by truncating or padding, unless `expr` already has it.
     Result<ExprPtr> apply_typmod(ExprPtr expr, Type to, bool is_explicit) const;
-    /// Casts of constants stay casts: for trees that are printed.
+    /// Stops folding casts of constants, so that the tree can be deparsed as written.
     void keep_form() { keep_form_ = true; }
     bool keeps_form() const { return keep_form_; }
 
@@ -91,7 +100,7 @@ class Coercer {
     Result<ExprPtr> coerce_row(ExprPtr row, Type to, CastContext context) const;
     Result<ExprPtr> coerce_unknown_constant(ExprPtr expr, Type to) const;
     Result<Value> read_literal(std::string_view text, Type type) const;
-    /// Returns nullopt if the name is to be looked up when the statement runs.
+    /// Resolves a regclass literal. Returns nullopt if the name must be looked up at execution time.
     Result<std::optional<Value>> read_relation_literal(std::string_view text) const;
 
     EvalContext& eval_;
@@ -100,35 +109,39 @@ class Coercer {
     bool keep_form_ = false;
 };
 
-/// Whether a value of one type is one of the other as it is.
+/// Returns whether a value of type `from` can be used as type `to` without any conversion.
 bool is_binary_coercible(Oid from, Oid to, const Catalog& catalog);
 bool is_string_type(Oid oid);
-/// What a function or operator call resolved to.
+/// The result of resolving a function or operator call.
 struct ResolvedScalar {
     const ScalarFunction* function = nullptr;
     const OperatorSpec* op = nullptr;
-    std::vector<Oid> argument_types;  // after polymorphism, one per actual argument
+    std::vector<Oid> argument_types;  // polymorphic types resolved; one per actual argument
     Oid result = kInvalidOid;
 };
 
-/// One candidate signature in the shape resolution needs; index names the caller's candidate.
+/// A candidate for overload resolution. `index` identifies it in the caller's own list.
 struct CandidateSignature {
     std::vector<Oid> arguments;
     std::size_t index = 0;
 };
 
-/// PostgreSQL's func_select_candidate over candidates of equal length: none, one, or several left.
+/// Narrows down overloads like PostgreSQL's func_select_candidate(). Every candidate must have as many arguments as
+/// `arguments`. An empty result means no match; more than one means that the call is ambiguous.
 std::vector<CandidateSignature> select_candidates(std::vector<CandidateSignature> candidates,
                                                   std::span<const Oid> arguments,
                                                   const Coercer& coercer);
 
-/// A value that was read as one of a domain, or has parts of one, and was not checked for it yet.
+/// Wraps `value` in a domain constraint check if its type is a domain or contains one. Use it for values that came from
+/// an input function and have not been checked yet.
 ExprPtr with_domain_checks(ExprPtr value);
 
-/// What anyelement and its kin stand for in a call: `declared`, a result's or column's type, by the
-/// declared and the actual types of the arguments. Another type itself.
+/// Returns the concrete type of the result or output column type `declared` in a call whose declared argument types are
+/// `parameters` and whose actual types are `actual`. Returns `declared` itself if it is not polymorphic or cannot be
+/// resolved.
 Oid settled_type(Oid declared, std::span<const Oid> parameters, std::span<const Oid> actual);
-/// Replaces pseudo types consistently for the actual types; false when they do not fit together.
+/// Replaces the polymorphic types in `declared` and `result` with the concrete types that `actual` implies. Returns
+/// false if the actual types are inconsistent or do not determine them.
 bool resolve_polymorphic(std::vector<Oid>& declared, Oid& result, std::span<const Oid> actual);
 
 }  // namespace aerolith

@@ -16,7 +16,7 @@ bool is_text(Type type) {
            oid == type_oid::kName;
 }
 
-/// Of the value's own type, so that what takes the one takes the other.
+/// The call has the same type as `value`, so it can replace `value` in any context.
 ExprPtr call(Oid function, ExprPtr value, const Collation* collation) {
     ExprPtr made = make_expr(ExprKind::kFunction, value->type, {}, value->location);
     made->payload = FunctionCall{Registry::instance().scalar(function)};
@@ -103,8 +103,7 @@ Result<const Collation*> collation_named(const ast::ObjectName& name, Type type,
                      "collation \"{}\" for encoding \"UTF8\" does not exist", name.base())
             .at(location);
     if (collation->locale.empty() || is_text(type)) return collation;
-    return not_supported(
-        fmt::format("the collation of a language for type {}", format_type({type.oid})), location);
+    return not_supported(fmt::format("a locale collation on type {}", format_type({type.oid})), location);
 }
 
 ExprPtr with_collation(ExprPtr value, const Collation& collation) {
@@ -235,7 +234,7 @@ Status Collations::apply(SetFunctionItem& item) {
 
 void Collations::unite(const std::vector<OutputColumn>& columns,
                        const std::vector<ColumnId>& inputs) {
-    // None of them is explicit.
+    // Column collations are never explicit, so combine() cannot fail.
     for (std::size_t i = 0; i < columns.size(); ++i)
         (void)combine(columns_[columns[i].id], columns_[inputs[i]], -1);
 }
@@ -244,7 +243,7 @@ Status Collations::apply_to_change(LogicalModify& change) {
     learn(*change.table, change.row);
     if (change.kind == LogicalKind::kInsert)
         learn(*change.table, as<LogicalInsert>(change).conflict.excluded);
-    // A WITH query passes the returned columns on.
+    // RETURNING columns need collations too, because a WITH query exposes them.
     std::vector<ProjectItem> returned = std::exchange(change.returning.items, {});
     Status status = apply_to_expressions(change);
     for (ProjectItem& item : returned)

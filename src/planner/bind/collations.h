@@ -8,34 +8,37 @@
 
 namespace aerolith {
 
-/// The collation that COLLATE names for a value of the type. 42704: there is none; 42804: the type has none.
+/// Looks up the collation in a COLLATE clause on a value of `type`. Fails with 42704 if it does not exist, with 42804
+/// if the type is not collatable, and with 0A000 for a locale collation on a non-string type.
 Result<const Collation*> collation_named(const ast::ObjectName& name, Type type, int location);
-/// value COLLATE name
+/// Returns the expression `value COLLATE collation`.
 ExprPtr with_collation(ExprPtr value, const Collation& collation);
 
-/// Finds out which collation each expression has (PostgreSQL manual, 24.2.1), and lets whatever orders
-/// texts of a language order their sort keys instead. So the planner, indexes and the executor know the
-/// order of bytes only.
+/// Derives the collation of each expression (PostgreSQL manual, 24.2.1) and rewrites comparisons and sorts under a
+/// locale collation to operate on sort keys. As a result, the planner, indexes and the executor only need bytewise
+/// ordering.
 class Collations {
   public:
-    /// Columns of a table, before what reads them.
+    /// Records the collations of the `columns` of `table`. Call it before apply() on expressions that read them.
     void learn(const RelationDescriptor& table, const std::vector<ScanColumn>& columns);
-    /// 42P21, 42P22: collations meet that do not go together.
+    /// Derives collations and rewrites the plan in place. Fails with 42P21 if explicit collations conflict, and with
+    /// 42P22 if a required collation is indeterminate.
     Status apply(LogicalOp& plan);
     Status apply(ExprPtr& expr);
-    /// Of a column that has been seen; empty: the default.
+    /// Returns the collation name of a column already processed, or an empty string for the default collation.
     std::string name_of(ColumnId column) const;
 
   private:
     struct Derived {
-        const Collation* collation = nullptr;  // null: the default
+        const Collation* collation = nullptr;  // null for the default collation
         bool is_explicit = false;
-        bool is_undecided = false;  // columns of different ones have met
+        bool is_undecided = false;  // implicit collations conflict
     };
 
     Result<Derived> derive(ExprPtr& expr);
     static Status combine(Derived& all, const Derived& more, int location);
-    /// Replaces texts by their keys; false: the order of their bytes is theirs.
+    /// Replaces the strings in `values` with their sort keys. Returns false, changing nothing, if bytewise order is
+    /// already correct.
     static Result<bool> use_keys(std::span<ExprPtr> values, const Derived& derived);
     Status order_by(std::vector<SortKey>& keys);
     Status name_column(ColumnId column, ExprPtr& value);
@@ -47,8 +50,8 @@ class Collations {
 
     std::map<ColumnId, Derived> columns_;
     std::map<std::uint32_t, std::vector<ColumnId>> ctes_;
-    std::vector<Derived> let_values_;  // of the innermost kLet
-    std::set<ColumnId> keyed_;         // min and max, which yield keys
+    std::vector<Derived> let_values_;  // one per value of the innermost kLet
+    std::set<ColumnId> keyed_;  // results of min() and max() that hold sort keys
 };
 
 }  // namespace aerolith

@@ -5,7 +5,8 @@
 
 namespace aerolith {
 
-/// Where an expression stands: decides what it may contain and how errors word it.
+/// The clause in which an expression appears, like PostgreSQL's ParseExprKind. It determines which constructs are
+/// allowed and how errors name the clause.
 enum class ExprPlace : std::uint8_t {
     kSelect,
     kWhere,
@@ -42,7 +43,8 @@ enum class ExprPlace : std::uint8_t {
     kOther,
 };
 
-/// "... are not allowed in <this>".
+/// Returns the name of `place` for messages of the form "... are not allowed in <name>", or an empty string if it has
+/// none.
 std::string_view place_name(ExprPlace place);
 
 }  // namespace aerolith

@@ -23,8 +23,9 @@ bool names_current_time(std::string text) {
     return false;
 }
 
-/// Returns whether the type's input function alone gives the value that a literal would have. That
-/// of an interval depends on its modifier, and user-defined containers can hold domains.
+/// Returns whether the type's input function alone produces the same value as a literal would. This is not so for
+/// intervals, whose input depends on the type modifier, or for user-defined arrays and composites, which can contain
+/// domains.
 bool parses_like_literal(Oid oid) {
     const TypeInfo& type = type_info(base_type({oid}).oid);
     return type.parse && type.kind != 'p' && type.oid != type_oid::kInterval &&
@@ -44,7 +45,7 @@ Result<Value> parse_constant(const ast::Constant& constant, Oid type,
 Result<Value> number_value(const ast::Constant& constant, const FormatSettings& format) {
     if (constant.text.find_first_not_of("-0123456789") == std::string_view::npos) {
         if (Result<Value> wide = parse_constant(constant, type_oid::kInt8, format); wide.ok()) {
-            // The digits of -2147483648 exceed an integer only without their sign.
+            // -2147483648 arrives here because its digits overflow int4 without the sign.
             const auto number = wide->as<std::int64_t>();
             return std::in_range<std::int32_t>(number)
                        ? Value::int4(static_cast<std::int32_t>(number))

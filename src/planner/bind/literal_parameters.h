@@ -9,21 +9,22 @@ namespace aerolith {
 
 struct FormatSettings;
 
-/// Returns the value of a constant as it is written; a string or NULL has type unknown.
+/// Returns the value of a literal. A string or NULL has type unknown.
 Result<Value> constant_value(const ast::Constant& constant, const FormatSettings& format);
 
-/// Makes the binder turn chosen literals of a statement into parameters, and finds out whether the
-/// bound statement means the same later and for other values of them. See docs/guides/planner.md.
+/// Makes the binder replace selected literals of a statement with parameters, and determines whether the resulting plan
+/// can be cached and reused with other values. See docs/guides/planner.md.
 class LiteralParameters {
   public:
-    /// Makes the literal the next parameter. `type` is unknown for a string.
+    /// Registers `literal` as the next parameter. `type` is unknown for a string.
     void add(const ast::Constant& literal, Oid type);
     bool empty() const { return types_.empty(); }
     const std::vector<Oid>& types() const { return types_; }
 
-    /// Returns the parameter that stands for the constant, or null if it stays a constant.
+    /// Returns the parameter that replaces `constant`, or null if it stays a constant.
     ExprPtr bind(const ast::Constant& constant);
-    /// Notes that the binder took one expression for another because their texts are equal.
+    /// Records that the binder matched two expressions by their source text. The match may not hold for other literal
+    /// values, so a plan with parameters is then not reusable.
     void note_text_match() { is_reusable_ &= empty(); }
 
     /// Returns whether the plan can be used again. `deduced` are the final types of the parameters.

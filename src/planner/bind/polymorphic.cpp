@@ -8,7 +8,7 @@
 #include "types/range/range_facts.h"
 #include "types/type_info.h"
 
-/// What pseudo types stand for in a call.
+/// Resolution of polymorphic pseudo-types in a call.
 namespace aerolith {
 
 bool is_polymorphic(Oid oid) {
@@ -50,7 +50,7 @@ bool is_range_like(Oid type, Oid any) {
 
 namespace {
 
-/// Settles anyrange and anymultirange; `element` is then what they are of.
+/// Resolves the pseudo-types `range` and `multirange`, and sets `element` to their subtype.
 bool resolve_ranges(std::vector<Oid>& declared, Oid& result, std::span<const Oid> actual, Oid range,
                     Oid multirange, Oid& element) {
     auto is_any = [&](Oid type) { return type == range || type == multirange; };
@@ -72,7 +72,7 @@ bool resolve_ranges(std::vector<Oid>& declared, Oid& result, std::span<const Oid
     return true;
 }
 
-/// Settles anyenum, which is anyelement where that is an enum.
+/// Resolves anyenum, which is anyelement restricted to enum types.
 bool resolve_enums(std::vector<Oid>& declared, Oid& result, std::span<const Oid> actual,
                    Oid& element) {
     if (std::ranges::find(declared, kAnyEnum) == declared.end()) return true;
@@ -87,8 +87,8 @@ bool resolve_enums(std::vector<Oid>& declared, Oid& result, std::span<const Oid>
     return true;
 }
 
-/// Settles one family of pseudo types (anyelement ... or anycompatible ...). `element`: what is known
-/// of it before.
+/// Resolves one family of pseudo-types (anyelement or anycompatible). `element` is the element type if it is already
+/// determined.
 bool resolve_family(std::vector<Oid>& declared, Oid& result, std::span<const Oid> actual,
                     Oid element_oid, Oid array_oid, Oid nonarray_oid, bool compatible,
                     Oid element = kInvalidOid) {

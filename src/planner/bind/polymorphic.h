@@ -5,13 +5,13 @@
 
 namespace aerolith {
 
-/// anyelement and its kin.
+/// Returns whether `oid` is a polymorphic pseudo-type, such as anyelement, anyarray or anycompatible.
 bool is_polymorphic(Oid oid);
-/// anyrange, anymultirange, and the two that go with anycompatible.
+/// Returns whether `oid` is anyrange, anymultirange, anycompatiblerange or anycompatiblemultirange.
 bool is_any_range(Oid oid);
-/// 42P13 for a result whose type does not follow from that of the inputs.
+/// Fails with 42P13 if `result` is a polymorphic type that cannot be deduced from `inputs`.
 Status check_polymorphic_result(Oid result, std::span<const Oid> inputs);
-/// Whether a type is one of those that anyrange or anymultirange stands for.
+/// Returns whether `type` is a range or multirange type that matches the pseudo-type `any`.
 bool is_range_like(Oid type, Oid any);
 
 }  // namespace aerolith

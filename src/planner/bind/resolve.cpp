@@ -63,7 +63,8 @@ ResolvedCall call_of(const Routine& routine) {
     return call;
 }
 
-/// Declared types stretched to the number of arguments given; false when the counts cannot meet.
+/// Expands the declared argument types to `count` arguments, allowing for VARIADIC and defaults. Returns false if the
+/// function cannot take that many.
 bool expand(const Signature& signature, std::size_t count, bool variadic_call,
             CandidateSignature& out, ResolvedCall& call) {
     const std::vector<Oid>& declared = signature.arguments;
@@ -102,8 +103,8 @@ Error function_ambiguous(std::string_view name, std::span<const Oid> types, int 
         .at(location);
 }
 
-/// Of those that take the same arguments in this call, one of an earlier schema hides the others, and
-/// then one that does not gather them.
+/// Removes hidden candidates. Among candidates with the same argument types, the one in the earliest schema wins, and
+/// within a schema a non-variadic one wins.
 void drop_hidden(std::vector<CandidateSignature>& fitting,
                  const std::vector<FunctionCandidate>& all, std::span<const Oid> search_path) {
     auto gathers = [](const FunctionCandidate& one) { return one.call.variadic_from >= 0; };
@@ -123,8 +124,8 @@ void drop_hidden(std::vector<CandidateSignature>& fitting,
     });
 }
 
-/// anyelement stands for a domain itself, not for its base, where the function can tell them apart:
-/// one that somebody has made, or one that makes rows.
+/// Resolves anyelement to a domain instead of its base type where the function can observe the difference: in a
+/// user-defined function, or when the base type is composite.
 void keep_domains(std::vector<Oid> declared, const FunctionCandidate& function,
                   const std::vector<Oid>& written, std::vector<Oid>& actual) {
     if (written == actual) return;
@@ -167,11 +168,11 @@ std::vector<RoutinePtr> RoutineScope::named(std::string_view schema, std::string
     }
     std::vector<RoutinePtr> all;
     for (Oid oid : search_path) {
-        // Anybody can make a temporary function: it is called only by who says so.
+        // Any user can create a temporary function, so only a call qualified with pg_temp finds one.
         const SchemaDescriptor* place = catalog.schema(oid);
         if (!place || place->name.starts_with(kTemporarySchema) == schema.empty()) continue;
         for (RoutinePtr& routine : catalog.routines().named(oid, name)) {
-            // One of an earlier schema hides those with the same arguments.
+            // A routine in an earlier schema hides those with the same argument types.
             const bool hidden = std::ranges::any_of(all, [&](const RoutinePtr& earlier) {
                 return earlier->descriptor.schema != oid &&
                        earlier->scalar.signature.arguments == routine->scalar.signature.arguments;
@@ -240,7 +241,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
             return function_ambiguous(name, actual, location);
         return finish(*exact);
     }
-    // A candidate whose pseudo types do not fit together is none.
+    // Discard candidates whose polymorphic types are inconsistent.
     std::erase_if(fitting, [&](const CandidateSignature& candidate) {
         std::vector<Oid> declared = candidate.arguments;
         Oid result = all[candidate.index].signature->result;
@@ -250,7 +251,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
     std::vector<CandidateSignature> left = select_candidates(std::move(fitting), actual, coercer);
     if (left.empty()) return function_missing(schema, name, actual, location);
     if (left.size() > 1) {
-        // Gathered variadics lose to plain signatures.
+        // Prefer plain signatures to expanded variadic ones.
         std::erase_if(left, [&](const CandidateSignature& candidate) {
             return all[candidate.index].call.variadic_from >= 0 && left.size() > 1;
         });

@@ -10,7 +10,7 @@ namespace aerolith {
 
 enum class CallKind : std::uint8_t { kScalar, kAggregate, kSet, kWindow };
 
-/// A call matched to a function of any kind, with the type each argument is to be converted to.
+/// The function that a call resolved to, and the type to which each argument must be coerced.
 struct ResolvedCall {
     CallKind kind = CallKind::kScalar;
     const ScalarFunction* scalar = nullptr;
@@ -19,7 +19,7 @@ struct ResolvedCall {
     const WindowFunction* window = nullptr;
     std::vector<Oid> argument_types;
     Oid result = kInvalidOid;
-    /// Trailing arguments from this one on are VARIADIC elements to gather into an array; -1: none.
+    /// Index of the first trailing argument to collect into the VARIADIC array; -1 if none.
     int variadic_from = -1;
     Oid variadic_element = kInvalidOid;
 
@@ -30,45 +30,49 @@ struct ResolvedCall {
     }
 };
 
-/// Where functions and operators that somebody has made are looked for.
+/// Looks up user-defined functions and operators.
 struct RoutineScope {
     const Catalog& catalog;
     std::span<const Oid> search_path;
 
-    /// Those called so; `schema` empty: in the order of the search path.
+    /// Returns the routines named `name` in `schema`. If `schema` is empty, searches the search path in order and omits
+    /// routines hidden by an earlier schema.
     std::vector<RoutinePtr> named(std::string_view schema, std::string_view name) const;
-    /// Likewise, without those that one of an earlier schema hides. Built-in ones are among them.
+    /// Like named(), but for operators. The result includes built-in operators.
     std::vector<const OperatorSpec*> operators(std::string_view schema,
                                                std::string_view name) const;
 };
 
-/// `name` as written, for messages. Fails with 42883 or 42725 in PostgreSQL's words. `routines`:
-/// null where only built-in functions are meant.
+/// Resolves a function call (PostgreSQL manual, 10.3). `name` is the name as written and also appears in messages.
+/// Fails with 42883 if no function matches and with 42725 if the call is ambiguous. If `routines` is null, only
+/// built-in functions are considered.
 Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view name,
                                       std::span<const ExprPtr> arguments, bool variadic_call,
                                       const Coercer& coercer, int location,
                                       const RoutineScope* routines = nullptr);
 
-/// "s.+" or "+": a name as the functions below take it.
+/// Formats an operator name as "schema.+" or "+", the form that the functions below expect.
 std::string operator_text(const ast::ObjectName& name);
 
-/// Whether the query has the operator in it, or a construct that compares by it: CASE, NULLIF,
-/// BETWEEN and so on. These have no place to say a schema, so for the type of an extension they
-/// also search the schema of that type. A dump, which has an empty search path, then keeps its meaning.
+/// Whether the query names the operator explicitly, or implies it through a construct such as CASE, NULLIF or BETWEEN.
+/// Those constructs cannot schema-qualify the operator, so for an extension type they also search that type's schema.
+/// This preserves the meaning of a dump, which is restored with an empty search path.
 enum class OperatorUse : std::uint8_t { kWritten, kImplied };
 
-/// left may be null for a prefix operator. In a tree that is run an operator of the catalog is but a
-/// call of its function.
+/// Resolves an operator (PostgreSQL manual, 10.2). `left` is kInvalidOid for a prefix operator. Fails with 42883 if no
+/// operator matches and with 42725 if the choice is ambiguous. In a tree bound for execution, a user-defined operator
+/// becomes a plain call of its function.
 Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid right,
                                         const Coercer& coercer, int location,
                                         OperatorUse use = OperatorUse::kImplied);
 
-/// The call of an operator with its arguments converted.
+/// Resolves an operator and returns its call with the operands coerced. `left` is null for a prefix operator.
 Result<ExprPtr> make_operator(std::string_view name, ExprPtr left, ExprPtr right,
                               const Coercer& coercer, int location,
                               OperatorUse use = OperatorUse::kImplied);
 
-/// The type of a set function's column in a call.
+/// Returns the concrete type of a set-returning function's output column, declared as `declared`, in a call with
+/// `arguments`.
 Type set_column_type(Oid declared, const Signature& function,
                      const std::vector<ExprPtr>& arguments);
 

@@ -29,7 +29,7 @@ std::vector<const OperatorSpec*> stored_operators(std::string_view name, Oid lef
     return specs;
 }
 
-/// Those with so many operands.
+/// Returns the visible operators with this name and the right number of operands.
 std::vector<const OperatorSpec*> operators_named(std::string_view name, Oid left, Oid right,
                                                  const CatalogScope& scope, OperatorUse use,
                                                  const std::string& key) {
@@ -53,7 +53,7 @@ std::vector<const OperatorSpec*> operators_named(std::string_view name, Oid left
     return specs;
 }
 
-/// The one that is a call of this function; null: none.
+/// Returns the built-in operator that `function` implements, or null.
 const OperatorSpec* built_in_operator_of(Oid function) {
     const std::span<const OperatorSpec> all = Registry::instance().all_operators();
     const auto found = std::ranges::find(all, function, &OperatorSpec::function);
@@ -102,7 +102,7 @@ std::vector<const OperatorSpec*> RoutineScope::operators(std::string_view schema
 Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid right,
                                         const Coercer& coercer, int location, OperatorUse use) {
     Symbols* const symbols = coercer.scope().symbols;
-    // The two uses search different schemas.
+    // Explicit and implied uses search different schemas, so they need different keys.
     const std::array<std::string_view, 2> symbol{name, use == OperatorUse::kImplied ? "i" : ""};
     const std::string key =
         symbols ? symbols->key(Symbols::Kind::kOperator, symbol, std::array{left, right}) : "";
@@ -110,14 +110,14 @@ Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid rig
         operators_named(name, left, right, coercer.scope(), use, key);
     const bool has_own = std::ranges::any_of(specs, is_own_operator);
     const bool prefix = left == kInvalidOid;
-    // One that is made for a domain comes before those of its base type.
+    // An operator defined on a domain takes precedence over those of its base type.
     const OperatorSpec* chosen = nullptr;
     if (has_own)
         for (const OperatorSpec* spec : specs)
             if (spec->left == (left == type_oid::kUnknown ? right : left) &&
                 spec->right == (right == type_oid::kUnknown ? left : right))
                 chosen = spec;
-    // Rows of all types compare as records.
+    // All composite types use the operators of `record`.
     const auto plain = [&](Oid type) {
         const Oid base = base_type({type}).oid;
         const TypeInfo* info = base < kFirstCatalogType || has_own ? nullptr : find_type(base);
@@ -134,7 +134,7 @@ Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid rig
         declared.push_back(spec.right);
         return declared;
     };
-    // A literal beside a typed operand is first taken to be of that type.
+    // If one operand is an untyped literal, first assume that it has the other operand's type.
     std::vector<Oid> guess = actual;
     if (!prefix && left == type_oid::kUnknown && right != type_oid::kUnknown) guess[0] = right;
     if (!prefix && right == type_oid::kUnknown && left != type_oid::kUnknown) guess[1] = left;

@@ -32,7 +32,7 @@ LogicalPtr filtered(LogicalPtr rows, ExprPtr condition) {
     return filter;
 }
 
-/// Puts the values of `items` in the places of their columns.
+/// Replaces references to the columns of `items` with the items' expressions.
 void substitute(LogicalOp& plan, const std::vector<ProjectItem>& items) {
     for_each_column(plan, [&](ExprPtr& read) {
         for (const ProjectItem& item : items) {
@@ -57,14 +57,14 @@ ExprPtr unshared(const Expr& value) {
     return copy;
 }
 
-/// REQUIRES: row-level security has put a barrier there.
+/// REQUIRES: row-level security has placed a barrier filter above the first scan.
 LogicalFilter& barrier_above_first_scan(LogicalOp& plan) {
     return plan.child().kind == LogicalKind::kScan ? static_cast<LogicalFilter&>(plan)
                                                    : barrier_above_first_scan(plan.child());
 }
 
-/// `values` without the table's rows, if neither the action nor the statement looks at them: then
-/// the action is not repeated for each. Null: one of them does.
+/// Returns the rule's rows without the scan of the target table, so that the action is not repeated for each target
+/// row. Returns null if the action or the statement references the target.
 LogicalPtr without_target(const LogicalProject& values, const LogicalModify& change,
                           const LogicalScan& target, LogicalOp& action) {
     std::set<ColumnId> read;
@@ -86,7 +86,8 @@ LogicalPtr without_target(const LogicalProject& values, const LogicalModify& cha
     return rest;
 }
 
-/// Why a statement that the rule is for cannot stand in WITH; empty: it can.
+/// Returns the kind of rule, for the error message, if `rule` is not allowed for a statement in WITH; otherwise an
+/// empty string.
 std::string_view obstacle_of(const RuleDescriptor& rule) {
     if (!rule.instead) return "DO ALSO";
     if (!rule.replaces()) return "conditional DO INSTEAD";
@@ -260,8 +261,7 @@ Result<LogicalPtr> RuleBinder::return_from(BoundStatement action, const LogicalM
     substitute(*result, returned);
     for (ColumnId id : free_columns(*result))
         if (std::ranges::count(action.fields, id, &ResultField::id) == 0)
-            return not_supported(
-                "RETURNING of other columns than the relation's own through a rule");
+            return not_supported("RETURNING columns of another relation through a rule");
     result->children.push_back(std::move(action.plan));
     return LogicalPtr(std::move(result));
 }
@@ -366,7 +366,8 @@ Result<BoundStatement> RuleBinder::finish(BoundStatement bound, bool has_with) {
                      obstacle_.empty() ? "multi-statement DO INSTEAD" : obstacle_);
     if (!is_replaced_) {
         for (Action& action : actions_) action.is_counted = false;
-        // Actions of an INSERT see its rows; those of the others find the rows as they were.
+        // The actions of an INSERT run after it and see the new rows. Those of UPDATE and DELETE run first and see the
+        // old rows.
         actions_.insert(
             statement_.kind == ast::StatementKind::kInsert ? actions_.begin() : actions_.end(),
             {std::move(bound.plan), true, bound.returns_rows});

@@ -7,40 +7,46 @@ namespace aerolith {
 class Scope;
 struct ScopeTable;
 
-/// The rules that one INSERT, UPDATE or DELETE fires (PostgreSQL manual, 41.4; docs/guides/rules.md). Each
-/// action is a statement of its own, joined to the rows that the first one names, as NEW and OLD.
+/// Applies the rewrite rules of one INSERT, UPDATE or DELETE (PostgreSQL manual, 41.4; docs/guides/rules.md). Each rule
+/// action becomes a separate statement, joined to the rows of the original statement, which it sees as NEW and OLD.
 class RuleBinder {
   public:
     RuleBinder(BindContext& context, const ast::Statement& statement);
 
-    /// Binds an action of a new rule, and fails if it is not valid there.
+    /// Binds an action of a rule that is being created, and fails if the action is invalid for that rule.
     static Status check_action(BindContext& context, const RuleDescriptor& rule,
                                const RelationPtr& table, const ast::Statement& action);
 
-    /// The rules of the relation that a change is for by now. `target`: its scan; null: INSERT.
+    /// Fires the rules for `event` on the current target relation of `change`. `target` is the scope entry of the
+    /// target's scan, or null for INSERT.
     Status fire(LogicalModify& change, std::uint8_t event, const ScopeTable* target);
+    /// Returns whether an unconditional DO INSTEAD rule has replaced the statement.
     bool is_replaced() const { return is_replaced_; }
-    /// The statement is bound again: its actions are known.
+    /// Stops collecting actions. Call it before binding the same statement again, so that its actions are not
+    /// duplicated.
     void keep_actions() { collects_ = false; }
-    /// The statement with its actions.
+    /// Returns `bound` combined with the actions of the fired rules, or unchanged if no rule fired.
     Result<BoundStatement> finish(BoundStatement bound, bool has_with);
 
-    /// What stands in for the scan of a view, or of a table with children: all their rows.
+    /// Returns a plan that replaces `scan` and produces all rows of a view or of a table with children.
     Result<LogicalPtr> read_whole(const LogicalScan& scan);
 
-    // --- Where the statement is itself an action
+    // --- For a statement that is itself a rule action
+    /// Returns the scope that contains NEW and OLD, or null if the statement is not a rule action.
     const Scope* outer_scope() const { return outer_ ? outer_->scope : nullptr; }
-    /// A plan that is run for each of the rule's rows.
+    /// Joins `plan` to the NEW and OLD rows, so that it runs for each of them. Returns `plan` unchanged if the
+    /// statement is not a rule action.
     LogicalPtr for_outer_rows(LogicalPtr plan) const;
+    /// Like for_outer_rows(), but keeps `target` on the left side of the join.
     LogicalPtr beside_outer_rows(LogicalPtr target) const;
 
   private:
-    /// NEW and OLD.
+    /// The NEW and OLD rows of a firing rule.
     struct Rows {
         const Scope* scope = nullptr;
         LogicalPtr plan;
         const RuleDescriptor* rule = nullptr;
-        const ast::Statement* action = nullptr;  // that is being bound
+        const ast::Statement* action = nullptr;  // the action being bound
         const Rows* outer = nullptr;
     };
     struct Action {
@@ -48,7 +54,8 @@ class RuleBinder {
         bool is_counted = false, returns = false;
     };
 
-    /// Columns for NEW and OLD, and their values over the change's child.
+    /// Creates a scope with columns for NEW and OLD. Appends their values, as expressions over the input of `change`,
+    /// to `values`.
     Scope& describe_rows(const LogicalModify& change, std::uint8_t event, const ScopeTable* target,
                          std::vector<ProjectItem>& values);
     Result<LogicalPtr> source_of(const LogicalModify& change, const ScopeTable* target);
@@ -58,7 +65,7 @@ class RuleBinder {
                                    const RelationDescriptor& table);
     Result<BoundStatement> bind_action(const ast::Statement& action, Rows& rows);
     Status fire_rule(const RuleDescriptor& rule, LogicalModify& change, const ScopeTable* target);
-    /// The statement's RETURNING over the rows that the action returns.
+    /// Evaluates the statement's RETURNING list over the rows that `action` returns.
     Result<LogicalPtr> return_from(BoundStatement action, const LogicalModify& change,
                                    const ScopeTable* target);
 
@@ -67,8 +74,8 @@ class RuleBinder {
     const Rows* outer_ = nullptr;
     const Rows* firing_ = nullptr;
     std::vector<Action> actions_;
-    std::vector<ExprPtr> taken_over_;  // conditions of rules that have some rows for themselves
-    std::string_view obstacle_;        // to standing in a WITH query
+    std::vector<ExprPtr> taken_over_;  // conditions of conditional DO INSTEAD rules
+    std::string_view obstacle_;  // the kind of rule that is not allowed in WITH, if any
     bool collects_ = true, is_replaced_ = false, has_fired_ = false;
     bool is_in_with_;
 };

@@ -11,94 +11,100 @@
 
 namespace aerolith {
 
+/// A column of a range table entry.
 struct ScopeColumn {
     std::string name;
     ColumnId id = 0;
     Type type;
     /// Position in Scope::tables.
     std::size_t table = 0;
-    bool in_star = true;  // false: it has to be named
-    /// The name without a column alias, as the catalog has it now. May be empty if that is `name`.
+    bool in_star = true;  // false if `*` does not include it
+    /// The column's current name in the catalog, ignoring any column alias. May be empty if it equals `name`.
     std::string catalog_name = {};
     bool is_aliased = false;
-    /// For a column of a join's alias that USING computes: its value. `id` then names no column of
-    /// the plan.
+    /// The value of a computed JOIN USING column that is referenced through the join's alias. If set, `id` is not a
+    /// column of the plan.
     std::shared_ptr<const Expr> value = nullptr;
 
-    /// Returns the expression that a reference to the column at `location` stands for.
+    /// Returns the expression for a reference to this column at `location`.
     ExprPtr reference(int location = -1) const;
-    /// Returns whether the column was added after the stored tree that is being bound.
+    /// Returns whether the column was added after the stored tree being bound was created.
     bool is_added() const { return name.empty(); }
     const std::string& unaliased_name() const { return catalog_name.empty() ? name : catalog_name; }
 };
 
-/// A range table entry: what `alias.column` may name.
+/// A range table entry: a FROM item whose columns can be referenced as `alias.column`.
 struct ScopeTable {
     std::string alias;
-    std::string schema;                // of an unaliased relation, for schema.table.column
+    std::string schema;  // set if unaliased, for schema.table.column
     RelationPtr relation;              // null unless a stored table
-    Oid source = kInvalidOid;          // of a stored or system table or view
-    Oid row_type = type_oid::kRecord;  // of a function that returns a composite type
-    LogicalScan* scan = nullptr;       // the scan that reads it; lives in the plan being built
-    LogicalFilter* barrier = nullptr;  // above the scan, where row-level security hides rows
-    std::vector<ScanColumn>* system = nullptr;  // where it reads system columns, likewise
-    /// Of a table that is read with its children, instead of a scan.
+    Oid source = kInvalidOid;  // OID of the table, system table or view
+    Oid row_type = type_oid::kRecord;  // set for a function that returns a composite type
+    LogicalScan* scan = nullptr;  // owned by the plan being built
+    LogicalFilter* barrier = nullptr;  // row-level security filter above the scan, if any
+    // List that receives referenced system columns; owned by the plan
+    std::vector<ScanColumn>* system = nullptr;
+    /// Replaces `scan` for a table that is read together with its children.
     struct Family {
-        std::vector<ScanColumn> columns;  // the parent's and system columns
-        std::vector<RowMark> marks;       // of each member, if its rows are to be locked
+        std::vector<ScanColumn> columns;  // the parent's columns and the system columns
+        std::vector<RowMark> marks;  // one per member table, if rows are to be locked
     };
     std::shared_ptr<Family> family;
     std::vector<ScopeColumn> columns;
-    /// The positions of columns that were dropped after the stored tree that is being bound. They
-    /// still count for a list of column aliases.
+    /// The positions of columns dropped since the stored tree being bound was created. They still count when matching a
+    /// list of column aliases.
     std::set<std::size_t> dropped;
-    bool visible = true;               // false below an aliased join
-    bool of_function = false;          // of functions only: a lone column is the row
+    bool visible = true;  // false inside a join that has an alias
+    // A function in FROM; if it has one column, that is its whole-row value
+    bool of_function = false;
     bool of_view = false;              // a view has no system columns
-    bool of_join = false;              // a join's alias, for messages
-    bool unreachable = false;          // the target of UPDATE or DELETE while FROM is bound
-    bool recursive_reference = false;  // the rows of the round before, in WITH RECURSIVE
+    bool of_join = false;  // the alias of a join; used for error messages
+    bool unreachable = false;  // set on the UPDATE or DELETE target while FROM is bound
+    bool recursive_reference = false;  // the working table of WITH RECURSIVE
     bool of_with = false;              // a reference to a WITH query
-    bool nullable = false;             // an outer join may find no row of it
-    const LogicalOp* plan = nullptr;   // that gives its rows
-    LogicalPtr* place = nullptr;       // of the plan in the join above it; null: no join yet
+    bool nullable = false;  // on the nullable side of an outer join
+    const LogicalOp* plan = nullptr;  // the operator that produces its rows
+    LogicalPtr* place = nullptr;  // the slot of `plan` in its parent join; null if not joined yet
 
     bool has_system_columns() const { return source != kInvalidOid && !of_view; }
-    /// REQUIRES: it is a stored table.
+    /// Returns the columns of the scan or of `family`. REQUIRES: the entry is a stored table.
     const std::vector<ScanColumn>& stored_columns() const {
         return scan ? scan->columns : family->columns;
     }
-    /// The column that is NULL where an outer join found no row, once one was asked for; 0: none.
+    /// Returns the marker column that is NULL where an outer join found no matching row, or 0 if no marker has been
+    /// requested.
     ColumnId existence_mark() const;
-    /// Whether the column is one of it, those included that no name stands for.
+    /// Returns whether column `id` belongs to this entry, including columns that have no visible name.
     bool owns(ColumnId id) const;
 };
 
-/// A table of the same FROM that may not be referenced from here.
+/// Returns the error for a reference to a table that is in the same FROM clause but cannot be referenced from this part
+/// of the query.
 Error not_reachable(std::string_view alias, int location,
                     SqlState state = SqlState::kUndefinedTable);
 
-/// Names visible in one query level. Unqualified names search `merged` (columns of JOIN USING)
-/// first.
+/// The names visible at one query level. Unqualified names are looked up in `visible`, which includes the merged
+/// columns of JOIN USING.
 class Scope {
   public:
     explicit Scope(const Scope* parent = nullptr) : parent(parent) {}
 
     const Scope* parent;
-    /// Tables of the same FROM that may not be referenced from here: only to say so.
+    /// Tables of the same FROM clause that cannot be referenced from here. Used only for error messages.
     const Scope* beside = nullptr;
     std::vector<ScopeTable> tables;
-    /// Names of the tables before it do not stand against those of tables added: they are inside a
-    /// join that has an alias.
+    /// Index of the first table to check for a duplicate alias when a table is added. Inside a join that has an alias,
+    /// this excludes the tables outside the join.
     std::size_t first_rival = 0;
-    ast::List<ast::WindowDefinition> windows;  // of the WINDOW clause
-    std::vector<ast::LockingClause> locking;  // FOR UPDATE and its kin, those of queries around too
-    /// Aggregates over columns of this query only, written in queries inside it.
+    ast::List<ast::WindowDefinition> windows;  // the WINDOW clause
+    // FOR UPDATE / SHARE clauses, including inherited ones
+    std::vector<ast::LockingClause> locking;
+    /// Aggregates that appear in subqueries but belong to this query level, because they reference only its columns.
     mutable std::vector<AggregateItem> inner_aggregates;
-    /// Where the query stands that is being bound inside this one.
+    /// The clause of this query that contains the subquery currently being bound.
     mutable ExprPlace subquery_place = ExprPlace::kFromSubquery;
 
-    /// Subqueries of its select list and of GROUP BY, which a later clause may name again.
+    /// A subquery of the select list or GROUP BY, kept so that a later clause that repeats it can reuse it.
     struct Subquery {
         std::size_t text_hash;
         bool is_grouped;
@@ -109,11 +115,11 @@ class Scope {
     mutable std::vector<Subquery> subqueries;
     bool keeps_subqueries = false;
 
-    /// Whether the column is of one of its tables.
+    /// Returns whether column `id` belongs to one of this scope's tables or inner aggregates.
     bool owns(ColumnId id) const;
 
-    /// Columns an unqualified name or `*` sees, in order; JOIN USING merges and hides some of the
-    /// tables'.
+    /// A column that an unqualified name or `*` can reference. `visible` lists them in order; JOIN USING merges some
+    /// table columns and hides the originals.
     struct Visible {
         std::string name;
         ExprPtr expr;  // kColumn, or COALESCE of a full join's pair
@@ -127,14 +133,18 @@ class Scope {
         ExprPtr expr;
         int levels_up = 0;
     };
-    /// Null expr: no such column. Fails when ambiguous.
+    /// Looks up an unqualified column name in this scope and then in its parents. `expr` is null if there is no match.
+    /// Fails with 42702 if the name is ambiguous.
     Result<Found> find_column(std::string_view name, int location) const;
     struct FoundTable {
         const ScopeTable* table = nullptr;
         int levels_up = 0;
     };
-    /// The only table of a level that has system columns; null: there is none.
+    /// Returns the innermost table that can provide the system column `name`; `table` is null if there is none. Fails
+    /// with 42702 if one level has several.
     Result<FoundTable> find_system_columns(std::string_view name, int location) const;
+    /// Looks up a table by alias in this scope and then in its parents. `table` is null if there is no match. Fails
+    /// with 42P09 if the alias is ambiguous.
     Result<FoundTable> find_table(std::string_view schema, std::string_view alias,
                                   int location) const;
 };

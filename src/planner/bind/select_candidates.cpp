@@ -14,8 +14,7 @@ void keep_best(std::vector<CandidateSignature>& candidates,
                   [&](const CandidateSignature& candidate) { return score(candidate) < best; });
 }
 
-/// Among the candidates, the category all unknown arguments at `position` should have; 0: no
-/// agreement.
+/// The type category that the candidates imply for an unknown argument; `category` is 0 if they conflict.
 struct CategoryChoice {
     char category = 0;
     bool preferred_exists = false;
@@ -96,7 +95,7 @@ std::vector<CandidateSignature> select_candidates(std::vector<CandidateSignature
         if (!matching.empty()) candidates = std::move(matching);
     }
     if (candidates.size() <= 1) return candidates;
-    // All known arguments of one type: assume the unknown ones have it too.
+    // If all known arguments have the same type, assume that the unknown ones have it too.
     Oid known = kInvalidOid;
     for (std::size_t i = 0; i < arguments.size(); ++i) {
         if (!is_known(i)) continue;

@@ -20,7 +20,7 @@ Result<std::optional<BoundStatement>> bind_settings_update(BindContext& context,
     if (update->assignments.size() > 1 || assignment.target.column != "setting" ||
         !assignment.target.steps.empty() || assignment.value->kind == ast::ExprKind::kMultiAssign ||
         assignment.value->kind == ast::ExprKind::kSetToDefault)
-        return not_supported("this change of pg_settings", assignment.target.location);
+        return not_supported("UPDATE of pg_settings other than SET setting = expression", assignment.target.location);
 
     context.uses.access(VirtualTables::find("pg_catalog", table.name)->oid).needed |=
         privilege::kUpdate;

@@ -4,17 +4,18 @@
 
 namespace aerolith {
 
-/// UPDATE pg_settings SET setting = ..., which is a query that calls set_config() for each of its rows
-/// and changes none. Nothing: the statement is about another table.
+/// Binds UPDATE pg_settings SET setting = ... as a query that calls set_config() for each matching row. Returns nullopt
+/// if `statement` is not an UPDATE of pg_settings.
 Result<std::optional<BoundStatement>> bind_settings_update(BindContext& context,
                                                            const ast::Statement& statement);
 
-/// The same as PostgreSQL's catalog says it, in rules.
+/// One of the rules with which PostgreSQL implements UPDATE of pg_settings. These exist only to be shown in the system
+/// catalogs.
 struct SettingsRule {
     Oid oid;
     std::string_view name;
     bool is_instead;
-    std::string_view action;  // behind ON UPDATE TO pg_catalog.pg_settings
+    std::string_view action;  // the text after ON UPDATE TO pg_catalog.pg_settings
 };
 inline constexpr SettingsRule kSettingsRules[] = {
     {13020, "pg_settings_u", false,

@@ -14,12 +14,13 @@ namespace aerolith {
 
 struct Collation;
 
-/// What names stand for in SQL inside a function: its variables and parameters. Their values are
-/// parameters of the statement. Implemented by who runs the function.
+/// Resolves the variable and parameter names in SQL inside a function. Their values are passed as parameters of the
+/// statement. The function's language handler implements this interface.
 class Variables {
   public:
+    /// The statement parameter that holds a scalar variable or one field of a record.
     struct Place {
-        std::string name;  // of a record's field
+        std::string name;  // the field name, for a record
         std::uint32_t parameter = 0;
         Type type;
         const Collation* collation = nullptr;  // null is the default
@@ -27,23 +28,23 @@ class Variables {
     struct Variable {
         std::string name;
         bool is_record = false;
-        std::vector<Place> places;  // a record's fields, else one
-        /// Of a record: what is NULL when there is none, as of OLD in an INSERT.
+        std::vector<Place> places;  // one per field of a record; otherwise exactly one
+        /// For a record: a parameter that is NULL when the record itself is absent, like OLD in an INSERT trigger.
         std::optional<Place> existence = {};
         Oid row_type = type_oid::kRecord;
     };
     virtual ~Variables() = default;
 
-    /// `name` as written, all parts of it; nothing: no variable is called so.
+    /// Looks up the possibly qualified `name`. Returns nullopt if it is not a variable.
     virtual Result<std::optional<Variable>> find(std::span<const std::string_view> name) = 0;
 
-    /// Of $1, $2, ...
+    /// Returns the types of $1, $2, ...
     virtual std::vector<Oid> parameter_types() const { return {}; }
 
-    /// Of a name that is a column's, too.
+    /// How to resolve a name that matches both a variable and a column.
     enum class Conflict : std::uint8_t { kRefuse, kVariable, kColumn };
     virtual Conflict conflict() const { return Conflict::kRefuse; }
-    /// Rows that the function can read under a name, of the parameters: a transition table.
+    /// A trigger's transition table, which the function can read by name.
     struct Rows {
         std::uint32_t number = 0;  // see ExecContext::ctes
         std::vector<Place> columns;

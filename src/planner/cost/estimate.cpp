@@ -13,7 +13,7 @@
 namespace aerolith {
 namespace {
 
-/// For the order of joins: columns come last, and so stay as tools have sorted them.
+/// These sizes make pg_attribute come last in the join order, so columns keep the order that tools expect.
 double system_table_rows(std::string_view name) {
     return name == "pg_namespace"   ? 10
            : name == "pg_class"     ? 400
@@ -21,7 +21,7 @@ double system_table_rows(std::string_view name) {
                                     : 100;
 }
 
-/// Null: no inverted index has the column.
+/// Returns null if no inverted index includes the column.
 std::shared_ptr<TermShares> term_shares_of(const RelationDescriptor& table, std::int16_t number,
                                            const ColumnStatistics& statistics) {
     for (const IndexDescriptor& index : table.indexes) {
@@ -46,7 +46,8 @@ double default_row_bytes(const RelationDescriptor& table) {
     return bytes;
 }
 
-/// Of a column whose type has changed since, or that is read as it was before, there are none.
+/// Returns whether the statistics are for `type`. They are not if the column's type changed after ANALYZE, or if the
+/// column is read with an earlier type.
 bool is_of(const ColumnStatistics& statistics, const Type& type) {
     auto are = [&](const std::vector<Value>& values) {
         return values.empty() || values.front().type().oid == type.oid;
@@ -102,7 +103,7 @@ void Estimator::learn_kept_rows(const LogicalFilter& filter) {
         columns_[column.id].kept_rows = kept;
 }
 
-/// Of the rows of a partition, or of their distinct values.
+/// Estimates the distinct values of row_number() and dense_rank(): the rows or distinct sort keys per partition.
 void Estimator::learn_numbers(const LogicalWindow& window) {
     for (const AggregateItem& item : window.calls) {
         const WindowFunction* function = item.call->get<WindowCall>().function;
@@ -134,7 +135,7 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
     if (is_grouped && op.kind == LogicalKind::kFilter && op.child().kind == LogicalKind::kScan)
         learn_kept_rows(static_cast<const LogicalFilter&>(op));
     if (op.kind == LogicalKind::kSetOperation) {
-        // Where all arms have a column from one table.
+        // Keep a column's statistics if all arms take it from the same table column.
         const auto& set = static_cast<const LogicalSetOperation&>(op);
         const auto is_alike = [&](std::size_t i, const ColumnFacts& first) {
             return std::ranges::all_of(set.inputs, [&](const std::vector<ColumnId>& arm) {
@@ -182,7 +183,7 @@ double Estimator::distinct(const Expr& expr, double rows) const {
     return std::max(1.0, std::min(rows, 200.0));
 }
 
-/// Of the left side's rows, those whose values the right side has; nothing: it is not known.
+/// Returns the fraction of left rows whose join keys occur on the right side, or nullopt if that is unknown.
 std::optional<double> Estimator::matched_share(const LogicalJoin& join, double right_rows) const {
     const std::vector<ColumnId> right_columns = output_columns(join.child(1));
     std::optional<double> least;
@@ -194,7 +195,7 @@ std::optional<double> Estimator::matched_share(const LogicalJoin& join, double r
         const Expr *left = equality->left, *right = equality->right;
         if (std::ranges::count(right_columns, left->column()) > 0) std::swap(left, right);
         double values = distinct(*right, right_rows);
-        // A filter removes all rows of some values. Those few decide the size of an anti join.
+        // A filter removes all rows of some values, and those few values determine the size of an anti join.
         if (const double all_rows = facts(*right)->table_rows;
             join.join == JoinKind::kAnti && right_rows < all_rows)
             values *= 1 - std::pow(1 - right_rows / all_rows, all_rows / values);
@@ -220,14 +221,14 @@ double Estimator::join_rows(const LogicalJoin& join) const {
                 1.0,
                 left * matched_share(join, right).value_or(matched < left ? matched / left : 0.5));
         case JoinKind::kAnti:
-            // Who asks for rows without a partner expects some.
+            // A query that looks for unmatched rows presumably expects some.
             return std::max(1.0,
                             left * std::max(0.1, 1 - matched_share(join, right).value_or(0.5)));
     }
     return matched;
 }
 
-/// The columns of one table have no more combinations than it has rows left.
+/// The columns of one table cannot have more combinations than the table has rows after filtering.
 double Estimator::groups(const std::vector<const Expr*>& keys, double input_rows) const {
     struct OfTable {
         double combinations = 1, rows = 0;
@@ -235,7 +236,7 @@ double Estimator::groups(const std::vector<const Expr*>& keys, double input_rows
     };
     std::map<std::pair<ColumnId, const TableStatistics*>, OfTable> tables;
     double all = 1;
-    // The number of a domain (rules/domain.h) stands for its other columns.
+    // The row number of a domain (rules/domain.h) determines the domain's other columns.
     const ColumnFacts* first = keys.empty() ? nullptr : facts(*keys[0]);
     const ColumnId numbered =
         first && first->unique && !first->keep && !first->table ? first->scan : 0;

@@ -11,42 +11,43 @@ namespace aerolith {
 class EvalContext;
 class TermShares;
 
-/// Row counts and selectivities from ANALYZE's statistics, PostgreSQL's defaults where there are
-/// none (manual, "Row Estimation Examples").
+/// Estimates row counts and selectivities from ANALYZE statistics, using PostgreSQL's defaults where there are none
+/// (PostgreSQL manual, "Row Estimation Examples"). Not thread-safe.
 class Estimator {
   public:
     /// `eval` evaluates stable expressions such as now() - interval '1 day' for estimates.
     explicit Estimator(EvalContext& eval) : eval_(&eval) {}
 
-    /// Learns the columns below an operator; call once with the root of a statement (subqueries are
-    /// learnt when met).
+    /// Collects the statistics of all columns in the tree under `op`. Call it once with the root of a statement;
+    /// subqueries are registered when they are planned.
     void learn(const LogicalOp& op) { learn(op, false); }
-    /// Of a WITH query that plans to come may read.
+    /// Collects the statistics of a WITH query, which plans registered later may scan.
     void learn_definition(const LogicalCte& cte);
 
+    /// Returns the estimated number of output rows of `op`.
     double rows(const LogicalOp& op) const;
-    /// Fraction of rows that pass.
+    /// Returns the estimated fraction of rows that satisfy the condition or conditions.
     double selectivity(const Expr& condition) const;
     double selectivity(const std::vector<ExprPtr>& conditions) const;
     double selectivity(const std::vector<const Expr*>& conditions) const;
     double selectivity(const LogicalFilter& filter) const;
-    /// One for each condition, whose product is that of all. Of those that are not independent, as
-    /// the two ends of a range and the columns of one key are, the first has it for all.
+    /// Returns one selectivity per condition, whose product is the combined selectivity. For dependent conditions, such
+    /// as the two ends of a range or the columns of one key, the first carries the selectivity of the whole group.
     std::vector<double> selectivities(std::span<const Expr* const> conditions) const;
-    /// Of an operator between a constant and a column with an inverted index; nothing: it is none,
-    /// or there are no statistics.
+    /// Returns the selectivity of an operator between a constant and a column with an inverted index. Returns nullopt
+    /// for any other condition, or if there are no statistics.
     std::optional<double> term_selectivity(const Expr& condition) const;
-    /// Distinct values of an expression among `rows` rows.
+    /// Returns the estimated number of distinct values of `expr` among `rows` rows.
     double distinct(const Expr& expr, double rows) const;
-    /// Distinct combinations of the keys among `input_rows` rows.
+    /// Returns the estimated number of distinct key combinations among `input_rows` rows.
     double groups(const std::vector<const Expr*>& keys, double input_rows) const;
     /// Returns whether distinct() of the expression is more than a guess.
     bool has_statistics(const Expr& expr) const { return facts(expr) && facts(expr)->is_known(); }
     double table_rows(const LogicalScan& scan) const;
-    /// Returns whether an estimate so far has taken the average for a parameter, although some value
-    /// of it would select far more rows.
+    /// Returns whether any estimate so far used the average selectivity for a parameter, although some values of it
+    /// would select far more rows.
     bool has_ignored_skew() const { return has_ignored_skew_; }
-    /// Returns whether an estimate so far holds only for the present value of current_setting().
+    /// Returns whether any estimate so far is valid only for the current result of current_setting().
     bool has_read_setting() const { return has_read_setting_; }
 
   private:
@@ -58,23 +59,23 @@ class Estimator {
         std::shared_ptr<TermShares> terms;
         RelationPtr table;  // null: the scan is of a WITH query
         std::int16_t number = 0;
-        ColumnId scan = 0;     // the first column of its scan, of a table or a WITH query
-        double scan_rows = 0;  // that it has
-        double kept_rows = 0;  // that its conditions leave; known where rows are grouped
+        ColumnId scan = 0;  // identifies its table or CTE scan: that scan's first column
+        double scan_rows = 0;  // rows produced by the scan
+        double kept_rows = 0;  // rows left after the scan's filter; computed only below a grouping
 
         bool is_known() const { return statistics || unique; }
     };
-    /// A column, an operator that orders, and something that is no column; in this order.
+    /// A binary operator, normalized so that a column operand, if any, is on the left.
     struct Comparison {
         const Expr* left;
         OperatorSpec::Kind kind;
         const Expr* right;
-        const ColumnFacts *column, *other;  // of the two sides, or null
+        const ColumnFacts *column, *other;  // for `left` and `right`; may be null
 
         bool is_below() const;
         bool is_above() const;
     };
-    /// A column is so to one of some constants.
+    /// A comparison of a column with any one of a list of constants.
     struct Restriction {
         const ColumnFacts* column;
         OperatorSpec::Kind kind;
@@ -98,7 +99,7 @@ class Estimator {
     double truth_selectivity(const Expr& tested, bool truth) const;
     double any_selectivity(const Expr& condition) const;
     double or_selectivity(const Expr& condition) const;
-    /// Corrects `shares` of conditions on several columns of one table.
+    /// Adjusts `shares` for correlation between conditions on several columns of one table.
     void add_dependence(std::span<const Expr* const> conditions, std::vector<double>& shares) const;
     std::optional<double> bound_selectivity(const Comparison& bound) const;
     double range_selectivity(const Comparison& one, const Comparison& other) const;
@@ -113,11 +114,11 @@ class Estimator {
 };
 
 inline constexpr double kDefaultTableRows = 1000;
-/// Of a range whose two bounds are not known.
+/// The selectivity of a range whose two bounds are unknown.
 inline constexpr double kDefaultRangeSelectivity = 0.005;
 
-/// What a row takes in the store, roughly: 32 bytes for a value of no fixed size, as PostgreSQL
-/// assumes, and the key and version beside the values.
+/// Returns the approximate stored size of a row in bytes, including its key and version. Like PostgreSQL, assumes 32
+/// bytes for a variable-length value.
 double default_row_bytes(const RelationDescriptor& table);
 
 }  // namespace aerolith

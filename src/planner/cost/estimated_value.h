@@ -7,9 +7,9 @@
 
 namespace aerolith {
 
-/// Returns the present value of an expression of constants, the clock, settings and built-in
-/// functions. Returns nullopt for other expressions, for NULL and on errors. A cached plan can run
-/// when the value is another, so it serves only estimates.
+/// Evaluates an expression made of constants, the clock, settings and built-in functions. Returns nullopt for other
+/// expressions, for NULL and on errors. Use the result only for estimates: a cached plan can run after the value has
+/// changed.
 std::optional<Value> estimated_value(const Expr& expr, EvalContext& eval);
 
 /// Returns whether the expression calls current_setting().

@@ -9,7 +9,8 @@
 namespace aerolith {
 namespace {
 
-/// Whether a value from `low` to `high` may compare so with another; the two are their orders to that.
+/// Returns whether some value in a range can satisfy `comparison` with a constant. `low` and `high` are the three-way
+/// comparisons of the range's ends with that constant.
 bool may_compare(OperatorSpec::Kind comparison, int low, int high) {
     switch (comparison) {
         case OperatorSpec::Kind::kEqual:
@@ -38,7 +39,7 @@ void mark_codes(const ColumnStatistics& column, OperatorSpec::Kind comparison, c
         if (order == 0 && comparison == OperatorSpec::Kind::kEqual) return;
     }
     const std::vector<Value>& edges = column.histogram;
-    int low = -1;  // the outer buckets have whatever lies beyond them
+    int low = -1;  // the first and last buckets are open-ended
     for (std::size_t i = 0; i < buckets.size(); ++i) {
         const int high = i + 1 < buckets.size() ? order_of(edges[i + 1], value) : 1;
         buckets[i] |= may_compare(comparison, std::exchange(low, high), high);
@@ -84,7 +85,7 @@ double JointShares::dependence() const {
         }
         expected *= static_cast<double>(matches) / rows;
     }
-    // Counts of rows that were drawn by chance are off by about their root.
+    // The standard deviation of a sampled count is about its square root.
     const auto seen = static_cast<double>(std::ranges::count(meets_all, 1));
     if (expected == 0 || std::abs(seen - expected) <= 3 * std::sqrt(std::max(expected, 1.0)))
         return 1;
@@ -148,7 +149,7 @@ double combination_share(std::span<const ColumnStatistics* const> columns) {
         possible *= std::max(1.0, column->distinct);
     }
     const std::size_t seen = std::set(combinations.begin(), combinations.end()).size();
-    // Where each has come several times, there will hardly be others.
+    // Trust the sample only if each combination occurs several times on average: then few are unseen.
     if (seen == 0 || seen * 4 > combinations.size()) return 1;
     return std::min(1.0, static_cast<double>(seen) / possible);
 }

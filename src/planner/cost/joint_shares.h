@@ -7,19 +7,20 @@
 
 namespace aerolith {
 
-/// How conditions on several columns of a table depend on each other, as a city and its zip code do:
-/// by the rows that ANALYZE has kept of all columns together (ColumnStatistics::sample).
+/// Estimates the correlation between conditions on several columns of one table, such as a city and its zip code. Uses
+/// the row sample that ANALYZE keeps for all columns (ColumnStatistics::sample).
 class JointShares {
   public:
-    /// The column compares so with one of the values. What it cannot judge is left out.
+    /// Adds the condition `column <comparison> ANY (values)`. A condition that cannot be evaluated on the sample is
+    /// ignored.
     void add(const ColumnStatistics& column, OperatorSpec::Kind comparison,
              std::span<const Value> values);
-    /// The share of rows that meet all, over what it would be if they were independent; 1 where the
-    /// difference may be chance.
+    /// Returns the ratio of the observed selectivity of all conditions to the selectivity they would have if
+    /// independent. Returns 1 if the difference is not statistically significant.
     double dependence() const;
-    /// Sorts the sampled rows that meet `range` by a column of the same table, and returns the share
-    /// of them that comes before the first one that also meets these conditions. Returns 0 if that
-    /// share may be chance.
+    /// Sorts the sampled rows that satisfy `range` by `order`, a column of the same table, and returns the fraction
+    /// that precedes the first row that also satisfies this object's conditions. Returns 0 if that fraction is not
+    /// statistically significant.
     double share_before_first(const JointShares& range, const ColumnStatistics& order,
                               bool descending, bool nulls_first) const;
 
@@ -29,12 +30,13 @@ class JointShares {
 
     struct Column {
         const ColumnStatistics* statistics;
-        std::vector<std::uint8_t> may_match;  // by code
+        std::vector<std::uint8_t> may_match;  // indexed by sample code
     };
     std::vector<Column> columns_;
 };
 
-/// The share of the combinations of the columns' values that rows have; 1 unless these are few.
+/// Returns the fraction of the possible value combinations of `columns` that actually occur. Returns 1 unless the
+/// sample shows that only few occur.
 double combination_share(std::span<const ColumnStatistics* const> columns);
 
 }  // namespace aerolith

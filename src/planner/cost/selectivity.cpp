@@ -164,7 +164,7 @@ double Estimator::any_selectivity(const Expr& condition) const {
     return clamp(estimated_length(array) * equal_selectivity(column, *make_column(0, left.type)));
 }
 
-/// What it implies for each of several tables has been asked of their rows before (imply_conditions).
+/// imply_conditions has already applied the per-table conditions that this OR implies, so divide out their selectivity.
 double Estimator::or_selectivity(const Expr& condition) const {
     struct Implied {
         double none = 1;
@@ -203,7 +203,7 @@ double Estimator::or_selectivity(const Expr& condition) const {
     return clamp(share);
 }
 
-/// Nothing: the statistics do not say.
+/// Returns nullopt if the statistics give no estimate.
 std::optional<double> Estimator::bound_selectivity(const Comparison& bound) const {
     if (!bound.column || !bound.column->statistics) return std::nullopt;
     const std::optional<Value> value = estimated_value(*bound.right, *eval_);
@@ -217,7 +217,7 @@ std::optional<double> Estimator::bound_selectivity(const Comparison& bound) cons
     return clamp(bound.is_below() ? *below : 1 - statistics.null_fraction - *below);
 }
 
-/// Of two bounds of one column, one at each end.
+/// Returns the selectivity of a lower and an upper bound on the same column.
 double Estimator::range_selectivity(const Comparison& one, const Comparison& other) const {
     const std::optional<double> first = bound_selectivity(one), second = bound_selectivity(other);
     if (!first || !second) return kDefaultRangeSelectivity;
@@ -225,8 +225,8 @@ double Estimator::range_selectivity(const Comparison& one, const Comparison& oth
                     1 / one.column->table_rows);
 }
 
-/// Of equalities between the columns of two scans, each scan on its side. A side has no more
-/// combinations of values than rows, and the other one is taken to refer to a unique key.
+/// Returns the selectivity of several equalities between two scans, with each scan always on the same side. A side
+/// cannot have more value combinations than rows. If one side is a unique key, the other is assumed to reference it.
 double Estimator::key_selectivity(std::span<const Comparison> equalities) const {
     double most = 1, most_of_key = 0;
     for (const bool is_left : {true, false}) {
@@ -263,7 +263,8 @@ double Estimator::call_selectivity(const Expr& call) const {
     const std::optional<Comparison> found = comparison_of(call);
     if (!found) return kDefaultOther;
     const auto& [left, kind, right, column, other] = *found;
-    if (left->is_constant() && right->is_constant()) return 1;  // or there are no rows to plan for
+    // If false, the plan does not matter
+    if (left->is_constant() && right->is_constant()) return 1;
     switch (kind) {
         case OperatorKind::kEqual:
             if (const Expr* text = case_folded(*left);
@@ -323,7 +324,7 @@ double Estimator::selectivity(const Expr& condition) const {
             return test == kTrue || test == kFalse ? share : 1 - share;
         }
         default:
-            // The binder adds the comparison of the first pair as a condition of its own.
+            // The binder adds the comparison of the first pair as a separate condition.
             if (row_comparison_step(condition)) return 1;
             return condition.type.oid == type_oid::kBool ? 0.5 : kDefaultOther;
     }
@@ -342,8 +343,7 @@ double Estimator::selectivity(const std::vector<const Expr*>& conditions) const 
     return clamp(product);
 }
 
-/// Who asks an outer join for NULLs wants the rows without a partner, of which a column's statistics know
-/// nothing.
+/// IS NULL above an outer join usually selects the unmatched rows, which column statistics do not describe.
 double Estimator::selectivity(const LogicalFilter& filter) const {
     if (filter.child().kind == LogicalKind::kAggregate) return having_selectivity(filter, *this);
     const auto* join = filter.child().kind == LogicalKind::kJoin
@@ -395,7 +395,7 @@ void Estimator::add_dependence(std::span<const Expr* const> conditions,
         const ColumnFacts& column = *found->column;
         if (column.unique && found->kind == OperatorKind::kEqual) return;
         if (found->kind == OperatorKind::kEqual) {
-            // Of two lists of a column's values one mostly has the other's.
+            // Of two value lists for the same column, one usually contains the other.
             const auto [first, is_new] = lists.try_emplace(&column, at);
             if (!is_new)
                 shares[first->second] = std::min(shares[first->second], shares[at]), shares[at] = 1;
@@ -412,7 +412,7 @@ std::vector<double> Estimator::selectivities(std::span<const Expr* const> condit
     std::map<std::pair<ColumnId, ColumnId>, std::pair<std::size_t, std::vector<Comparison>>> keys;
     for (const Expr* condition : conditions) {
         const std::size_t at = shares.size();
-        // A condition without columns keeps all rows or none, and a plan matters only for the former.
+        // A condition without columns keeps all rows or none, and the plan matters only if it keeps all.
         const bool is_gate = !condition->is_constant() && reads_no_columns(*condition);
         shares.push_back(is_gate ? 1 : selectivity(*condition));
         std::optional<Comparison> found = comparison_of(*condition);

@@ -6,7 +6,8 @@
 
 namespace aerolith {
 
-/// Every third of many does: this is paid for each plan.
+/// Derives term frequencies from the common values and the histogram. This runs for every plan, so it uses only about
+/// every third value of a long list.
 CommonTerms TermShares::of_kept_values() const {
     constexpr std::size_t kMost = 34;
     TermCounter counter(class_);

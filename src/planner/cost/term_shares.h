@@ -7,15 +7,15 @@
 
 namespace aerolith {
 
-/// Tells how common terms are by what ANALYZE has learnt of a column. For one thread.
+/// Estimates the selectivity of inverted-index operators from a column's ANALYZE statistics. Not thread-safe.
 class TermShares {
   public:
-    /// Both outlive it.
+    /// Both arguments must outlive this object.
     TermShares(const ColumnStatistics& statistics, const OperatorClass& operator_class)
         : statistics_(statistics), class_(operator_class) {}
 
-    /// The share of rows that an inverted index would name for an operator with the column on
-    /// `side`; nothing: there is no telling.
+    /// Returns the fraction of rows that an inverted index would return for the operator `op` with the column on `side`
+    /// (0 is left), or nullopt if it cannot be estimated.
     std::optional<double> share(Oid op, std::size_t side, const Value& operand);
 
   private:
@@ -23,7 +23,7 @@ class TermShares {
 
     const ColumnStatistics& statistics_;
     const OperatorClass& class_;
-    std::optional<CommonTerms> sampled_;  // where ANALYZE has counted none
+    std::optional<CommonTerms> sampled_;  // used if ANALYZE counted no terms
 };
 
 }  // namespace aerolith

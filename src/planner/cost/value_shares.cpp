@@ -11,7 +11,7 @@
 namespace aerolith {
 namespace {
 
-/// As text and varchar are.
+/// Returns whether the two types share an ordering, as text and varchar do.
 bool are_ordered_alike(const TypeInfo& one, const TypeInfo& other) {
     return one.compare && one.compare == other.compare && one.category == other.category &&
            (&one == &other || one.category == 'S');
@@ -123,7 +123,7 @@ std::optional<double> share_like(const ColumnStatistics& column, std::string_vie
             matches_like(folded(value.as<std::string_view>(), lower), pattern, "\\");
         return is_like.ok() && *is_like;
     };
-    // What no edge matches is rare, not absent.
+    // A pattern that matches no histogram bound is rare, not absent.
     const double edges = std::max<double>(0.1, std::ranges::count_if(column.histogram, matches));
     return common_share(column, matches) +
            others * edges / std::max<double>(1, std::ssize(column.histogram));

@@ -6,22 +6,24 @@
 
 namespace aerolith {
 
-/// Returns a number, or the microseconds of a date, timestamp or interval; nullopt for other types.
+/// Returns the value's position on a number line: the number itself, or the microseconds of a date, timestamp or
+/// interval. Returns nullopt for other types.
 std::optional<double> position_of(const Value& value);
 
-// What share of a table's rows has certain values in a column, by its common values and histogram.
+// Selectivity estimates for one column, from its most common values and its histogram.
 
-/// Whether order_of() knows those that the statistics have, and this one.
+/// Returns whether order_of() can compare `value` with the values in the statistics. False for NULL.
 bool is_comparable(const ColumnStatistics& column, const Value& value);
-/// Below, at or above zero. REQUIRES: they are comparable, and not NULL.
+/// Three-way comparison: returns a negative, zero or positive number. REQUIRES: both are comparable and not NULL.
 int order_of(const Value& known, const Value& value);
 
-/// REQUIRES: it is comparable.
+/// Returns the fraction of rows equal to `value`. REQUIRES: is_comparable().
 double share_equal(const ColumnStatistics& column, const Value& value);
-/// Values less than the bound, and with `or_equal` that one. Nothing: they cannot be compared with it.
+/// Returns the fraction of rows less than `bound`, or also equal to it if `or_equal` is set. Returns nullopt if `bound`
+/// is not comparable.
 std::optional<double> share_below(const ColumnStatistics& column, const Value& bound,
                                   bool or_equal);
-/// Texts that match a pattern of LIKE. Nothing: too few are known.
+/// Returns the fraction of rows that match a LIKE pattern, or nullopt if the statistics have too few values.
 std::optional<double> share_like(const ColumnStatistics& column, std::string_view pattern,
                                  bool ignores_case);
 

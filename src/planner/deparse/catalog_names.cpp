@@ -78,7 +78,7 @@ std::string CatalogNames::type(Type type) const {
 }
 
 std::string CatalogNames::routine(const FunctionDescriptor& known) const {
-    // It may have another name here.
+    // The routine may have been renamed in this version of the catalog.
     const RoutinePtr current = catalog.routines().find(known.oid);
     const FunctionDescriptor& function = current ? current->descriptor : known;
     const RoutineScope scope{catalog, search_path};

@@ -8,27 +8,27 @@
 
 namespace aerolith {
 
-/// Names of objects as a catalog has them, qualified where the search path would not find them. An
-/// empty path qualifies every relation: the form that means the same in every session.
+/// Formats the names of catalog objects, schema-qualified if the search path would not find them. An empty search path
+/// qualifies every relation, which gives names that mean the same in every session.
 struct CatalogNames {
     const Catalog& catalog;
     std::vector<Oid> search_path;
     bool quotes_all = false;  // quote_all_identifiers
 
     std::string quoted(std::string_view name) const { return quoted_name(name, quotes_all); }
-    /// Of a stored or system relation; empty: there is none.
+    /// Returns the quoted name of a stored or system relation, or an empty string if it does not exist.
     std::string relation(Oid oid) const;
-    /// Without the schema, not quoted.
+    /// Returns the unqualified, unquoted name of a relation, or an empty string if it does not exist.
     std::string bare_relation(Oid oid) const;
-    /// "numeric(8,2)[]", "s.mood"
+    /// Returns the SQL name of a type, such as "numeric(8,2)[]" or "s.mood".
     std::string type(Type type) const;
-    /// Without its arguments.
+    /// Returns the name of a function or procedure, without its argument types.
     std::string routine(const FunctionDescriptor& function) const;
-    /// Of a configuration or dictionary; `type`: see catalog/text_search.h.
+    /// Returns the name of a text search configuration or dictionary. For `type`, see catalog/text_search.h.
     std::string text_search(Oid type, const ObjectHead& object) const;
-    /// "+", "s.+"
+    /// Returns the name of an operator, such as "+" or "s.+".
     std::string operator_name(const OperatorSpec& op) const;
-    /// "s.+(integer,text)"
+    /// Returns an operator's name with its operand types, such as "s.+(integer,text)".
     std::string operator_signature(const OperatorSpec& op) const;
 
   private:

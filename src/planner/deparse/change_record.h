@@ -18,18 +18,19 @@ struct ChangeRecord {
     };
     struct Assignment {
         std::string column;
-        Type type;  ///< of the column, or of the part that the steps select
+        Type type;  ///< type of the column, or of the part that `steps` select
         std::vector<Step> steps = {};
         ExprPtr value = {};  ///< null for DEFAULT
-        /// For SET (a, b) = (SELECT ...): the query and the number of columns, on the first column.
+        /// For SET (a, b) = (SELECT ...), the first column's entry holds the query, and the number of columns in
+        /// `width`.
         std::shared_ptr<const QueryRecord> query = {};
         std::size_t width = 1;
     };
-    /// The one action of INSERT or UPDATE, or a WHEN clause of MERGE.
+    /// The single action of an INSERT or UPDATE, or one WHEN clause of MERGE.
     struct Action {
         ExprPtr condition;
-        std::vector<Assignment> assignments;     ///< for INSERT, the columns without values
-        std::vector<std::vector<ExprPtr>> rows;  ///< of VALUES; null for DEFAULT
+        std::vector<Assignment> assignments;  ///< for INSERT, only the target columns
+        std::vector<std::vector<ExprPtr>> rows;  ///< rows of VALUES; an entry is null for DEFAULT
         ast::Overriding overriding = ast::Overriding::kNone;
     };
     struct Conflict {
@@ -43,7 +44,7 @@ struct ChangeRecord {
     ast::SelectStatement select;  ///< the owning record's syntax
     ast::RelationRef target, excluded;
     std::vector<Action> actions;
-    std::shared_ptr<const QueryRecord> source;  ///< of INSERT ... SELECT
+    std::shared_ptr<const QueryRecord> source;  ///< the query of INSERT ... SELECT
     std::optional<Conflict> conflict;
 };
 

@@ -13,42 +13,42 @@
 
 namespace aerolith {
 
-/// Prints bound expressions and queries as SQL, laid out and parenthesised as PostgreSQL prints
-/// what its catalog stores. The expressions must come from a binder that keeps their form
-/// (BindContext::keep_written_form).
+/// Prints bound expressions and queries as SQL, with the same layout and parentheses as PostgreSQL's ruleutils.c. The
+/// input must have been bound after BindContext::keep_written_form().
 class Deparser {
   public:
     Deparser(const CatalogNames& names, const FormatSettings& format, bool pretty)
         : names_(names), format_(format), pretty_(pretty) {}
 
-    /// Columns of the row an expression without a query may name.
+    /// Registers the column names of `table`, for printing an expression that is not part of a query.
     void name_row(const RelationDescriptor& table);
-    /// The same for OLD or NEW, whose column ids are their numbers plus `offset`.
+    /// Registers the column names of OLD or NEW, whose column ids are the column numbers plus `offset`.
     void name_row(const RelationDescriptor& table, const std::string& alias, ColumnId offset);
-    /// What a parameter is printed as, instead of its number.
+    /// Makes parameter `index` print as `field`, qualified with `record` where needed, instead of as $n.
     void name_parameter(std::uint32_t index, std::string_view record, std::string_view field) {
         parameters_[index] = {std::string(record), std::string(field)};
     }
-    /// `show_implicit`: whether a conversion nobody wrote is shown when it is the outermost node.
+    /// Returns `expr` as SQL. `show_implicit` selects whether an implicit cast at the root is printed.
     std::string print(const Expr& expr, bool show_implicit);
-    /// `columns`: names of the result where they are not the query's own (a view's); null: its own.
+    /// Returns `query` as SQL. `columns` overrides the names of the result columns, as for a view; it may be null.
     std::string print(const QueryRecord& query, const std::vector<std::string>* columns);
-    /// A statement of a function's body; `as_value`: what it selects alone, on one line.
+    /// Returns a statement of a function body as SQL. If `as_value` is true, prints only the first select list item, on
+    /// one line.
     std::string print_in_body(const QueryRecord& query, bool as_value);
 
   private:
     struct ColumnLabel {
-        std::string table;  // empty: no prefix
+        std::string table;  // empty if the column is not qualified
         std::string column;
         bool is_keyword = false;
-        std::string written_table = {};  // the table's name in the tree
+        std::string written_table = {};  // the table's name in the stored tree
     };
     /// The names that the columns of USING must have on both sides of their joins.
     struct UsingNames {
-        std::map<ColumnId, std::string> of_columns;
+        std::map<ColumnId, std::string> of_columns;  ///< no other column may use these names
         std::set<std::string> reserved;  // no other column can have these
     };
-    static constexpr int kStep = 8;  // the indentation of a query inside a query
+    static constexpr int kStep = 8;  // indentation of a nested query
     using Names = const std::vector<std::string>*;
 
     // print_expr.cpp
@@ -57,9 +57,9 @@ class Deparser {
     void put_list(const std::vector<ExprPtr>& list, std::size_t from = 0);
     void put_search_and_cycle(const ast::CommonTableExpr& syntax, const QueryRecord& query);
     void put_bool(const Expr& expr);
-    /// An item of a list in which t.* would be expanded.
     /// Prints the parenthesized arguments of a call of a set-returning function.
     void put_set_arguments(const SetFunction& function, const std::vector<ExprPtr>& arguments);
+    /// Prints an item of a list in which t.* would be expanded, adding a cast to prevent that.
     void put_list_item(const Expr& expr, bool show_implicit);
     void put_whole_row(const Expr& row);
     void put_test(const Expr& expr);
@@ -68,7 +68,7 @@ class Deparser {
     void put_call(const Expr& expr, bool show_implicit);
     void put_function(const Expr& expr);
     void put_name(const Signature& function, const Routine* routine = nullptr);
-    /// Name and arguments.
+    /// Prints the aggregate's name and arguments, without the closing parenthesis.
     void put_aggregate_head(const AggregateFunction& function, const Expr& expr, bool distinct);
     std::string shown_operator(const OperatorSpec& op);
     std::string shown_type(Type type);
@@ -94,7 +94,7 @@ class Deparser {
     // print_json.cpp
     struct JsonTablePlace;
     JsonSyntax json_syntax();
-    /// False: it is nothing of SQL/JSON.
+    /// Prints `expr` and returns true if it is an SQL/JSON construct; otherwise returns false.
     bool put_json(const Expr& expr);
     void put_json_table(const TableRecord& table, const ast::JsonTable& syntax);
     void put_json_path(const ast::JsonTablePath& path, JsonTablePlace& place);
@@ -164,18 +164,18 @@ class Deparser {
     bool pretty_;
     std::string out_;
     int indent_ = 0;
-    std::string row_name_;  // of name_row(): in a subquery its columns need it
+    std::string row_name_;  // table from name_row(); qualifies its columns in subqueries
     bool is_in_query_ = false, is_one_line_ = false;
     std::map<ColumnId, ColumnLabel> labels_;
     std::map<std::uint32_t, ColumnLabel> parameters_;
     std::map<const TableRecord*, std::string> aliases_;
-    std::map<const ast::TableRef*, std::map<ColumnId, ColumnLabel>>
-        inner_labels_;  // of aliased joins
+    /// The column labels that apply inside each join that has an alias.
+    std::map<const ast::TableRef*, std::map<ColumnId, ColumnLabel>> inner_labels_;
     std::map<ColumnId, const Expr*> outer_aggregates_;
-    std::set<const TableRecord*> with_renamed_columns_;  // they need a list of column aliases
-    std::set<std::string_view> cte_names_;               // they hide unqualified relations
+    std::set<const TableRecord*> with_renamed_columns_;  // these need a column alias list
+    std::set<std::string_view> cte_names_;  // these hide unqualified relations
     bool omits_table_names_ = false;
-    std::set<std::string> taken_;  // aliases of this query and those around it
+    std::set<std::string> taken_;  // aliases used by this query and enclosing queries
 };
 
 }  // namespace aerolith

@@ -72,7 +72,7 @@ std::string JsonSyntax::parts(const Expr& expr, std::string_view order) const {
         text += part;
     }
     if (!order.empty()) (text += " ORDER BY ") += order;
-    // Objects keep NULLs unless it says otherwise, arrays leave them out.
+    // By default, objects keep NULLs and arrays omit them.
     if (is_object == is_set(arguments[0])) text += is_object ? " ABSENT ON NULL" : " NULL ON NULL";
     if (is_object && is_set(arguments[1])) text += " WITH UNIQUE KEYS";
     return text;

@@ -7,19 +7,20 @@
 
 namespace aerolith {
 
-/// Prints what the binder has made of SQL/JSON in SQL/JSON's syntax, for stored SQL and for plans.
+/// Prints bound SQL/JSON function calls in SQL/JSON syntax, for stored definitions and for plans.
 struct JsonSyntax {
     std::function<std::string(const Expr&)> value;
     std::function<std::string(Type)> type;
 
-    /// The function behind a call, if it is one of SQL/JSON; else empty.
+    /// Returns the name of the called function if it implements an SQL/JSON construct; otherwise an empty string.
     static std::string_view function_of(const Expr& expr);
 
-    /// Without FILTER and OVER. `order`: an aggregate's ORDER BY. REQUIRES: function_of() knows it.
+    /// Returns the call in SQL/JSON syntax, without FILTER and OVER. `order` is the ORDER BY list of an aggregate.
+    /// REQUIRES: function_of(expr) is not empty.
     std::string call(const Expr& expr, std::string_view order = {}) const;
     std::string document(const Expr& expr) const;
     std::string path(const Expr& expr) const;
-    /// Of a query: wrapper, quotes, ON EMPTY and ON ERROR.
+    /// Returns the WRAPPER, QUOTES, ON EMPTY and ON ERROR clauses of JSON_EXISTS, JSON_VALUE or JSON_QUERY.
     std::string clauses(const Expr& query) const;
 
   private:

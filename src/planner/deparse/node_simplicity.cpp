@@ -23,7 +23,7 @@ bool is_bool_node(const Expr& expr) {
     return expr.kind == ExprKind::kAnd || expr.kind == ExprKind::kOr || expr.kind == ExprKind::kNot;
 }
 
-/// The parent encloses its parts in brackets of its own.
+/// Returns whether `parent` already delimits its operands with its own syntax.
 bool encloses(const Expr& parent) {
     switch (parent.kind) {
         case ExprKind::kSubscript:

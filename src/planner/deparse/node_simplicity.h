@@ -4,15 +4,15 @@
 
 namespace aerolith {
 
-/// A type as a cast must name it: character without a length is bpchar.
+/// Returns the name of `type` for use in a cast. For example, character without a length is printed as bpchar.
 std::string type_text(Type type);
-/// A conversion, written or not.
+/// Returns whether `expr` is an explicit or implicit cast.
 bool is_cast(const Expr& expr);
 bool is_implicit_cast(const Expr& expr);
-/// What is converted. A cast to a modified type hides the plain cast below it that it brought
-/// along.
+/// Returns the operand of a cast. For a cast to a type with a modifier, skips the plain cast that the binder generated
+/// below it.
 const Expr& cast_operand(const Expr& expr);
-/// Whether `node` needs no parentheses inside `parent` when only the necessary ones are printed.
+/// Returns whether `node` needs no parentheses inside `parent` when pretty-printing, like PostgreSQL's isSimpleNode().
 bool is_simple_node(const Expr& node, const Expr& parent);
 
 }  // namespace aerolith

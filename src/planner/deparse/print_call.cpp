@@ -57,7 +57,7 @@ void Deparser::put_function(const Expr& expr) {
     out_ += ')';
 }
 
-/// Functions with a syntax of their own, when they were written in it.
+/// Prints a call that was written in special SQL syntax. Returns false if `name` has no such syntax.
 bool Deparser::put_sql_syntax(const Expr& expr, std::string_view name) {
     const std::vector<ExprPtr>& arguments = expr.children;
 

@@ -41,7 +41,7 @@ void Deparser::put_constant(const Value& value, TypeLabel label) {
         if (const auto object = text_search_head(type.oid, oid, names_.catalog))
             text = names_.text_search(type.oid, *object);
     }
-    // Its output leaves out the declaration, which a cast to text shows.
+    // The xml output function omits the XML declaration, which a cast to text would show.
     if (constexpr Oid kXml = 142; type.oid == kXml) text = value.as<std::string_view>();
     if (text.empty()) type_info(type.oid).print(value.datum(), format_, text);
     bool needed = true;
@@ -63,7 +63,7 @@ void Deparser::put_constant(const Value& value, TypeLabel label) {
     if (needed || label == TypeLabel::kAlways) out_ += "::" + shown_type(type);
 }
 
-/// A minus before a number is part of the number.
+/// Prints a negated numeric constant as one negative literal. Returns false if `expr` is anything else.
 bool Deparser::put_negated_number(const Expr& expr) {
     const OperatorSpec& op = *expr.call().op;
     if (op.name != "-" || op.oid >= kFirstUserOid || expr.children.size() != 1) return false;

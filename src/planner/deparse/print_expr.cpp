@@ -176,7 +176,7 @@ void Deparser::put(const Expr& expr, bool show_implicit) {
     out_ += ')';
 }
 
-/// An argument needs the name of its function beside tables, and its number beside one of that name.
+/// Qualifies an argument with its function's name if tables are in scope, and prints $n if a table has that name.
 void Deparser::put_parameter(std::uint32_t index) {
     const auto known = parameters_.find(index);
     if (known == parameters_.end() || taken_.contains(known->second.table)) {
@@ -290,7 +290,7 @@ void Deparser::put_any_all(const Expr& expr) {
     out_ +=
         fmt::format(" {} {} (", call.op ? shown_operator(*call.op) : "=", call.all ? "ALL" : "ANY");
     put_paren(*expr.children[1], true, expr);
-    // A subquery here would read as a set of rows.
+    // Without a cast, a subquery here would be parsed as ANY (subquery).
     if (expr.children[1]->kind == ExprKind::kSubquery)
         out_ += "::" + shown_type(expr.children[1]->type);
     out_ += ')';

@@ -56,7 +56,7 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
     }
 }
 
-/// Whether functions in FROM read other tables of the same FROM.
+/// Returns whether the functions of `table` reference other tables of the same FROM clause.
 bool Deparser::reads_beside(const QueryRecord& query, const TableRecord& table) {
     std::set<ColumnId> read;
     for (const SetFunctionItem& item : table.functions) {
@@ -108,7 +108,7 @@ void Deparser::put_table_function(const QueryRecord& query, const ast::FunctionR
     if (ref.with_ordinality) out_ += " WITH ORDINALITY";
 }
 
-/// FROM takes only what has the syntax of a call. A cast is printed otherwise, or not at all.
+/// FROM accepts only function-like syntax, so any other expression is wrapped in CAST(... AS type).
 void Deparser::put_as_call(const Expr& expr) {
     using enum ExprKind;
     const bool is_call =

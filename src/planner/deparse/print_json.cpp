@@ -3,7 +3,7 @@
 
 namespace aerolith {
 
-/// How far the arguments and columns of a JSON_TABLE are printed.
+/// The next argument and column of a JSON_TABLE to print.
 struct Deparser::JsonTablePlace {
     std::vector<ExprPtr>::const_iterator argument, column;
     int unnamed = 0;
@@ -52,7 +52,7 @@ void Deparser::put_json_table(const TableRecord& table, const ast::JsonTable& sy
 void Deparser::put_json_path(const ast::JsonTablePath& path, JsonTablePlace& place) {
     out_ += json_syntax().path(**place.argument) + " AS ";
     place.argument += 2;
-    // Names like those that are made up are counted anew, so that none comes twice.
+    // Renumber names that look generated, so that none is duplicated.
     const bool is_named = !path.name.empty() && !path.name.starts_with("json_table_path_");
     out_ +=
         is_named ? names_.quoted(path.name) : fmt::format("json_table_path_{}", place.unnamed++);

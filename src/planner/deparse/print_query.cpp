@@ -21,7 +21,7 @@ void Deparser::space() {
     if (!is_one_line_ || !(out_.empty() || out_.ends_with(' ') || out_.ends_with('('))) out_ += ' ';
 }
 
-/// A word that starts a line; the indentation changes before and after it.
+/// Starts a new line with `text`. `before` and `after` adjust the indentation; `plus` indents only this line.
 void Deparser::keyword(std::string_view text, int before, int after, int plus) {
     if (is_one_line_) {
         if (!text.empty() && text[0] != ')') space();
@@ -34,7 +34,7 @@ void Deparser::keyword(std::string_view text, int before, int after, int plus) {
     constexpr int kLimit = 40;
     int amount = std::max(indent_, 0);
     if (amount >= kLimit) {
-        // Deeply nested queries grow to the right more slowly.
+        // Limit the indentation of deeply nested queries.
         amount = kLimit + (amount - kLimit) / (kStep / 4);
         amount %= kLimit;
     }
@@ -45,7 +45,7 @@ void Deparser::keyword(std::string_view text, int before, int after, int plus) {
 }
 
 std::string Deparser::print(const QueryRecord& query, const std::vector<std::string>* columns) {
-    // The names of the rows a rewrite rule may refer to are never free.
+    // Reserve old and new, which a rewrite rule may reference.
     taken_.insert({"old", "new"});
     put_query(query, columns, true, 0);
     return std::exchange(out_, {});
@@ -145,7 +145,7 @@ void Deparser::put_operand(const QueryRecord& query, Names columns, bool visible
     if (bracketed) out_ += ')';
 }
 
-/// The first `count` branches of a chain of set operations.
+/// Prints the first `count` branches of a chain of set operations.
 void Deparser::put_set_operations(const QueryRecord& query, std::size_t count, Names columns,
                                   bool visible_names) {
     static constexpr std::string_view kNames[] = {"", "UNION ", "INTERSECT ", "EXCEPT "};
@@ -258,7 +258,7 @@ void Deparser::put_targets(const QueryRecord& query, Names columns, bool visible
     for (std::size_t i = 0; i < query.visible_targets; ++i) {
         const ProjectItem& item = query.targets[i];
         std::string text = text_of([&] { put_list_item(*item.expr, true); });
-        // The versions of PostgreSQL that have JSON_TABLE do not name the only table.
+        // PostgreSQL versions that have JSON_TABLE do not qualify columns if there is only one table.
         const auto& from = query.syntax->from;
         if (item.expr->kind == ExprKind::kColumn && columns && from.size() == 1 &&
             from[0]->is<ast::JsonTable>())
@@ -283,7 +283,7 @@ void Deparser::put_targets(const QueryRecord& query, Names columns, bool visible
     }
 }
 
-/// Targets are named by their expressions, or by position over set operations.
+/// Prints a reference to a target as the target's expression, or as its position if `ordinals` is true.
 void Deparser::put_sort_expression(const QueryRecord& query, const Expr& expr, bool ordinals) {
     const Expr* shown = &expr;
     for (std::size_t i = 0; i < query.columns.size() && ordinals; ++i) {

@@ -5,8 +5,8 @@
 #include "catalog/bound_tree.h"
 #include "planner/deparse/catalog_names.h"
 
-/// Stored trees as SQL text, with the present names of the objects that they refer to. Printing
-/// needs no privileges. It fails only if the catalog lacks an object that the tree uses.
+/// Deparses stored trees into SQL text, using the current names of the objects that they reference. Printing needs no
+/// privileges, and fails only if the catalog lacks an object that the tree uses.
 namespace aerolith {
 
 class EvalContext;
@@ -19,12 +19,12 @@ struct PrintOptions {
     bool has_standard_formats = false;
 };
 
-/// `table` is the relation that the tree belongs to, or domain_row(); it may be null for a default.
-/// A statement is printed without the final semicolon.
+/// Returns `tree` as SQL; a statement has no final semicolon. `table` is the relation that the tree belongs to, or
+/// domain_row(); it may be null for a default.
 Result<std::string> print_tree(const BoundTree& tree, const RelationDescriptor* table,
                                const PrintOptions& options);
 
-/// Returns the table's WITH (...) as "name=value", as pg_class.reloptions shows it.
+/// Returns the table's WITH (...) options as "name=value" strings, as in pg_class.reloptions.
 Result<std::vector<std::string>> print_table_options(const RelationDescriptor& table,
                                                      const PrintOptions& options);
 
@@ -39,9 +39,11 @@ Result<std::string> print_standard_body(const FunctionDescriptor& routine,
 Result<std::string> print_key(const IndexColumn& key, const RelationDescriptor& table,
                               const PrintOptions& options);
 
-/// Return the conditions of planner/bind/stored/partition_conditions.h; empty if there is none.
+/// Returns the partition constraint of `table` as SQL, or an empty string if it has none. See
+/// bind_partition_condition().
 Result<std::string> print_partition_condition(const RelationDescriptor& table,
                                               const PrintOptions& options);
+/// Returns the condition for `bound` as SQL, or an empty string if it covers all rows. See bind_bound_condition().
 Result<std::string> print_bound_condition(const PartitionBound& bound,
                                           const RelationDescriptor& parent,
                                           const PrintOptions& options);

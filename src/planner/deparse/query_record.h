@@ -15,37 +15,38 @@ namespace aerolith {
 struct ChangeRecord;
 struct QueryRecord;
 
-/// What binding settled about one item of FROM.
+/// The result of binding one FROM item, for deparsing.
 struct TableRecord {
     struct Column {
         ColumnId id = 0;
-        std::string name;   // the present name in the relation, subquery or function
+        std::string name;  // current name in the relation, subquery or function
         std::string alias;  // from a list of column aliases; empty if there is none
     };
-    /// A column of USING or NATURAL.
+    /// A merged column of JOIN USING or NATURAL JOIN.
     struct Merged {
         std::string name;
         std::set<ColumnId> columns;
-        bool is_computed = false;  // it may be a COALESCE or a cast instead of one side's column
+        bool is_computed = false;  // may be a COALESCE or a cast rather than a plain column
     };
     std::string alias;           // the name by which the query refers to it
-    Oid relation = kInvalidOid;  // stored or system relation; invalid with a WITH query
+    Oid relation = kInvalidOid;  // stored or system relation; invalid for a WITH query
     std::vector<Column> columns;
-    std::shared_ptr<const QueryRecord> query;  // of a subquery
+    std::shared_ptr<const QueryRecord> query;  // set for a subquery
     std::vector<SetFunctionItem> functions;
-    std::vector<ExprPtr> values;  // of JSON_TABLE's columns, or of TABLESAMPLE
-    /// Of a join: its condition as written, and the columns of USING or NATURAL.
+    std::vector<ExprPtr> values;  // JSON_TABLE columns or TABLESAMPLE arguments
+    /// For a join: the ON condition as written. `merged` has the columns of USING or NATURAL.
     ExprPtr on;
     std::vector<Merged> merged;
 };
 
-/// A bound query in the shape it was written in: the syntax tells the clauses, the bound
-/// expressions what is in them. Made only for printing; the syntax tree must outlive it.
+/// A bound query in its written form, built only for deparsing. `syntax` provides the clause structure and the other
+/// fields the bound expressions. The syntax tree must outlive the record.
 struct QueryRecord {
     const ast::SelectStatement* syntax = nullptr;
     std::shared_ptr<const ChangeRecord> change;            // null for SELECT
     std::vector<std::shared_ptr<const QueryRecord>> ctes;  // by position in syntax->with
-    /// A chain of set operations, leftmost first: each joins what stands before it with `query`.
+    /// One operand in a chain of set operations, leftmost first. `operation` combines the preceding branches with
+    /// `query`.
     struct Branch {
         const ast::SelectStatement* operation = nullptr;  // null for the leftmost
         std::shared_ptr<const QueryRecord> query;
@@ -56,15 +57,15 @@ struct QueryRecord {
     std::vector<ProjectItem> targets;
     std::size_t visible_targets = 0;
     ExprPtr where, having, limit, offset;
-    ExprPtr marked, unmarked;  // of its CYCLE clause, if they are written
+    ExprPtr marked, unmarked;  // the TO and DEFAULT values of CYCLE, if specified
     std::vector<ExprPtr> groups;
     std::vector<std::vector<std::size_t>> grouping_sets;  // positions in `groups`
     std::vector<SortKey> order;
     std::vector<ExprPtr> distinct_on;
     std::vector<WindowSpecification> windows;  // by position in syntax->windows
     std::vector<OutputColumn> columns;
-    std::map<ColumnId, ExprPtr> outer_aggregates;  // written here, of a query around
-    /// Those that are named here: their names, and another column of the same table.
+    std::map<ColumnId, ExprPtr> outer_aggregates;  // written here but belonging to an outer query
+    /// The system columns referenced here. Maps each to its name and to another column of the same table.
     std::map<ColumnId, std::pair<std::string, ColumnId>> system_columns;
 };
 

@@ -19,7 +19,7 @@ std::string take_unique(const std::string& name, std::set<std::string>& taken) {
 
 }  // namespace
 
-/// Aliases are made unlike those of this query and of the queries around it.
+/// Chooses aliases that are unique within this query and the enclosing queries.
 void Deparser::name_tables(const QueryRecord& query) {
     UsingNames used;
     // A computed column of USING is printed without a table, so it must be unique in FROM.
@@ -46,7 +46,7 @@ void Deparser::name_table(const QueryRecord& query, const ast::TableRef& ref, Us
         name_table(query, *join->left, inner);
         name_table(query, *join->right, inner);
         if (join->alias.name.empty()) return;
-        // Inside the brackets of an aliased join the tables go by their own names.
+        // Inside the parentheses of an aliased join, tables keep their own names.
         inner_labels_[&ref] = labels_;
         if (join->alias.columns.empty()) used = std::move(inner);
     }

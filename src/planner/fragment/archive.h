@@ -7,7 +7,8 @@
 
 namespace aerolith {
 
-/// Parts of a plan name their fields once, `travel(archive, part)`, for writing and for reading.
+/// Serializes plan fragments. The travel_* functions list the fields of each node once and are used with both
+/// PlanWriter and PlanReader.
 class PlanWriter {
   public:
     static constexpr bool kReads = false;
@@ -48,7 +49,8 @@ class PlanWriter {
     std::uint32_t joins_ = 0;
 };
 
-/// Survives any bytes: status() is then an error and what was read is not to be used.
+/// Deserializes plan fragments. Safe on arbitrary input: if the bytes are malformed, finish() returns an error and the
+/// values read must not be used.
 class PlanReader {
   public:
     static constexpr bool kReads = true;
@@ -64,12 +66,12 @@ class PlanReader {
         if (!error_) error_ = why ? std::move(*why) : damaged();
     }
     bool failed() const { return error_.has_value(); }
-    /// Nothing may be left.
+    /// Returns the first error. Fails with 08P01 if unread bytes remain.
     Status finish() {
         if (!reader_.at_end()) fail();
         return error_ ? Status(std::move(*error_)) : Status();
     }
-    /// What slots the expressions read next refer to.
+    /// Sets the types of the slots that subsequently read expressions refer to.
     void set_input(const std::vector<Type>* types) { input_ = types; }
     void optional(ExprPtr& expr) {
         bool exists = false;
@@ -86,7 +88,7 @@ class PlanReader {
     static constexpr int kMaxDepth = 500;
 
     static Error damaged() {
-        return Error(SqlState::kProtocolViolation, "plan from another node is damaged");
+        return Error(SqlState::kProtocolViolation, "plan from another node is corrupt");
     }
     template <class T>
     requires(std::is_arithmetic_v<T> || std::is_enum_v<T>) void read(T& value) {
@@ -126,7 +128,7 @@ class PlanReader {
     void read(std::vector<T>& values) {
         std::uint32_t count = 0;
         read(count);
-        if (count > reader_.rest().size()) fail();  // each takes a byte at least
+        if (count > reader_.rest().size()) fail();  // each takes at least one byte
         values.clear();
         for (std::uint32_t i = 0; i < count && !failed(); ++i) read(values.emplace_back());
     }

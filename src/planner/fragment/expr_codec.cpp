@@ -18,13 +18,13 @@ constexpr TravellingKind kKinds[] = {
     {ExprKind::kField, 1, 1},        {ExprKind::kAggregate, 0, kMany}, {ExprKind::kInOut, 1, 1},
 };
 
-/// Values of the one can be taken for values of the other; pseudo types take any.
+/// Returns whether a value of type `value` has the representation of `wanted`. Pseudo-types accept any type.
 bool fits(Oid value, Oid wanted) {
     const TypeInfo& info = type_info(wanted);
     return info.kind == 'p' || info.physical == physical_of_type(value);
 }
 
-/// As many arguments as the function's kernel looks at, in the form it expects.
+/// Returns whether the arguments have the number and representation that the function's kernel expects.
 bool arguments_fit(const Expr& expr, const Signature& signature) {
     const std::vector<Oid>& wanted = signature.arguments;
     if (signature.variadic_element != kInvalidOid) return expr.children.size() + 1 >= wanted.size();
@@ -38,7 +38,7 @@ bool is_equality_of_two(const Expr& expr) {
     return expr.kind == ExprKind::kFunction && expr.children.size() == 2;
 }
 
-/// Whether an evaluator can be made of it, whatever the values are.
+/// Returns whether an evaluator can safely be built for this node, regardless of the input values.
 bool is_sound(const Expr& expr) {
     auto is_boolean = [](const ExprPtr& child) { return child->type.oid == type_oid::kBool; };
     switch (expr.kind) {
@@ -100,7 +100,7 @@ void PlanReader::read(ExprPtr& expr) {
     if (++depth_ > kMaxDepth) return fail();
     expr = std::make_unique<Expr>();
     read(expr->kind);
-    // Aggregates stand where an aggregation names them, and nowhere else.
+    // An aggregate call is valid only at the top level of an aggregation's list of calls.
     const bool is_aggregate = std::exchange(reads_aggregates_, false);
     if (is_aggregate != (expr->kind == ExprKind::kAggregate)) fail();
     (*this)(expr->type, expr->location, expr->children);

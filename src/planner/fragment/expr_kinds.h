@@ -4,16 +4,16 @@
 
 namespace aerolith {
 
-/// What an expression of a kind that can travel is made of.
+/// An expression kind that can be serialized, with its allowed number of children.
 struct TravellingKind {
     ExprKind kind;
     std::size_t least_children, most_children;
 };
 
-/// Null: expressions of the kind stay where they were planned.
+/// Returns null if expressions of this kind cannot be sent to another node.
 const TravellingKind* travelling_kind(ExprKind kind);
 
-/// What the kind has besides its children. An expression that is read gets its payload here.
+/// Writes or reads the kind-specific payload of `expr`. When reading, also creates the payload.
 template <class Archive, class Expression>
 void travel_payload(Archive& archive, Expression& expr) {
     auto with = [&]<class T>(auto&& fields) {

@@ -8,35 +8,36 @@
 
 namespace aerolith {
 
-// A fragment is the part of a plan below an exchange that other nodes run as well: a pipeline over
-// one scan, perhaps with an aggregation or a sort on top. It travels as bytes: version(u8), then
-// nodes and expressions each as kind(u8), types, children and what the kind has besides. Functions,
-// operators and types go by OID, tables by OID and a digest of their description; a scan's range
-// does not travel, since whoever runs a part is told its keys. Of a partitioned join the sides are
-// fragments of their own.
+// A fragment is the part of a plan below an exchange that also runs on other nodes: a pipeline over one scan,
+// optionally with an aggregation or a sort on top. Each side of a partitioned join is a separate fragment.
+// Wire format: version(u8), then each plan node and expression as kind(u8), types, children and kind-specific fields.
+// Functions, operators and types are sent as OIDs, and tables as an OID and a digest of their descriptor. A scan's
+// range is not included, because the executing node receives its key ranges separately.
 
 inline constexpr std::uint8_t kPlanVersion = 1;
 
-/// The table of that OID as this node has it, if it is just as `digest` says; else an error.
+/// Returns this node's descriptor of table `oid`, or an error unless it matches `digest`.
 using FindRelation = std::function<Result<RelationPtr>(Oid oid, std::uint64_t digest)>;
+/// Returns the FNV-1a hash of the encoded descriptor.
 std::uint64_t relation_digest(const RelationDescriptor& relation);
 
-/// Whether all of the plan, the right sides of joins left out that are not partitioned, has a form
-/// as bytes.
+/// Returns whether the plan can be serialized. The right sides of non-partitioned joins are not checked, because they
+/// are sent as rows.
 bool can_travel(const PhysicalNode& root);
-/// REQUIRES: can_travel(root).
+/// Serializes a fragment. REQUIRES: can_travel(root).
 std::string encode_plan(const PhysicalNode& root);
-/// Survives any bytes: what comes out can be run.
+/// Deserializes and validates a fragment. Safe on arbitrary input: a returned plan can be executed. Fails with 08P01
+/// for malformed bytes, 0A000 for another format version, or the error of `relations`.
 Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& relations);
 
-/// Of the right sides of joins, which go along: the estimated rows of all, and their bytes.
+/// The estimated total size of the right sides of joins, which are sent along with a fragment.
 struct ShippedSize {
     double rows = 0, bytes = 0;
 };
 ShippedSize shipped_size(const PhysicalNode& root);
-/// About what a row of these types takes.
+/// Returns the approximate size in bytes of a row with these types.
 double row_bytes(const std::vector<Type>& types);
-/// More stays where it is.
+/// The maximum size of the join inputs sent with a fragment. A larger plan runs locally.
 inline constexpr std::size_t kMostShippedBytes = 16 << 20;
 
 std::string encode_values(const std::vector<Value>& values);

@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-// What nodes of each kind have besides kind, types and children; `input` are the slots below.
+// The kind-specific fields of each plan node, after kind, types and children. `input` is the child's slot types.
 
 template <class Archive, class Scan>
 void travel_scan(Archive& archive, Scan& scan) {
@@ -107,7 +107,7 @@ bool is_sound_join(const PhysicalHashJoin& join) {
     return same_form(join.types, output);
 }
 
-/// The form of what the node yields is what its parts say.
+/// Returns whether the node's declared output types match its inputs and expressions.
 bool is_sound_node(const PhysicalNode& node) {
     switch (node.kind) {
         case PlanKind::kScan:
@@ -234,7 +234,7 @@ void PlanWriter::write_node(const PhysicalNode& node) {
     if (joins) shipped.number = joins_++;
     (*this)(node.kind, node.types, static_cast<std::uint32_t>(node.children.size()));
     for (std::size_t i = 0; i < node.children.size(); ++i) {
-        // What the right side of a join yields goes along as rows; partitions are fetched.
+        // The right side of a join is sent as rows. For a partitioned join, both sides are fetched as rows.
         const bool comes_as_rows = partitioned || (joins && i == 1);
         if (comes_as_rows) shipped.types = node.child(i).types;
         write_node(comes_as_rows ? shipped : node.child(i));
@@ -294,7 +294,7 @@ Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& rela
     std::uint8_t version = 0;
     reader(version);
     if (!reader.failed() && version != kPlanVersion)
-        return Error(SqlState::kFeatureNotSupported, "plan is of another version");
+        return Error(SqlState::kFeatureNotSupported, "plan from another node has an unsupported format version");
     PhysicalPtr root;
     reader(root);
     TRY(reader.finish());

@@ -9,14 +9,14 @@
 
 namespace aerolith {
 
-/// What is below binary-coercible casts.
+/// Returns the expression below any binary-coercible casts.
 inline const Expr& strip_relabels(const Expr& expr) {
     const Expr* inner = &expr;
     while (inner->kind == ExprKind::kRelabel) inner = inner->children.front().get();
     return *inner;
 }
 
-/// The comparison that says the same with its sides exchanged; other operators stay.
+/// Returns the equivalent comparison with its operands swapped, such as > for <. Other kinds are returned unchanged.
 inline OperatorSpec::Kind mirrored(OperatorSpec::Kind kind) {
     using Kind = OperatorSpec::Kind;
     if (kind == Kind::kLess) return Kind::kGreater;
@@ -34,7 +34,7 @@ inline bool is_datetime_type(Oid type) {
            type == type_oid::kTimestamptz;
 }
 
-/// Returns whether equal values of the type cannot be told apart, as 1.0 and 1.00 can.
+/// Returns whether equal values of the type are always identical. False for numeric, where 1.0 equals 1.00.
 bool has_one_form(Type type);
 
 /// Returns the elements of an array that are not NULL, or nullopt unless all are constants. Sets
@@ -52,14 +52,14 @@ struct RowComparisonStep {
 /// Returns nullopt if the condition is not a row comparison of two or more pairs.
 std::optional<RowComparisonStep> row_comparison_step(const Expr& condition);
 
-/// Whether the values compare as the signed integers that they are stored as.
+/// Returns whether values of the two types compare like the signed integers that they are stored as.
 inline bool compare_as_integers(Oid left, Oid right) {
     if (is_integer_type(left) && is_integer_type(right)) return true;
     return left == right && (left == type_oid::kDate || left == type_oid::kTime ||
                              left == type_oid::kTimestamp || left == type_oid::kTimestamptz);
 }
 
-/// Whether no two rows are equal in all of these columns.
+/// Returns whether the columns `numbers` include all columns of a valid, non-partial unique index of `table`.
 inline bool includes_unique_key(const RelationDescriptor& table,
                                 const std::set<std::int16_t>& numbers) {
     return std::ranges::any_of(table.indexes, [&](const IndexDescriptor& index) {
@@ -70,11 +70,12 @@ inline bool includes_unique_key(const RelationDescriptor& table,
     });
 }
 
-/// For a test that one network is within another, returns which operand is the inner one.
+/// For a subnet test (<<, <<=, >> or >>=), returns the position of the contained operand. Returns nullopt for other
+/// conditions.
 std::optional<std::size_t> subnet_side(const Expr& condition);
 
-/// Returns whether the expression has the same value wherever and however often the plan computes it
-/// for a row: it is not volatile, and its subqueries read no outer column and have no effects.
+/// Returns whether the expression has the same value for a row wherever and however often the plan evaluates it: it is
+/// not volatile, and its subqueries are uncorrelated and have no side effects.
 bool is_movable(const Expr& expr);
 
 }  // namespace aerolith

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// What an operator or function looks at within a jsonb value.
+/// One access into a jsonb value by an operator or function.
 struct DocumentStep {
     enum class Kind : std::uint8_t {
         kMember,     ///< -> and #>: a key, an index, or an array of them
@@ -15,20 +15,22 @@ struct DocumentStep {
         kJsonPath,
     };
     Kind kind = Kind::kMember;
-    /// The same for all rows, and computed without any function.
+    /// The key, index or path. It is the same for all rows and contains no function calls.
     std::shared_ptr<const Expr> operand;
 };
-/// From a document to a part that is needed whole. Only the last step may be another than kMember.
+/// The path from a document to a part that is needed in full. All steps but the last are kMember.
 using DocumentPath = std::vector<DocumentStep>;
 
+/// An access to part of a jsonb column.
 struct DocumentUse {
     ColumnId column;
     DocumentPath path;
-    /// Arguments on the way that are not in the path.
+    /// Other arguments of the calls, which are not part of the path.
     std::vector<const Expr*> others = {};
 };
 
-/// Of an expression that reads a part of a column of jsonb, as `doc -> 'a' ->> $1` does.
+/// Returns the column and path of an expression that reads part of a jsonb column, such as `doc -> 'a' ->> $1`. Returns
+/// nullopt for other expressions.
 std::optional<DocumentUse> document_use(const Expr& expr);
 
 }  // namespace aerolith

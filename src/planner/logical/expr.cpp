@@ -42,7 +42,7 @@ struct ClonePayload {
 bool same_value(const Value& left, const Value& right) {
     if (left.type() != right.type() || left.is_null() != right.is_null()) return false;
     if (left.is_null()) return true;
-    // By their bits: NaN is itself, and 0 is not -0.
+    // Compare bits, so that NaN equals itself and 0 differs from -0.
     return dispatch_physical(type_info(left.type().oid).physical, [&]<class T>() {
         const T one = left.as<T>(), other = right.as<T>();
         if constexpr (std::is_floating_point_v<T>)
@@ -219,7 +219,7 @@ bool contains_kind(const Expr& expr, ExprKind kind) {
     return found;
 }
 
-/// A text joined with something else is as steady as that one's text.
+/// Concatenating text with another type is as volatile as converting that type to text.
 static Volatility volatility_of_call(const Expr& call) {
     constexpr Oid kTextAndAny = 2003, kAnyAndText = 2004;
     const FunctionSpec& spec = *call.call().function->spec;

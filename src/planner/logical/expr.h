@@ -15,7 +15,7 @@ namespace ast {
 struct WindowDefinition;
 }
 
-/// Names one column of a query, whichever operator computes it; unique within the query.
+/// Identifies a column of a query, regardless of which operator computes it. Unique within the query.
 using ColumnId = std::uint32_t;
 
 struct Collation;
@@ -59,10 +59,10 @@ enum class ExprKind : std::uint8_t {
     kGrouping,     // GROUPING(...): replaced when the grouping is planned
     kSetFunction,  // set-returning function in a select list
     kDefault,      // DEFAULT of an INSERT or UPDATE target, replaced before planning
-    kArrayCast,    // children: array, what becomes of each element
+    kArrayCast,  // children: array, the conversion of each element
     kElement,      // in the second child of kArrayCast: the element
     kLet,          // children: values that are evaluated once, then the body that refers to them
-    kLetValue,     // a value of the innermost kLet whose body contains it; FieldRef says which
+    kLetValue,  // a value of the innermost enclosing kLet; its FieldRef selects which
 };
 
 enum class BooleanTestKind : std::uint8_t {
@@ -110,9 +110,8 @@ struct AggregateCall {
 
 struct SubqueryCall {
     SubqueryKind kind = SubqueryKind::kScalar;
-    std::shared_ptr<LogicalOp>
-        plan;  // shared: never changed after binding but by the rewriter that owns the tree
-    std::vector<ColumnId> columns;  // what the subquery yields
+    std::shared_ptr<LogicalOp> plan;  // shared; after binding, only the rewriter that owns the tree may change it
+    std::vector<ColumnId> columns;  // the subquery's output columns
     /// For kAny / kAll: the comparison over the children and kColumn references to `columns`.
     ExprPtr comparison;
     std::shared_ptr<const QueryRecord> record;  // only in trees to be printed
@@ -127,7 +126,7 @@ struct WindowFrameBound {
         kUnboundedFollowing
     } kind = Kind::kUnboundedPreceding;
     ExprPtr offset;  // the same for all rows
-    /// RANGE with an offset: rows whose `key` lies on the right side of the current row's `limit`.
+    /// For RANGE with an offset: the frame includes the rows whose `key` is within the current row's `limit`.
     ExprPtr key, limit;
 
     WindowFrameBound clone() const;
@@ -161,7 +160,7 @@ struct WindowSpecification {
 
 struct WindowCall {
     const AggregateFunction* aggregate = nullptr;
-    const WindowFunction* function = nullptr;  // or this one
+    const WindowFunction* function = nullptr;  // set instead of `aggregate`
     bool star = false;
     ExprPtr filter;
     const ast::WindowDefinition* syntax = nullptr;  // only in trees to be printed
@@ -170,11 +169,11 @@ struct WindowCall {
 
 struct RowCall {
     std::vector<std::string> names;
-    std::string alias;  // of the table whose row it is
-    /// The whole row is NULL where this child is, a field that never is NULL in a row that exists
-    /// or one more child behind the fields; -1: the row exists.
+    std::string alias;  // for a whole-row reference: the table's alias
+    /// The index of a child whose being NULL makes the whole row NULL: either a field that is never NULL in an existing
+    /// row, or an extra child after the fields. -1 if the row is never NULL.
     std::ptrdiff_t existence = -1;
-    std::vector<bool> literals;  // fields that are text only until a type asks for more
+    std::vector<bool> literals;  // untyped literal fields: text unless coerced later
 };
 
 struct FieldRef {
@@ -192,7 +191,7 @@ struct AnyAllCall {
     bool all = false;
 };
 
-/// One node of a bound expression: kind, type, children and what the kind needs besides.
+/// One node of a bound expression: its kind, result type, children and kind-specific payload.
 struct Expr {
     ExprKind kind = ExprKind::kConstant;
     Type type;
@@ -227,13 +226,13 @@ struct Expr {
 ExprPtr make_constant(Value value, int location = -1);
 ExprPtr make_column(ColumnId column, Type type, int location = -1);
 ExprPtr make_expr(ExprKind kind, Type type, std::vector<ExprPtr> children, int location = -1);
-/// AND of all, `true` for none; takes apart nested ANDs.
+/// Returns the AND of all conditions, flattening nested ANDs. Returns `true` for an empty list.
 ExprPtr conjunction(std::vector<ExprPtr> conditions);
 /// Appends the conjuncts of `condition`.
 void split_conjunction(ExprPtr condition, std::vector<ExprPtr>& out);
 
-/// Calls `visit` for every node, parents first, the expressions inside aggregates and windows
-/// included, not the plans of subqueries.
+/// Calls `visit` for every node in pre-order. Includes the expressions inside aggregate and window calls, but not the
+/// plans of subqueries.
 template <class F>
 void walk(const Expr& expr, F&& visit) {
     visit(expr);
@@ -253,7 +252,7 @@ void walk(const Expr& expr, F&& visit) {
     }
 }
 
-/// As walk, children first, and `visit` may replace the node it is given.
+/// Like walk(), but in post-order, and `visit` may replace the node that it is given.
 template <class F>
 void rewrite(ExprPtr& expr, F&& visit) {
     for (ExprPtr& child : expr->children) {
@@ -273,15 +272,16 @@ void rewrite(ExprPtr& expr, F&& visit) {
     visit(expr);
 }
 
-/// Columns an expression reads, those its subqueries take from outside included.
+/// Adds the columns that `expr` reads to `out`, including the outer columns that its subqueries reference.
 void collect_columns(const Expr& expr, std::set<ColumnId>& out);
 bool reads_no_columns(const Expr& expr);
-/// Where its text begins; -1: not known.
+/// Returns the smallest source location in the expression, or -1 if none is known.
 int leftmost_location(const Expr& expr);
 bool contains_kind(const Expr& expr, ExprKind kind);
-/// The least steady function called anywhere in it.
+/// Returns the highest volatility of any node in the expression. Subqueries count as stable; their plans are not
+/// inspected.
 Volatility volatility_of(const Expr& expr);
-/// Same value for the same input, by structure.
+/// Returns whether two expressions are structurally equal, and so compute the same value from the same input.
 bool same_expr(const Expr& left, const Expr& right);
 bool same_window(const WindowSpecification& left, const WindowSpecification& right);
 

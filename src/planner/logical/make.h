@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-// For rules that add to a plan.
+// Helpers for rewrite rules that add nodes to a plan.
 
 template <class... Exprs>
 std::vector<ExprPtr> expr_list(Exprs... exprs) {
@@ -16,15 +16,15 @@ std::vector<ExprPtr> expr_list(Exprs... exprs) {
 inline ExprPtr make_column(const OutputColumn& column) {
     return make_column(column.id, column.type);
 }
-/// Yields the column as it is.
+/// Returns a projection item that passes `column` through unchanged.
 inline ProjectItem passed_on(const OutputColumn& column) {
     return {column, make_column(column)};
 }
 
-/// REQUIRES: a built-in operator of that name takes just these types.
+/// Returns the comparison `left <name> right`. REQUIRES: a built-in operator with that name takes exactly these types.
 ExprPtr make_comparison(std::string_view name, ExprPtr left, ExprPtr right);
 
-/// The operator above these children.
+/// Creates an operator of type `Op` with the given children.
 template <class Op, class... Children>
 std::unique_ptr<Op> make_above(Children... children) {
     auto op = std::make_unique<Op>();

@@ -109,7 +109,7 @@ LogicalMerge::LogicalMerge(const LogicalMerge& other)
 
 namespace {
 
-/// Calls `visit(column, type)` for each.
+/// Calls `visit(column, type)` for each output column of `op`.
 void each_output(const LogicalOp& op, const auto& visit) {
     const auto columns = [&](const auto& all) {
         for (const auto& column : all) visit(column, column.type);
@@ -196,7 +196,7 @@ std::vector<OutputColumn> typed_output_columns(const LogicalOp& op) {
 
 namespace {
 
-/// Visits through one routine for changing and reading callers alike.
+/// Applies the callback to the expressions in each kind of container. Serves both the const and non-const traversal.
 class ExprVisitor {
   public:
     explicit ExprVisitor(const std::function<void(ExprPtr&)>& visit) : visit_(visit) {}
@@ -312,7 +312,7 @@ void for_each_expr(LogicalOp& op, const std::function<void(ExprPtr&)>& visit) {
 }
 
 void for_each_expr(const LogicalOp& op, const std::function<void(const Expr&)>& visit) {
-    // The visitor below only reads: constness is restored at once.
+    // The const_cast is safe: the callback receives only const references.
     for_each_expr(const_cast<LogicalOp&>(op), [&](ExprPtr& expr) { visit(*expr); });
 }
 

@@ -15,7 +15,7 @@
 
 namespace aerolith {
 
-/// A column an operator yields, with the name it goes by.
+/// An output column of an operator.
 struct OutputColumn {
     ColumnId id = 0;
     std::string name;
@@ -53,8 +53,8 @@ enum class JoinKind : std::uint8_t { kInner, kLeft, kRight, kFull, kSemi, kAnti 
 enum class RowLockStrength : std::uint8_t { kKeyShare, kShare, kNoKeyUpdate, kUpdate };
 enum class LockWait : std::uint8_t { kBlock, kSkip, kError };
 
-/// A query as an operator tree over ColumnIds. Changed in place by the rules, then turned into a
-/// physical plan.
+/// A node of a logical plan: a tree of relational operators over ColumnIds. The rewrite rules modify it in place, and
+/// it is then converted to a physical plan.
 struct LogicalOp {
     explicit LogicalOp(LogicalKind kind) : kind(kind) {}
     virtual ~LogicalOp() = default;
@@ -78,8 +78,8 @@ struct LogicalEmpty : LogicalOp {
 };
 
 struct ScanColumn {
-    /// attnum, below 0 of system columns; 0 is the whole storage key, by which the executor finds the
-    /// row again.
+    /// The attnum, which is negative for system columns. 0 (kRowKeyColumn) is the row's storage key, by which the
+    /// executor finds the row again.
     std::int16_t number = 0;
     ColumnId id = 0;
     std::string name;
@@ -87,7 +87,7 @@ struct ScanColumn {
 };
 inline constexpr std::int16_t kRowKeyColumn = 0;
 
-/// What an index computes from its table's columns.
+/// The bound key expressions and predicate of an index.
 struct IndexExpressions {
     Oid index = kInvalidOid;
     std::vector<ExprPtr> columns;    // null: a plain column
@@ -96,28 +96,28 @@ struct IndexExpressions {
     IndexExpressions clone() const;
 };
 bool has_expressions(const IndexDescriptor& index);
-/// Whether a foreign key could refer to the column: it is of a unique index that holds all rows and
-/// computes nothing.
+/// Returns whether a foreign key could reference the column: it belongs to a unique index that is neither partial nor
+/// an expression index.
 bool is_key_column(const RelationDescriptor& table, std::int16_t number);
 
 struct LogicalScan : LogicalOp {
     LogicalScan() : LogicalOp(LogicalKind::kScan) {}
     LogicalScan(const LogicalScan& other);
     LogicalPtr clone() const override { return std::make_unique<LogicalScan>(*this); }
-    std::vector<IndexExpressions> index_expressions;  // of indexes that have some
+    std::vector<IndexExpressions> index_expressions;  // for expression and partial indexes
     RelationPtr table;
     std::string alias;
     std::vector<ScanColumn> columns;
     TableStatisticsPtr statistics;
-    double stored_bytes = 0;   // without statistics
-    double segment_bytes = 0;  // that its column segments may take
-    /// Of a partition that is read with its table: what holds of all its rows.
+    double stored_bytes = 0;  // the table's size, used if there are no statistics
+    double segment_bytes = 0;  // the node's memory budget for column segments; 0 if disabled
+    /// For a partition scanned through its parent: the partition constraint, which holds for all its rows.
     std::shared_ptr<const Expr> partition_condition;
     /// The columns that only the filter right above the scan reads.
     std::set<ColumnId> filter_columns;
-    /// Of columns of jsonb of which nothing else is looked at.
+    /// For jsonb columns of which only some parts are read: the paths to those parts.
     std::map<ColumnId, std::vector<DocumentPath>> parts;
-    /// The columns that are returned as they are stored, with references to large values.
+    /// The columns returned in stored form, with large values left as references.
     std::set<ColumnId> unread;
 };
 
@@ -134,13 +134,13 @@ namespace ast {
 struct Statement;
 }
 
-/// A query with AS OF SYSTEM TIME inside another statement. It is planned when it runs: only then is
-/// it known how its tables were.
+/// A query with AS OF SYSTEM TIME inside another statement. It is planned at execution time, because the table
+/// definitions at that timestamp are not known earlier.
 struct PastQuery {
     const ast::Statement* syntax = nullptr;
-    std::shared_ptr<Variables> variables;  // null: it is in no function
+    std::shared_ptr<Variables> variables;  // null outside a function
     std::vector<OutputColumn> columns;
-    LogicalPtr bound;  // to the present: it tells their collations, and is never run
+    LogicalPtr bound;  // bound to the current catalog, only for collations; never executed
 };
 
 struct LogicalValues : LogicalOp {
@@ -158,7 +158,7 @@ struct LogicalValues : LogicalOp {
     }
     std::vector<OutputColumn> columns;
     std::vector<std::vector<ExprPtr>> rows;
-    std::shared_ptr<const PastQuery> past;  // in the place of `rows`
+    std::shared_ptr<const PastQuery> past;  // if set, replaces `rows`
 };
 
 struct SetFunctionItem {
@@ -172,8 +172,8 @@ struct SetFunctionItem {
     SetFunctionItem clone() const;
 };
 
-/// ROWS FROM (...): functions side by side, shorter ones padded with NULLs. With kProjectSet the
-/// child's rows go through, repeated.
+/// Set-returning functions evaluated side by side, as in ROWS FROM (...); shorter results are padded with NULLs. With
+/// kProjectSet, each child row is repeated for every result row.
 struct LogicalSetFunction : LogicalOp {
     explicit LogicalSetFunction(LogicalKind kind = LogicalKind::kSetFunction) : LogicalOp(kind) {}
     LogicalSetFunction(const LogicalSetFunction& other);
@@ -205,7 +205,8 @@ struct LogicalFilter : LogicalOp {
     }
     LogicalPtr clone() const override { return std::make_unique<LogicalFilter>(*this); }
     std::vector<ExprPtr> conditions;  // all must hold
-    /// Of row-level security: nothing from above it may learn of the rows that it leaves out.
+    /// A security barrier for row-level security: expressions from above must not see the rows that this filter
+    /// removes.
     bool is_barrier = false;
 };
 
@@ -218,7 +219,7 @@ struct LogicalJoin : LogicalOp {
     LogicalPtr clone() const override { return std::make_unique<LogicalJoin>(*this); }
     JoinKind join = JoinKind::kInner;
     bool lateral = false;  // the right side reads columns of the left
-    /// Of its sides' columns no others are read by it or above it; nothing: any may be.
+    /// The input columns that this join or any operator above it reads. nullopt means that any may be read.
     std::optional<std::set<ColumnId>> needed;
     std::vector<ExprPtr> conditions;
 };
@@ -302,7 +303,7 @@ struct LogicalCte : LogicalOp {
     std::uint32_t cte = 0;
     std::string name;
     std::vector<ColumnId> columns;  // of the definition
-    bool materialized = false;      // said so: stays a query of its own
+    bool materialized = false;  // declared MATERIALIZED, so never inlined
 };
 
 struct LogicalCteScan : LogicalOp {
@@ -324,8 +325,8 @@ struct LogicalRecursive : LogicalOp {
     std::vector<std::vector<ColumnId>> inputs;  // per child, the columns that feed `columns`
 };
 
-/// Rows of one relation to lock: where their key is and which columns to refresh if a concurrent
-/// transaction changed them.
+/// The rows of one relation to lock: the column that holds their key, and the columns to refresh if a concurrent
+/// transaction has changed the row.
 struct RowMark {
     RelationPtr table;
     std::string alias;
@@ -333,7 +334,7 @@ struct RowMark {
     std::vector<ScanColumn> columns;
     RowLockStrength strength = RowLockStrength::kUpdate;
     LockWait wait = LockWait::kBlock;
-    /// The columns that have references to large values; in a MERGE, those of its members too.
+    /// The columns whose large values are left as references. For MERGE, includes those of its members.
     std::set<ColumnId> unread = {};
 };
 
@@ -344,25 +345,25 @@ struct LogicalLockRows : LogicalOp {
     }
     LogicalPtr clone() const override { return std::make_unique<LogicalLockRows>(*this); }
     std::vector<RowMark> marks;
-    /// Conditions the row met, evaluated again over a newer version (PostgreSQL's EvalPlanQual).
+    /// The conditions that the row satisfied, re-evaluated on a newer version of it (PostgreSQL's EvalPlanQual).
     std::vector<ExprPtr> recheck;
 };
 
-/// What a row has to meet to be written, or the one that is there to be changed.
+/// A condition that a new row must satisfy to be written, or an existing row to be changed.
 struct RowCheck {
     enum class Kind : std::uint8_t {
         kConstraint,
         kPolicy,
-        kPolicyOfOldRow,  // the row as it is
+        kPolicyOfOldRow,  // a policy on the existing row
         kViewOption,      // WITH CHECK OPTION
         kViewOfOldRow,    // the row that ON CONFLICT updates is in this view
-        kPartition,       // the row belongs into this partition
+        kPartition,  // the row belongs in this partition
     };
     Kind kind = Kind::kConstraint;
-    std::string name;  // of the constraint, policy or view; empty: of several policies
+    std::string name;  // of the constraint, policy or view; empty for several policies
     ExprPtr condition;
-    std::uint8_t operations = 0xff;  // TriggerDescriptor's: those that it is for
-    /// If the role may not execute a function in the condition: the error for the first row.
+    std::uint8_t operations = 0xff;  // the TriggerDescriptor events it applies to
+    /// If the role may not execute a function in the condition: the error to raise at the first row.
     std::shared_ptr<const Error> denial = nullptr;
 
     RowCheck clone() const { return {kind, name, condition->clone(), operations, denial}; }
@@ -373,11 +374,11 @@ struct AssignmentTarget {
     ExprPtr expr;
 };
 
-/// A foreign key that a change of rows has to keep.
-/// Or of a deferrable unique key, which a table has with itself.
+/// A foreign key that a modification must enforce. Also represents a deferrable unique key, as a key from the table to
+/// itself.
 struct ForeignKeyUse {
-    RelationPtr table;  // the one that refers
-    std::size_t position = 0;
+    RelationPtr table;  // the referencing table
+    std::size_t position = 0;  ///< in `table->constraints`
     RelationPtr referenced;
     std::string table_schema, referenced_schema;
 
@@ -391,19 +392,18 @@ struct ReturningClause {
 
 struct LogicalInsert;
 
-/// The way of a new row through a partitioned table, or one of its partitions.
+/// A node of the tuple routing tree: a partitioned table or one of its partitions.
 struct Route {
     RelationPtr table;
-    std::vector<ScanColumn> row;  // of the first: the columns that all expressions read
-    /// Which rows of those that come here belong here; null: all.
+    std::vector<ScanColumn> row;  // at the root: the columns that all expressions read
+    /// Selects which of the parent's rows belong to this partition. Null selects all.
     ExprPtr condition;
-    std::vector<ExprPtr> key;       // of a partitioned one, for messages
-    std::vector<Route> partitions;  // of the same; the default one last
-    std::shared_ptr<const LogicalInsert>
-        insert;  // of any other: what the table itself adds to an INSERT
+    std::vector<ExprPtr> key;  // the partition key, if any, for error messages
+    std::vector<Route> partitions;  // if partitioned; the default partition is last
+    std::shared_ptr<const LogicalInsert> insert;  // for a leaf: its own part of the INSERT
 };
 
-/// What INSERT, UPDATE, DELETE and MERGE share: the target, its columns as expressions see them,
+/// The fields common to INSERT, UPDATE, DELETE and MERGE: the target table, its columns as seen by expressions, and
 /// RETURNING.
 struct LogicalModify : LogicalOp {
     explicit LogicalModify(LogicalKind kind) : LogicalOp(kind) {}
@@ -414,16 +414,16 @@ struct LogicalModify : LogicalOp {
     std::vector<ScanColumn> row;
     std::vector<ScanColumn> system;  // system columns of the written row that RETURNING reads
     std::vector<RowCheck> checks;
-    std::vector<std::int16_t> given;           // columns whose values the statement has
+    std::vector<std::int16_t> given;  // columns that the statement supplies values for
     std::vector<AssignmentTarget> generated;   // columns computed from the rest of the row
     std::vector<ForeignKeyUse> references;     // foreign keys and deferrable keys of the table
-    std::vector<ForeignKeyUse> referenced_by;  // those of other tables to it, and its own to itself
+    std::vector<ForeignKeyUse> referenced_by;  // foreign keys to the table, including its own
     ReturningClause returning;
-    bool only = false;  // ONLY was written before the table: its children's rows stay
-    /// Of a partitioned table: where its new rows go. Of a partition: where those go that leave it.
+    bool only = false;  // ONLY was specified: child tables are not modified
+    /// For a partitioned table, routes new rows. For a partition, routes rows that an update moves out of it.
     std::shared_ptr<const Route> route;
-    /// The table that the statement names, if that has children and wants the rows of all of them as
-    /// transition tables. The parts of one statement have the same pointer.
+    /// The table named in the statement, if it has children and its transition tables must capture the rows of all of
+    /// them. All operators of one statement share the same pointer.
     RelationPtr root;
 };
 
@@ -439,7 +439,7 @@ struct LogicalInsert : LogicalModify {
     LogicalInsert() : LogicalModify(LogicalKind::kInsert) {}
     LogicalInsert(const LogicalInsert& other);
     LogicalPtr clone() const override { return std::make_unique<LogicalInsert>(*this); }
-    /// For each live column of the table the expression over the child's columns.
+    /// The value of each non-dropped column of the table, as an expression over the child's columns.
     std::vector<AssignmentTarget> values;
     ConflictClause conflict;
 };
@@ -448,7 +448,7 @@ struct LogicalUpdate : LogicalModify {
     LogicalUpdate() : LogicalModify(LogicalKind::kUpdate) {}
     LogicalUpdate(const LogicalUpdate& other);
     LogicalPtr clone() const override { return std::make_unique<LogicalUpdate>(*this); }
-    /// The target's old row as the child yields it.
+    /// The target's old row, as produced by the child.
     RowMark mark;
     std::vector<AssignmentTarget> assignments;
     std::vector<ExprPtr> recheck;
@@ -462,7 +462,7 @@ struct LogicalDelete : LogicalModify {
     std::vector<ExprPtr> recheck;
 };
 
-/// WHEN [NOT] MATCHED: what becomes of the first rows that meet the condition.
+/// A WHEN [NOT] MATCHED clause. Each row takes the first clause whose condition it satisfies.
 struct MergeAction {
     enum class Kind : std::uint8_t { kNothing, kInsert, kUpdate, kDelete } kind = Kind::kNothing;
     bool matched = false;
@@ -471,8 +471,7 @@ struct MergeAction {
     std::vector<AssignmentTarget> values;
 };
 
-/// The child joins the source to the target; of source rows without a match the mark's columns are
-/// NULL.
+/// MERGE. The child joins the source to the target. For source rows without a match, the columns of `mark` are NULL.
 struct LogicalMerge : LogicalModify {
     LogicalMerge() : LogicalModify(LogicalKind::kMerge) {}
     LogicalMerge(const LogicalMerge& other);
@@ -480,50 +479,52 @@ struct LogicalMerge : LogicalModify {
     RowMark mark;
     std::vector<MergeAction> actions;
     std::vector<ExprPtr> recheck;  // ON
-    /// The table's descendants: their marks, and what they add to a change.
+    /// One entry per descendant of the table, with its row mark and its table-specific part of the modification.
     std::vector<std::shared_ptr<const LogicalMerge>> members;
 };
 
-/// What rules have made of a statement: each child runs to its end, and the next sees what it has done.
+/// The statements that rewrite rules (CREATE RULE) produced from one statement. Each child runs to completion and sees
+/// the effects of the earlier ones.
 struct LogicalCommands : LogicalOp {
     LogicalCommands() : LogicalOp(LogicalKind::kCommands) {}
     LogicalPtr clone() const override { return std::make_unique<LogicalCommands>(*this); }
-    std::optional<std::size_t> counted;    // the child whose rows the command tag tells of
-    std::optional<std::size_t> returning;  // the one whose rows are the result
+    std::optional<std::size_t> counted;  // the child whose row count the command tag reports
+    std::optional<std::size_t> returning;  // the child whose rows are the result
 };
 
-/// Whether the operator inserts, updates or deletes rows.
+/// Returns whether the operator inserts, updates or deletes rows.
 inline bool is_modify(LogicalKind kind) {
     return kind == LogicalKind::kInsert || kind == LogicalKind::kUpdate ||
            kind == LogicalKind::kDelete || kind == LogicalKind::kMerge;
 }
 
-/// Ids of the columns an operator yields, in order.
+/// Returns the IDs of the operator's output columns, in order.
 std::vector<ColumnId> output_columns(const LogicalOp& op);
-/// The same with their names and types.
+/// Like output_columns(), with names and types.
 std::vector<OutputColumn> typed_output_columns(const LogicalOp& op);
 /// Calls `visit(ExprPtr&)` for each expression directly in this operator.
 void for_each_expr(LogicalOp& op, const std::function<void(ExprPtr&)>& visit);
 void for_each_expr(const LogicalOp& op, const std::function<void(const Expr&)>& visit);
-/// Calls `visit` for each reference to a column in the tree, in subqueries too; it may replace it.
+/// Calls `visit` for each column reference in the tree, including subqueries. `visit` may replace the reference.
 void for_each_column(LogicalOp& plan, const std::function<void(ExprPtr&)>& visit);
-/// Columns a tree reads but does not make: its correlation.
+/// Returns the columns that the tree reads but does not produce, that is, its outer references.
 std::set<ColumnId> free_columns(const LogicalOp& op);
 
-/// Whether a tree reads one of the WITH queries, in its expressions too.
+/// Returns whether the tree, including its subqueries, scans any of the WITH queries `ctes`.
 bool reads_cte(const LogicalOp& op, const std::set<std::uint32_t>& ctes);
 
-/// How often a tree reads one of the WITH queries; what may run again and again counts as many.
+/// Returns the number of references to a WITH query. A reference that may run repeatedly (in a subquery or a recursive
+/// term) counts as more than one.
 std::size_t count_cte_references(const LogicalOp& op, std::uint32_t cte);
 
-/// Whether a tree may run more or less often than it is written: it writes and locks nothing, and
-/// calls nothing volatile.
+/// Returns whether the tree can safely run any number of times: it writes nothing, locks nothing and calls no volatile
+/// function.
 bool is_repeatable(const LogicalOp& op);
 
-/// Whether a tree inserts, updates or deletes rows; not what expressions hold.
+/// Returns whether the tree inserts, updates or deletes rows. Does not inspect expressions or their subqueries.
 bool changes_data(const LogicalOp& op);
 
-/// Operators above one another; beyond it a plan does not fit the stack of a statement.
+/// The maximum depth of a plan. A deeper plan would overflow a statement's stack.
 inline constexpr std::size_t kMaxPlanDepth = 2000;
 bool deeper_than(const LogicalOp& plan, std::size_t levels);
 

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Returns whether at most one row of `op` has any given values, none of them NULL, in `columns`.
-/// False means that this is not known.
+/// Returns true if `op` is known to produce at most one row for each combination of non-NULL values in `columns`. False
+/// means unknown.
 bool is_unique_on(const LogicalOp& op, const std::set<ColumnId>& columns);
 
 }  // namespace aerolith

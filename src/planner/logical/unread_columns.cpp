@@ -10,7 +10,7 @@ bool index_expressions_read(const IndexDescriptor& index, ColumnId id, const Log
     const auto bound =
         std::ranges::find(scan->index_expressions, index.oid, &IndexExpressions::index);
     if (bound == scan->index_expressions.end()) return true;
-    // The stored trees would not do: their dependencies omit whole-row references.
+    // The stored trees are not sufficient: their dependencies omit whole-row references.
     std::set<ColumnId> read;
     for (const auto* exprs : {&bound->columns, &bound->predicate})
         for (const ExprPtr& expr : *exprs)
@@ -83,7 +83,7 @@ void ValueNeeds::add_table(const LogicalModify& table) {
 bool ValueNeeds::by_expressions(const std::string& name, ColumnId old_id) const {
     const auto assigned = assignments_.find(name);
     const bool is_replaced = assigned != assignments_.end();
-    // The new rows of one statement must have either references or values in a column.
+    // Within one statement, a column of the new rows must hold either only references or only values.
     if (is_replaced && assigned->second < set_lists_) return true;
     if (change_.root || read_from_old_.contains(old_id)) return true;
     bool is_row_id = false;
@@ -112,7 +112,7 @@ bool ValueNeeds::by_table(const RelationDescriptor& table, const ScanColumn& col
                std::ranges::count(index.columns, column.number, &IndexColumn::number) > 0 ||
                (has_expressions(index) && index_expressions_read(index, column.id, scan));
     };
-    // The columns that other tables refer to have a unique index.
+    // Columns referenced by other tables always have a unique index, so they are covered too.
     return has_column(table.key_columns) || std::ranges::any_of(table.triggers, sees_rows) ||
            std::ranges::any_of(table.constraints, is_key_with_column) ||
            std::ranges::any_of(table.indexes, reads_column);

@@ -4,20 +4,20 @@
 
 namespace aerolith {
 
-/// Finds the columns whose old values a change of rows does not need, so that large values can stay
-/// in storage. A value is needed by an expression of the statement, a check, a policy, a generated
-/// column that is recomputed, an index, a key, a foreign key or a trigger. The executor loads it
-/// later for an error detail, or if the row moves to another partition.
+/// Determines which old column values a modification needs, so that large values of the other columns need not be
+/// loaded. A value is needed by an expression of the statement, a check, a policy, a recomputed generated column, an
+/// index, a key, a foreign key or a trigger. The executor loads a skipped value on demand for an error detail, or if
+/// the row moves to another partition.
 class ValueNeeds {
   public:
-    /// `change`: an UPDATE, DELETE or MERGE, or an INSERT with ON CONFLICT DO UPDATE.
+    /// `change` is an UPDATE, DELETE or MERGE, or an INSERT with ON CONFLICT DO UPDATE. It must outlive this object.
     explicit ValueNeeds(const LogicalModify& change);
 
     /// Adds the checks and generated columns of a partition or child that the change reaches.
     void add_table(const LogicalModify& table);
 
-    /// Returns whether the change's expressions need the old value of the column that has this name,
-    /// and this id in the old row.
+    /// Returns whether the modification's expressions need the old value of the column `name`, whose ID in the old row
+    /// is `old_id`.
     bool by_expressions(const std::string& name, ColumnId old_id) const;
     /// Returns whether a table's indexes, keys or triggers need the old value of one of its columns.
     /// `scan` provides the bound index expressions; without it, each counts as reading all columns.
@@ -28,7 +28,7 @@ class ValueNeeds {
     void add_assignments(const std::vector<AssignmentTarget>& assignments);
 
     const LogicalModify& change_;
-    std::uint8_t events_ = 0;  // of TriggerDescriptor
+    std::uint8_t events_ = 0;  // a mask of TriggerDescriptor events
     std::set<ColumnId> read_from_old_, read_from_new_;
     std::multimap<std::string, ColumnId> row_ids_;  // of the written row, by column name
     /// The number of SET lists, and for each column name the number of lists that assign it.

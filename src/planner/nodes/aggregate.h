@@ -4,6 +4,7 @@
 
 namespace aerolith {
 
+/// Groups its input by `groups` and computes `aggregates`. Outputs the grouping keys followed by the aggregates.
 struct PhysicalAggregate : PhysicalNode {
     static constexpr double kRowCost = 0.05;
     PhysicalAggregate() : PhysicalNode(PlanKind::kAggregate) {}
@@ -12,8 +13,10 @@ struct PhysicalAggregate : PhysicalNode {
     /// The grouping keys by which the input is sorted. If there are any, groups are returned as soon
     /// as they are complete, in the order of these keys.
     std::vector<ExprPtr> presorted;
-    WorkDivision division;  // as of a gather: each part is aggregated, the results are combined
-    bool is_partitioned = false;  // instead, the threads of the division aggregate hash partitions
+    // If set, workers aggregate parts of the input in parallel and their partial results are combined.
+    WorkDivision division;
+    // If true, each worker instead aggregates whole hash partitions, so there are no partial results.
+    bool is_partitioned = false;
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

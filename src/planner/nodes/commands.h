@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// See LogicalCommands.
+/// Runs the statements produced by rewrite rules in order. See LogicalCommands for the fields.
 struct PhysicalCommands : PhysicalNode {
     PhysicalCommands() : PhysicalNode(PlanKind::kCommands) {}
     std::optional<std::size_t> counted, returning;

@@ -4,12 +4,12 @@
 
 namespace aerolith {
 
-/// Children: the definition, and the body, whose rows it yields.
+/// Defines a WITH query. Child 0 is the definition, and child 1 is the body, whose rows this node returns.
 struct PhysicalCte : PhysicalNode {
     PhysicalCte() : PhysicalNode(PlanKind::kCte) {}
     std::uint32_t cte = 0;
     std::string name;
-    bool changes_data = false;  // runs though nobody reads it
+    bool changes_data = false;  // the definition runs even if it is never scanned
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

@@ -4,10 +4,11 @@
 
 namespace aerolith {
 
+/// Returns the first row for each distinct value of `keys`.
 struct PhysicalDistinct : PhysicalNode {
     PhysicalDistinct() : PhysicalNode(PlanKind::kDistinct) {}
-    std::vector<ExprPtr> keys;  // the first row of each key passes
-    bool sorted = false;        // rows of one key come together
+    std::vector<ExprPtr> keys;
+    bool sorted = false;  // rows with equal keys are adjacent in the input
 
     static double row_cost(bool sorted) { return sorted ? 0.04 : 0.08; }
 

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// One row without columns.
+/// Returns one row without columns.
 struct PhysicalEmpty : PhysicalNode {
     PhysicalEmpty() : PhysicalNode(PlanKind::kEmpty) {}
 

@@ -4,11 +4,11 @@
 
 namespace aerolith {
 
-/// Divides the child's rows by the hash of their keys, for whoever joins a partition of them.
+/// Repartitions the child's rows by the hash of `keys`, as the input of a partitioned hash join.
 struct PhysicalExchange : PhysicalNode {
     PhysicalExchange() : PhysicalNode(PlanKind::kExchange) {}
     std::vector<ExprPtr> keys;
-    std::vector<Oid> key_types;  // as of the join
+    std::vector<Oid> key_types;  // see PhysicalHashJoin::key_types
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

@@ -114,7 +114,7 @@ std::vector<std::string> Explainer::printed(const std::vector<ExprPtr>& exprs,
     return texts;
 }
 
-/// An exchange's rows are those of the node that is shown for it.
+/// EXPLAIN shows an exchange as its child, so use the child's measurements.
 std::optional<Measured> Explainer::measured(const PhysicalNode& plan) const {
     return measure_(plan.kind == PlanKind::kExchange ? plan.child() : plan);
 }

@@ -7,19 +7,19 @@
 
 namespace aerolith {
 
-/// What the nodes of one plan describe themselves with.
+/// The state with which the nodes of one plan build their EXPLAIN output; see PhysicalNode::describe().
 class Explainer {
   public:
     Explainer(bool verbose, const Measure& measure) : verbose_(verbose), measure_(measure) {}
 
     bool is_verbose() const { return verbose_; }
-    /// Adds the node to the parent's children.
+    /// Describes `plan`, appends the result to the children of `parent`, and returns the names of its output slots.
     SlotNames add(const PhysicalNode& plan, ExplainedNode& parent);
-    /// Their subqueries go below the node at hand.
+    /// Returns the expressions as SQL. Their subqueries are added as subplans of the current node.
     std::vector<std::string> printed(const std::vector<ExprPtr>& exprs, const SlotNames& names);
     std::optional<Measured> measured(const PhysicalNode& plan) const;
     void add_notes(const PhysicalNode& plan, ExplainedNode& out) const;
-    /// Before its nodes are added.
+    /// Marks the sources of `pipeline` as parallel-aware. Call it before adding the pipeline's nodes.
     void divide(const PhysicalNode& pipeline);
     bool is_divided(const PhysicalNode& source) const { return divided_.contains(&source); }
 
@@ -31,9 +31,9 @@ class Explainer {
     std::set<const PhysicalSubquery*> shown_subqueries_;
 };
 
-/// With the node's estimates, and nothing else.
+/// Returns an ExplainedNode that holds only the estimates of `plan`.
 ExplainedNode estimated(const PhysicalNode& plan, double startup_cost);
-/// `title`: where it is more than the type.
+/// Sets the node type and the title. `title` defaults to `type`.
 void name_node(ExplainedNode& out, std::string_view type, std::string_view title = {},
                bool is_parallel = false);
 void name_target(ExplainedNode& out, std::string kind, std::string_view name,
@@ -45,7 +45,7 @@ void add_sort_keys(ExplainedNode& out, const std::vector<SortKey>& keys, const S
 void add_conditions(ExplainedNode& out, std::string label,
                     const std::vector<std::string>& conditions);
 void add_division(ExplainedNode& out, const WorkDivision& division);
-/// One for each of the node's slots; those that are missing are nameless.
+/// Returns `names` resized to one name per output slot of `plan`. Missing names become "?column?".
 SlotNames names_for(const PhysicalNode& plan, SlotNames names = {});
 
 }  // namespace aerolith

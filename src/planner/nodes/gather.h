@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Runs its child on several threads and nodes, each over parts of the table the child's first scan
-/// reads; rows come in the order of the parts. Its cost is that of its division (physical/division.h).
+/// Runs its child in parallel on several threads and nodes, each over ranges of the table that the child's first scan
+/// reads. Rows are returned in range order. The cost comes from physical/division.h.
 struct PhysicalGather : PhysicalNode {
     PhysicalGather() : PhysicalNode(PlanKind::kGather) {}
     WorkDivision division;

@@ -4,26 +4,27 @@
 
 namespace aerolith {
 
-/// Builds a hash table of the right child. All kinds; kRight and kFull emit unmatched right rows at
-/// the end.
+/// A hash join that builds on the right child and probes with the left. Supports all join kinds; kRight and kFull emit
+/// the unmatched right rows at the end.
 struct PhysicalHashJoin : PhysicalJoin {
     PhysicalHashJoin() : PhysicalJoin(PlanKind::kHashJoin) {}
     std::vector<ExprPtr> left_keys, right_keys;  // over each side's slots
-    std::vector<Oid> key_types;  // what each pair is compared as: the wider type of two
-    /// The left side runs first and is kept, so that its keys can filter the right one. Not of
-    /// kRight and kFull, nor in a pipeline.
+    std::vector<Oid> key_types;  // the type each key pair is compared as: the wider one
+    /// If true, the left side runs first and is buffered, so that its keys can filter the right side. Never set for
+    /// kRight or kFull, and such a join cannot be part of a parallel pipeline.
     bool left_first = false;
-    double right_share = 1;  // that those keys leave
+    double right_share = 1;  // the fraction of right rows that pass that filter
 
-    /// Whether its sides are divided by key, so that each partition is joined by itself.
+    /// Returns whether both sides are hash-partitioned by key, so that each partition is joined separately.
     bool is_partitioned() const {
         return child().kind == PlanKind::kExchange || child().kind == PlanKind::kShippedRows;
     }
 
     static constexpr double kBuildRowCost = 0.15;
-    /// Returns the cost of probing with `rows`, of which a runtime filter stops `stopped_rows`.
+    /// Returns the cost of probing with `rows`, of which a runtime filter removes `stopped_rows`.
     static double probe_cost(double rows, double stopped_rows);
-    /// Whether the two sides of an equality are columns that can be filtered by each other.
+    /// Returns whether the two sides of an equality can be the keys of a runtime filter: plain columns that compare as
+    /// integers.
     static bool are_filter_keys(const Expr& left, const Expr& right);
 
     void derive() override;

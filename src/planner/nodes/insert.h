@@ -10,7 +10,7 @@ struct PhysicalInsert : PhysicalModify {
     std::vector<ExprPtr> values;  // per live column, over the child's slots
     ConflictClause::Action conflict = ConflictClause::Action::kNone;
     std::vector<Oid> arbiters;
-    /// DO UPDATE: over the existing row's slots followed by the proposed row's.
+    /// For ON CONFLICT DO UPDATE. Evaluated over the existing row's slots followed by the proposed row's.
     std::vector<std::pair<std::size_t, ExprPtr>> conflict_assignments;  // position in `row`, value
     ExprPtr conflict_where;
 };

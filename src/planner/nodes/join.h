@@ -4,19 +4,19 @@
 
 namespace aerolith {
 
-/// Yields the left slots, and but for kSemi and kAnti the right ones behind them.
+/// The base class of joins. Outputs the left slots followed, except for kSemi and kAnti, by the right slots.
 struct PhysicalJoin : PhysicalNode {
     using PhysicalNode::PhysicalNode;
     JoinKind join = JoinKind::kInner;
-    /// Besides its keys; over left slots followed by right slots.
+    /// The join conditions other than the keys, over the left slots followed by the right slots.
     std::vector<ExprPtr> conditions;
 
-    /// Of making a row of two.
+    /// The cost of combining two rows into one output row.
     static constexpr double kPairCost = 0.02;
 
   protected:
     void derive_columns();
-    /// What all joins end their description with.
+    /// Adds the join type and join filter to `out`, and returns the output names. Every join's describe() ends with it.
     SlotNames describe_join(SlotNames left, const SlotNames& right, Explainer& explainer,
                             ExplainedNode& out) const;
 };

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// Its cost is that of its path.
+/// LIMIT and OFFSET. The cost is set from its PlanPath, not by derive().
 struct PhysicalLimit : PhysicalNode {
     PhysicalLimit() : PhysicalNode(PlanKind::kLimit) {}
     ExprPtr limit, offset;

@@ -4,18 +4,20 @@
 
 namespace aerolith {
 
+/// A RowMark with its columns resolved to slots.
 struct PhysicalRowMark {
     RelationPtr table;
     std::uint32_t row_key_slot = 0;
-    /// Slots holding the table's columns, with their attnum: refreshed when a newer version is
+    /// Pairs of a slot and the attnum of the table column in it. The slots are refreshed when a newer row version is
     /// found.
     std::vector<std::pair<std::uint32_t, std::int16_t>> slots;
     RowLockStrength strength = RowLockStrength::kUpdate;
     LockWait wait = LockWait::kBlock;
-    /// The attnums of the columns that have references to large values.
+    /// The attnums of the columns whose large values are left as references.
     std::vector<std::int16_t> unread;
 };
 
+/// Locks the rows of its child for FOR UPDATE and the other locking clauses. See LogicalLockRows.
 struct PhysicalLockRows : PhysicalNode {
     static constexpr double kRowCost = 1;
     PhysicalLockRows() : PhysicalNode(PlanKind::kLockRows) {}

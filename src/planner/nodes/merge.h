@@ -8,7 +8,7 @@ namespace aerolith {
 struct PhysicalMergeAction {
     MergeAction::Kind kind = MergeAction::Kind::kNothing;
     bool matched = false;
-    std::vector<ExprPtr> condition;  // one or none
+    std::vector<ExprPtr> condition;  // empty or one element
     std::vector<std::pair<std::size_t, ExprPtr>>
         values;  // position in `row`, value over the child's slots
 };
@@ -18,7 +18,8 @@ struct PhysicalMerge : PhysicalModify {
     PhysicalMerge() : PhysicalModify(PlanKind::kMerge, "Merge", kRowCost) {}
     PhysicalRowMark mark;
     std::vector<PhysicalMergeAction> actions;
-    std::vector<std::unique_ptr<PhysicalMerge>> members;  // without children: they get its rows
+    // For descendant tables; they have no child and receive this node's rows
+    std::vector<std::unique_ptr<PhysicalMerge>> members;
     std::vector<ExprPtr> recheck;
 };
 

@@ -4,13 +4,13 @@
 
 namespace aerolith {
 
-/// Both sides come in the ascending order of their key. The right one is a scan, which runs once for
-/// each chunk of the left one: from its first key to its last, which are correlation parameters.
-/// kInner, kLeft, kSemi, kAnti.
+/// Joins two inputs sorted ascending by their keys. The right side is a scan that runs once per chunk of the left side,
+/// from the chunk's first key to its last. Supports kInner, kLeft, kSemi and kAnti.
 struct PhysicalMergeJoin : PhysicalJoin {
     PhysicalMergeJoin() : PhysicalJoin(PlanKind::kMergeJoin) {}
     std::uint32_t left_key = 0, right_key = 0;  // slots
-    Oid key_type = kInvalidOid;                 // as of a hash join
+    Oid key_type = kInvalidOid;  // see PhysicalHashJoin::key_types
+    /// The correlation parameters that bound the right scan
     std::uint32_t first_key = 0, last_key = 0;
 
     static constexpr double kRowCost = 0.03;  // for each row of either side

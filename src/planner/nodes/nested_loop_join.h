@@ -4,15 +4,15 @@
 
 namespace aerolith {
 
-/// Runs the right child once per left row when it is correlated, else loops over its materialised
-/// rows. kInner, kLeft, kSemi, kAnti.
+/// A nested loop join. Reruns the right child for each left row if it is correlated, and otherwise loops over its
+/// materialized rows. Supports kInner, kLeft, kSemi and kAnti.
 struct PhysicalNestedLoopJoin : PhysicalJoin {
     PhysicalNestedLoopJoin() : PhysicalJoin(PlanKind::kNestedLoopJoin) {}
     std::vector<Correlation> correlations;
-    /// Keeps the right rows of each combination of parameter values, as far as memory allows.
+    /// If true, caches the right rows for each combination of parameter values, as far as memory allows.
     bool memoizes = false;
-    /// If there is a third child, the loop runs for at most this many left rows. That child is a hash
-    /// join, which gets the other left rows as the WITH query kRemainingRows.
+    /// If there is a third child, the loop runs for at most this many left rows. The third child is a fallback hash
+    /// join, which reads the remaining left rows as the WITH query kRemainingRows.
     std::uint64_t max_loops = UINT64_MAX;
     static constexpr std::uint32_t kRemainingRows = UINT32_MAX;
 

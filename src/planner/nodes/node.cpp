@@ -15,7 +15,7 @@ void PhysicalNode::pass_on_rows(const PhysicalNode& from) {
     cost = from.cost;
 }
 
-/// Other items may count their calls, so all have to be pure.
+/// Filtering changes how often the other items are evaluated, so all of them must be free of side effects.
 std::optional<ScanSlot> PhysicalNode::source_of_item(const std::vector<ExprPtr>& items,
                                                      std::uint32_t slot) const {
     if (slot >= items.size() || items[slot]->kind != ExprKind::kSlot || !all_run_anywhere(items))

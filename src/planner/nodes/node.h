@@ -10,7 +10,7 @@
 
 namespace aerolith {
 
-/// Nodes of other versions know these numbers: new ones come last.
+/// The values are sent to nodes that may run another server version, so add new kinds at the end.
 enum class PlanKind : std::uint8_t {
     kEmpty,
     kScan,
@@ -43,10 +43,10 @@ enum class PlanKind : std::uint8_t {
     kMergeJoin,
 };
 
-/// Who runs the parts of a plan that is cut into parts.
+/// The degree of parallelism of a plan whose input is split into ranges.
 struct WorkDivision {
-    int workers = 0;  // threads beside the statement's own, on each node
-    int nodes = 0;    // other nodes
+    int workers = 0;  // threads per node, in addition to the statement's own
+    int nodes = 0;  // other cluster nodes
     bool any() const { return workers > 0 || nodes > 0; }
 };
 
@@ -56,7 +56,7 @@ class Explainer;
 struct ExplainedNode;
 struct PhysicalScan;
 
-/// What EXPLAIN calls the slots of a node.
+/// The names that EXPLAIN prints for a node's output slots.
 using SlotNames = std::vector<std::string>;
 
 struct ScanSlot {
@@ -64,9 +64,9 @@ struct ScanSlot {
     std::uint32_t slot;
 };
 
-/// Of the plan the executor reads: immutable, shareable between sessions, with columns resolved to
-/// slots (positions in the chunk an expression is evaluated over). Run-time state lives in the
-/// executor's operators beside it. Costs are microseconds of one core, those of the children included.
+/// A node of the physical plan that the executor runs. Immutable once built and shareable between sessions; run-time
+/// state lives in the executor's operators. Columns are resolved to slots, which are positions in the input chunk.
+/// Costs are in microseconds of one core and include the children's costs.
 struct PhysicalNode {
     explicit PhysicalNode(PlanKind kind) : kind(kind) {}
     virtual ~PhysicalNode() = default;
@@ -74,46 +74,47 @@ struct PhysicalNode {
     PlanKind kind;
     std::vector<PhysicalPtr> children;
     std::vector<Type> types;        // of the output slots
-    std::vector<ColumnId> columns;  // what each slot is, for building parents and for EXPLAIN
+    std::vector<ColumnId> columns;  // the column in each slot, for building parents and EXPLAIN
     double rows = 1;
     double startup_cost = 0;
     double cost = 0;
 
     const PhysicalNode& child(std::size_t i = 0) const { return *children[i]; }
 
-    /// Its cost, the columns that it passes on, and its rows where it keeps their number. Once, when it
-    /// has its fields, its children and the columns that it computes: see finish().
+    /// Computes the node's cost, the columns that it passes through and, if it preserves it, the row count. Called once
+    /// by finish(), after the fields, children and computed columns are set.
     virtual void derive() = 0;
 
-    /// Fills in what EXPLAIN says of it, and adds its children.
+    /// Fills in the node's EXPLAIN output, adds its children, and returns the names of its output slots.
     virtual SlotNames describe(Explainer& explainer, ExplainedNode& out) const = 0;
-    /// EXPLAIN shows PostgreSQL's nodes, which are not all ours.
+    /// How the node appears in EXPLAIN, which shows PostgreSQL's node types rather than ours.
     enum class Shown {
         kAlone,
-        kAsChild,     ///< its child stands for it
-        kWithHelper,  ///< above another, which gets its notes
+        kAsChild,  ///< merged into its child
+        kWithHelper,  ///< shown above a helper node, which gets its notes
     };
     virtual Shown shown() const { return Shown::kAlone; }
 
-    /// What is divided among the workers of a pipeline that ends here: the table of a scan, or the
-    /// partitions of a partitioned join. Null: there is no such pipeline.
+    /// Returns the node whose input is split among the workers of a parallel pipeline that ends here: a scan or a
+    /// partitioned join. Returns null if no such pipeline ends here.
     virtual const PhysicalNode* pipeline_source() const { return nullptr; }
 
-    /// The scan that a slot has its values from, if rows that are left out there by their value take
-    /// nothing from this node's output but rows with that value (executor/joins/join_filters.h).
+    /// Returns the scan and slot that an output slot's values come from, if a runtime filter may be applied there
+    /// (executor/joins/join_filters.h). That requires that dropping a value at the scan removes only output rows with
+    /// that value. Returns nullopt otherwise.
     virtual std::optional<ScanSlot> filterable_source(std::uint32_t) const { return std::nullopt; }
 
   protected:
-    /// Puts them before those that it has.
+    /// Prepends the output columns of `from` to this node's.
     void pass_on_columns(const PhysicalNode& from);
-    /// And as many rows, at what they cost.
+    /// Like pass_on_columns(), and also copies the row count and the cost.
     void pass_on_rows(const PhysicalNode& from);
-    /// For a node whose first slots are `items` over its child's.
+    /// Implements filterable_source() for a node whose first slots are `items`, evaluated over its child's slots.
     std::optional<ScanSlot> source_of_item(const std::vector<ExprPtr>& items,
                                            std::uint32_t slot) const;
 };
 
-/// The node above these children, which follow those that it has.
+/// Appends `children` to the node, calls derive() and returns the node.
 template <class Node, class... Children>
 std::unique_ptr<Node> finish(std::unique_ptr<Node> node, Children... children) {
     (node->children.push_back(std::move(children)), ...);
@@ -121,8 +122,7 @@ std::unique_ptr<Node> finish(std::unique_ptr<Node> node, Children... children) {
     return node;
 }
 
-/// A correlated value: before the inner plan runs, `parameter` takes the value of `outer` (over the
-/// outer row).
+/// A correlated value: before the inner plan runs, `parameter` is set to `outer`, evaluated over the outer row.
 struct Correlation {
     std::uint32_t parameter = 0;
     ExprPtr outer;

@@ -16,7 +16,7 @@ struct PhysicalProject : PhysicalNode {
     Shown shown() const override { return Shown::kAsChild; }
 };
 
-/// A node with just these of its columns, in this order.
+/// Returns a plan that outputs exactly `columns`, in this order. Adds a projection above `input` only if needed.
 PhysicalPtr project_columns(PhysicalPtr input, const std::vector<ColumnId>& columns);
 
 }  // namespace aerolith

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// UNION [ALL] of the first child's rows and those of the second, run again over each round's new
-/// rows.
+/// A recursive UNION [ALL]: returns the first child's rows, then repeatedly runs the second child over the rows that
+/// the previous iteration added.
 struct PhysicalRecursive : PhysicalNode {
     PhysicalRecursive() : PhysicalNode(PlanKind::kRecursive) {}
     std::uint32_t cte = 0;  // the working table

@@ -4,10 +4,11 @@
 
 namespace aerolith {
 
+/// Evaluates set-returning functions, either in FROM or for each row of the child. See LogicalSetFunction.
 struct PhysicalSetFunction : PhysicalNode {
     static constexpr double kRowCost = 0.05;
     explicit PhysicalSetFunction(PlanKind kind = PlanKind::kProjectSet) : PhysicalNode(kind) {}
-    /// One function that is called for many rows of the child at once.
+    /// Returns whether the node has a single function that can be called for many child rows at once.
     bool is_batched() const {
         return !children.empty() && items.size() == 1 && items[0].function &&
                items[0].function->spec->open_batch && !ordinality &&

@@ -4,11 +4,11 @@
 
 namespace aerolith {
 
-/// In a fragment that another node runs: rows that come from elsewhere, such as the right side of a
-/// join.
+/// A placeholder in a fragment that runs on another node, for rows that are sent to that node, such as the right side
+/// of a join.
 struct PhysicalShippedRows : PhysicalNode {
     PhysicalShippedRows() : PhysicalNode(PlanKind::kShippedRows) {}
-    std::uint32_t number = 0;  // among those of the fragment
+    std::uint32_t number = 0;  // identifies the input within the fragment
 
     void derive() override {}
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

@@ -7,13 +7,14 @@ namespace aerolith {
 struct PhysicalSort : PhysicalNode {
     PhysicalSort() : PhysicalNode(PlanKind::kSort) {}
     std::vector<SortKey> keys;
-    /// The input is already sorted by so many keys. If there are any, the sort is incremental.
+    /// The number of leading keys by which the input is already sorted. If positive, the sort is incremental.
     std::size_t presorted_keys = 0;
     /// Top-N: limit + offset of the operator above, evaluated before the sort starts.
     ExprPtr limit, offset;
-    WorkDivision division;  // as of a gather: each thread sorts its part, the parts are merged
+    // If set, each thread sorts part of the input and the results are merged.
+    WorkDivision division;
 
-    /// Without that of its input.
+    /// Returns the cost of sorting `rows` rows, excluding the cost of the input.
     static double cost_of(double rows);
 
     void derive() override;

@@ -5,7 +5,7 @@
 namespace aerolith {
 
 void PhysicalValues::derive() {
-    from_copy = tuples.empty() && !past;  // written VALUES has rows
+    from_copy = tuples.empty() && !past;  // a VALUES clause always has rows
 }
 
 SlotNames PhysicalValues::describe(Explainer&, ExplainedNode& out) const {

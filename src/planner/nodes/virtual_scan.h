@@ -4,20 +4,21 @@
 
 namespace aerolith {
 
+/// A scan of a system table; see VirtualTable.
 struct PhysicalVirtualScan : PhysicalNode {
     PhysicalVirtualScan() : PhysicalNode(PlanKind::kVirtualScan) {}
     const VirtualTable* table = nullptr;
     std::string alias;
     std::vector<std::int16_t> output;  // 1-based positions
     std::vector<ExprPtr> filter;
-    /// A column with the value, or the array of values, that the rows must have in it. The
-    /// expression has no slots. The filter repeats the condition.
+    /// A lookup key: a column and the value, or array of values, that it must equal. The expression reads no slots.
+    /// `filter` repeats the condition.
     struct Key {
         std::int16_t number = 0;
         ExprPtr value;
         bool is_array = false;  ///< true for at most one key
     };
-    /// If there are any, a hash index on these columns finds the rows.
+    /// If not empty, a hash index on these columns finds the rows.
     std::vector<Key> keys;
 
     void derive() override {}

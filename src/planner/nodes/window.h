@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// The child's rows come sorted by partition, then order; the values of `calls` go behind its
-/// slots.
+/// Computes window functions. The input must be sorted by the partition keys and then by the window order. Outputs the
+/// child's slots followed by the results of `calls`.
 struct PhysicalWindow : PhysicalNode {
     static constexpr double kValueCost = 0.05;
     PhysicalWindow() : PhysicalNode(PlanKind::kWindow) {}

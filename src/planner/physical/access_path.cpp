@@ -174,7 +174,7 @@ std::vector<KeyColumn> key_of(const RelationDescriptor& table, const IndexDescri
 AccessPath table_key_path(const RelationDescriptor& table, const RangeMatcher& matcher) {
     AccessPath path = matcher.match(key_of(table));
     const bool has_whole_key = path.range.equal.size() == table.key_columns.size();
-    // Rows that are placed by the hash of their key are found by the whole key or not at all.
+    // A hash-sharded table supports lookups only by the whole key.
     if (table.sharding.is_hashed()) {
         if (!has_whole_key || std::popcount(path.range.arrays) > 1) path = AccessPath{};
         path.order.clear();
@@ -221,7 +221,7 @@ void apply_predicate(const IndexExpressions& expressions, const ConditionList& c
     }
 }
 
-/// Through indexes whose first column has few values, where conditions begin with the second.
+/// Adds skip scans: the index's first column has few distinct values, and the conditions start at the second.
 void add_skip_paths(const LogicalScan& scan, const ConditionList& conditions,
                     const Estimator& estimator, std::vector<AccessPath>& paths) {
     if (!scan.statistics || conditions.empty()) return;

@@ -7,24 +7,24 @@
 /// Matches the indexes of a table to the conditions of a scan.
 namespace aerolith {
 
-/// An index, or the table's own key, with the part of it that the conditions select.
+/// One way to read a table: an index or the table's own key, and the range of it that the conditions select.
 struct AccessPath {
     const IndexDescriptor* index = nullptr;
     bool is_table_key = false;
     IndexRange range;                      ///< its expressions are not resolved yet
     std::shared_ptr<BitmapSearch> search;  ///< instead of `index` and `range`
-    /// The positions of the conditions that the range or the search uses, and of those among them
-    /// that the rows must still be tested for.
+    /// The positions of the conditions that the range or search uses, and the subset of them that must be rechecked on
+    /// the rows.
     std::vector<std::size_t> consumed, rechecked;
-    std::vector<std::size_t> implied;  ///< the other conditions that the index's predicate includes
+    std::vector<std::size_t> implied;  ///< other conditions that the index predicate guarantees
     double seeks = 1;
-    double selectivity = 1;  ///< the share of the table's rows that is read
+    double selectivity = 1;  ///< the fraction of the table's rows that is read
     bool unique_lookup = false;
     bool by_place = false;  ///< see PhysicalScan
     /// The columns by which a forward scan sorts the rows, and whether they identify a row.
     std::vector<KeyColumn> order;
     bool order_is_unique = false;
-    /// A spatial column that follows the equal ones. It gives no order.
+    /// The spatial column that follows the equality columns, if any. It provides no ordering.
     std::optional<KeyColumn> spatial_key;
     const Expr* distance =
         nullptr;  ///< the first key of the wanted order, for a nearest-first scan
@@ -42,22 +42,23 @@ inline bool is_assumed_narrow(const IndexRange& range) {
 std::vector<AccessPath> access_paths(const LogicalScan& scan, const ConditionList& conditions,
                                      const Estimator& estimator);
 
-/// The same without skip scans and combinations of indexes.
+/// Like access_paths(), without skip scans and combinations of indexes.
 std::vector<AccessPath> single_paths(const LogicalScan& scan, const ConditionList& conditions,
                                      const Estimator& estimator);
 
-/// Returns nullopt if the inverted index serves no condition. `expressions` is null if it has none.
+/// Returns a path through an inverted index, or nullopt if the index supports none of the conditions. `expressions` is
+/// null if the index has none.
 std::optional<AccessPath> inverted_path(const LogicalScan& scan, const ConditionList& conditions,
                                         const IndexDescriptor& index,
                                         const IndexExpressions* expressions,
                                         const Estimator& estimator);
 
-/// Combines several indexes: one for each arm of an OR, or for different conditions. Returns nullopt
-/// if one index alone is as good.
+/// Returns a path that combines several indexes, for the arms of an OR or for different conditions. Returns nullopt if
+/// a single index is as good.
 std::optional<AccessPath> bitmap_path(const LogicalScan& scan, const ConditionList& conditions,
                                       const Estimator& estimator);
 
-/// Appends the paths that return the rows by their distance from a point, if `first` is that.
+/// Appends nearest-neighbor paths, if the sort key `first` is the distance of a spatial column from a point.
 void add_nearest_paths(const LogicalScan& scan, const ConditionList& conditions,
                        const OrderKey& first, const Estimator& estimator,
                        std::vector<AccessPath>& paths);

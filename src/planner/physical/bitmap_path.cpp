@@ -17,7 +17,7 @@ class SearchFinder {
           estimator_(estimator),
           table_rows_(std::max(1.0, estimator.table_rows(scan))) {}
 
-    /// The cheapest, and with it those of other conditions that spare more than they cost.
+    /// Returns the cheapest search, intersected with searches for other conditions that save more than they cost.
     std::optional<Found> best(const ConditionList& conditions) const {
         std::vector<Found> all = candidates(conditions);
         if (all.empty()) return std::nullopt;
@@ -47,8 +47,8 @@ class SearchFinder {
     bool is_lossy() const { return is_lossy_; }
 
   private:
-    /// The predicate of a partial index follows from other conditions, so its share is not
-    /// independent of theirs.
+    /// The predicate of a partial index is implied by other conditions, so its selectivity is not independent of
+    /// theirs.
     static bool is_partial(const RowSearch& rows) {
         return rows.kind == RowSearch::Kind::kRange && rows.index && rows.index->predicate;
     }

@@ -11,7 +11,7 @@ std::vector<ColumnId> ids_of(const std::vector<ScanColumn>& row) {
     return ids;
 }
 
-/// What RETURNING sees of a written row.
+/// Returns the columns of a written row that RETURNING can read.
 std::vector<ColumnId> written_columns(const LogicalModify& op) {
     std::vector<ColumnId> ids = ids_of(op.row);
     for (const ScanColumn& column : op.system) ids.push_back(column.id);
@@ -25,7 +25,7 @@ std::size_t position_of(const std::vector<ScanColumn>& row, std::int16_t number)
     UNREACHABLE();
 }
 
-/// In the row of `table`, of a column that the statement's own table numbers so.
+/// Returns the position in the row of `table` of the column that has attnum `number` in the statement's target table.
 std::size_t position_in(const LogicalModify& table, const LogicalModify& op, std::int16_t number) {
     return position_of(table.row, table.table->find_column(op.table->column(number).name)->number);
 }
@@ -36,7 +36,7 @@ std::uint32_t find_slot(const std::vector<ColumnId>& slots, ColumnId id) {
     return static_cast<std::uint32_t>(found - slots.begin());
 }
 
-/// Returns the attnums of the columns of `mark` that have references. `named` is the mark of the
+/// Returns the attnums of the columns of `mark` whose large values are left as references. `named` is the mark of the
 /// table that the statement names.
 std::vector<std::int16_t> unread_in_mark(const RowMark& mark, const RowMark& named) {
     std::vector<std::int16_t> numbers;

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// The scan of a WITH query that a run of the plan runs once; null where it may run again.
+/// Returns the scan of WITH query `cte` if it runs only once per run of `node`, and null otherwise.
 PhysicalCteScan* scan_run_once(PhysicalNode& node, std::uint32_t cte) {
     if (node.kind == PlanKind::kGather || node.kind == PlanKind::kExchange) return nullptr;
     if (node.kind == PlanKind::kCteScan && static_cast<PhysicalCteScan&>(node).cte == cte)
@@ -77,7 +77,7 @@ ExprPtr PhysicalBuilder::resolve(const Expr& expr, const Slots& slots) {
             }
             auto outer = outer_parameters_.find(node->column());
             if (outer == outer_parameters_.end())
-                return;  // of a subquery's comparison: resolved with it
+                return;  // a subquery's own column: build_subquery() resolves it
             node->kind = ExprKind::kParameter;
             node->payload = ParameterRef{outer->second};
         }
@@ -92,7 +92,7 @@ std::vector<Correlation> PhysicalBuilder::correlate(const std::set<ColumnId>& id
     std::map<ColumnId, std::uint32_t> inner_parameters = outer_parameters_;
     for (ColumnId id : ids) {
         std::uint32_t slot = slot_of(outer, id);
-        if (slot == kNoSlot) continue;  // from further out: already a parameter
+        if (slot == kNoSlot) continue;  // from an outer level: already a parameter
         Correlation correlation;
         correlation.parameter = new_parameter();
         correlation.outer = make_column(slot, {});
@@ -109,7 +109,7 @@ std::vector<Correlation> PhysicalBuilder::correlate(const std::set<ColumnId>& id
 PhysicalPtr PhysicalBuilder::as_fallback(const std::function<PhysicalPtr()>& build) {
     if (is_in_fallback_) return nullptr;
     const ScopedValue inside(is_in_fallback_, true);
-    // A plan that seldom runs changes no estimate.
+    // A fallback plan rarely runs, so it must not change the estimates.
     const ScopedValue cost(subquery_cost_);
     const ScopedValue risk(has_risky_estimate_);
     return build();
@@ -158,8 +158,7 @@ std::shared_ptr<PhysicalSubquery> PhysicalBuilder::build_subquery(const Subquery
     if (physical->constant && call.kind != SubqueryKind::kExists && only_reads())
         add_parallelism(physical->plan, parallel_settings(methods_.eval));
     if (call.comparison) {
-        // The comparison was resolved over the outer slots by the rewrite; what is left are the
-        // subquery's columns.
+        // resolve() has already resolved the comparison's outer columns. Resolve the subquery's columns.
         ExprPtr comparison = call.comparison->clone();
         auto shift = static_cast<std::uint32_t>(slots.size());
         physical->outer_width = shift;
@@ -224,7 +223,7 @@ PhysicalPtr PhysicalBuilder::with_cte(const LogicalCte& op,
     node->name = op.name;
     node->changes_data = changes_data(op.child(0));
     if (!is_constant(op.child(0))) varying_ctes_.insert(op.cte);
-    // Scans name positions of `columns`; the definition's slots are brought into that order.
+    // Scans refer to positions in `columns`, so put the definition's slots in that order.
     PhysicalPtr definition = project_columns(build(op.child(0)), op.columns);
     PhysicalPtr body = build_body();
     if (!node->changes_data && count_cte_references(op.child(1), op.cte) == 1)

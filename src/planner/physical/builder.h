@@ -9,8 +9,8 @@
 
 namespace aerolith {
 
-/// Creates the plan nodes of the chosen paths and resolves columns to slots. One builder serves a
-/// statement, and another one each of its subqueries.
+/// Creates the plan nodes for the chosen paths and resolves columns to slots. A statement and each of its subqueries
+/// have separate builders.
 class PhysicalBuilder {
   public:
     using Slots = std::vector<ColumnId>;
@@ -18,11 +18,11 @@ class PhysicalBuilder {
     PhysicalBuilder(const Estimator& estimator, const PlanMethods& methods)
         : estimator_(estimator), methods_(methods), search_(estimator, methods) {}
 
-    /// Builds the cheapest path of the statement.
-    /// `fraction` is the share of the result that the client is expected to read.
+    /// Builds the cheapest plan for the statement. `fraction` is the fraction of the result that the client is expected
+    /// to read.
     PhysicalPlan build_plan(const LogicalOp& root, double fraction = 1);
 
-    // The rest serves PlanPath::build.
+    // The remaining methods are for use by PlanPath::build.
 
     /// Builds an operator that has only one implementation, above the cheapest paths of its children.
     PhysicalPtr build_operator(const LogicalOp& op);
@@ -32,7 +32,7 @@ class PhysicalBuilder {
     PhysicalPtr filtered(PhysicalPtr input, const std::vector<ExprPtr>& conditions);
     /// Returns whether the right side of a lateral join can take many left rows at a time.
     static bool takes_batches(const LogicalOp& op);
-    /// Builds such a join as one pipeline.
+    /// Builds a lateral join as one pipeline, with the right side `op` on top of `left`. REQUIRES: takes_batches(op).
     PhysicalPtr stack_on(PhysicalPtr left, const LogicalOp& op);
 
     /// Returns a copy of the expression whose columns are slots or correlation parameters.
@@ -44,13 +44,15 @@ class PhysicalBuilder {
         for (const auto& expr : exprs) resolved.push_back(resolve(*expr, slots));
         return resolved;
     }
-    /// Gives each of `ids` that is in `outer` a correlation parameter while `build_inner` runs.
+    /// Calls `build_inner` with a correlation parameter assigned to each of `ids` that is in `outer`, and returns those
+    /// parameters.
     std::vector<Correlation> correlate(const std::set<ColumnId>& ids, const Slots& outer,
                                        const std::function<void()>& build_inner);
     std::uint32_t new_parameter() { return kFirstCorrelation + next_correlation_++; }
     /// Returns whether the node that is being built runs once for each row of an outer plan.
     bool has_outer_parameters() const { return !outer_parameters_.empty(); }
-    /// Returns the fallback plan of a nested loop that `build` makes, or null inside another one.
+    /// Calls `build` to create the fallback plan of a nested loop, without affecting the estimates. Returns null when
+    /// already inside a fallback plan.
     PhysicalPtr as_fallback(const std::function<PhysicalPtr()>& build);
     /// See PhysicalPlan::has_risky_estimate.
     void note_risky_estimate() { has_risky_estimate_ = true; }
@@ -67,7 +69,7 @@ class PhysicalBuilder {
     PhysicalPtr build_delete(const LogicalDelete& op);
     PhysicalPtr build_commands(const LogicalCommands& op);
     PhysicalPtr build_merge(const LogicalMerge& op);
-    /// `table`: the statement's own, or a partition or descendant of it.
+    /// `table` is `op` itself, or its counterpart for a partition or descendant table.
     void fill_conflict(const LogicalInsert& op, const LogicalInsert& table, PhysicalInsert& node);
     std::unique_ptr<PhysicalMerge> merge_into(const LogicalMerge& op, const LogicalMerge& table,
                                               const Slots& slots);
@@ -77,7 +79,7 @@ class PhysicalBuilder {
 
     ExprPtr resolve_subquery(const Expr& expr, const Slots& slots);
     std::shared_ptr<PhysicalSubquery> build_subquery(const SubqueryCall& call, const Slots& slots);
-    /// Returns whether every run of the plan within the statement gives the same rows.
+    /// Returns whether every run of the plan within the statement produces the same rows.
     bool is_constant(const LogicalOp& plan) const;
     bool only_reads();
 
@@ -92,9 +94,9 @@ class PhysicalBuilder {
         init_plans_;
     std::uint32_t next_correlation_ = 0, subqueries_ = 0;
     const LogicalOp* root_ = nullptr;
-    std::optional<bool> is_repeatable_;  // of the root, once it is known
+    std::optional<bool> is_repeatable_;  // for the root; computed on first use
     bool read_only_ = true, is_in_fallback_ = false;
-    double subquery_cost_ = 0;  // of one run of each; the cost of a path does not include it
+    double subquery_cost_ = 0;  // one run of each subquery; not included in path costs
     bool has_risky_estimate_ = false;
 };
 

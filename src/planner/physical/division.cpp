@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// What a pipeline reads, and the rows that are partitioned on the way.
+/// The bytes that a pipeline scans, and the rows that it repartitions.
 struct Input {
     double bytes = 0, exchanged = 0;
 };
@@ -24,7 +24,7 @@ Input input_of(const PhysicalNode& source) {
     return all;
 }
 
-/// One more worker for each three times as much data, as PostgreSQL counts.
+/// Adds one worker each time the data size triples, as PostgreSQL does.
 int worker_count(double bytes, const ParallelSettings& settings) {
     if (bytes < settings.least_bytes) return 0;
     double ratio = bytes / std::max(settings.least_bytes, 1.0);
@@ -34,7 +34,7 @@ int worker_count(double bytes, const ParallelSettings& settings) {
     return std::min(workers, settings.workers);
 }
 
-/// How many other nodes may help; 0: none, or it is not wanted for so little.
+/// Returns the number of other nodes that may take part; 0 if the plan cannot be distributed or the scan is too small.
 int node_count(double bytes, const PhysicalNode& fragment, EvalContext& eval) {
     const auto nodes = static_cast<int>(eval.other_nodes());
     if (nodes == 0 || !can_travel(fragment)) return 0;
@@ -99,7 +99,7 @@ WorkDivision best_division(const Exchange& exchange, const PhysicalNode& fragmen
     const PhysicalNode* source = exchange.pipeline.pipeline_source();
     if (!source) return best;
     const double bytes = input_of(*source).bytes;
-    // The threads share an aggregation's own work, too.
+    // The threads also share the work of the aggregation itself.
     const double own =
         fragment.kind == PlanKind::kAggregate ? fragment.cost - exchange.pipeline.cost : 0;
     double least = exchange.pipeline.cost + own;

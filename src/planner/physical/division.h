@@ -4,20 +4,23 @@
 
 namespace aerolith {
 
-/// A pipeline that may be divided, and the rows that leave it: to the statement's thread, and over
-/// the network.
+/// The cost inputs for parallelizing a pipeline. `rows_passed` is the number of rows that worker threads pass to the
+/// statement's thread, and `rows_sent` the number that cross the network.
 struct Exchange {
     const PhysicalNode& pipeline;
     double rows_passed = 0;
     double rows_sent = 0;
 };
 
-/// The cheapest for the pipeline; `fragment` is what other nodes would run of the plan.
+/// Returns the cheapest number of workers and nodes for the pipeline, which may be none. `fragment` is the part of the
+/// plan that other nodes would run.
 WorkDivision best_division(const Exchange& exchange, const PhysicalNode& fragment,
                            const ParallelSettings& settings);
-/// A setting's number, in bytes when it has a unit of memory.
+/// Returns the numeric value of a setting, in bytes if it has a memory unit. Returns 0 if it cannot be read.
 double number_setting(EvalContext& eval, std::string_view name);
+/// Returns the fixed cost of starting the workers and remote nodes of `division`.
 double division_setup_cost(const WorkDivision& division, const ParallelSettings& settings);
+/// Returns the total cost of the pipeline under `division`, including setup and row transfer.
 double divided_cost(const Exchange& exchange, const WorkDivision& division,
                     const ParallelSettings& settings);
 

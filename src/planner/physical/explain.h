@@ -10,32 +10,35 @@
 
 namespace aerolith {
 
-/// What ANALYZE knows of a node; times are milliseconds of all loops, but for the first row's.
+/// The EXPLAIN ANALYZE measurements of a node. Times are in milliseconds. `rows` and `time` are totals over all loops;
+/// `first_row_time` is not.
 struct Measured {
     std::uint64_t rows = 0, loops = 0;
     double first_row_time = 0, time = 0;
-    /// Lines of its own: "Name: value", several with two spaces between.
+    /// Extra output lines, each consisting of "Name: value" pairs separated by two spaces.
     std::vector<std::string> notes;
 };
 
-/// A node as PostgreSQL's EXPLAIN would have it, which has some that we have not and lacks others.
+/// A node of the EXPLAIN output. These are PostgreSQL's node types, which do not map one-to-one to our plan nodes.
 struct ExplainedNode {
     std::string title;
-    std::string subplan;  ///< its name, if an expression of its parent runs it
-    /// What the title says, for programs: "Node Type", "Relation Name" ...
+    std::string subplan;  ///< its name, if it is a subplan of its parent
+    /// The title's information as properties for the structured formats, such as "Node Type" and "Relation Name".
     std::vector<JsonMember> identity;
     double startup_cost = 0, cost = 0, rows = 0, width = 0;
     std::optional<Measured> measured;
-    /// Texts, lists of them and numbers: "Filter", "Sort Key" ...
+    /// Further properties, such as "Filter" and "Sort Key". Each is a string, a list of strings or a number.
     std::vector<JsonMember> details;
     std::vector<std::string> notes;
     std::vector<ExplainedNode> children;
 };
 
+/// Returns the measurements of a plan node, or nullopt if there are none.
 using Measure = std::function<std::optional<Measured>(const PhysicalNode&)>;
+/// Returns the EXPLAIN tree of a plan.
 ExplainedNode explain_plan(const PhysicalPlan& plan, bool verbose, const Measure& measure);
 
-/// A physical expression as SQL; `names` are those of its input slots.
+/// Returns a physical expression as SQL. `names` are the names of its input slots.
 std::string print_expr(const Expr& expr, const std::vector<std::string>& names);
 
 }  // namespace aerolith

@@ -19,7 +19,7 @@ std::string measurement(const Measured& measured, bool timing) {
                        per_loop(static_cast<double>(measured.rows), measured), measured.loops);
 }
 
-/// Empty: all are 0.
+/// Returns an empty string if all counts are 0.
 std::string buffers_text(const ExplainedBuffers& buffers) {
     const auto count = [](std::string_view name, std::uint64_t blocks) {
         return blocks > 0 ? fmt::format(" {}={}", name, blocks) : "";
@@ -138,7 +138,7 @@ void write_json(const JsonTree& value, const std::string& indent, std::string& o
     out += is_object ? '}' : ']';
 }
 
-/// `is_item`: its first line is begun.
+/// `is_item` means that the value is a list item, whose first line has already been started.
 void write_yaml(const JsonTree& value, const std::string& indent, bool is_item, std::string& out) {
     if (value.is_scalar()) out += scalar_text(value);
     for (const JsonTree& item : value.items) {

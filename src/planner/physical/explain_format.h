@@ -6,7 +6,7 @@ namespace aerolith {
 
 enum class ExplainFormat : std::uint8_t { kText, kJson, kYaml, kXml };
 
-/// Of the whole plan, in PostgreSQL's blocks of 8 kB: what was not in the cache, and temporary files.
+/// The I/O of the whole plan in PostgreSQL's 8 kB blocks: cache misses, and reads and writes of temporary files.
 struct ExplainedBuffers {
     std::uint64_t read = 0, temporary_read = 0, temporary_written = 0;
 };
@@ -18,7 +18,8 @@ struct ExplainOutput {
     std::optional<ExplainedBuffers> buffers;
 };
 
-/// The rows of EXPLAIN as PostgreSQL lays them out: of text a line each, else one.
+/// Returns the result rows of EXPLAIN in PostgreSQL's layout: one row per line for the text format, otherwise a single
+/// row.
 std::vector<std::string> format_plan(const ExplainedNode& plan, const ExplainOutput& output);
 
 }  // namespace aerolith

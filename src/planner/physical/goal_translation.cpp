@@ -46,7 +46,7 @@ SortOrder ColumnSources::translate(const SortOrder& order) const {
 ConditionList ColumnSources::translate(const ConditionList& conditions, ConditionList& kept) const {
     ConditionList below;
     for (const Expr* condition : conditions) {
-        // The value is then computed for rows that the operator's input may go on to hide.
+        // The value must be harmless, because it is then also computed for rows that the input may later hide.
         const Expr* translated = substitute(*condition, is_harmless);
         translated ? below.push_back(translated) : kept.push_back(condition);
     }
@@ -70,8 +70,8 @@ bool is_repeatable(const Expr& expr) {
 
 bool is_leakproof(const Expr& condition, const std::set<ColumnId>& columns) {
     if (!reads_any_of(condition, columns) || is_harmless(condition)) return true;
-    // The operands of a call are evaluated for every row. Those of CASE or AND would show by their
-    // evaluation what the other operands found.
+    // The operands of a call are evaluated for every row. With CASE or AND, whether one operand is evaluated would
+    // reveal the result of another.
     const bool evaluates_all =
         condition.kind == ExprKind::kFunction || condition.kind == ExprKind::kAnyAll;
     return evaluates_all && is_harmless_node(condition) &&

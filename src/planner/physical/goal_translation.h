@@ -4,28 +4,29 @@
 
 #include "planner/physical/path_search.h"
 
-/// Rewrites the order and the conditions of a goal in terms of an operator's input.
+/// Rewrites the order and the conditions of a PathGoal in terms of an operator's input.
 namespace aerolith {
 
-/// The output columns of an operator that a goal can be passed through, each with its value over
-/// the operator's input.
+/// Maps the output columns of an operator to expressions over its input, so that a PathGoal can be pushed down through
+/// the operator.
 class ColumnSources {
   public:
-    /// A goal that reads another output of `op` than those added later cannot be passed on.
+    /// Starts with no mapped columns. A sort key or condition that reads an unmapped output of `op` cannot be pushed
+    /// down.
     ColumnSources(const LogicalOp& op, PathSearch& search);
 
-    /// `value` must outlive the search.
+    /// Maps `output` to `value`, which must outlive the search.
     void add(ColumnId output, const Expr& value) { values_[output] = &value; }
-    /// Adds the keys that are plain columns, if a condition cannot tell their equal values apart.
+    /// Maps each key that is a plain column to itself, if equal values of its type are always identical.
     void add_plain_columns(const std::vector<ExprPtr>& keys);
 
-    /// Returns the longest prefix of the order that can be passed on, rewritten.
+    /// Returns the longest prefix of `order` that can be pushed down, rewritten for the input.
     SortOrder translate(const SortOrder& order) const;
-    /// Returns the conditions that can be passed on, rewritten, and appends the others to `kept`.
+    /// Returns the conditions that can be pushed down, rewritten for the input, and appends the others to `kept`.
     ConditionList translate(const ConditionList& conditions, ConditionList& kept) const;
 
   private:
-    /// Returns null if the expression reads an output without a value that `is_allowed`.
+    /// Returns null if the expression reads an output that is unmapped or whose value fails `is_allowed`.
     const Expr* substitute(const Expr& expr, bool (*is_allowed)(const Expr&)) const;
 
     PathSearch& search_;
@@ -35,8 +36,7 @@ class ColumnSources {
 /// Returns whether the expression reads one of the columns.
 bool reads_any_of(const Expr& expr, const std::set<ColumnId>& columns);
 
-/// Returns whether evaluating the expression twice in a statement gives the same value and has no
-/// effect.
+/// Returns whether evaluating the expression twice in a statement produces the same value and has no side effects.
 bool is_repeatable(const Expr& expr);
 
 /// Returns whether the condition reveals nothing but its result about the values of `columns`: no

@@ -116,8 +116,8 @@ bool risks_wide_range(const LogicalAggregate& op, const PhysicalNode& input) {
            });
 }
 
-/// Returns the goal's order, as far as it consists of grouping keys. Without such a key, any order
-/// of the groups would let the first of them be returned early.
+/// Returns an order on the grouping keys: the prefix of `wanted` that consists of grouping keys, then the other keys.
+/// Any such order lets the first groups be returned early.
 SortOrder grouping_order(const SortOrder& wanted, const std::vector<const Expr*>& keys) {
     SortOrder order;
     for (const OrderKey& key : wanted) {

@@ -37,8 +37,8 @@ bool reaches_local_scan(const LogicalOp& op, ColumnId column) {
     }
 }
 
-/// Returns the share of the right side that remains when the keys of the left side filter it, or 1
-/// if they cannot or it is not worth keeping the left side. An inner join has its smaller side right.
+/// Returns the fraction of the right side that remains when the left side's keys filter it. Returns 1 if they cannot,
+/// or if buffering the left side does not pay. An inner join already has its smaller side on the right.
 double partner_share(const JoinInputs& join, double left_rows, double right_rows,
                      const std::function<bool(ColumnId)>& is_filterable) {
     constexpr double kMaxShare = 0.25;
@@ -52,7 +52,7 @@ double partner_share(const JoinInputs& join, double left_rows, double right_rows
     return share <= kMaxShare && left_rows < right_rows ? share : 1;
 }
 
-/// For a side whose rows are copied.
+/// Projects away the unneeded columns of a side whose rows are buffered.
 PhysicalPtr without_unneeded(PhysicalPtr side, const LogicalJoin& op) {
     if (!op.needed) return side;
     std::vector<ColumnId> kept = side->columns;
@@ -67,7 +67,7 @@ PhysicalPtr hash_join_node(const JoinInputs& inputs, PhysicalPtr left, PhysicalP
     join->right_share = partner_share(inputs, left->rows, right->rows, [&](ColumnId key) {
         const std::optional<ScanSlot> source =
             right->filterable_source(slot_of(right->columns, key));
-        // Filters do not travel to other nodes.
+        // Runtime filters are not sent to other nodes.
         return source && !may_be_away(*source->scan->table);
     });
     join->left_first = join->right_share < 1;

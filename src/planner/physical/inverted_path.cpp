@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// Below casts that change nothing but the name of the type.
+/// Returns the expression below casts that change only the name of the type.
 const Expr& same_values(const Expr& expr) {
     auto stored = [](Type type) {
         const Oid base = base_type(type).oid;
@@ -21,9 +21,9 @@ const Expr& same_values(const Expr& expr) {
     return renames ? same_values(*expr.children[0]) : expr;
 }
 
-/// The binder turns ILIKE under a collation into LIKE over lower-case texts. For such a call, returns
-/// the original text if its trigrams, which ignore collations, include those of the pattern. That is
-/// not so for a final sigma, a dot above, or the I of some languages. Otherwise returns null.
+/// The binder turns ILIKE under a collation into LIKE over lowercased strings. For such a call, returns the original
+/// operand if its trigrams, which ignore collations, include those of the pattern. That does not hold for a final
+/// sigma, a dot above, or the letter I in some languages. Otherwise returns null.
 const Expr* text_of_collated_ilike(const Expr& call) {
     const OperatorSpec* op = call.kind == ExprKind::kFunction ? call.call().op : nullptr;
     if (!op || op->name != "~~") return nullptr;
@@ -111,7 +111,7 @@ class TermMatcher {
     const IndexExpressions* expressions_;
 };
 
-/// Whether it leaves out any row. Of what is not a constant it is assumed.
+/// Returns whether the condition excludes any row. Assumes so if the operand is not a constant.
 bool narrows(const TermCondition& condition) {
     if (!condition.op)
         return condition.any ? std::ranges::all_of(condition.parts, narrows)
@@ -124,7 +124,7 @@ bool narrows(const TermCondition& condition) {
     return query.ok() && !query->is_all_rows();
 }
 
-/// With the indexed value on the left, as PostgreSQL shows it.
+/// Returns the condition with the indexed value on the left, as PostgreSQL's EXPLAIN shows it.
 ExprPtr index_condition(const Expr& condition, const TermCondition& served) {
     ExprPtr shown = condition.clone();
     if (!served.op || served.op->side == 0 || !condition.call().op) return shown;
@@ -151,8 +151,8 @@ std::optional<AccessPath> inverted_path(const LogicalScan& scan, const Condition
     for (std::size_t i = 0; i < conditions.size(); ++i) {
         std::optional<TermCondition> served = matcher.match(*conditions[i]);
         if (!served) continue;
-        // Where terms turn out to be more common than assumed, the scan goes through the table in
-        // its order and costs little more than one without the index.
+        // Be optimistic: if the terms are more common than assumed, the scan reads the table in key order and costs
+        // little more than a sequential scan.
         constexpr double kMostAssumed = 0.01;
         const std::optional<double> known = estimator.term_selectivity(*conditions[i]);
         if (narrows(*served))

@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-/// One join under one goal: what the functions that offer its methods share.
+/// The state shared by the functions that generate the paths of one join for one PathGoal.
 class JoinInputs {
   public:
     JoinInputs(const LogicalJoin& op, const PathGoal& goal, PathSearch& search);
@@ -16,7 +16,7 @@ class JoinInputs {
     /// Returns the paths of a side (0 or 1) under the goal's conditions that the side can apply.
     const PathSet& paths(std::size_t side, SortOrder order = {}, bool stops_early = false) const;
     const PlanPath& cheapest(std::size_t side) const { return *paths(side).cheapest(); }
-    /// Returns the longest prefix of the goal's order that the side determines.
+    /// Returns the longest prefix of the goal's order that can be expressed over the columns of `side`.
     SortOrder order_of(std::size_t side) const;
 
     const LogicalJoin& op;
@@ -28,18 +28,20 @@ class JoinInputs {
     ConditionList kept;
     /// The join's conditions that can be keys of a hash table.
     std::vector<EquiCondition> equalities;
-    /// Estimated, before `kept` is applied.
+    /// The estimated output rows, before `kept` is applied.
     double rows = 1;
 };
 
-/// Returns a hash join of two built sides, with all of their columns. For an inner join, `swaps` puts
-/// the left side into the hash table.
+/// Returns a hash join of two already built sides that outputs all their columns. For an inner join, `swaps` builds the
+/// hash table on the left side.
 PhysicalPtr plain_hash_join(const LogicalJoin& op, PhysicalPtr left, PhysicalPtr right, bool swaps,
                             PathSearch& search, PhysicalBuilder& builder);
 
+/// Adds the hash join paths of `join` to `set`.
 void offer_hash_join(const JoinInputs& join, PathSet& set);
+/// Adds the merge join paths of `join` to `set`, if any are worth considering.
 void offer_merge_joins(const JoinInputs& join, PathSet& set);
-/// Uses the paths in `set` as an upper bound for the cost.
+/// Adds the nested loop paths of `join` to `set`. Uses the paths already in `set` as an upper bound on the cost.
 void offer_nested_loops(const JoinInputs& join, PathSet& set);
 
 }  // namespace aerolith

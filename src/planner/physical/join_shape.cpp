@@ -12,8 +12,7 @@ bool contains_all(const std::set<ColumnId>& ids, const Expr& expr) {
     return !read.empty() && std::ranges::includes(ids, read);
 }
 
-/// The type in which values of both are alike exactly when they are equal; kInvalidOid: there is
-/// none.
+/// Returns a hashable type to which both can be converted without changing equality, or kInvalidOid if there is none.
 Oid common_key_type(Oid a, Oid b) {
     if (a == b) return type_info(a).hash ? a : kInvalidOid;
     if (is_integer_type(a) && is_integer_type(b)) return type_oid::kInt8;

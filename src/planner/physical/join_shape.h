@@ -8,18 +8,19 @@ inline std::set<ColumnId> id_set(const std::vector<ColumnId>& ids) {
     return {ids.begin(), ids.end()};
 }
 
-/// left = right with one side each of the join, hashable in a common type.
+/// A join condition `left = right` in which each operand reads one side of the join, and both can be hashed as `type`.
 struct EquiCondition {
-    const Expr* left = nullptr;  ///< null: the condition is none
+    const Expr* left = nullptr;  ///< null if the condition is not of this form
     const Expr* right = nullptr;
     Oid type = kInvalidOid;
     const Expr* condition = nullptr;
 };
 
+/// Analyzes `condition` for a join whose sides have the columns `left` and `right`.
 EquiCondition equi_condition(const Expr& condition, const std::set<ColumnId>& left,
                              const std::set<ColumnId>& right);
 
-/// What a join's conditions are over.
+/// Returns the slots that a join's conditions are evaluated over: the left columns followed by the right.
 std::vector<ColumnId> both_sides(const PhysicalNode& left, const PhysicalNode& right);
 
 }  // namespace aerolith

@@ -73,7 +73,8 @@ bool is_high_bound(Comparator kind) {
     return kind == Comparator::kLess || kind == Comparator::kLessEqual;
 }
 
-/// Returns the text of a call that computes its sort key, or null. An empty `collation` is any.
+/// If `expr` computes a collation sort key, returns its string argument, and otherwise null. An empty `collation`
+/// matches any.
 const Expr* collated_text(const Expr& expr, std::string_view collation) {
     const bool is_sort_key =
         expr.kind == ExprKind::kFunction &&
@@ -83,8 +84,8 @@ const Expr* collated_text(const Expr& expr, std::string_view collation) {
     return is_sort_key ? expr.children[0].get() : nullptr;
 }
 
-/// Returns the text whose sort key the expression is. Folding turns that of a constant into a
-/// constant, from which the executor gets the text back.
+/// Returns an expression for the string that `sort_key` is the sort key of. Constant folding may have turned the sort
+/// key into a constant, from which the executor recovers the string.
 ExprPtr text_of_sort_key(const Expr& sort_key) {
     ExprPtr text = make_expr(ExprKind::kFunction, sort_key.type, {});
     text->payload = FunctionCall{Registry::instance().scalar(collation_function::kOfKey)};
@@ -92,7 +93,7 @@ ExprPtr text_of_sort_key(const Expr& sort_key) {
     return text;
 }
 
-/// Returns the value that the executor makes a key of, for a comparison of this kind.
+/// Returns the value that the executor encodes as the key bound, for a comparison of this kind.
 ExprPtr bound_value(const Expr& value, Comparator kind, const KeyColumn& key) {
     return key.collation.empty() || kind == Comparator::kEqual ? value.clone()
                                                                : text_of_sort_key(value);
@@ -206,7 +207,7 @@ class BoundCollector {
         push(BoundKind::kHigh, make_constant(Value::text(prefix)), false, false);
     }
 
-    /// The networks within another sort from its first address to its last.
+    /// The subnets of a network sort between its first and its last address.
     void add_subnet(const Expr& condition) {
         constexpr Oid kNetwork = 683, kBroadcast = 698, kSetMasklen = 605;
         const std::optional<std::size_t> side = subnet_side(condition);

@@ -5,19 +5,19 @@
 /// Finds the conditions that restrict a column of an ordered index.
 namespace aerolith {
 
-/// One column of an ordered key: of an index, or of the table's own key.
+/// One column of an ordered key: an index key or the table's row key.
 struct KeyColumn {
     std::int16_t number = 0;
     Type type;
     bool descending = false;
     bool nulls_first = false;
-    const Expr* expr = nullptr;  ///< of an index on an expression
+    const Expr* expr = nullptr;  ///< set for an expression index column
     bool not_null = false;
     bool is_spatial = false;
-    std::string_view collation = {};  ///< if set, the keys are in its order and not in byte order
+    std::string_view collation = {};  ///< if set, keys are in this collation's order, not bytewise
 };
 
-/// What one condition specifies about a key column.
+/// The restriction that one condition puts on a key column.
 struct KeyBound {
     enum class Kind : std::uint8_t { kEqual, kAnyOf, kIsNull, kIsNotNull, kLow, kHigh };
     Kind kind = Kind::kEqual;
@@ -33,9 +33,9 @@ struct KeyBound {
 std::vector<KeyBound> key_bounds(std::span<const ScanColumn> columns,
                                  const ConditionList& conditions, const KeyColumn& key);
 
-/// For a row comparison such as (a, b, c) > (1, 2, 3) whose first pair is on key[0], returns the
-/// values that continue the bound on the next columns of `key`: 2 and 3. Returns nothing unless the
-/// comparison is a lower bound (`is_low`) or an upper one, and starts with `first_value`.
+/// For a row comparison such as (a, b, c) > (1, 2, 3) whose first pair is on key[0], returns the values that extend the
+/// bound to the next columns of `key`: 2 and 3. Returns an empty vector unless the comparison starts with `first_value`
+/// and is a lower bound (if `is_low`) or an upper bound (if not).
 std::vector<ExprPtr> row_bound_rest(std::span<const ScanColumn> columns, const Expr& condition,
                                     std::span<const KeyColumn> key, const Expr& first_value,
                                     bool is_low);
@@ -43,13 +43,13 @@ std::vector<ExprPtr> row_bound_rest(std::span<const ScanColumn> columns, const E
 /// Returns whether the expression is the key column, and compares as the column does.
 bool is_key(std::span<const ScanColumn> columns, const Expr& expr, const KeyColumn& key);
 
-/// Returns whether the keys of the column are in the order of the expression.
+/// Returns whether sorting by the key column also sorts by `expr`.
 bool is_order_of(std::span<const ScanColumn> columns, const Expr& expr, const KeyColumn& key);
 
 /// Returns whether the expression can be computed once, before the scan reads its first row.
 bool usable_bound(std::span<const ScanColumn> columns, const Expr& expr);
 
-/// Returns whether a condition of the form `expr = value` gives the expression one value in the scan.
+/// Returns whether `expr` has a single value throughout the scan, for example because of a condition `expr = value`.
 bool is_fixed_by(std::span<const ScanColumn> columns, const ConditionList& conditions,
                  const Expr& expr);
 

@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-/// Of writing a row of a hash join to a partition and reading it again.
+/// The cost of spilling a hash join row to a partition and reading it back.
 constexpr double kSpilledRowCost = 0.15;
 /// A merge reads whole chunks, however few rows are wanted.
 constexpr double kMergeStartupCost = 20;
@@ -80,7 +80,7 @@ void offer_merge_joins(const JoinInputs& join, PathSet& set) {
         PathProperties path = left->plus(kMergeStartupCost + right->total_cost +
                                          input_rows * PhysicalMergeJoin::kRowCost +
                                          join.rows * PhysicalJoin::kPairCost);
-        // The cost of a hash join does not include spilling, so its rival is credited with that.
+        // The cost of a hash join does not include spilling, so credit the merge join with it instead.
         if (spills) path.total_cost = std::max(0.0, path.total_cost - input_rows * kSpilledRowCost);
         path.rows = join.rows;
         path.startup_cost = std::min(path.total_cost, left->startup_cost + kMergeStartupCost);

@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-/// Text forms of these name objects of the catalog, or may hold a value that does.
+/// Returns whether the type's text form names catalog objects, or may contain a value that does.
 bool prints_names(Oid type) {
     const TypeInfo& info = type_info(type);
     const Oid of = info.element != kInvalidOid ? info.element : type;
@@ -32,7 +32,7 @@ bool converts_anywhere(const Expr& expr) {
     return parses_anywhere(expr.type.oid) && prints_no_names(expr.children);
 }
 
-/// Only the session knows the configurations and dictionaries that somebody has made.
+/// Only the session can look up user-defined text search configurations and dictionaries.
 bool may_be_own_text_search(const ExprPtr& argument) {
     if (argument->type.oid != fts::kRegconfig && argument->type.oid != fts::kRegdictionary)
         return false;
@@ -45,7 +45,7 @@ bool node_runs_anywhere(const Expr& node) {
         case ExprKind::kFunction: {
             if (node.call().function->routine ||
                 std::ranges::any_of(node.children, may_be_own_text_search))
-                return false;  // it asks the session
+                return false;  // needs the session
             const FunctionSpec& spec = *node.call().function->spec;
             return spec.volatility == Volatility::kImmutable ||
                    (spec.by_format && converts_anywhere(node));

@@ -12,18 +12,18 @@
 namespace aerolith {
 namespace {
 
-/// Of a small call to another node, and of one row among many in such a call.
+/// The cost of a small remote call, and of each row in a batched remote call.
 constexpr double kRemoteCallCost = 180, kRemoteRowCost = 3;
-/// Of starting the inner side for one outer row.
+/// The cost of starting the inner side for one outer row.
 constexpr double kLoopCost = 0.3;
-/// Of testing a pair of rows with an operator other than a comparison.
+/// The cost of testing a pair of rows with an operator other than a comparison.
 constexpr double kComplexPairCost = 0.2;
-/// An underestimated outer side runs an inner side that is more than a scan too often. Such an
-/// inner side must cost at most this share of computing it whole.
+/// If the outer side is underestimated, an inner side that is more than a scan runs too often. One run of such an inner
+/// side must therefore cost at most this fraction of computing it in full.
 constexpr double kMaxComplexInnerShare = 0.25;
 /// The cost of an aggregate assumes full batches, and omits creating its hash table for each run.
 constexpr double kAggregateRerunFactor = 4;
-/// When all rows are read, a loop is kept for its order only up to this multiple of the least cost.
+/// When all rows are read, a loop is kept for its order only up to this multiple of the lowest cost.
 constexpr double kMaxCostOfOrder = 1.2;
 
 bool is_table_scan(const LogicalOp& op) {
@@ -65,9 +65,9 @@ struct InnerSide {
     JoinKind kind = JoinKind::kInner;
     /// The join's conditions that `path` applies.
     ConditionList pushed = {};
-    /// The outer side of a reversed semi join must return each value of these once.
+    /// For a reversed semi join: the keys on which the outer side must be deduplicated.
     std::vector<const Expr*> distinct_keys = {};
-    /// The outer side is sorted by them, so that removing duplicates keeps its order.
+    /// The outer side is sorted by `distinct_keys`, so removing duplicates preserves its order.
     bool has_sorted_keys = false;
     /// Computes the side once, for a hash join; null if the loop cannot switch to one.
     const PlanPath* whole = nullptr;
@@ -92,7 +92,7 @@ bool should_memoize(const InnerSide& inner, const std::vector<Correlation>& corr
     return keys * kMinRowsPerKey <= outer.rows && search.methods.is_enabled("enable_memoize");
 }
 
-/// Two paths of one operator can differ in the columns that nothing reads. Those become NULL.
+/// Two paths of one operator can differ in columns that are never read. Missing ones are filled with NULL.
 PhysicalPtr with_columns_of(const PhysicalNode& model, PhysicalPtr input,
                             PhysicalBuilder& builder) {
     auto project = std::make_unique<PhysicalProject>();
@@ -329,7 +329,7 @@ void offer_nested_loops(const JoinInputs& join, PathSet& set) {
     };
     if (op.join == JoinKind::kRight) return offer_from(1, JoinKind::kLeft);
     offer_from(0, op.join);
-    // The sides of a semi join can change places if each key of the right side comes once.
+    // The sides of a semi join can be swapped if the right side is deduplicated on the join keys.
     const bool is_reversible_semi = op.join == JoinKind::kSemi && !op.conditions.empty() &&
                                     join.equalities.size() == op.conditions.size();
     if (op.join == JoinKind::kInner || is_reversible_semi) offer_from(1, JoinKind::kInner);

@@ -2,10 +2,11 @@
 
 #include "planner/physical/path_search.h"
 
-/// The paths of each kind of logical operator. path_search.cpp selects the function.
+/// Path generation for each kind of logical operator. path_search.cpp dispatches to these functions.
 namespace aerolith {
 
-/// `own`: the conditions of a filter directly above the scan, which precede those of the goal.
+/// Returns the paths of a table scan. `own` holds the conditions of a filter directly above the scan, which are
+/// evaluated before those of the goal.
 PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGoal& goal,
                    PathSearch& search);
 PathSet system_table_paths(const LogicalVirtualScan& op, const ConditionList& own,
@@ -34,7 +35,7 @@ const PlanPath& first_rows_path(const LogicalOp& op, const PathGoal& goal, PathS
 PathSet filtered_paths(PathSet paths, const ConditionList& conditions, const PathGoal& goal,
                        PathSearch& search);
 
-/// Returns the estimated rows that a LIMIT and its OFFSET read of `input_rows`.
+/// Returns the estimated number of input rows that a LIMIT and its OFFSET consume, out of `input_rows`.
 double rows_read_by(const LogicalLimit& limit, double input_rows);
 
 }  // namespace aerolith

@@ -11,7 +11,7 @@
 namespace aerolith {
 namespace {
 
-/// With `by_groups`, one thread gets all rows of a group, so that DISTINCT is no obstacle.
+/// With `by_groups`, one thread gets all rows of a group, so DISTINCT aggregates are allowed.
 bool can_divide(const PhysicalAggregate& node, bool by_groups) {
     return node.presorted.empty() && all_run_anywhere(node.groups) &&
            std::ranges::all_of(node.aggregates, [&](const ExprPtr& expr) {
@@ -22,8 +22,7 @@ bool can_divide(const PhysicalAggregate& node, bool by_groups) {
            });
 }
 
-/// Joins keep their right side on one thread, unless they are partitioned; it may hold a parallel
-/// part of its own.
+/// Unless a join is partitioned, one thread builds its right side, which may itself contain a parallel plan.
 void enter_builds(PhysicalNode& pipeline, const ParallelSettings& settings) {
     if (pipeline.kind == PlanKind::kHashJoin) {
         if (static_cast<PhysicalHashJoin&>(pipeline).is_partitioned())
@@ -34,7 +33,7 @@ void enter_builds(PhysicalNode& pipeline, const ParallelSettings& settings) {
     if (!pipeline.children.empty()) enter_builds(*pipeline.children[0], settings);
 }
 
-/// `fragment`: what other nodes would run, the pipeline or the node on top of it.
+/// `fragment` is the plan that other nodes would run: the pipeline or the node on top of it.
 WorkDivision divide(PhysicalNode& pipeline, const Exchange& exchange, const PhysicalNode& fragment,
                     const ParallelSettings& settings) {
     partition_joins(pipeline, settings.eval);
@@ -99,8 +98,8 @@ void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
         add_gather(node, settings);
         if (pipeline.pipeline_source()) return enter_builds(pipeline, settings);
     }
-    // A limit takes what it needs and no more; recursion and the right side of a correlated loop
-    // run many times.
+    // Do not parallelize below a LIMIT, which stops early, or in recursion and the right side of a correlated loop,
+    // which run many times.
     if (node->kind == PlanKind::kLimit && node->child().pipeline_source()) return;
     if (node->kind == PlanKind::kRecursive) return;
     bool correlated = node->kind == PlanKind::kNestedLoopJoin &&

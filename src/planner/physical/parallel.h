@@ -5,19 +5,19 @@
 
 namespace aerolith {
 
-/// What the session's settings say of parallel plans.
+/// The session's settings for parallel query.
 struct ParallelSettings {
-    int workers = 0;
-    double least_bytes = 0;
-    double setup_cost = 0;
-    double row_cost = 0;
-    EvalContext& eval;  // for what only a plan over much data asks
+    int workers = 0;  ///< max_parallel_workers_per_gather
+    double least_bytes = 0;  ///< min_parallel_table_scan_size
+    double setup_cost = 0;  ///< parallel_setup_cost
+    double row_cost = 0;  ///< parallel_tuple_cost
+    EvalContext& eval;  // for settings that only large plans need
 };
 ParallelSettings parallel_settings(EvalContext& eval);
 
-/// Lets several threads, and in a cluster several nodes, work where that is allowed and, by cost,
-/// pays: aggregations that can be combined, sorts and gathers, over pipelines of a table scan.
-/// REQUIRES: the plan only reads.
+/// Parallelizes the plan across threads and, in a cluster, across nodes, wherever that is allowed and lowers the cost.
+/// Applies to combinable aggregations, sorts and gathers over the pipeline of a table scan.
+/// REQUIRES: the plan is read-only.
 void add_parallelism(PhysicalPtr& root, const ParallelSettings& settings);
 
 }  // namespace aerolith

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// Of a row in a hash table, beside its values.
+/// The bytes that a hash table needs per row in addition to its values.
 constexpr double kRowOverhead = 40;
 
 bool needs_partitions(const PhysicalHashJoin& join, EvalContext& eval) {

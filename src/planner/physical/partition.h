@@ -4,13 +4,13 @@
 
 namespace aerolith {
 
-/// Whether a hash of so many rows of these types is likely to fit into the memory of one.
+/// Returns whether a hash table of `rows` rows with these types is likely to fit in work_mem * hash_mem_multiplier.
 bool fits_hash(double rows, const std::vector<Type>& types, EvalContext& eval);
 
-/// Partitions the joins of a pipeline that could not be divided otherwise: those whose hash table
-/// has no room in memory, and those that keep right rows, where both sides can be divided.
+/// Adds exchanges below the hash joins of a pipeline that could not otherwise run in parallel: those whose hash table
+/// does not fit in memory, and right and full joins. A join is partitioned only if both its sides can run in parallel.
 void partition_joins(PhysicalNode& pipeline, EvalContext& eval);
-/// Takes that back.
+/// Undoes partition_joins() by removing the exchanges.
 void join_partitions(PhysicalNode& pipeline);
 
 }  // namespace aerolith

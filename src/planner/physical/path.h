@@ -20,7 +20,7 @@ struct OrderKey {
 };
 using SortOrder = std::vector<OrderKey>;
 
-/// What a parent requires of the paths of a logical operator, and what it could make use of.
+/// The requirements that a parent places on the paths of a logical operator, and the properties that it could exploit.
 struct PathGoal {
     /// An interesting order. Paths report how many of its leading keys they provide.
     SortOrder order = {};
@@ -32,7 +32,7 @@ struct PathGoal {
     bool stops_early = false;
     /// If set, the parent reads only as many rows as this LIMIT and its OFFSET specify.
     const LogicalLimit* limit = nullptr;
-    /// Whether those are the first rows by `order`, and not the first that the operator returns.
+    /// If true, the limit selects the first rows by `order`, rather than the first rows that the operator returns.
     bool limit_follows_order = false;
 };
 
@@ -46,11 +46,11 @@ struct PathProperties {
     std::size_t sorted_keys = 0;
     /// Whether an index finds rows by one of the goal's conditions.
     bool is_parameterized = false;
-    /// Scans of one run that may have to ask another node.
+    /// The number of scans per run that may have to read from another node.
     double remote_scans = 0;
     /// The path reads one row by a unique key, so that a nested loop can batch its remote reads.
     bool is_key_lookup = false;
-    /// The path is a scan whose range is still open on the first key of the goal's order.
+    /// The path is a scan that has no bounds yet on the first key of the goal's order, so a merge join can add them.
     bool has_open_range = false;
 
     /// Returns the cost of reading the first `fraction` (0 to 1) of the rows.
@@ -64,7 +64,7 @@ struct PathProperties {
         above.has_open_range = false;
         return above;
     }
-    /// The same for an operator that reads all rows before it returns one, in no known order.
+    /// Like plus(), for a blocking operator, which reads all rows before it returns any and does not preserve order.
     PathProperties blocked(double cost) const {
         PathProperties above = plus(cost);
         above.startup_cost = above.total_cost;
@@ -75,7 +75,7 @@ struct PathProperties {
 
 /// One way to compute a logical operator. Plan nodes are created only for the chosen paths.
 struct PlanPath : PathProperties {
-    /// Creates the nodes; can be called repeatedly. The number is the fraction of the rows that the
+    /// Creates the plan nodes, and may be called repeatedly. The second argument is the fraction of the rows that the
     /// parent expects to read.
     using Build = std::function<PhysicalPtr(PhysicalBuilder&, double)>;
     Build build;

@@ -18,7 +18,7 @@ class PathSearch {
     PathSearch(const Estimator& estimator, const PlanMethods& methods)
         : estimator(estimator), methods(methods) {}
 
-    /// Returns at least one path. The set stays valid as long as the search.
+    /// Returns the non-dominated paths of `op` for `goal`; there is at least one. The set lives as long as the search.
     const PathSet& paths(const LogicalOp& op, const PathGoal& goal);
     const PlanPath& cheapest(const LogicalOp& op) { return *paths(op, {}).cheapest(); }
 
@@ -28,11 +28,11 @@ class PathSearch {
         if (!set.dominates(properties))
             set.insert(paths_.emplace_back(PlanPath{properties, std::forward<Build>(build)}));
     }
-    /// Keeps an expression alive as long as the search.
+    /// Takes ownership of an expression, so that it lives as long as the search.
     const Expr* keep(ExprPtr expr) { return exprs_.emplace_back(std::move(expr)).get(); }
     /// Returns the estimated rows of the operator that meet the conditions, at least 1.
     double rows(const LogicalOp& op, const ConditionList& conditions = {});
-    /// Returns whether so many goals have been searched that optional ones should be left out.
+    /// Returns whether the search has examined so many goals that it should skip optional ones.
     bool is_over_budget() const;
 
     const Estimator& estimator;

@@ -32,21 +32,22 @@
 
 namespace aerolith {
 
+/// The plan of a subquery inside an expression.
 struct PhysicalSubquery {
     SubqueryKind kind = SubqueryKind::kScalar;
     std::uint32_t number = 0;  // for EXPLAIN
     PhysicalPtr plan;
     std::vector<Correlation> correlations;
-    /// Reads nothing of any outer row: one run serves the statement.
+    /// The subquery reads no outer row, so one run suffices for the whole statement.
     bool constant = false;
     /// For an init plan, which is a constant subquery with one result: the correlation parameter
     /// that keeps the result for the rest of the statement. 0 for other subqueries.
     std::uint32_t result_parameter = 0;
-    /// ANY / ALL: over the outer row's slots, `outer_width` of them, followed by the subquery's.
+    /// For ANY / ALL: the comparison, over the outer row's `outer_width` slots followed by the subquery's.
     ExprPtr comparison;
     std::uint32_t outer_width = 0;
-    /// Uncorrelated `left = ANY (subquery)` without volatile parts: a hash of the results serves
-    /// all rows.
+    /// True for an uncorrelated, non-volatile `left = ANY (subquery)`, which is answered for all rows from one hash
+    /// table of the results.
     bool hashable = false;
     std::vector<ExprPtr> hash_keys;  // over the outer row
 };
@@ -64,10 +65,10 @@ struct PhysicalPlan {
     bool suits_one_setting = false;       ///< see Estimator::has_read_setting()
     std::uint32_t correlation_count = 0;  // correlation parameters used anywhere
     bool read_only = true;
-    bool in_turn = false;     // rows pass one by one, see needs_row_turns()
-    std::vector<Oid> tables;  // that it works with
-    /// What a constant expression failed with: to be raised before the plan runs, and before its
-    /// columns are told.
+    bool in_turn = false;  // rows are processed one at a time; see needs_row_turns()
+    std::vector<Oid> tables;  // the tables that the plan uses
+    /// The error from evaluating a constant expression during planning. It must be raised before the plan runs and
+    /// before its result columns are described to the client.
     std::optional<Error> constant_error;
 };
 

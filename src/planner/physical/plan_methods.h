@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// The methods that enable_seqscan and its kin leave to the planner. One that is off is still taken
-/// where nothing else can do the work.
+/// The scan and join methods allowed by the enable_* settings, such as enable_seqscan. A disabled method is still used
+/// if there is no alternative.
 struct PlanMethods {
     bool seq_scan = true;
     bool index_scan = true;
@@ -14,14 +14,14 @@ struct PlanMethods {
     bool hash_join = true;
     bool merge_join = true;
     bool nested_loop = true;
-    EvalContext& eval;        ///< for what only a plan over much data asks
+    EvalContext& eval;  ///< for settings that only large plans need
     bool hides_rows = false;  ///< see RuleContext
 
     /// Reads a setting such as enable_memoize, which few statements need.
     bool is_enabled(std::string_view setting) const;
 };
 
-/// What choosing a method that is off adds to a cost.
+/// The cost penalty for using a disabled method.
 inline constexpr double kDisabledCost = 1e10;
 
 PlanMethods plan_methods(EvalContext& eval);

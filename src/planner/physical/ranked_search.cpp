@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-/// With the columns that its slots hold, which are the same at every node.
+/// Returns a copy of `expr` with slots replaced by column IDs, which are the same at every plan node.
 ExprPtr over_columns(const Expr& expr, const PhysicalNode& input) {
     ExprPtr copy = expr.clone();
     rewrite(copy, [&](ExprPtr& part) {
@@ -20,7 +20,7 @@ bool is_steady(const ExprPtr& expr) {
                      !contains_kind(*expr, ExprKind::kSubquery));
 }
 
-/// What a key of the sort is computed as, and over the rows of which node.
+/// Returns the expression that computes a sort key, and the node over whose rows it is evaluated.
 std::pair<const ExprPtr*, const PhysicalNode*> source_of(const SortKey& sort_key,
                                                          const PhysicalSort& sort) {
     const ExprPtr* key = &sort_key.expr;
@@ -32,7 +32,7 @@ std::pair<const ExprPtr*, const PhysicalNode*> source_of(const SortKey& sort_key
     return {key, input};
 }
 
-/// Follows a rank down from its sort, through nodes that leave out no row.
+/// Follows a rank expression from its sort down to a scan, through nodes that drop no rows.
 class RankFollower {
   public:
     RankFollower(const PhysicalSort& sort, const Expr& rank, const PhysicalNode& input)
@@ -45,7 +45,7 @@ class RankFollower {
         if (node.kind == PlanKind::kProject) return follow(node.child());
         if (node.kind == PlanKind::kScan) return mark(static_cast<const PhysicalScan&>(node));
         if (node.kind != PlanKind::kNestedLoopJoin) return;
-        // FROM t, to_tsquery() q: the first of all are among the first for each query.
+        // FROM t, to_tsquery() q: the overall top rows are among the top rows for each query.
         const auto& join = static_cast<const PhysicalNestedLoopJoin&>(node);
         if (join.join != JoinKind::kInner || !join.conditions.empty()) return;
         for (const Correlation& correlation : join.correlations)
@@ -73,7 +73,7 @@ class RankFollower {
                scan.output.begin()[slot - scan.columns.begin()] == table.key_columns[0];
     }
 
-    /// The condition on the document also says that no rank is NULL.
+    /// The match condition on the document also guarantees that no rank is NULL.
     void mark(const PhysicalScan& scan) const {
         if (!scan.search || scan.search->rows.kind != RowSearch::Kind::kTerms) return;
         const RowSearch& search = scan.search->rows;

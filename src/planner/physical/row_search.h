@@ -5,55 +5,56 @@
 
 namespace aerolith {
 
-/// A condition that an inverted index serves: an operator over one of its columns, or else AND or
-/// OR of `parts`.
+/// A condition that an inverted index evaluates: an operator on one of its columns or, if `op` is null, the AND or OR
+/// of `parts`.
 struct TermCondition {
     const TermOperator* op = nullptr;
     std::size_t column = 0;
-    ExprPtr operand;  ///< has no slots, as the bounds of an IndexRange
-    /// OR instead of AND; of an operator: it is `op ANY (operand)`.
+    ExprPtr operand;  ///< reads no slots, like the bounds of an IndexRange
+    /// For `parts`: OR instead of AND. For an operator: the condition is `op ANY (operand)`.
     bool any = false;
     std::vector<TermCondition> parts;
-    /// False: the SQL asks more than this.
+    /// False if the SQL condition is stricter than this one, so that rows must be rechecked.
     bool is_whole = true;
 };
 
-/// The rows that indexes name: one index, or all or any of `parts`.
+/// A search that yields a set of row keys: from one index (kTerms, kRange), or as the intersection (kAll) or union
+/// (kAny) of `parts`.
 struct RowSearch {
     enum class Kind : std::uint8_t { kTerms, kRange, kAll, kAny };
     Kind kind = Kind::kTerms;
-    /// Of the first two. Null: the table's own key.
+    /// The index of a kTerms or kRange search. Null means the table's own key.
     const IndexDescriptor* index = nullptr;
     TermCondition terms;
-    std::unique_ptr<PhysicalScan> range;  ///< has only table, index and range
-    std::vector<ExprPtr> conditions;      ///< for EXPLAIN: what it stands for
+    std::unique_ptr<PhysicalScan> range;  ///< only `table`, `index` and `range` are set
+    std::vector<ExprPtr> conditions;  ///< for EXPLAIN: the conditions searched
     std::vector<RowSearch> parts;
-    double share = 1;  ///< of the table's rows
-    double cost = 0;   ///< of naming them
+    double share = 1;  ///< the estimated fraction of the table's rows
+    double cost = 0;  ///< of finding the keys, without reading the rows
 };
 
-/// A sort above the scan keeps only the rows of the highest ranks.
+/// A top-N full-text search: a sort above the scan keeps only the rows with the highest ranks.
 struct RankedSearch {
-    std::size_t column = 0;  ///< of the search's one index; it has impacts
-    ExprPtr rank;            ///< ts_rank() of that over the scan's slots; its query has none
+    std::size_t column = 0;  ///< the index column, which stores impacts
+    ExprPtr rank;  ///< ts_rank() of that column; its query reads no slots
     const PhysicalSort* sort = nullptr;
-    /// Of rows of one rank, those may be taken that come first in the table.
+    /// If true, ties in rank may be resolved in favor of the rows that come first in the table.
     bool first_wins_tie = false;
 };
 
-/// Tells a search below the sort so, if it is one.
+/// If `sort` is a top-N sort by ts_rank() over an inverted-index search, sets BitmapSearch::ranked on that search.
 void push_down_ranking(PhysicalSort& sort);
 
-/// How a scan finds its rows before it reads them, in the order of the table. That may name more
-/// rows than meet the conditions, so the scan's filter still has them.
+/// The index search of a bitmap scan, which collects row keys and then reads the rows in table order. The search may
+/// return rows that do not match, so the scan's filter still includes the searched conditions.
 struct BitmapSearch {
     RowSearch rows;
-    /// The filter without them, for rows that are known to meet them.
+    /// The scan's filter without the searched conditions, for rows known to satisfy them.
     std::vector<ExprPtr> other_conditions;
-    /// It costs more to ask a row again than to find out that there is no need.
+    /// True if rechecking a row costs more than determining that no recheck is needed.
     bool is_costly = false;
     double table_rows = 0;
-    /// With it rows come in any order, and those that the sort would drop may be missing.
+    /// If set, rows are returned in any order, and rows that the sort would discard may be omitted.
     std::optional<RankedSearch> ranked = {};
 };
 

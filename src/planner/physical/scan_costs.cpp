@@ -6,8 +6,8 @@ namespace aerolith {
 namespace {
 
 constexpr double kSegmentRowCost = 0.008, kSegmentByteCost = 0.0004;
-/// So many rows are priced without segments. Those are built only after scans have missed them, and
-/// again after writes, so a small table often has none.
+/// This many rows are costed without segments. Segments are built only after scans have missed them, and rebuilt after
+/// writes, so a small table often has none.
 constexpr double kRowsWithoutSegments = 49152;
 
 double value_bytes(const LogicalScan& scan, const ScanColumn& column) {

@@ -14,9 +14,9 @@
 namespace aerolith {
 namespace {
 
-/// The selectivity of a join condition assumes that most outer values find no row if the outer column
-/// has more distinct values. But the outer rows that a query selects are typically those with
-/// partners, such as the dates on which there were sales. Returns the factor between the two.
+/// The selectivity of a join condition assumes that most outer values find no row if the outer column has more distinct
+/// values. But a query typically selects the outer rows that do have matches, such as the dates on which there were
+/// sales. Returns the factor that corrects for this.
 double partner_factor(const LogicalScan& scan, const Expr& condition, const Estimator& estimator) {
     const OperatorSpec* op = condition.kind == ExprKind::kFunction ? condition.call().op : nullptr;
     if (!op || op->kind != OperatorSpec::Kind::kEqual) return 1;
@@ -30,7 +30,7 @@ double partner_factor(const LogicalScan& scan, const Expr& condition, const Esti
 /// spread evenly. Its cost is raised so that an index on the filter wins a near tie.
 constexpr double kRareMatchShare = 0.05, kRareMatchPremium = 1.3;
 
-/// What the paths of one scan share.
+/// The state shared by the paths of one scan.
 struct ScanCandidates {
     const LogicalScan& op;
     ConditionList conditions;
@@ -74,7 +74,8 @@ bool is_covered(const LogicalScan& scan, const ConditionList& conditions, const 
     return covers(*scan.table, *path.index, numbers);
 }
 
-/// Returns the conjunction of what must hold for the scan to return any row; see PhysicalScan::gate.
+/// Returns the conjunction of the conditions that must hold for the scan to return any row, or null; see
+/// PhysicalScan::gate.
 ExprPtr scan_gate(const LogicalScan& scan, const ConditionList& conditions, bool reads_one_row,
                   EvalContext& eval) {
     std::vector<ExprPtr> gates;
@@ -96,7 +97,7 @@ bool is_enabled(const AccessPath& path, const PlanMethods& methods) {
     return reads_all ? methods.seq_scan : methods.index_scan;
 }
 
-/// Returns the share of an index range whose rows are read; see PhysicalScan::entry_filter.
+/// Returns the fraction of an index range whose rows are fetched; see PhysicalScan::entry_filter.
 double fetched_share(const LogicalScan& scan, const ConditionList& conditions,
                      const AccessPath& path, const Estimator& estimator) {
     if (!path.index || path.unique_lookup || path.distance || may_be_away(*scan.table)) return 1;
@@ -180,7 +181,7 @@ void each_operand(TermCondition& condition, const auto& visit) {
     for (TermCondition& part : condition.parts) each_operand(part, visit);
 }
 
-/// `fixed` gets the expressions that are computed before the scan, `over_rows` the conditions.
+/// Calls `fixed` for the expressions that are computed before the scan, and `over_rows` for the row conditions.
 void each_expr(RowSearch& search, const auto& fixed, const auto& over_rows) {
     each_operand(search.terms, fixed);
     if (search.range) each_bound(search.range->range, fixed);
@@ -294,7 +295,7 @@ PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGo
         selectivity = std::min(selectivity, path.unique_lookup ? 0 : path.selectivity);
     const bool is_empty = is_contradictory(op, conditions, search.methods.eval);
     if (is_empty) selectivity = 0;
-    // An inverted index saves testing the rows, which costs as much in a segment.
+    // An inverted index saves testing the rows, and that test is no cheaper in a column segment.
     const bool by_rows = std::ranges::any_of(paths, [](const AccessPath& path) {
         return path.search && path.search->rows.kind == RowSearch::Kind::kTerms;
     });

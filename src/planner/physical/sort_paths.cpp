@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// Of comparing a row with the last of the first rows so far.
+/// The cost of comparing a row with the last of the current top-N rows.
 constexpr double kDiscardedRowCost = 0.1;
 
 double sort_cost(double rows, const LogicalLimit* limit) {
@@ -133,7 +133,7 @@ PathSet window_paths(const LogicalWindow& op, const PathGoal& goal, PathSearch& 
         PathProperties path = input->plus(input->rows * row_cost);
         path.startup_cost = path.cost_at(first_partition);
         path.sorted_keys = common_prefix(goal.order, below.order);
-        // Even if the parent is expected to read all rows, as there may be more than estimated.
+        // Allow stopping early even if the parent is expected to read all rows: there may be more than estimated.
         const bool may_stop = goal.stops_early && path.sorted_keys == goal.order.size();
         search.offer(set, path, [=, &op](PhysicalBuilder& builder, double f) {
             return window_node(op, input->build(builder, std::max(f, first_partition)),

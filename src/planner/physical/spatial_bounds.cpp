@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-/// Without a sample, a window is taken to be small, as PostgreSQL does.
+/// Without a sample, a window is assumed to be small, as in PostgreSQL.
 constexpr double kWindowSelectivity = 0.002, kHalfSpaceSelectivity = 0.2;
 
 bool is_built_in_operator(const Expr& expr) {
@@ -38,7 +38,7 @@ double spatial_selectivity(const LogicalScan& scan, const KeyColumn& key, Spatia
     const auto count = std::ranges::count_if(sample, [&](const Value& value) {
         return meets(query, extent_of(key.type.oid, value.datum()));
     });
-    // One value in the window can be chance.
+    // Subtract one, because a single value in the window can be chance.
     return std::max(kWindowSelectivity,
                     static_cast<double>(count - 1) / static_cast<double>(sample.size()));
 }

@@ -3,7 +3,7 @@
 #include "catalog/spatial/extent.h"
 #include "planner/physical/key_bounds.h"
 
-/// Finds the conditions and the order that a spatial column of an index serves.
+/// Finds the conditions and the sort order that a spatial index column supports.
 namespace aerolith {
 
 struct SpatialBound {
@@ -17,7 +17,7 @@ struct SpatialBound {
 std::optional<SpatialBound> spatial_bound(const LogicalScan& scan, const ConditionList& conditions,
                                           const KeyColumn& key);
 
-/// Returns the point if `order` is the ascending distance of `key` from one, and otherwise null.
+/// If `order` is the ascending distance of `key` from a point, returns that point. Otherwise returns null.
 const Expr* distance_origin(const LogicalScan& scan, const OrderKey& order, const KeyColumn& key);
 
 }  // namespace aerolith

@@ -39,7 +39,7 @@ PhysicalPtr system_scan_node(const LogicalVirtualScan& op, const ConditionList& 
     for (const ScanColumn& column : op.columns) scan->output.push_back(column.number);
     add_columns(op.columns, *scan);
     scan->filter = builder.resolve_all(conditions, scan->columns);
-    // Indexing the rows pays only if they are kept, or if the scan runs repeatedly.
+    // Building a hash index pays only if the rows are cached, or if the scan runs repeatedly.
     if (op.table->version || path.is_parameterized || builder.has_outer_parameters())
         for (const SystemKey& key : lookup_keys(op, conditions))
             scan->keys.push_back({key.column->number, builder.resolve(*key.bound.value, {}),
@@ -63,7 +63,7 @@ PathSet system_table_paths(const LogicalVirtualScan& op, const ConditionList& ow
     const bool is_selective = std::ranges::any_of(
         keys, [](const SystemKey& key) { return type_info(key.column->type.oid).length != 1; });
     path.total_cost = is_selective ? kSystemLookupCost + path.rows : kSystemScanCost;
-    // A scan that has its own keys is still not known to be as small as a lookup by a join key.
+    // A lookup by the scan's own keys is not known to be as selective as a lookup by a join key.
     if (is_selective && !path.is_parameterized) path.total_cost += kSystemScanCost / 100;
     PathSet set(goal);
     search.offer(set, path, [&op, conditions, path](PhysicalBuilder& builder, double) {

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Returns how many rows after its peers the window values of a row can depend on. Returns nullopt
-/// if there is no known limit, or if computing a value twice could be observed.
+/// Returns the maximum number of rows after a row's peer group that its window function values can depend on. Returns
+/// nullopt if no limit is known, or if computing a value twice could have visible effects.
 std::optional<std::size_t> window_lookahead(const LogicalWindow& op);
 
 }  // namespace aerolith

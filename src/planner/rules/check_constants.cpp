@@ -68,7 +68,7 @@ class ConstantCheck {
         }
         return {};
     }
-    /// A call over constants that is still there is one whose folding failed.
+    /// A call with constant arguments remains in the plan only if folding it failed, so evaluate it to get the error.
     Status check_call(const Expr& expr) {
         TRY(check_children(expr));
         const FunctionSpec& spec = *expr.call().function->spec;

@@ -5,10 +5,9 @@
 
 namespace aerolith {
 
-/// PostgreSQL evaluates what is constant when it plans, so a failing constant fails the statement
-/// even where no row would reach it: SELECT 1/0 FROM t WHERE false. To be asked of a rewritten
-/// tree, whose unused columns are gone; branches of CASE and COALESCE that constants rule out are
-/// not looked at.
+/// Returns the first error raised by a constant expression in the plan. PostgreSQL evaluates constants at planning
+/// time, so they fail a statement even if no row reaches them: SELECT 1/0 FROM t WHERE false. Call it after the rewrite
+/// rules have removed unused columns. Skips the branches of CASE and COALESCE that constants rule out.
 Status check_constants(const LogicalOp& root, EvalContext& eval);
 
 }  // namespace aerolith

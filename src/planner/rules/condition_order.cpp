@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// pg_proc's OIDs of functions, besides comparisons, that have a result for all arguments.
+/// The pg_proc OIDs of the functions, other than comparisons, that cannot fail for any arguments.
 constexpr Oid kTotalFunctions[] = {
     235,
     311,
@@ -20,7 +20,7 @@ constexpr Oid kTotalFunctions[] = {
     1742,
     1743,
     1781,
-    1782,  // to a wider number
+    1782,  // widening numeric casts
     868,
     870,
     871,
@@ -32,7 +32,7 @@ constexpr Oid kTotalFunctions[] = {
     884,
     885,
     1258,
-    1317,  // of texts
+    1317,  // string functions
     1318,
     1372,
     1374,
@@ -46,12 +46,12 @@ constexpr Oid kTotalFunctions[] = {
     3216,
     3478,
     3217,
-    3940,  // parts of a jsonb
+    3940,  // jsonb field access
     745,
     746,
     1299,
     2647,
-    2648,  // the user and the time
+    2648,  // current user and time
     collation_function::kLower,
     collation_function::kUpper,
     collation_function::kInitcap,
@@ -110,7 +110,7 @@ bool is_conditional(const Expr& node) {
            node.kind == ExprKind::kAnd || node.kind == ExprKind::kOr;
 }
 
-/// Calls and conversions, as PostgreSQL counts them.
+/// Estimates the evaluation cost by counting calls and conversions, as PostgreSQL does.
 double cost_of(const Expr& condition) {
     constexpr double kSubqueryCost = 1000;
     double cost = 0;

@@ -4,34 +4,35 @@
 
 namespace aerolith {
 
-/// A condition on its way down a plan.
+/// A condition that is being pushed down a plan.
 struct PushedCondition {
     ExprPtr expr;
-    /// Of the query it was written in, counted from the outermost. What stands further inside has
-    /// to hold before another one may be asked that could fail:
+    /// The nesting depth of the query that the condition was written in, counted from the outermost. A condition that
+    /// can fail may be evaluated only after the conditions of deeper levels have passed:
     ///   SELECT * FROM (SELECT v FROM t WHERE is_number) s WHERE v::int > 1
     int level = 0;
 };
 
-/// Whether evaluating it may raise an error for some values of the columns it reads.
+/// Returns whether evaluating the condition may raise an error for some values of the columns that it reads.
 bool may_fail(const Expr& condition);
 
 /// Like may_fail(), but also counts parts that read no column. Their error depends on no row, but it
 /// reveals that some row has passed the conditions before them.
 bool may_raise(const Expr& condition);
 
-/// Whether it may be asked anywhere, and of any row, with nothing but its value to show for it.
+/// Returns whether the expression can be evaluated anywhere and for any row with no effect other than its value: it
+/// cannot fail, is not volatile and calls no user-defined function.
 bool is_harmless(const Expr& condition);
-/// The same for the top node of an expression, whatever its children are.
+/// Returns whether the top node of an expression cannot fail and calls no user-defined function. Ignores its children.
 bool is_harmless_node(const Expr& node);
 
-/// The conditions that each arm of an OR is the AND of; of another condition there is one arm.
+/// Returns the arms of an OR, each as a list of conjuncts. Any other condition yields a single arm.
 std::vector<std::vector<ExprPtr>> split_disjunction(const Expr& condition);
-/// The OR of the ANDs.
+/// Returns the OR of `arms`, each of which is a list of conjuncts. The inverse of split_disjunction().
 ExprPtr disjunction(std::vector<std::vector<ExprPtr>> arms);
 
-/// In the order to evaluate them in: from the innermost query outwards, and cheap ones first, as
-/// PostgreSQL does. Those that cannot fail go where they cost least.
+/// Returns the conditions in evaluation order: from the innermost query outwards, and cheapest first within a level, as
+/// in PostgreSQL. Conditions that cannot fail are ordered by cost alone.
 std::vector<ExprPtr> in_order(std::vector<PushedCondition> conditions);
 
 }  // namespace aerolith

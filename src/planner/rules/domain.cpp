@@ -11,14 +11,14 @@ namespace {
 
 constexpr Type kKeyType{type_oid::kInt8};
 
-/// Whether equal values are the same.
+/// Returns whether equal values of the column's type are always identical.
 bool is_its_identity(const OutputColumn& column) {
     const Oid type = column.type.oid;
     return compare_as_integers(type, type) || type == type_oid::kBool || type == type_oid::kUuid ||
            type == type_oid::kText || type == type_oid::kVarchar;
 }
 
-/// `function`: one without arguments.
+/// `function` must be a window function or aggregate without arguments.
 std::unique_ptr<LogicalWindow> window_above(LogicalPtr input, std::string_view function,
                                             const OutputColumn& column) {
     const Registry& registry = Registry::instance();
@@ -41,7 +41,7 @@ std::vector<ExprPtr> same_key(const OutputColumn& left, const OutputColumn& righ
     return expr_list(make_comparison("=", make_column(left), make_column(right)));
 }
 
-/// Nothing: it is no constant from 0 to far below where a sum of two overflows.
+/// Returns nullopt unless the count is a constant from 0 to INT32_MAX, so that adding two cannot overflow.
 std::optional<std::int64_t> row_count(const ExprPtr& count) {
     if (!count) return 0;
     if (!count->is_constant() || count->value().is_null()) return std::nullopt;
@@ -49,7 +49,7 @@ std::optional<std::int64_t> row_count(const ExprPtr& count) {
     return number >= 0 && number <= INT32_MAX ? std::optional(number) : std::nullopt;
 }
 
-/// Keeps the rows whose column is so to the number.
+/// Adds the filter `column <comparison> number`.
 void keep_numbered(LogicalPtr& plan, const OutputColumn& column, std::string_view comparison,
                    std::int64_t number) {
     auto filter = make_above<LogicalFilter>(std::move(plan));
@@ -75,7 +75,7 @@ Domain::Domain(const LogicalOp& outer, std::vector<OutputColumn> values, std::se
     context.outer.learn_definition(*define(outer.clone()));
 }
 
-/// Its columns are the key, the values, and the others that are read.
+/// The columns of the WITH query are the key, the values, and the other outer columns that are read.
 std::unique_ptr<LogicalCte> Domain::define(LogicalPtr outer) const {
     auto cte = std::make_unique<LogicalCte>();
     cte->cte = cte_;
@@ -263,7 +263,7 @@ Domain::Keyed Domain::push_into_join(LogicalPtr op) {
     return rows;
 }
 
-/// Without groups there is a row for each key, also for those without input.
+/// An aggregate without GROUP BY must return a row for every key, even for keys without input rows.
 Domain::Keyed Domain::push_into_aggregate(LogicalPtr op) {
     auto& aggregate = static_cast<LogicalAggregate&>(*op);
     Keyed input = push_into(take_child(aggregate));

@@ -1,18 +1,18 @@
 #include "planner/rules/condition_order.h"
 #include "planner/rules/rule.h"
 
-/// What all arms of an OR have in common becomes a condition of its own, by which tables can be
-/// joined and indexes read: (a AND b) OR (a AND c) is a AND (b OR c), NULLs included. Not what is
-/// volatile, as each arm draws anew:
+/// Factors the conjuncts common to all arms of an OR out into separate conditions, which can then serve joins and
+/// indexes: (a AND b) OR (a AND c) becomes a AND (b OR c). This also holds with NULLs. Volatile conjuncts are not
+/// factored out, because each arm evaluates them separately:
 ///   SELECT * FROM t WHERE (random() < 0.5 AND a = 1) OR (random() < 0.5 AND a > 0)
-/// nor what may fail, which would come before what guards it:
+/// Nor are conjuncts that may fail, because they would be evaluated before their guards:
 ///   SELECT * FROM t WHERE (a > 0 AND 1 / a = 1) OR (a < 0 AND 1 / a = 1)
 namespace aerolith {
 namespace {
 
 using Conjuncts = std::vector<ExprPtr>;
 
-/// Takes them out of the arms.
+/// Removes the common conjuncts from the arms and returns them.
 Conjuncts take_common(std::vector<Conjuncts>& arms) {
     Conjuncts common;
     for (const ExprPtr& candidate : arms.front()) {

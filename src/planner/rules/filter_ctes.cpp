@@ -1,10 +1,11 @@
 #include "planner/rules/condition_order.h"
 #include "planner/rules/rule.h"
 
-/// A WITH query that is read several times leaves out the rows that none of its readers wants: of a
-/// column that all have conditions on, it gets the OR of these. Not where one reader may want any row:
+/// Filters out of a WITH query with several references the rows that none of them needs. If all references have
+/// conditions on one column, the definition gets the OR of those conditions. The rule does not apply if one reference
+/// may need any row:
 ///   WITH y AS (SELECT ...) SELECT * FROM y a FULL JOIN y b ON a.k = b.k AND a.year = 1 WHERE b.year = 2
-/// nor when it was said to be MATERIALIZED, changes data or calls a volatile function.
+/// Nor does it apply if the query is declared MATERIALIZED, modifies data or calls a volatile function.
 namespace aerolith {
 namespace {
 
@@ -14,7 +15,7 @@ class CteReaders {
         visit(cte.child(1), {});
     }
 
-    /// Over the definition's columns.
+    /// Returns the conditions to add, over the definition's columns.
     std::vector<ExprPtr> conditions() {
         std::vector<ExprPtr> all;
         for (std::vector<std::vector<ExprPtr>>& arms : arms_)
@@ -25,7 +26,7 @@ class CteReaders {
     }
 
   private:
-    /// `above`: what its rows have to meet to count.
+    /// `above` holds the conditions that the rows of `op` must satisfy to affect the result.
     void visit(const LogicalOp& op, std::vector<const Expr*> above) {
         if (op.kind == LogicalKind::kCteScan)
             return add(static_cast<const LogicalCteScan&>(op), above);

@@ -14,7 +14,7 @@ bool is_fixed(const ExprPtr& expr) {
            (expr->kind == ExprKind::kArray && std::ranges::all_of(expr->children, is_fixed));
 }
 
-/// Whether a constant in it failed, or will.
+/// Returns whether the expression has a constant subexpression whose folding failed or will fail.
 bool has_failed(const Expr& expr) {
     bool failed = false;
     walk(expr, [&](const Expr& node) {
@@ -26,14 +26,14 @@ bool has_failed(const Expr& expr) {
     return failed;
 }
 
-/// Calls an immutable function over constants now. One that fails is left for the run, which may
-/// never reach it: SELECT CASE WHEN false THEN 1/0 END
+/// Evaluates an immutable function over constants. A call that fails is left to execution, which may never reach it:
+/// SELECT CASE WHEN false THEN 1/0 END
 void fold_call(ExprPtr& expr, EvalContext& eval) {
     const FunctionSpec& spec = *expr->call().function->spec;
     auto is_null = [](const ExprPtr& child) {
         return child->is_constant() && child->value().is_null();
     };
-    // Never called, whatever it is and whatever the other arguments are, but that they may fail.
+    // A strict function with a NULL argument is never called. Fold it unless another argument would raise an error.
     if (spec.nulls == Nulls::kReturnNull && std::ranges::any_of(expr->children, is_null)) {
         if (std::ranges::any_of(expr->children,
                                 [](const ExprPtr& child) { return has_failed(*child); }))
@@ -56,7 +56,7 @@ void fold_call(ExprPtr& expr, EvalContext& eval) {
     expr = make_constant(std::move(value), expr->location);
 }
 
-/// ARRAY[1, 2] as an operand: statistics and indexes know what to make of a constant.
+/// Folds an operand such as ARRAY[1, 2], because statistics and indexes can use only a constant array.
 void fold_array(ExprPtr& expr) {
     if (expr->kind != ExprKind::kArray) return;
     ArrayBuilder array(type_info(expr->type.oid).element);
@@ -219,7 +219,7 @@ void fold(ExprPtr& expr, EvalContext& eval) {
     }
 }
 
-/// One that never holds makes the rest of a list pointless: WHERE false AND 1 / n = 1
+/// A condition that is never true makes the others unnecessary: WHERE false AND 1 / n = 1
 void fold_conditions(std::vector<ExprPtr>& conditions) {
     auto never = std::ranges::find_if(conditions, [](const ExprPtr& condition) {
         return condition->is_constant() &&
@@ -240,8 +240,8 @@ void flatten_conditions(std::vector<ExprPtr>& conditions) {
     fold_conditions(conditions);
 }
 
-/// The equalities below IS DISTINCT FROM and NULLIF stay: their node looks at the two arguments
-/// itself.
+/// Returns the equalities below IS DISTINCT FROM and NULLIF. They must not be folded, because the parent node reads
+/// their two arguments directly.
 std::vector<const Expr*> fixed_nodes(const Expr& expr) {
     std::vector<const Expr*> fixed;
     walk(expr, [&](const Expr& node) {
@@ -251,7 +251,7 @@ std::vector<const Expr*> fixed_nodes(const Expr& expr) {
     return fixed;
 }
 
-/// Conditions are compared with them as they are spelt.
+/// Conditions are matched structurally against index expressions, so both must be folded alike.
 void fold_indexes(LogicalScan& scan, EvalContext& eval) {
     for (IndexExpressions& index : scan.index_expressions)
         for (std::vector<ExprPtr>* exprs : {&index.columns, &index.predicate})

@@ -3,7 +3,7 @@
 namespace aerolith {
 namespace {
 
-/// Relations joined so far.
+/// A set of relations that have been joined so far.
 struct Part {
     LogicalPtr plan;
     double rows = 0;
@@ -32,7 +32,7 @@ class GreedyJoins {
   private:
     using Pair = std::pair<std::size_t, std::size_t>;
 
-    /// The parts a condition still lies between, ascending.
+    /// Returns the parts that a condition reads, in ascending order.
     std::vector<std::size_t> parts_under(std::size_t condition) const {
         std::vector<std::size_t> parts;
         for (std::size_t relation : graph_.conditions[condition].relations)
@@ -41,9 +41,10 @@ class GreedyJoins {
         parts.erase(std::unique(parts.begin(), parts.end()), parts.end());
         return parts;
     }
-    /// Equal parts when no condition lies between two.
+    /// Returns the connected pair of parts whose join has the fewest rows, or two equal indexes if no pair is
+    /// connected.
     Pair best_connected() const {
-        std::map<Pair, double> share;  // of the pair's product that is left
+        std::map<Pair, double> share;  // the combined selectivity per pair
         for (std::size_t i = 0; i < graph_.conditions.size(); ++i) {
             if (!graph_.conditions[i].expr) continue;
             std::vector<std::size_t> parts = parts_under(i);

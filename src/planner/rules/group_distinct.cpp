@@ -1,18 +1,18 @@
 #include "planner/cost/estimate.h"
 #include "planner/rules/rule.h"
 
-/// Aggregates of the distinct values of one column of many rows become plain ones over a grouping by it,
-/// which threads and nodes can share. Not beside others, which would miss the duplicates:
+/// Rewrites DISTINCT aggregates over one column of a large input as plain aggregates above a GROUP BY on that column,
+/// which can run in parallel. The rule does not apply next to other aggregates, which would lose the duplicates:
 ///   SELECT count(DISTINCT a), count(*) FROM t
-/// nor those whose input has an order, as DISTINCT sorts it:
+/// Nor does it apply to aggregates that depend on input order, because DISTINCT sorts their input:
 ///   SELECT array_agg(DISTINCT a) FROM t
 namespace aerolith {
 namespace {
 
-/// Fewer are not shared.
+/// Smaller inputs are not parallelized anyway.
 constexpr double kLeastDistinctRows = 20000;
 
-/// Null: they are not all of that kind, or of several columns.
+/// Returns the column that all aggregates apply DISTINCT to, or null if the rule does not apply to all of them.
 const Expr* distinct_column(const LogicalAggregate& aggregate) {
     const Expr* column = nullptr;
     for (const AggregateItem& item : aggregate.aggregates) {

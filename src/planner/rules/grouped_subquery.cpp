@@ -9,7 +9,8 @@
 namespace aerolith {
 namespace {
 
-/// Makes the inner side of an equality a group, which has the id of its column.
+/// Adds the inner side of an equality as a grouping key that reuses its column's ID. Returns false if that is not
+/// possible.
 bool group_by(Expr& condition, const std::set<ColumnId>& outer, LogicalAggregate& aggregate) {
     if (condition.kind != ExprKind::kFunction || !condition.call().op ||
         condition.call().op->kind != OperatorSpec::Kind::kEqual ||
@@ -34,7 +35,7 @@ bool group_by(Expr& condition, const std::set<ColumnId>& outer, LogicalAggregate
     return true;
 }
 
-/// Where the join finds no group the count is 0.
+/// count() must be 0, not NULL, when the join finds no group.
 void count_no_rows(ExprPtr& value, const LogicalAggregate& aggregate) {
     rewrite(value, [&](ExprPtr& node) {
         const auto counts = [&](const AggregateItem& item) {
@@ -49,7 +50,7 @@ void count_no_rows(ExprPtr& value, const LogicalAggregate& aggregate) {
     });
 }
 
-/// With an aggregation that has no groups yet, and for EXISTS no value.
+/// Returns the subquery as an aggregation without grouping keys yet. For EXISTS, `value` stays null.
 std::optional<GroupedSubquery> as_aggregation(const SubqueryCall& call) {
     if (call.kind == SubqueryKind::kExists) {
         GroupedSubquery grouped{std::make_unique<LogicalAggregate>()};
@@ -85,7 +86,8 @@ std::optional<GroupedSubquery> GroupedSubquery::of(const SubqueryCall& call,
         return grouped;
     }
     const OutputColumn& key = aggregate.groups[0].column;
-    if (key.type.oid == type_oid::kRecord) return std::nullopt;  // IS NOT NULL asks of its fields
+    // IS NOT NULL would test the fields
+    if (key.type.oid == type_oid::kRecord) return std::nullopt;
     std::vector<ExprPtr> found;
     found.push_back(make_column(key.id, key.type));
     grouped->value = make_expr(ExprKind::kIsNotNull, {type_oid::kBool}, std::move(found));

@@ -4,17 +4,17 @@
 
 namespace aerolith {
 
-/// A correlated subquery that aggregates, as one that does so for all outer rows at once:
+/// A correlated aggregate subquery, rewritten as a LEFT JOIN with one grouped query for all outer rows:
 ///   (SELECT max(b) + 1 FROM u WHERE u.k = t.k)
 ///   m + 1   ...   LEFT JOIN (SELECT k, max(b) AS m FROM u GROUP BY k) u ON u.k = t.k
 /// EXISTS becomes `u.k IS NOT NULL`.
 struct GroupedSubquery {
-    LogicalPtr groups;                ///< as it was bound: no rule has seen it
+    LogicalPtr groups;  ///< as bound, with no rules applied yet
     std::vector<ExprPtr> conditions;  ///< of the left join
     ExprPtr value;                    ///< over the join's columns
 
-    /// Nothing: it is correlated otherwise than by equalities with columns of the left side,
-    /// or may fail for rows that no outer row asks for.
+    /// Rewrites `call` for a join with `left`. Returns nullopt if the correlation is not just equalities with columns
+    /// of `left`, or if the subquery may fail on rows that no outer row selects.
     static std::optional<GroupedSubquery> of(const SubqueryCall& call, const LogicalOp& left);
 };
 

@@ -2,13 +2,12 @@
 #include "planner/rules/condition_order.h"
 #include "planner/rules/rule.h"
 
-/// What an OR over several relations says of each of them becomes a further condition, which can be
-/// asked before they are joined:
-///   (p.size = 1 AND l.mode = 'a') OR (p.size = 2 AND l.mode = 'b')   has   p.size = 1 OR p.size = 2
-/// Not what may fail, which would come before what guards it:
+/// Derives from an OR over several relations a condition on each single relation, which can be applied before the join:
+///   (p.size = 1 AND l.mode = 'a') OR (p.size = 2 AND l.mode = 'b')   implies   p.size = 1 OR p.size = 2
+/// Conjuncts that may fail are not used, because they would be evaluated before their guards:
 ///   SELECT * FROM t, u WHERE (u.ok AND 1 / t.a = 1) OR (u.ok AND t.a = 2)
-/// Values that joined columns must both equal are compared before any table is read:
-///   t.a = u.a AND t.a = 1 AND u.a = $1   has   1 = $1
+/// Values that joined columns must both equal are compared with each other before any table is read:
+///   t.a = u.a AND t.a = 1 AND u.a = $1   implies   1 = $1
 namespace aerolith {
 namespace {
 
@@ -29,7 +28,7 @@ bool is_only_of(const Expr& condition, const std::set<ColumnId>& relation) {
     return !read.empty() && std::ranges::includes(relation, read);
 }
 
-/// Null: some arm says nothing of it.
+/// Returns the condition that an OR implies for `relation`, or null if some arm does not restrict it.
 ExprPtr implied_for(const Expr& condition, const std::set<ColumnId>& relation) {
     std::vector<std::vector<ExprPtr>> arms = split_disjunction(condition);
     for (std::vector<ExprPtr>& arm : arms) {

@@ -1,10 +1,10 @@
 #include "planner/rules/rule.h"
 
-/// A WITH query that nothing reads is not run, unless it changes data. One that is read once takes
-/// the place of its reference, where filters and limits reach it. Not when it was said to be
-/// MATERIALIZED, changes data or calls a volatile function:
+/// Removes a WITH query that is never referenced, unless it modifies data. Inlines one that is referenced once, so that
+/// filters and limits can reach it. A query is not inlined if it is declared MATERIALIZED, modifies data or calls a
+/// volatile function. For example,
 ///   WITH x AS (SELECT random() AS r) SELECT (SELECT r FROM x) FROM t
-/// must compute one number.
+/// must compute a single number.
 namespace aerolith {
 namespace {
 
@@ -24,7 +24,8 @@ void replace_reference(LogicalPtr& op, std::uint32_t cte, LogicalPtr& definition
     for (LogicalPtr& child : op->children) replace_reference(child, cte, definition, columns);
 }
 
-/// Nothing is pushed into a recursion anyway, and one without an end needs the limit of who reads it.
+/// A recursive query is inlined even if MATERIALIZED: nothing is pushed into it, and an endless one needs its reader's
+/// LIMIT.
 bool is_recursive(const LogicalOp& definition) {
     if (definition.kind == LogicalKind::kProject) return is_recursive(*definition.children[0]);
     return definition.kind == LogicalKind::kRecursive;

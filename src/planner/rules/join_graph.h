@@ -4,16 +4,16 @@
 
 namespace aerolith {
 
-/// Relations to be inner joined, in any order, and the conditions between them.
+/// A set of relations to be inner-joined in any order, and the conditions between them.
 struct JoinGraph {
     struct Condition {
         ExprPtr expr;
-        std::vector<std::size_t> relations;  ///< it reads, ascending; two at least
+        std::vector<std::size_t> relations;  ///< indexes of those it reads, ascending; at least two
     };
     std::vector<LogicalPtr> relations;
     std::vector<Condition> conditions;
 
-    /// By condition.
+    /// Returns the selectivity of each condition.
     std::vector<double> selectivities(const Estimator& estimator) const {
         std::vector<const Expr*> all;
         all.reserve(conditions.size());
@@ -22,8 +22,8 @@ struct JoinGraph {
     }
 };
 
-/// Joins the two parts that give the fewest rows, again and again; parts without a condition
-/// between them last. For any number of relations. Takes the graph apart.
+/// Orders the joins greedily: repeatedly joins the two subplans whose result has the fewest rows, leaving cross
+/// products for last. Works for any number of relations. Consumes `graph`.
 LogicalPtr join_greedily(JoinGraph& graph, const Estimator& estimator);
 
 }  // namespace aerolith

@@ -7,10 +7,10 @@
 
 namespace aerolith {
 
-/// A bit for each relation.
+/// A set of relations, with one bit per relation.
 using JoinSet = std::uint64_t;
 
-/// Whether an edge lies within the two, and in part in each.
+/// Returns whether some edge connects `left` and `right`: it overlaps both and contains no other relation.
 inline bool are_joined(std::span<const JoinSet> edges, JoinSet left, JoinSet right) {
     for (const JoinSet edge : edges) {
         if ((edge & left) && (edge & right) && !(edge & ~(left | right))) return true;
@@ -18,14 +18,14 @@ inline bool are_joined(std::span<const JoinSet> edges, JoinSet left, JoinSet rig
     return false;
 }
 
-/// The joins without a product in a hypergraph, found by growing sets along its edges instead of
-/// trying all: DPhyp of Moerkotte and Neumann, "Dynamic programming strikes back", 2008. An edge is
-/// the relations that a condition reads, which may be divided among the sides in any way.
+/// Enumerates the joins without cross products in a hypergraph by growing sets along its edges. This is DPhyp
+/// (Moerkotte and Neumann, "Dynamic programming strikes back", 2008). An edge is the set of relations that a condition
+/// reads, and may be split between the two sides in any way.
 template <class Visit>
 class JoinPairs {
   public:
-    /// `visit(left, right)`, once for each pair of connected sets that are joined; the left has the
-    /// lowest relation. A set is a side only after all pairs that make it. Takes 2^relations bits.
+    /// Calls `visit(left, right)` once for each pair of connected sets that an edge joins. `left` contains the lowest
+    /// relation. A set appears as a side only after all pairs that form it. Uses 2^relations bits of memory.
     static void each(std::size_t relations, std::span<const JoinSet> edges, Visit visit) {
         JoinPairs pairs(relations, edges, visit);
         for (std::size_t i = relations; i-- > 0;) {
@@ -60,7 +60,7 @@ class JoinPairs {
         return found & ~set;
     }
 
-    /// Of each edge that leaves the set and can still be had whole, the lowest relation beyond.
+    /// Returns, for each edge that leaves `set` and avoids `excluded`, its lowest relation outside `set`.
     JoinSet neighbours(JoinSet set, JoinSet excluded) const {
         JoinSet found = adjacent_to(set) & ~excluded;
         for (const JoinSet edge : wide_edges_) {
@@ -70,7 +70,7 @@ class JoinPairs {
         return found;
     }
 
-    /// Those that are connected of the set and of all that it can become, the parts of each before it.
+    /// Calls `take` for `set` and each of its extensions that is connected, visiting subsets before supersets.
     void grow(JoinSet set, JoinSet excluded, const auto& take) {
         if (is_connected_[set]) take(set);
         const JoinSet near = neighbours(set, excluded);
@@ -91,8 +91,8 @@ class JoinPairs {
         }
     }
 
-    std::vector<JoinSet> adjacent_;    // by relation: those at its edges of two
-    std::vector<JoinSet> wide_edges_;  // the others
+    std::vector<JoinSet> adjacent_;  // per relation: its neighbors through binary edges
+    std::vector<JoinSet> wide_edges_;  // all other edges
     Visit& visit_;
     std::vector<bool> is_connected_;
 };

@@ -28,7 +28,7 @@ bool has_one_row_at_most(const LogicalOp& op) {
     return limit.limit && !limit.with_ties && limit.limit->value().as<std::int64_t>() <= 1;
 }
 
-/// Whether it aggregates what may fail, but nothing else of it may.
+/// Returns whether `op` is an ungrouped aggregation in which only the aggregate calls themselves may fail.
 bool fails_only_at_top(const LogicalOp& op, const Domain& domain, const LogicalOp& outer) {
     return is_ungrouped(op) && domain.can_enter(op.child(), outer) &&
            std::ranges::all_of(
@@ -48,7 +48,7 @@ ExprPtr two_rows(Type type, RuleContext& context) {
     return subquery;
 }
 
-/// What the select list computes is left to the outer row, which may never ask for it.
+/// The select-list expression is evaluated per outer row, because some rows may never need it.
 std::optional<KeyedSubquery> keyed_scalar(const Expr& subquery, LogicalPtr plan,
                                           bool is_always_asked, Domain& domain,
                                           const LogicalOp& outer, RuleContext& context) {
@@ -91,7 +91,7 @@ OutputColumn add_bool_or(LogicalAggregate& groups, ExprPtr argument, RuleContext
     return groups.aggregates.back().column;
 }
 
-/// EXISTS, ANY and ALL. One row decides; without one, a comparison that is unknown leaves it so.
+/// Handles EXISTS, ANY and ALL. One decisive row determines the result; without one, a NULL comparison makes it NULL.
 std::optional<KeyedSubquery> keyed_test(const SubqueryCall& call, LogicalPtr plan, Domain& domain,
                                         const LogicalOp& outer, RuleContext& context) {
     ExprPtr comparison = call.comparison ? call.comparison->clone() : nullptr;
@@ -119,7 +119,7 @@ std::optional<KeyedSubquery> keyed_test(const SubqueryCall& call, LogicalPtr pla
     return KeyedSubquery{{std::move(groups), rows.key}, std::move(value)};
 }
 
-/// Copies of a subquery have the same ids, which only one join could have.
+/// Copies of a subquery share column IDs, but each join needs its own.
 void rename_columns(KeyedSubquery& keyed, RuleContext& context) {
     const std::vector<ColumnId> inner = output_columns(*keyed.rows.plan);
     auto project = make_above<LogicalProject>(std::move(keyed.rows.plan));

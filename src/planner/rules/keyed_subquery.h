@@ -4,13 +4,13 @@
 
 namespace aerolith {
 
-/// A correlated subquery as a left join with at most one row for each key of its domain.
+/// A correlated subquery, rewritten as a LEFT JOIN that has at most one row for each key of its Domain.
 struct KeyedSubquery {
     Domain::Keyed rows;
     ExprPtr value;  ///< over the join's columns
 
-    /// `is_always_asked`: of each outer row, so that what it aggregates may fail. Nothing: see
-    /// Domain::can_enter().
+    /// Rewrites `subquery`, or returns nullopt if that is not possible (see Domain::can_enter()). `is_always_asked`
+    /// means that every outer row evaluates the subquery, so its aggregates are allowed to fail.
     static std::optional<KeyedSubquery> of(const Expr& subquery, bool is_always_asked,
                                            Domain& domain, const LogicalOp& outer,
                                            RuleContext& context);

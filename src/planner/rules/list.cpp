@@ -26,7 +26,7 @@ constexpr Rule kRules[] = {
     {"skip_large_values", skip_large_values},
 };
 
-/// The rewritten plans of uncorrelated subqueries, by their columns, which all copies have in common.
+/// The rewritten plans of uncorrelated subqueries, keyed by their output columns, which all copies of a subquery share.
 using Rewritten = std::map<std::vector<ColumnId>, std::shared_ptr<LogicalOp>>;
 
 void apply_to_subqueries(LogicalOp& op, RuleContext& context, Rewritten& rewritten) {
@@ -75,7 +75,7 @@ void apply_rules_before(decltype(Rule::apply) rule, LogicalPtr& root, RuleContex
 }
 
 void apply_rules(LogicalPtr& root, RuleContext& context) {
-    // Unnesting first: what becomes a join is then optimised as part of this plan.
+    // Rewrite subqueries only after unnesting, so that those that become joins are optimized as part of this plan.
     for (std::size_t i = 0; i < std::size(kRules); ++i) {
         const Rule& rule = kRules[i];
         if (Rewritten rewritten; rule.apply == prune_columns)

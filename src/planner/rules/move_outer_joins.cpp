@@ -2,13 +2,12 @@
 #include "planner/rules/join_pairs.h"
 #include "planner/rules/rule.h"
 
-/// Left, semi and anti joins change places with each other and with inner joins. Each keeps its right
-/// side, and needs on its left the relations that its condition reads. Those are the reorderings by
-/// associativity and left-asscom that hold for any condition (Moerkotte, Fender and Eich, "On the
-/// correct and complete enumeration of the core search space", 2013). The right side is not taken
-/// apart, because in
+/// Reorders left, semi and anti joins among themselves and with inner joins. Each keeps its right side, and needs on
+/// its left the relations that its condition reads. These are the reorderings by associativity and left-asscom that
+/// hold for any condition (Moerkotte, Fender and Eich, "On the correct and complete enumeration of the core search
+/// space", 2013). The right side is never split, because in
 ///   a LEFT JOIN (b JOIN c ON p) ON q
-/// a row of a survives although p fails. The written order stays unless another is far cheaper.
+/// a row of a survives even if p fails. The written order is kept unless another is far cheaper.
 namespace aerolith {
 namespace {
 
@@ -20,7 +19,7 @@ class JoinMover {
   public:
     explicit JoinMover(LogicalPtr& root) { collect(root); }
 
-    /// The sides that are not taken apart.
+    /// Returns the leaves of the join tree.
     const std::vector<LogicalPtr*>& relations() const { return relations_; }
 
     bool is_promising() const {
@@ -41,7 +40,7 @@ class JoinMover {
                });
     }
 
-    /// Returns the joins in a better order, and then leaves the old tree in pieces; or null.
+    /// Returns the joins in a better order and consumes the old tree, or returns null and leaves it unchanged.
     LogicalPtr improved(const Estimator& estimator) {
         estimate(estimator);
         const Partial written = search(true), best = search(false);

@@ -3,11 +3,11 @@
 #include "planner/rules/rule.h"
 #include "types/datetime/calendar.h"
 
-/// A date is compared with a date instead of a constant timestamp, which is what adding an interval
-/// gives: indexes, zone maps and statistics know only the column's type. The day is the one before or
-/// after as the operator needs it:
+/// Rewrites the comparison of a date with a constant timestamp, such as the result of adding an interval, as a
+/// comparison of dates. Indexes, zone maps and statistics work only with the column's type. The timestamp is rounded up
+/// or down as the operator requires:
 ///   SELECT * FROM t WHERE day < timestamp '2020-01-01 12:00'      -- day < '2020-01-02'
-/// Not with a time zone, which may change while the plan is kept.
+/// The rule does not apply to timestamptz, because the time zone may change while the plan is cached.
 namespace aerolith {
 namespace {
 
@@ -47,7 +47,7 @@ void narrow_comparisons(LogicalPtr& root, RuleContext& context) {
     if (root->kind == LogicalKind::kFilter || root->kind == LogicalKind::kJoin)
         for_each_expr(*root, [](ExprPtr& condition) { narrow(*condition); });
     if (root->kind != LogicalKind::kScan) return;
-    // Conditions are compared with them as they are spelt.
+    // Conditions are matched structurally against index predicates, so rewrite those too.
     for (IndexExpressions& index : static_cast<LogicalScan&>(*root).index_expressions)
         for (ExprPtr& condition : index.predicate) narrow(*condition);
 }

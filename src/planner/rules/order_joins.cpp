@@ -4,10 +4,10 @@
 #include "planner/rules/join_pairs.h"
 #include "planner/rules/rule.h"
 
-/// Inner joins are put into the order that makes the smallest intermediate results: all bushy
-/// orders of connected parts up to kExhaustive relations (DPhyp, join_pairs.h), greedily above. Parts
-/// without a condition between them are joined only among up to kWithProducts relations, or greedily. Outer, semi
-/// and lateral joins stay where move_outer_joins has put them: their sides are relations of their own.
+/// Orders inner joins to minimize intermediate results. Up to kExhaustive relations, it enumerates all bushy orders of
+/// connected subgraphs (DPhyp, join_pairs.h); above that, it is greedy. The enumeration considers cross products only
+/// up to kWithProducts relations; larger disconnected graphs are ordered greedily. Outer, semi and lateral joins stay
+/// where move_outer_joins put them, and their sides are ordered separately.
 namespace aerolith {
 namespace {
 
@@ -47,7 +47,7 @@ class JoinOrder {
         }
     }
 
-    /// Null: the relations are not connected, and too many.
+    /// Returns null if the relations are not connected and too many to consider cross products.
     LogicalPtr best() {
         const std::size_t count = base_rows_.size();
         table_.resize(JoinSet{1} << count);
@@ -72,7 +72,7 @@ class JoinOrder {
         }
         return std::max(1.0, rows);
     }
-    /// Where products are allowed, all may be joined with all.
+    /// If cross products are allowed, every pair of relations is an edge.
     std::vector<JoinSet> edges() const {
         if (base_rows_.size() > kWithProducts) return condition_sets_;
         std::vector<JoinSet> pairs;
@@ -90,7 +90,7 @@ class JoinOrder {
                       1.5 * b.rows;  // the right side is built into a hash table
         if (best.valid && cost > best.cost) return;
         if (!are_joined(condition_sets_, left, right)) cost += a.rows * b.rows * 10;
-        // Of equal costs: the order in which they were written.
+        // On equal cost, prefer the order in which the relations were written.
         if (!best.valid || cost < best.cost || (cost == best.cost && right > best.right))
             best = {rows, cost, left, right, true};
     }

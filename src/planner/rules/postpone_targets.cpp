@@ -2,8 +2,8 @@
 
 #include "planner/rules/rule.h"
 
-/// What ORDER BY does not read and must not, or need not, be worked out before the sort comes after
-/// it, as in PostgreSQL:
+/// Moves select-list items that ORDER BY does not read above the sort, if they are volatile or, under a LIMIT,
+/// expensive. PostgreSQL does the same:
 ///   SELECT nextval('s'), a FROM t ORDER BY a          numbers the rows in their order
 ///   SELECT f(a) FROM t ORDER BY a LIMIT 1             calls f once
 namespace aerolith {
@@ -18,7 +18,7 @@ bool is_costly(const Expr& expr) {
     return found;
 }
 
-/// The columns an expression reads, in its subqueries too, and their types.
+/// Collects the columns that an expression and its subqueries read, with their types.
 void collect_read(const Expr& expr, std::map<ColumnId, Type>& out);
 
 void collect_read(const LogicalOp& op, std::map<ColumnId, Type>& out) {
@@ -69,7 +69,7 @@ void postpone(LogicalPtr& op, bool has_limit) {
 void visit(LogicalPtr& op, bool has_limit) {
     const bool limits =
         op->kind == LogicalKind::kLimit && static_cast<const LogicalLimit&>(*op).limit;
-    // DISTINCT ON reads the rows as they are sorted.
+    // DISTINCT ON must read the rows directly from the sort.
     const bool reads_order = op->kind == LogicalKind::kDistinct;
     for (LogicalPtr& child : op->children) {
         if (reads_order && child->kind == LogicalKind::kSort)

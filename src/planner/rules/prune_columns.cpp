@@ -4,10 +4,11 @@
 #include "planner/rules/rule.h"
 #include "types/large_value.h"
 
-/// Columns nobody reads are not fetched or computed. Volatile select-list items stay:
+/// Removes columns that are never read, so they are not fetched or computed. Volatile select-list items stay:
 ///   SELECT a FROM (SELECT a, nextval('s') FROM t) x
 /// must advance the sequence, as PostgreSQL does for a subquery it cannot flatten.
-/// Nor are the unread parts of large documents, or a relation that a LEFT JOIN adds by a unique key.
+/// Also skips the unread parts of large documents, and removes a LEFT JOIN on a unique key whose right side is never
+/// read.
 namespace aerolith {
 namespace {
 
@@ -18,7 +19,7 @@ struct Needed {
     static Needed all_of(const std::vector<ColumnId>& ids) { return {{ids.begin(), ids.end()}}; }
     bool contains(ColumnId id) const { return whole.contains(id) || parts.contains(id); }
     void insert(ColumnId id) { whole.insert(id); }
-    /// As much of it as `above` needs of the column that it becomes.
+    /// Requires of column `id` whatever `above` requires of the column `becomes`, which is a copy of it.
     void pass_on(ColumnId id, const Needed& above, ColumnId becomes) {
         if (above.whole.contains(becomes) || !above.parts.contains(becomes)) return insert(id);
         const std::vector<DocumentPath> paths = above.parts.at(becomes);
@@ -95,7 +96,7 @@ void prune_marks(LogicalLockRows& lock, Needed& needed) {
     for (const RowMark& mark : lock.marks) need_mark(mark, needed);
 }
 
-/// Returns whether the join is a LEFT JOIN that finds at most one row, of which nothing is read.
+/// Returns whether the join is a LEFT JOIN that matches at most one right row, none of whose columns is read.
 bool is_useless_join(const LogicalOp& op, const Needed& needed) {
     if (op.kind != LogicalKind::kJoin) return false;
     const auto& join = static_cast<const LogicalJoin&>(op);
@@ -137,7 +138,7 @@ void prune(LogicalPtr& plan, Needed needed) {
                 [&](const AggregateItem& item) { return !needed.contains(item.column.id); });
             break;
         case LogicalKind::kSetOperation: {
-            // But for UNION ALL rows are compared whole, so that every column counts.
+            // Except in UNION ALL, whole rows are compared, so every column is needed.
             auto& set = static_cast<LogicalSetOperation&>(op);
             if (set.is_append()) prune_append(set, needed);
             for (std::size_t i = 0; i < op.children.size(); ++i) {

@@ -7,11 +7,11 @@
 #include "types/array/array.h"
 #include "types/type_info.h"
 
-/// A partition is left out when the conditions on its scan contradict its bound. What they compare its
-/// key with is put in the key's place:
+/// Prunes a partition when the conditions on its scan contradict its bound. The value that a condition compares the key
+/// with is substituted for the key in the bound, which yields a gate:
 ///   bound: k >= 10 AND k < 20     condition: k = $1     gate: $1 >= 10 AND $1 < 20
-/// A gate that is false now takes the partition out of the plan; another is asked before each scan.
-/// What cannot be judged is true, which is why NOT is only turned over what was judged exactly.
+/// A gate that folds to false removes the partition from the plan; any other is evaluated before each scan. Parts that
+/// cannot be decided count as true, so NOT is applied only to parts that were decided exactly.
 namespace aerolith {
 namespace {
 
@@ -33,7 +33,7 @@ bool is_above(Order order) {
     return order == Order::kGreater || order == Order::kGreaterEqual;
 }
 
-/// key op value, of a value that is the same for all rows.
+/// `key op value`, where the value is the same for all rows.
 struct Comparison {
     const Expr* key = nullptr;
     const OperatorSpec* op = nullptr;
@@ -50,7 +50,7 @@ struct Comparison {
         return op && usable_bound(columns, left) ? std::optional(Comparison{&right, op, &left})
                                                  : std::nullopt;
     }
-    /// Whether it says something of this expression, compared as this type.
+    /// Returns whether the comparison restricts `expr`, compared as the type of `expr`.
     bool is_about(const Expr& expr) const {
         return same_expr(*key, expr) ||
                (key->type.oid == expr.type.oid && same_expr(bare(*key), bare(expr)));
@@ -66,7 +66,7 @@ ExprPtr call_operator(const OperatorSpec& op, ExprPtr left, ExprPtr right) {
     return call;
 }
 
-/// key = ANY (listed values) as an OR.
+/// Rewrites `key = ANY (listed values)` as an OR of equalities.
 void expand_any(ExprPtr& expr) {
     if (expr->kind != ExprKind::kAnyAll) return;
     const AnyAllCall any = expr->get<AnyAllCall>();
@@ -93,7 +93,7 @@ void expand_any(ExprPtr& expr) {
     expr = make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(values));
 }
 
-/// Judges a bound by conditions that all hold.
+/// Evaluates a partition bound under a conjunction of conditions.
 class Judge {
   public:
     Judge(std::span<const ExprPtr> conditions, std::span<const ScanColumn> columns)
@@ -104,7 +104,7 @@ class Judge {
         }
     }
 
-    /// True, unless the bound is false of all rows that meet the conditions.
+    /// Returns an expression that is true unless the bound is false for all rows that satisfy the conditions.
     ExprPtr gate(const Expr& bound) {
         switch (bound.kind) {
             case ExprKind::kAnd:
@@ -145,14 +145,14 @@ class Judge {
 
     ExprPtr null_test(const Expr& key, bool wants_null) {
         if (type_info(key.type.oid).category == 'C')
-            return unknown();  // of rows it asks the fields
+            return unknown();  // for a composite, it tests the fields
         if (is_null(key)) return truth(wants_null);
         const bool is_compared = std::ranges::any_of(
             known_, [&](const Comparison& known) { return same_expr(bare(*known.key), key); });
         return is_compared ? truth(!wants_null) : unknown();
     }
 
-    /// The known value compared with the bound's; null: no operator takes these types.
+    /// Returns the comparison of the known value with the bound's value, or null if no operator takes these types.
     static ExprPtr between_values(const Comparison& known, std::string_view name,
                                   const Comparison& bound) {
         const OperatorSpec* op =
@@ -201,7 +201,7 @@ class Judge {
     const std::span<const ScanColumn> columns_;
     std::vector<Comparison> known_;
     std::vector<const Expr*> null_;
-    bool is_exact_ = true;  // what gate() has given since this was set is true only if the bound is
+    bool is_exact_ = true;  // all gates built since this was set are true only if the bound is
 };
 
 ExprPtr gate_of(const Expr& bound, std::span<const ExprPtr> conditions,
@@ -222,7 +222,7 @@ ExprPtr gate_of(const Expr& bound, std::span<const ExprPtr> conditions,
     return conjunction(std::move(gates));
 }
 
-/// True: the operator has no rows, and nothing else to do.
+/// Returns true if the operator produces no rows and has no side effects.
 bool prune(LogicalOp& op, EvalContext& eval) {
     if (op.kind == LogicalKind::kFilter && op.child().kind == LogicalKind::kScan) {
         const auto& scan = static_cast<const LogicalScan&>(op.child());
@@ -242,7 +242,7 @@ bool prune(LogicalOp& op, EvalContext& eval) {
     switch (op.kind) {
         case LogicalKind::kFilter:
         case LogicalKind::kProject:
-        case LogicalKind::kUpdate:  // of a partition, which has no triggers of the statement
+        case LogicalKind::kUpdate:  // of a partition, which has no statement triggers
         case LogicalKind::kDelete:
             return is_void[0];
         case LogicalKind::kJoin: {
@@ -283,7 +283,7 @@ ExprPtr partition_gate(const LogicalScan& scan, const ConditionList& conditions,
             on_keys.push_back(prepared(*condition));
     }
     if (on_keys.empty()) return truth(true);
-    // The scan may have dropped a key column that nothing reads.
+    // The scan may have dropped a key column that is never read.
     std::vector<ScanColumn> columns = scan.columns;
     for (const ColumnId id : keys) columns.push_back({.id = id});
     ExprPtr gate = gate_of(*prepared(*scan.partition_condition), on_keys, columns);

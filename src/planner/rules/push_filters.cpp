@@ -3,25 +3,25 @@
 #include "planner/rules/condition_order.h"
 #include "planner/rules/rule.h"
 
-/// Conditions move down to where their columns come from. Not past LIMIT, which chose its rows
-/// before the filter:
+/// Pushes conditions down to the operators that produce their columns. A condition is not pushed below LIMIT, which
+/// selects its rows before the filter:
 ///   SELECT * FROM (SELECT * FROM t ORDER BY a LIMIT 1) s WHERE a > 5
-/// nor past a window or DISTINCT ON except on their keys, nor into the inner side of an outer join from above, nor when they or the
-/// columns they read are volatile:
+/// It is not pushed below a window or DISTINCT ON unless it reads only their keys, nor from above into the nullable
+/// side of an outer join, nor if it or a column that it reads is volatile:
 ///   SELECT * FROM (SELECT random() r, count(*) FROM t GROUP BY 1) s WHERE r > 0.5
-/// One that may fail stays above what a subquery leaves out (condition_order.h).
+/// A condition that may fail must not see rows that a subquery filters out (condition_order.h).
 namespace aerolith {
 namespace {
 
 using Conditions = std::vector<PushedCondition>;
 
-/// Where in the statement the conditions have arrived.
+/// How deep into the statement the conditions have been pushed.
 struct Depth {
     int level = 0;  ///< see PushedCondition
     bool has_barrier_view = false;
 
     Depth inner() const { return {level + 1, has_barrier_view}; }
-    /// Returns whether the condition must not see the rows that a subquery leaves out.
+    /// Returns whether the condition must not see the rows that a subquery filters out.
     bool is_unsafe(const Expr& condition) const {
         return has_barrier_view ? may_raise(condition) : may_fail(condition);
     }
@@ -69,7 +69,7 @@ void place_filter(LogicalPtr& op, Conditions conditions) {
     op = std::move(filter);
 }
 
-/// Takes back from `below` what could raise an error ahead of an inner condition that stays above.
+/// Moves from `below` to `above` the conditions that could raise an error before an inner condition that stays above.
 void keep_behind(Conditions& below, Conditions& above) {
     int innermost = 0;
     for (const PushedCondition& condition : above) innermost = std::max(innermost, condition.level);
@@ -93,7 +93,7 @@ void push_into_join(LogicalPtr& op, Conditions conditions, Depth depth) {
     for (PushedCondition& condition : conditions) {
         bool l = reads_any(*condition.expr, left), r = reads_any(*condition.expr, right);
         const bool movable = !is_volatile(*condition.expr);
-        // Either side may run first, and a condition without columns can spare both.
+        // Either side may run first, and a condition without columns can skip both.
         if (join.join == JoinKind::kInner && !condition.expr->is_constant() &&
             reads_no_columns(*condition.expr) && is_worth_copying(*condition.expr, 2))
             to_right.push_back({condition.expr->clone(), condition.level});
@@ -125,7 +125,7 @@ void push_into_join(LogicalPtr& op, Conditions conditions, Depth depth) {
     place_filter(op, std::move(above));
 }
 
-/// Replaces references to a projection's columns by what they stand for.
+/// Replaces references to a projection's columns by their defining expressions.
 void substitute(ExprPtr& condition, const std::vector<ProjectItem>& items) {
     rewrite(condition, [&](ExprPtr& node) {
         if (node->kind != ExprKind::kColumn) return;
@@ -137,7 +137,7 @@ void substitute(ExprPtr& condition, const std::vector<ProjectItem>& items) {
     });
 }
 
-/// Whether all conditions of the query come together at one place.
+/// Returns whether the query reads one relation, so that all its conditions end up in the same filter.
 bool reads_one_relation(const LogicalOp& op) {
     switch (op.kind) {
         case LogicalKind::kFilter:
@@ -152,7 +152,7 @@ bool reads_one_relation(const LogicalOp& op) {
     }
 }
 
-/// Past the items of a projection or the keys of a grouping: `depth` is that of the query below.
+/// Pushes conditions below the items of a projection or the keys of a grouping. `depth` is that of the query below.
 void push_past(LogicalPtr& op, const std::vector<ProjectItem>& items,
                const std::set<ColumnId>& computed, Conditions conditions, Depth depth) {
     if (conditions.empty()) return push(op->children.front(), {}, depth);
@@ -186,8 +186,7 @@ void push_past_aggregate(LogicalPtr& op, Conditions conditions, Depth depth) {
     push_past(op, aggregate.groups, computed, std::move(conditions), depth);
 }
 
-/// Past what treats alike rows alike, or locks them: a locked row has to meet the conditions once
-/// more, should it have changed.
+/// Pushes conditions below DISTINCT or a row lock. A lock also rechecks them if the row has changed.
 void push_free(LogicalPtr& op, Conditions conditions, Depth depth) {
     Conditions below, above;
     for (PushedCondition& condition : conditions)
@@ -201,8 +200,8 @@ void push_free(LogicalPtr& op, Conditions conditions, Depth depth) {
     place_filter(op, std::move(above));
 }
 
-/// Past an operator that treats each group of `keys` separately: the conditions on those keys keep
-/// or drop whole groups.
+/// Pushes conditions below an operator that treats each group of `keys` separately. Conditions on those keys keep or
+/// drop whole groups.
 void push_into_groups(LogicalPtr& op, const std::vector<ExprPtr>& keys, Conditions conditions,
                       Depth depth) {
     std::set<ColumnId> others = columns_of(*op);
@@ -256,7 +255,7 @@ void push_into_arms(LogicalPtr& op, Conditions conditions, Depth depth) {
 void push(LogicalPtr& op, Conditions conditions, Depth depth) {
     switch (op->kind) {
         case LogicalKind::kFilter: {
-            // What a barrier hides is hidden from the query around it.
+            // Treat a barrier as a subquery: the enclosing query must not see the rows that it removes.
             auto& filter = static_cast<LogicalFilter&>(*op);
             depth.level += filter.is_barrier;
             for (ExprPtr& condition : filter.conditions)

@@ -10,7 +10,7 @@ struct Effects {
     bool changes_data = false;
 };
 
-/// Whether the operator itself has the rows that it is given wait for each other's triggers.
+/// Returns whether the operator itself processes its rows one at a time when it has row triggers.
 bool takes_turns_itself(const LogicalModify& change) {
     if (!change.table->has_rows() || change.route) return false;
     return change.kind == LogicalKind::kUpdate ||

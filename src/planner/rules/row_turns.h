@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Whether rows must pass through the plan one by one, as calls of its functions see what others did
-/// for the rows before:
+/// Returns whether rows must pass through the plan one at a time, because a function call or trigger can observe the
+/// effects of other calls:
 ///   INSERT INTO t SELECT nextval('s'), currval('s') FROM u
 bool needs_row_turns(const LogicalOp& plan);
 

@@ -9,15 +9,16 @@
 
 namespace aerolith {
 
+/// The state shared by the rewrite rules while they process one statement.
 struct RuleContext {
     EvalContext& eval;
-    std::uint32_t disabled = 0;  // by position in all_rules
-    /// Whether the statement reads a security barrier view, and whether it reads that or a table with
-    /// row security. The rules must then keep errors from revealing anything about hidden rows.
+    std::uint32_t disabled = 0;  // bit i disables all_rules()[i]
+    /// `has_barrier_view`: the statement reads a security barrier view. `hides_rows`: it reads such a view or a table
+    /// with row-level security. The rules must then keep errors from revealing anything about hidden rows.
     bool has_barrier_view = false, hides_rows = false;
-    /// It knows the WITH queries around the plan at hand.
+    /// An estimator that knows the WITH queries enclosing the current plan.
     Estimator outer{eval};
-    /// Of the columns and WITH queries that rules make: beyond all that a binder does.
+    /// The next ID for a column or WITH query created by a rule. Starts above all IDs that the binder assigns.
     std::uint32_t next_id = 1u << 30;
 
     OutputColumn new_column(Type type, std::string name = {}) {
@@ -31,20 +32,20 @@ struct RuleContext {
     }
 };
 
-/// A rewrite of the whole tree that keeps its meaning. Each file says in SQL what a broader rule
-/// would break.
+/// A semantics-preserving rewrite of a logical plan. The source file of each rule gives SQL examples that a broader
+/// rule would break.
 struct Rule {
     std::string_view name;
     void (*apply)(LogicalPtr& root, RuleContext& context);
-    /// PostgreSQL does the same to every query, and so it decides which errors a query meets, and
-    /// whether it ends: SELECT 1 WHERE false AND 1 / 0 = 1
+    /// True if PostgreSQL applies the same rewrite to every query, so that it determines which errors a query raises
+    /// and whether it terminates: SELECT 1 WHERE false AND 1 / 0 = 1
     bool is_expected = false;
 };
 
-/// In the order they run.
+/// Returns all rules in the order in which they run.
 std::span<const Rule> all_rules();
-/// Rules by name, with commas between, as a bit each; "all" are all but those that are expected.
-/// 22023 for an unknown one.
+/// Parses a comma-separated list of rule names into a bit mask by position in all_rules(). "all" selects every rule
+/// without `is_expected`. Fails with 22023 for an unknown name.
 Result<std::uint32_t> parse_rules(std::string_view names);
 
 void inline_ctes(LogicalPtr& root, RuleContext& context);
@@ -67,13 +68,14 @@ void expose_compression(LogicalPtr& root, RuleContext& context);
 void prune_columns(LogicalPtr& root, RuleContext& context);
 void skip_large_values(LogicalPtr& root, RuleContext& context);
 
-/// What fold_constants() does to each expression.
+/// Folds the constants in one expression, as fold_constants() does for a whole plan.
 void fold_expression(ExprPtr& expr, EvalContext& eval);
 
-/// Those that come before one, over a plan that is to become part of what this works on.
+/// Applies the rules that precede `rule` to a subplan that is about to become part of the plan that `rule` is
+/// rewriting.
 void apply_rules_before(decltype(Rule::apply) rule, LogicalPtr& root, RuleContext& context);
 
-/// Runs the rules over a plan and, first, over the plans of its subqueries.
+/// Applies all enabled rules to a plan and to the plans of its subqueries.
 void apply_rules(LogicalPtr& root, RuleContext& context);
 
 }  // namespace aerolith

@@ -1,8 +1,8 @@
 #include "planner/logical/comparisons.h"
 #include "planner/rules/rule.h"
 
-/// A condition that no row without a partner meets turns an outer join into an inner one. It has to
-/// be false or NULL whenever all columns of that side are NULL:
+/// Turns an outer join into an inner join if a condition above it rejects all NULL-extended rows. The condition must be
+/// false or NULL whenever all columns of the nullable side are NULL:
 ///   SELECT * FROM a LEFT JOIN b ON a.x = b.x WHERE b.x IS NULL              -- must stay an outer join
 ///   SELECT * FROM a LEFT JOIN b ON a.x = b.x WHERE (b.x IS NOT NULL) = false  -- this one too
 namespace aerolith {
@@ -10,15 +10,15 @@ namespace {
 
 using Columns = std::set<ColumnId>;
 
-/// Whether a comparison with the elements of the array gives NULL for a NULL scalar, however many
-/// there are: `NULL > ALL ('{}')` is true.
+/// Returns whether the array is known to be non-empty. Only then does a NULL scalar make the comparison NULL: `NULL >
+/// ALL ('{}')` is true.
 bool has_elements(const Expr& array) {
     const std::optional<std::vector<Value>> constants = constant_elements(array);
     return constants ? !constants->empty()
                      : array.kind == ExprKind::kArray && !array.children.empty();
 }
 
-/// Whether the expression is NULL when all of `missing` are.
+/// Returns whether the expression is NULL when all columns in `missing` are NULL.
 bool becomes_null(const Expr& expr, const Columns& missing) {
     auto child_does = [&](const ExprPtr& child) { return becomes_null(*child, missing); };
     switch (expr.kind) {
@@ -48,13 +48,13 @@ bool becomes_null(const Expr& expr, const Columns& missing) {
     }
 }
 
-/// Whether it is true when all of `missing` are NULL, for certain.
+/// Returns whether the condition is certainly true when all columns in `missing` are NULL.
 bool is_met(const Expr& condition, const Columns& missing) {
     return condition.kind == ExprKind::kIsNull &&
            becomes_null(*condition.children.front(), missing);
 }
 
-/// Whether the condition is false or NULL when all of `missing` are NULL.
+/// Returns whether the condition is false or NULL when all columns in `missing` are NULL.
 bool rejects(const Expr& condition, const Columns& missing) {
     auto child_does = [&](const ExprPtr& child) { return rejects(*child, missing); };
     switch (condition.kind) {
@@ -86,7 +86,7 @@ bool rejects(const Expr& condition, const Columns& missing) {
     }
 }
 
-/// Conditions that a row has to meet above an operator; they live in the tree.
+/// The conditions that a row must satisfy above an operator. The plan owns the expressions.
 using ConditionsAbove = std::vector<const Expr*>;
 
 bool drops_missing(const ConditionsAbove& conditions, const LogicalOp& side) {
@@ -104,7 +104,7 @@ void add(const std::vector<ExprPtr>& more, ConditionsAbove& conditions) {
 void simplify_join(LogicalJoin& join, ConditionsAbove& conditions) {
     if (join.join == JoinKind::kLeft || join.join == JoinKind::kRight ||
         join.join == JoinKind::kFull) {
-        // Rows of a full join that miss one side are kept by the other.
+        // A full join can lose its NULL extension on just one side, and then becomes a left or right join.
         const bool needs_left =
             join.join != JoinKind::kLeft && drops_missing(conditions, join.child(0));
         const bool needs_right =

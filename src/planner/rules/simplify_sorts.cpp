@@ -3,7 +3,7 @@
 namespace aerolith {
 namespace {
 
-/// Whether a column is the same in every row the operator gives.
+/// Returns whether a column has the same value in every output row of the operator.
 bool is_constant_column(const LogicalOp& op, ColumnId id) {
     if (op.kind == LogicalKind::kProject) {
         for (const ProjectItem& item : static_cast<const LogicalProject&>(op).items) {
@@ -32,8 +32,8 @@ void simplify(LogicalPtr& op, bool keys_are_read) {
 
 }  // namespace
 
-/// A key that is the same in every row orders nothing: SELECT 1 AS a FROM t ORDER BY a LIMIT 1
-/// reads one row. FETCH FIRST ... WITH TIES reads the keys, so they stay below it.
+/// Removes sort keys that are the same in every row, so that SELECT 1 AS a FROM t ORDER BY a LIMIT 1 reads one row.
+/// FETCH FIRST ... WITH TIES reads the keys, so they are kept below it.
 void simplify_sorts(LogicalPtr& root, RuleContext&) {
     simplify(root, false);
 }

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// Sums of floats, money and intervals overflow.
+/// Sums of floats, money and intervals can overflow.
 bool is_total_aggregate(const AggregateFunction& function, const Expr& call) {
     const std::string_view name = function.signature.name;
     if (!is_plain_aggregate(function)) return false;

@@ -4,15 +4,18 @@
 
 namespace aerolith {
 
-// Total: it has a result for all input, so that it may run for rows that nobody asks for.
+// A plan or expression is total if it cannot fail for any input. It can then safely run for rows that the original
+// query would never evaluate.
 
-/// Built in, blind to the order of its input, and of no rows NULL, or 0 if it counts.
+/// Returns whether the aggregate is built in, independent of input order, and returns NULL (0 for count) for empty
+/// input.
 bool is_plain_aggregate(const AggregateFunction& function);
 bool is_count(const AggregateItem& item);
 
-/// Of the operator's own expressions.
+/// Returns whether the operator's own expressions are total. Does not inspect its children.
 bool has_total_expressions(const LogicalOp& op);
-/// `left`: what runs anyway. A WITH query is computed whole for the first who reads it.
+/// Returns whether the whole plan `op` is total. `left` is a plan that runs in any case. A scan of a WITH query counts
+/// as total only if `left` also reads it, because the first reader computes it in full.
 bool is_total_plan(const LogicalOp& op, const LogicalOp& left);
 
 }  // namespace aerolith

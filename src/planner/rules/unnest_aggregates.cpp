@@ -5,19 +5,20 @@
 #include "planner/rules/keyed_subquery.h"
 #include "planner/rules/rule.h"
 
-/// Correlated subqueries and lateral joins become plain joins, where that costs less than a run for each row: with groups
-/// (grouped_subquery.h), or else over their domain (domain.h). Not where only the first rows may be asked for:
+/// Turns correlated subqueries and lateral joins into plain joins where that is cheaper than one run per row, either by
+/// grouping (grouped_subquery.h) or over their domain (domain.h). The rule does not apply where only the first rows may
+/// be read:
 ///   SELECT (SELECT count(*) FROM u WHERE u.k = t.k) FROM t LIMIT 20
-/// nor above a sort, whose order a join does not keep. A condition with one leaves the joins that it
-/// is among, unless it may be what guards another:
+/// Nor does it apply above a sort, whose order a join does not preserve. A condition with such a subquery is pulled
+/// above its join tree, unless it may guard another condition:
 ///   SELECT * FROM (SELECT * FROM t WHERE (SELECT min(n) FROM u WHERE u.k = t.k) > 0) s WHERE 1 / k > 0
 namespace aerolith {
 namespace {
 
-/// An estimate: costs are those of full chunks, and a subquery runs on single rows.
+/// Estimated factors: costs assume full chunks, but a subquery runs for single rows.
 constexpr double kSubqueryRunFactor = 3, kJoinedRowCost = 0.3;
 constexpr double kLeastOuterRows = 4;
-/// Of all runs together; below it planning another way would take longer than it could spare.
+/// The minimum total cost of all runs. Below it, planning the alternative would take longer than it could save.
 constexpr double kLeastKeyedCost = 2000;
 
 bool is_join_tree(const LogicalOp& op) {
@@ -49,7 +50,7 @@ bool reads_tables(const LogicalOp& op) {
                                [](const LogicalPtr& child) { return reads_tables(*child); });
 }
 
-/// Whether each evaluation of the expression evaluates that part.
+/// Returns whether every evaluation of `expr` also evaluates `part`.
 bool always_asks(const Expr& expr, const Expr& part) {
     return &expr == &part || (expr.kind == ExprKind::kFunction &&
                               std::ranges::any_of(expr.children, [&](const ExprPtr& argument) {
@@ -68,9 +69,9 @@ void collect_read(const LogicalOp& op, std::set<ColumnId>& read) {
     for (const LogicalPtr& child : op.children) collect_read(*child, read);
 }
 
-/// The conditions of filters and joins that lie on each other, in the order they are asked.
+/// The conditions of a tree of adjacent filters and joins, in evaluation order.
 struct JoinConditions {
-    std::vector<ExprPtr*> with_subqueries;  ///< and free to be asked above them all
+    std::vector<ExprPtr*> with_subqueries;  ///< those that can move above the whole tree
     bool others_may_fail = false, others_may_raise = false;
     std::vector<LogicalPtr*> inputs;
 
@@ -93,7 +94,7 @@ struct JoinConditions {
     }
 };
 
-/// Of the conditions that were taken away, and the filters that had no others.
+/// Removes the conditions that were moved out, and the filters that are left empty.
 void remove_taken(LogicalPtr& op) {
     if (op->kind != LogicalKind::kFilter && op->kind != LogicalKind::kJoin) return;
     for (LogicalPtr& child : op->children) remove_taken(child);
@@ -109,11 +110,11 @@ class AggregateUnnester {
     AggregateUnnester(const LogicalPtr& root, RuleContext& context)
         : root_(root), context_(context) {}
 
-    /// `wants_all`: whether all of its rows will be read.
+    /// `wants_all` means that all rows of `op` will be read.
     void unnest(LogicalPtr& op, bool wants_all) {
         if (op->kind == LogicalKind::kLockRows ||
             (is_modify(op->kind) && op->kind != LogicalKind::kInsert))
-            return;  // their conditions are asked again of a newer row
+            return;  // their conditions are rechecked on a newer row version
         if (op->kind == LogicalKind::kFilter || op->kind == LogicalKind::kJoin) {
             JoinConditions tree;
             tree.collect(op);
@@ -144,7 +145,7 @@ class AggregateUnnester {
         if (!wants_all || tree.with_subqueries.empty() || tree.others_may_fail ||
             (tree.others_may_raise && context_.hides_rows) || !is_join_tree(*op))
             return;
-        const double rows = rows_of(*op) * 2;  // a condition with a subquery is taken to halve them
+        const double rows = rows_of(*op) * 2;  // undo the assumed selectivity of 0.5
         std::vector<Join> joins;
         for (ExprPtr* condition : tree.with_subqueries)
             take_subqueries(*condition, false, *op, rows, joins);
@@ -165,7 +166,7 @@ class AggregateUnnester {
         add_joins(input, std::move(joins));
     }
 
-    /// Puts values over the columns of further joins in their place.
+    /// Replaces the subqueries in `expr` by expressions over new joins, which are appended to `joins`.
     void take_subqueries(ExprPtr& expr, bool is_always_asked, const LogicalOp& input, double rows,
                          std::vector<Join>& joins) {
         if (rows < kLeastOuterRows) return;
@@ -185,7 +186,7 @@ class AggregateUnnester {
                       std::vector<Join>& joins) {
         std::optional<GroupedSubquery> grouped = GroupedSubquery::of(call, input);
         if (!grouped || !is_cheaper(*grouped, call, rows)) return nullptr;
-        // Copies of a subquery have the same ids, which only one join can have.
+        // Copies of a subquery share column IDs, so only one of them can become a join.
         if (!joined_.insert(output_columns(*grouped->groups).back()).second) return nullptr;
         return std::move(std::get<GroupedSubquery>(joins.emplace_back(*std::move(grouped))).value);
     }
@@ -196,7 +197,7 @@ class AggregateUnnester {
         std::set<ColumnId> read;
         collect_columns(subquery, read);
         if (free_columns(*call.plan).empty()) return nullptr;
-        // What stands for an earlier subquery of the expression is not a column of the input yet.
+        // The replacement of an earlier subquery in this expression is not yet a column of the input.
         if (!joins.empty() && call.comparison && !reads_only_known(read, input)) return nullptr;
         std::optional<Domain> domain = domain_of(*call.plan, read, input);
         if (!domain) return nullptr;
@@ -229,7 +230,7 @@ class AggregateUnnester {
                           std::move(join.conditions));
     }
 
-    /// Of those among `read` that are columns of the input.
+    /// Returns the domain of the columns in `read` that `input` produces.
     std::optional<Domain> domain_of(const LogicalOp& plan, const std::set<ColumnId>& read,
                                     const LogicalOp& input) {
         if (!reads_tables(plan) || !is_repeatable(plan) || !is_repeatable(input))
@@ -252,7 +253,7 @@ class AggregateUnnester {
         return read;
     }
 
-    /// Applies the rules to the keyed rows. `ends_early`: a run ends with its first row.
+    /// Also applies the rules to `keyed`. `ends_early` means that a run stops at its first row.
     bool is_cheaper(const Domain& domain, Domain::Keyed& keyed, const LogicalOp& plan, double rows,
                     bool ends_early) {
         const bool may_loop = plan_methods(context_.eval).nested_loop;
@@ -264,7 +265,7 @@ class AggregateUnnester {
         return !may_loop || domain.cost(rows) + cost_of(*keyed.plan) < runs;
     }
 
-    /// Applies the rules to its groups. Those of few outer rows are few, by a runtime filter.
+    /// Also applies the rules to `grouped`. With few outer rows, a runtime filter keeps the number of groups small.
     bool is_cheaper(GroupedSubquery& grouped, const SubqueryCall& call, double rows) {
         LogicalPtr correlated = call.plan->clone();
         apply_rules(correlated, context_);

@@ -1,15 +1,15 @@
 #include "planner/rules/correlation.h"
 #include "planner/rules/rule.h"
 
-/// EXISTS and IN in WHERE become semi joins, NOT EXISTS an anti join. Not NOT IN: a NULL among the
-/// results makes it unknown for every row, which an anti join would let pass:
+/// Turns EXISTS and IN in WHERE into semi joins, and NOT EXISTS into an anti join. NOT IN is not converted: a NULL
+/// among the results makes it unknown for every row, which an anti join would let pass:
 ///   SELECT 1 WHERE 1 NOT IN (SELECT NULL::int)
-/// Not below LIMIT or an aggregate, which would see the rows of all outer rows at once:
+/// Nor is a correlation below LIMIT or an aggregate, which would see the rows for all outer rows at once:
 ///   SELECT * FROM t WHERE EXISTS (SELECT count(*) FROM u WHERE u.a = t.a)
 namespace aerolith {
 namespace {
 
-/// Makes the join when the condition is one this rule serves; null otherwise.
+/// Returns the join that replaces the condition, or null if this rule does not apply to it.
 std::unique_ptr<LogicalJoin> join_for(const Expr& condition, RuleContext& context) {
     bool negated = condition.kind == ExprKind::kNot;
     const Expr& inner = negated ? *condition.children.front() : condition;

@@ -24,7 +24,7 @@ struct NodeRow {
     std::string remarks() const {
         std::string text;
         for (auto [holds, word] :
-             {std::pair(is_leader, "leader"), std::pair(is_self, "the one asked"),
+             {std::pair(is_leader, "leader"), std::pair(is_self, "queried node"),
               std::pair(!connected, "not connected"), std::pair(state != "active", state.c_str()),
               std::pair(!labels.empty(), labels.c_str())})
             if (holds) text += (text.empty() ? "" : ", ") + std::string(word);
@@ -54,10 +54,7 @@ void print_nodes(const std::vector<NodeRow>& nodes) {
 
 void print_lost_majority(std::size_t there, std::size_t voters) {
     fmt::print(
-        "only {} of them {} there, as the one asked sees it, and {} are needed.\n"
-        "Nothing is written until they are: start them, or mend the network.\n"
-        "To read what this node has:    PGOPTIONS='-c read_from=local' psql ...\n"
-        "If they are gone for good:     aerolith cluster recover --help\n",
+        "only {} of them {} reachable from the queried node, and {} are needed.\n" "Writes are blocked until then: start the missing nodes, or repair the network.\n" "To read this node's local data:  PGOPTIONS='-c read_from=local' psql ...\n" "If they are permanently lost:    aerolith cluster recover --help\n",
         there, there == 1 ? "is" : "are", voters / 2 + 1);
 }
 
@@ -75,19 +72,17 @@ void print_meaning(const std::vector<NodeRow>& nodes) {
     if (there <= voters / 2) return print_lost_majority(there, voters);
     const std::size_t spared = there - (voters / 2 + 1);
     if (spared > 0)
-        fmt::print("the cluster goes on while no more than {} {} {} lost.\n", spared,
+        fmt::print("the cluster stays available if no more than {} {} {} lost.\n", spared,
                    there == voters ? "of them" : "more", spared == 1 ? "is" : "are");
     else if (there == voters)
-        fmt::print("no node may be lost; with three, one may.\n");
+        fmt::print("the cluster cannot tolerate a node failure; three voters tolerate one.\n");
     else
-        fmt::print("while {} {}, no other may be lost.\n",
-                   voters - there == 1 ? "one is" : "some are", kept_out > 0 ? "kept out" : "away");
-    if (!has_leader) fmt::print("The one asked knows no leader just now.\n");
+        fmt::print("while {} {}, the cluster cannot tolerate another failure.\n", voters - there == 1 ? "one is" : "some are", kept_out > 0 ? "excluded" : "unreachable");
+    if (!has_leader) fmt::print("The queried node currently knows of no leader.\n");
     for (const NodeRow& node : nodes)
         if (!node.connected && !node.is_kept_out())
             fmt::print(
-                "Node {} is not connected. If it does not come back: a new node in its place, "
-                "then\n"
+                "Node {} is not connected. If it does not come back, add a replacement node and run\n"
                 "  aerolith cluster decommission --node {}\n",
                 node.node, node.node);
 }
@@ -99,15 +94,14 @@ Status print_cluster_status(const NodeClientOptions& options) {
     const std::vector<NodeRow> nodes = TRY(ask_for_nodes(client));
     if (nodes.size() == 1 && nodes.front().role == "alone") {
         fmt::print(
-            "This database stands alone. To make it the first node of a cluster, stop it, then\n"
+            "This is a standalone server. To make it the first node of a cluster, stop it and run\n"
             "  aerolith cluster init --data-dir DATA --cluster NAME --listen HOST:PORT\n");
         return {};
     }
     if (std::ranges::none_of(nodes, &NodeRow::is_leader) &&
         !TRY(client.query(kRemovedQuery)).empty()) {
         fmt::print(
-            "The node asked has been removed from its cluster: ask another one.\n"
-            "This one may be stopped, and its data directory removed.\n");
+            "The queried node has been removed from its cluster: connect to another node.\n" "You can stop this node and delete its data directory.\n");
         return {};
     }
     print_nodes(nodes);
@@ -119,9 +113,7 @@ Status decommission_node(const NodeClientOptions& options, std::uint64_t node) {
     NodeClient client = TRY(NodeClient::connect(options));
     TRY(client.query("SELECT aerolith.remove_node($1)", {std::to_string(node)}));
     fmt::print(
-        "Node {} has left the cluster. Its process may be stopped and its data directory removed; "
-        "a "
-        "node in its place needs a number of its own.\n\n",
+        "Node {} has left the cluster. You can stop its process and delete its data directory.\n" "A replacement node needs a new node number.\n\n",
         node);
     const std::vector<NodeRow> nodes = TRY(ask_for_nodes(client));
     print_nodes(nodes);
@@ -134,10 +126,10 @@ Status change_node(const NodeClientOptions& options, std::uint64_t node, NodeCha
         const char *statement, *done;
     };
     constexpr Words kWords[] = {
-        {"DRAIN", "leads nothing and takes no new clients; those that it has go on"},
-        {"RESUME", "takes clients again, and leads when its turn comes"},
-        {"QUARANTINE", "is not listened to by the others any more"},
-        {"END QUARANTINE", "is listened to again"},
+        {"DRAIN", "is drained: it leads no Raft group and accepts no new clients; existing sessions continue"},
+        {"RESUME", "accepts clients again and can become a leader"},
+        {"QUARANTINE", "is quarantined: the other nodes ignore its messages"},
+        {"END QUARANTINE", "is no longer quarantined"},
     };
     const Words& words = kWords[static_cast<std::size_t>(change)];
     NodeClient client = TRY(NodeClient::connect(options));

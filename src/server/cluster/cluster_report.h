@@ -4,14 +4,14 @@
 
 namespace aerolith {
 
-/// Prints who the cluster's nodes are, as the asked one knows them, and what that means.
+/// Prints the cluster's nodes as seen by the queried node, and how many more failures the cluster can tolerate.
 Status print_cluster_status(const NodeClientOptions& options);
-/// Takes a node out of the cluster for good.
+/// Permanently removes `node` from the cluster and prints the resulting status.
 Status decommission_node(const NodeClientOptions& options, std::uint64_t node);
 
 enum class NodeChange : std::uint8_t { kDrain, kResume, kQuarantine, kEndQuarantine };
 
-/// What ALTER NODE does to a node, until it is taken back.
+/// Applies `change` with ALTER NODE and prints the resulting status. The change lasts until it is reverted.
 Status change_node(const NodeClientOptions& options, std::uint64_t node, NodeChange change);
 
 }  // namespace aerolith

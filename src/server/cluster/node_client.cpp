@@ -40,7 +40,7 @@ Result<NodeClient> NodeClient::connect(const NodeClientOptions& options) {
     PGconn* connection = client.connection_.get();
     if (PQstatus(connection) == CONNECTION_OK) return client;
     return Error(SqlState::kConnectionFailure, without_line_end(PQerrorMessage(connection)))
-        .hint("--host and --port are those of clients; a password comes from PGPASSWORD.");
+        .hint("Pass the node's client address and port with --host and --port. If a password is required, set PGPASSWORD.");
 }
 
 Result<NodeClient::Rows> NodeClient::query(const std::string& sql,

@@ -15,16 +15,19 @@ struct NodeClientOptions {
     std::string host = "127.0.0.1";
     int port = 5433;
     std::string user = "postgres";
-    /// What the node knows is enough, if there is no leader to ask.
+    /// Connects with read_from=local, so that queries work even when the cluster has no leader.
     bool reads_locally = false;
 };
 
-/// Asks a running node by SQL. A password comes from PGPASSWORD or ~/.pgpass, as for psql.
+/// A libpq connection to a running node, for command-line tools. As with psql, the password comes from PGPASSWORD or
+/// ~/.pgpass.
 class NodeClient {
   public:
     static Result<NodeClient> connect(const NodeClientOptions& options);
 
     using Rows = std::vector<std::vector<std::string>>;
+    /// Runs one statement and returns its rows as text, with NULL as an empty string. Every failure has SQLSTATE 08006
+    /// and keeps the server's message, detail and hint.
     Result<Rows> query(const std::string& sql, const std::vector<std::string>& parameters = {});
 
   private:

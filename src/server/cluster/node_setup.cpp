@@ -11,24 +11,23 @@ namespace {
 
 constexpr int kIdentityDays = 3650;
 
-/// Keeps a server from starting in the directory meanwhile.
+/// Locks the directory, so that no server can start in it during the setup.
 Result<std::unique_ptr<DirectoryLock>> hold_directory(Disk& disk, const std::string& path) {
     TRY(DataDirectory::check_format(disk, path));
     if (TRY(disk.exists(path + "/cluster")))
         return error(SqlState::kObjectNotInPrerequisiteState,
-                     "\"{}\" is a node of a cluster already: it has \"{}/cluster\"", path, path)
-            .hint("Choose another directory.");
+                     "data directory \"{}\" already belongs to a cluster node: \"{}/cluster\" exists", path, path).hint("Choose another directory.");
     TRY(disk.create_directories(path));
     std::unique_ptr<DirectoryLock> lock = TRY(disk.try_lock(path + "/lock"));
     if (lock) return lock;
-    return error(SqlState::kObjectInUse, "a server runs in \"{}\"", path).hint("Stop it first.");
+    return error(SqlState::kObjectInUse, "a server is running in data directory \"{}\"", path).hint("Stop the server first.");
 }
 
 Status check_empty(Disk& disk, const std::string& path) {
     for (const std::string& name : TRY(disk.list(path))) {
         if (name == "lock" || name == "lost+found") continue;
         return error(SqlState::kObjectNotInPrerequisiteState, "directory \"{}\" is not empty", path)
-            .hint("Choose an empty directory, or one that is yet to be made.");
+            .hint("Choose a directory that is empty or does not exist yet.");
     }
     return {};
 }
@@ -52,11 +51,11 @@ Result<CertificatePair> make_or_read_authority(Disk& disk, const NodeSetup& setu
     const std::string cluster = TRY(cluster_of_authority(authority.certificate_pem));
     if (cluster == setup.cluster) return authority;
     return error(SqlState::kObjectNotInPrerequisiteState,
-                 "the authority in \"{}\" is that of cluster \"{}\"", directory, cluster)
+                 "the certificate authority in \"{}\" belongs to another cluster, \"{}\"", directory, cluster)
         .hint("Choose another directory with --ca.");
 }
 
-/// The configuration comes last: it is what makes the directory a node's.
+/// Writes the configuration last, because it marks the directory as a cluster node.
 Status write_identity(Disk& disk, const NodeSetup& setup, const CertificatePair& authority,
                       bool founder) {
     const NodeIdentity identity(setup.data_directory);
@@ -92,8 +91,7 @@ Status set_up_joining_node(NodeSetup& setup) {
     CertificatePair authority = TRY(read_authority(disk, setup.authority_directory));
     setup.cluster = TRY(cluster_of_authority(authority.certificate_pem));
     if (setup.peers.contains(setup.node))
-        return error(SqlState::kInvalidParameterValue, "node {} is its own peer", setup.node)
-            .hint("--peer names nodes that the cluster has already.");
+        return error(SqlState::kInvalidParameterValue, "node {} cannot be its own peer", setup.node).hint("Use --peer to name nodes that are already in the cluster.");
     std::unique_ptr<DirectoryLock> lock = TRY(hold_directory(disk, setup.data_directory));
     TRY(check_empty(disk, setup.data_directory));
     return write_identity(disk, setup, authority, false);

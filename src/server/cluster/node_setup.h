@@ -6,12 +6,12 @@
 
 namespace aerolith {
 
-/// How a data directory becomes a node's. Directories are absolute paths.
+/// The parameters for setting up a data directory as a cluster node. Directories are absolute paths.
 struct NodeSetup {
     std::string data_directory;
-    /// Holds ca.crt and ca.key.
+    /// The directory that contains ca.crt and ca.key.
     std::string authority_directory;
-    /// Of a node that joins: as the authority says.
+    /// The cluster name. For a joining node it is read from the CA certificate.
     std::string cluster;
     RaftNode node = 1;
     NodeAddress listen;
@@ -20,10 +20,10 @@ struct NodeSetup {
     NodeLabels labels;
 };
 
-/// The first node of a new cluster, in a new directory or in that of a stopped database, whose data
-/// become the cluster's. Makes the authority where it is missing.
+/// Sets up the first node of a new cluster, in a new directory or in that of a stopped standalone server, whose data is
+/// kept. Creates the certificate authority if it does not exist.
 Status set_up_founder(const NodeSetup& setup);
-/// One more node, in a new directory. Fills in the name of the cluster.
+/// Sets up an additional node in a new or empty directory. Sets `setup.cluster` from the CA certificate.
 Status set_up_joining_node(NodeSetup& setup);
 
 }  // namespace aerolith

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t kMaxLineBytes = 64 * 1024;
 
-/// In the new process.
+/// Runs in the child after fork().
 [[noreturn]] void become(const std::vector<std::string>& arguments, int output, pid_t parent) {
     setpgid(0, 0);
     prctl(PR_SET_PDEATHSIG, SIGTERM);
@@ -40,7 +40,7 @@ constexpr std::size_t kMaxLineBytes = 64 * 1024;
 Result<ChildProcess> ChildProcess::start(const std::vector<std::string>& arguments) {
     int ends[2];
     if (pipe2(ends, O_CLOEXEC) != 0)
-        return error(SqlState::kSystemError, "could not make a pipe: {}",
+        return error(SqlState::kSystemError, "could not create pipe: {}",
                      std::generic_category().message(errno));
     pid_t parent = getpid();
     pid_t process = fork();
@@ -49,7 +49,7 @@ Result<ChildProcess> ChildProcess::start(const std::vector<std::string>& argumen
     close(ends[1]);
     if (process < 0) {
         close(ends[0]);
-        return error(SqlState::kSystemError, "could not start a process: {}",
+        return error(SqlState::kSystemError, "could not start a node process: {}",
                      std::generic_category().message(failure));
     }
     fcntl(ends[0], F_SETFL, O_NONBLOCK);

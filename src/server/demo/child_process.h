@@ -9,25 +9,25 @@
 
 namespace aerolith {
 
-/// A process that this one has started, with what it writes coming back through a pipe. It ends
-/// with this process, and hears of the terminal's Ctrl-C only through it.
+/// A child process that runs this binary, with its standard output and error captured through a pipe. It receives
+/// SIGTERM when the parent exits. It has its own process group, so the terminal's Ctrl-C does not reach it directly.
 class ChildProcess {
   public:
     static Result<ChildProcess> start(const std::vector<std::string>& arguments);
     ChildProcess(ChildProcess&& other) noexcept;
     ChildProcess& operator=(ChildProcess&&) = delete;
-    /// Kills it if it still runs.
+    /// Kills the process if it is still running.
     ~ChildProcess();
 
-    /// The pipe, non-blocking.
+    /// Returns the non-blocking read end of the pipe, or -1 after end of file.
     int output() const { return output_; }
-    /// What has come since as whole lines; an unfinished one is kept.
+    /// Returns the complete lines received since the last call, and buffers an incomplete last line.
     std::vector<std::string> read_lines();
     void send_signal(int signal);
     bool is_running() const { return process_ > 0; }
-    /// Whether it has just ended.
+    /// Collects the exit status without blocking. Returns true only on the call that finds that the process has exited.
     bool reap();
-    /// "exit code 1", "signal 9"
+    /// Describes the exit status after reap(), for example "exit code 1" or "signal 9".
     std::string how_it_ended() const;
 
   private:

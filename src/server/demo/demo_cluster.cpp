@@ -14,10 +14,10 @@ constexpr const char* kLoopback = "127.0.0.1";
 constexpr int kCertificateDays = 3650;
 constexpr std::size_t kLongestDemoSocketPath = 107;
 
-/// From the port of clients, as of a server that is told neither.
+/// The offset from the client port, the same as between the two default ports.
 constexpr int kHttpPortDistance = 4000;
 
-/// The port asked for, or any when it is 0; 0 when it is taken.
+/// Returns `wanted` if that port is free and 0 if it is in use. If `wanted` is 0, returns any free port.
 int free_port(int wanted) {
     using Tcp = boost::asio::ip::tcp;
     boost::asio::io_context io;
@@ -33,7 +33,7 @@ int free_port(int wanted) {
 
 Result<std::string> new_directory() {
     char name[] = "/tmp/aerolith-demo-XXXXXX";
-    if (!mkdtemp(name)) return Error(SqlState::kIoError, "could not make a directory in /tmp");
+    if (!mkdtemp(name)) return Error(SqlState::kIoError, "could not create a directory in /tmp");
     return std::string(name);
 }
 
@@ -61,14 +61,14 @@ Status certify(Disk& disk, const NodeIdentity& identity, RaftNode node,
     return disk.replace_file(identity.authority_file(), authority.certificate_pem);
 }
 
-/// The one the others know already; at first the port a hundred above its clients', unless that is
-/// taken.
+/// An existing node keeps its address, which its peers know. A new node uses its client port + 100, or any free port if
+/// that is in use.
 Result<NodeAddress> choose_address(Disk& disk, const NodeIdentity& identity, int port) {
     if (TRY(identity.exists(disk))) {
         NodeConfiguration configuration = TRY(identity.read(disk));
         if (free_port(configuration.listen.port) != 0) return configuration.listen;
         return error(SqlState::kSystemError,
-                     "port {}, where node {} listens for the others, is taken",
+                     "port {}, which node {} needs for cluster traffic, is already in use",
                      configuration.listen.port, configuration.node);
     }
     int chosen = free_port(port + 100);
@@ -82,19 +82,17 @@ Status check_count(Disk& disk, const std::string& directory, int nodes) {
     if (found == 0 || found == nodes) return {};
     return error(SqlState::kInvalidParameterValue, "the cluster in \"{}\" has {} nodes, not {}",
                  directory, found, nodes)
-        .hint(fmt::format("Give --nodes {}, or another --data-dir.", found));
+        .hint(fmt::format("Pass --nodes {}, or use another --data-dir.", found));
 }
 
 Status check_ports(const DemoCluster& cluster) {
     for (const DemoNode& node : cluster.nodes)
         if (free_port(node.port) == 0)
-            return error(SqlState::kSystemError, "port {} is taken or may not be listened on",
-                         node.port)
-                .hint("Choose others with --port.");
+            return error(SqlState::kSystemError, "could not listen on port {}: it is in use or not permitted", node.port).hint("Choose other ports with --port.");
     return {};
 }
 
-/// A node that there is stays in its mode.
+/// An existing node keeps its replication mode.
 Result<Replication> choose_replication(Disk& disk, const DemoNode& node,
                                        const DemoOptions& options) {
     const NodeIdentity identity(node.data_directory);
@@ -103,10 +101,7 @@ Result<Replication> choose_replication(Disk& disk, const DemoNode& node,
     const NodeConfiguration configuration = TRY(identity.read(disk));
     const Replication& now = configuration.replication;
     if (!options.replication || *options.replication == now.mode) return now;
-    return error(SqlState::kInvalidParameterValue, "the mode of replication of node {} is \"{}\"",
-                 node.number, name_of(now.mode))
-        .hint(fmt::format("Start it without --replication, and connect: ALTER CLUSTER SET "
-                          "replication TO {}.",
+    return error(SqlState::kInvalidParameterValue, "cannot change the replication mode with --replication: node {} already uses \"{}\"", node.number, name_of(now.mode)).hint(fmt::format("Start the cluster without --replication, then run ALTER CLUSTER SET replication TO {}.",
                           name_of(*options.replication)));
 }
 

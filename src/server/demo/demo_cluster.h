@@ -9,12 +9,12 @@ namespace aerolith {
 
 struct DemoOptions {
     int nodes = 3;
-    /// Empty: a new one in /tmp.
+    /// If empty, a new directory is created in /tmp.
     std::string directory;
     int port = 5433;
-    /// Nothing: as it was, or crash.
+    /// If `nullopt`, an existing cluster keeps its mode and a new one uses `crash`.
     std::optional<ReplicationMode> replication;
-    /// More options of `aerolith start`, for every node.
+    /// Additional options for `aerolith start` on every node.
     std::vector<std::string> node_options;
 };
 
@@ -22,10 +22,10 @@ struct DemoNode {
     RaftNode number = 0;
     std::string data_directory;
     int port = 0;
-    int http_port = 0;  ///< 0: none
+    int http_port = 0;  ///< 0 disables HTTP
 };
 
-/// A cluster on one machine: directory/ca, directory/node1, directory/node2 ...
+/// A cluster on one machine, stored in directory/ca, directory/node1, directory/node2 and so on.
 struct DemoCluster {
     std::string directory;
     std::string socket_directory;
@@ -33,7 +33,8 @@ struct DemoCluster {
     std::vector<std::string> node_options;  ///< as in DemoOptions
 };
 
-/// Makes certificates and configurations where they are missing. Fails when a port is taken.
+/// Creates any missing certificates and writes the node configurations. Fails if a port is in use, or if an existing
+/// cluster has a different number of nodes or replication mode.
 Result<DemoCluster> prepare_demo(const DemoOptions& options);
 
 }  // namespace aerolith

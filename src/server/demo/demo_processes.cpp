@@ -30,7 +30,7 @@ std::string command_line(const std::vector<std::string>& arguments) {
     return line;
 }
 
-/// The nodes' processes, and what the user sees of them.
+/// Supervises the node processes and prints their output.
 class DemoRun {
   public:
     explicit DemoRun(const DemoCluster& cluster) : cluster_(cluster) {}
@@ -50,7 +50,7 @@ class DemoRun {
                 if (child.process.reap()) ended(child);
         }
         if (signals_heard_ == 0)
-            return Error(SqlState::kSystemError, "no node of the cluster is left");
+            return Error(SqlState::kSystemError, "all nodes of the demo cluster have exited unexpectedly");
         say("all nodes have stopped");
         return {};
     }
@@ -119,7 +119,7 @@ class DemoRun {
     void ended(Child& child) {
         take_output(child);
         if (signals_heard_ > 0) return;
-        say(fmt::format("node {} has ended ({}). To start it again by hand:\n  {}",
+        say(fmt::format("node {} has exited ({}). To restart it, run:\n  {}",
                         child.node.number, child.process.how_it_ended(),
                         command_line(start_arguments(cluster_, child.node))));
     }

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Runs a node of the cluster in a process each, with what they log in one stream, until SIGINT or
-/// SIGTERM; a second one kills them. Fails when none is left before that.
+/// Runs each node in its own process and merges their logs on standard output. SIGINT or SIGTERM stops the nodes, and a
+/// second signal kills them. Fails if all nodes exit without such a signal.
 Status run_demo_processes(const DemoCluster& cluster);
 
 }  // namespace aerolith

@@ -3,7 +3,7 @@
 namespace aerolith {
 namespace {
 
-/// With its base unit, and _total if it only grows: as Prometheus' conventions want it.
+/// Returns the metric's name by Prometheus conventions: with its base unit, and with _total for a counter.
 std::string family_of(const NodeMetric& metric) {
     std::string name = "aerolith_" + metric.name;
     if (metric.unit == "B" && name.find("bytes") == name.npos) name += "_bytes";
@@ -17,7 +17,7 @@ std::string sample_value(const NodeMetric& metric) {
                                : fmt::to_string(metric.value);
 }
 
-/// "node 2" as {node="2"}.
+/// Converts "node 2" to {node="2"}.
 std::string label_set(std::string_view label) {
     if (label.empty()) return {};
     const std::size_t space = label.find(' ');
@@ -28,7 +28,7 @@ std::string label_set(std::string_view label) {
 
 std::string prometheus_text(std::vector<NodeMetric> metrics) {
     constexpr std::string_view kTypes[] = {"gauge", "counter", "histogram"};
-    // A family stands together, and the sum of a histogram behind its buckets.
+    // Sorting keeps each family together, and puts a histogram's sum after its buckets.
     std::ranges::stable_sort(metrics, {}, &NodeMetric::name);
     std::string text, family;
     const auto out = std::back_inserter(text);

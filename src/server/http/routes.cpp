@@ -30,7 +30,7 @@ HttpAnswer after_login(Instance& instance, const HttpLogin& login,
                        HttpAnswer (*answer)(Instance&)) {
     const Result<bool> allowed =
         login.user.empty() ? Result<bool>(false) : instance.may_monitor(login.user, login.password);
-    if (!allowed.ok()) return {503, "could not read the roles\n"};
+    if (!allowed.ok()) return {503, "could not check the login: the role catalog could not be read\n"};
     if (*allowed) return answer(instance);
     return {401, "log in with the password of a superuser or of a member of pg_monitor\n"};
 }

@@ -8,13 +8,14 @@
 
 namespace aerolith {
 
-/// What the HTTP port answers (docs/operations/monitoring.md). `instance`: null until the data is open; both
-/// outlive the routes.
+/// Returns the routes of the HTTP port (see docs/operations/monitoring.md). `instance` holds nullptr until the database
+/// is open. Both the atomic and the Instance must outlive the routes.
 std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool with_console);
 
-/// Prometheus' text exposition format, version 0.0.4.
+/// Formats `metrics` in the Prometheus text exposition format, version 0.0.4.
 std::string prometheus_text(std::vector<NodeMetric> metrics);
-/// What the console shows of all nodes. Waits for them.
+/// Returns the JSON document with the status of all nodes that the web console shows. Blocks while it waits for the
+/// other nodes.
 std::string status_json(Instance::Parts& node);
 
 }  // namespace aerolith

@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// Members that do not answer have no metrics.
+/// Nodes that do not respond are listed without metrics.
 void write_nodes(Instance::Parts& node, CancelToken& cancel, JsonWriter& json) {
     auto metrics = node.cluster_sessions.all_metrics(cancel);
     if (const ClusterNode* cluster = node.storage->cluster()) {
@@ -27,8 +27,7 @@ void write_nodes(Instance::Parts& node, CancelToken& cancel, JsonWriter& json) {
     json.close(']');
 }
 
-/// Writes the unfinished jobs and a few finished ones, without their errors, which may quote
-/// somebody's data.
+/// Writes the unfinished jobs and a few finished ones. Their errors are omitted because they may quote user data.
 void write_jobs(Instance::Parts& node, CancelToken& cancel, JsonWriter& json) {
     constexpr std::size_t kFinishedShown = 8;
     const auto all = node.cluster_sessions.all_jobs(cancel);
@@ -53,7 +52,7 @@ void write_jobs(Instance::Parts& node, CancelToken& cancel, JsonWriter& json) {
     json.close(']');
 }
 
-/// Those that have taken most time together.
+/// Writes the statements with the highest total execution time.
 void write_statements(Instance::Parts& node, CancelToken& cancel, JsonWriter& json) {
     constexpr std::size_t kShown = 10, kShownBytes = 300;
     std::map<std::uint64_t, StatementRecord> by_fingerprint;

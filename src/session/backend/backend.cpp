@@ -53,7 +53,7 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
         settings_.set_internal("search_path", value);
         catalog_.resolve_search_path();
     }
-    // Before the session's first statement it is taken on trust, as in PostgreSQL.
+    // Before the session's first statement the value is not validated, as in PostgreSQL.
     if (spec.name == "default_text_search_config" && transaction_.is_open() && catalog_.current() &&
         !settings_.is_restoring()) {
         const Result<std::vector<std::string>> name =
@@ -76,7 +76,7 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
 
 void Backend::undo_settings(std::size_t kept) {
     if (setting_changes() <= kept) return;
-    eval_.return_home();  // the client may be told
+    eval_.return_home();  // the rollback may send ParameterStatus
     settings_.rollback_to(kept);
 }
 

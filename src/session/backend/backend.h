@@ -22,13 +22,13 @@ namespace aerolith {
 
 class RoutineCalls;
 
-/// A session without its protocol: it holds the parts, each of which has its own state, and is
-/// through them the context of DDL. One fiber at a time.
+/// The protocol-independent part of a session. Owns the session's components (settings, catalog, roles, transaction,
+/// portals and others) and uses them to implement StatementContext for DDL. Must be used by one fiber at a time.
 class Backend final : public StatementContext {
   public:
     Backend(Instance::Parts& node, SessionOptions options, Oid database, Oid role,
             FiberExecutor& executor, std::int32_t process_id);
-    /// Rolls back, and drops the temporary objects.
+    /// Rolls back the open transaction and drops the session's temporary objects.
     ~Backend() override;
 
     BackendProcess& process() { return process_; }
@@ -49,6 +49,7 @@ class Backend final : public StatementContext {
     TablesInUse& tables_in_use() { return tables_in_use_; }
     SequenceCache& sequence_cache() { return sequence_cache_; }
 
+    /// Returns a scope in which the statement may run on the worker pool. See SessionEval::Away.
     SessionEval::Away away() { return {eval_, *process_.node.workers}; }
     ExecContext exec_context(const Snapshot& snapshot);
     std::unique_ptr<CursorRows> new_cursor_rows() {

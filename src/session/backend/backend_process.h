@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-/// Who a session is and where it runs: what PostgreSQL keeps in a backend's PGPROC and globals.
+/// The identity and execution context of a session: what PostgreSQL keeps in a backend's PGPROC and global variables.
 struct BackendProcess {
     BackendProcess(Instance::Parts& node, SessionOptions options, Oid database, Oid role,
                    FiberExecutor& executor, std::int32_t id);
@@ -17,8 +17,8 @@ struct BackendProcess {
     TransactionManager& transactions() const { return node.storage->transactions(); }
     CancelToken& cancel_token() const { return slot->cancel(); }
     TraceContext trace() const { return span ? span->context() : TraceContext(); }
-    /// For pg_stat_activity. `query`: empty leaves the last one. `transaction_start`: microseconds
-    /// of Unix, 0: there is none.
+    /// Updates the session's row in pg_stat_activity. An empty `query` keeps the previous text. `transaction_start` is
+    /// in microseconds since the Unix epoch, or 0 outside a transaction.
     void set_activity(std::string_view state, std::string_view query,
                       std::int64_t transaction_start);
 
@@ -32,8 +32,8 @@ struct BackendProcess {
     StatementUse use{slot->cancel()};
     StatementMeter meter{use};
     const std::shared_ptr<Activity> activity = std::make_shared<Activity>();
-    Span* span = nullptr;      ///< of the request that runs, if one does
-    Client* client = nullptr;  ///< who hears notices and changed settings now, if anybody
+    Span* span = nullptr;  ///< of the running request, or nullptr
+    Client* client = nullptr;  ///< receives notices and ParameterStatus; may be nullptr
 };
 
 }  // namespace aerolith

@@ -27,7 +27,7 @@ class CountTarget final : public RowSink {
     std::vector<Value>* first_row = nullptr;
 };
 
-/// What is read while it lives needs no check at commit if locks guard what was found.
+/// Reads in this scope need no validation at commit if `found` is set, because locks protect the rows found.
 class GuardedReads {
   public:
     explicit GuardedReads(Transaction& transaction) : transaction_(transaction) {
@@ -142,7 +142,7 @@ Result<bool> ConstraintQueries::hold(ForeignKeyUse& use) {
     return true;
 }
 
-/// Above READ COMMITTED too rows that others committed meanwhile count for a constraint.
+/// Constraints must see rows that other transactions have committed since the snapshot, at every isolation level.
 Result<std::uint64_t> ConstraintQueries::run_as_owner(const RelationDescriptor& table,
                                                       std::string_view sql,
                                                       std::vector<Value> parameters) {
@@ -168,7 +168,7 @@ Result<bool> ConstraintQueries::finds_and_locks(const RelationDescriptor& table,
     return reads.found;
 }
 
-/// Without a timestamp it sees all that there is once the tables are locked.
+/// Without `timestamp`, the statement sees everything committed by the time its tables are locked.
 Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timestamp,
                                                 GeneratedFor generated, std::string_view sql,
                                                 std::vector<Value> parameters,
@@ -192,7 +192,7 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
 Status ConstraintQueries::run_past(const PastQuery& query, const ExecContext& outer,
                                    PushTarget& target) {
     Prepared prepared;
-    // The statement around owns the tree.
+    // The enclosing statement owns the syntax tree.
     prepared.raw = {{std::shared_ptr<void>(), query.syntax}, prepared.kind};
     prepared.is_query = true;
     prepared.past_reads = PastReads::kStatement;

@@ -13,8 +13,8 @@ namespace aerolith {
 
 class Backend;
 
-/// What foreign keys, deferrable keys and triggers ask of the session: statements of the system's
-/// own, and a place for checks that wait for the end of the transaction.
+/// Implements InternalQueries for a session. Runs the server-generated statements of foreign keys, deferrable keys and
+/// triggers, and queues the checks that are deferred until the end of the transaction.
 class ConstraintQueries final : public InternalQueries {
   public:
     /// `temp` takes the events that do not fit in memory, and must outlive this object.
@@ -42,13 +42,14 @@ class ConstraintQueries final : public InternalQueries {
     Chunk fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after) override;
     bool is_deferred(const TriggerDescriptor& trigger) override;
 
-    /// Plans SQL that the server wrote, and keeps it for the next time.
+    /// Parses and plans server-generated SQL, and caches the result by text and parameter types.
     Result<PreparedPtr> cached_statement(std::string_view sql, const std::vector<Value>& parameters,
                                          GeneratedFor generated = {});
     void forget_statements() { internal_statements_.clear(); }
 
     DeferredChecks& deferred() { return deferred_; }
-    /// Constraints that are not deferred any more, or all of them at the end of the transaction.
+    /// Runs the queued checks of constraints that are no longer deferred. With `all`, at the end of the transaction,
+    /// runs every queued check.
     Status settle_deferred(bool all);
     void end_transaction() {
         internal_events_ = {};

@@ -34,11 +34,11 @@ class DependencyGuard {
     const std::size_t first_change_;
 };
 
-/// The error 40001, for a statement whose hold() has returned false.
+/// Returns the error 40001 for a statement whose hold() has returned false.
 Error dependency_conflict();
 
-/// Does hold() for all changes of the transaction, for a statement that commits on its way and so
-/// cannot start again. Fails with dependency_conflict() where hold() returns false.
+/// Calls hold() for all changes of the transaction. For statements that commit midway and so cannot be retried. Fails
+/// with dependency_conflict() if hold() returns false.
 Status hold_all_dependencies(Backend& backend);
 
 }  // namespace aerolith

@@ -8,14 +8,15 @@
 
 namespace aerolith {
 
-/// The prepared statements of a session, of the protocol and of PREPARE, by name.
+/// A session's prepared statements by name, from both Parse messages and PREPARE.
 class PreparedStatements {
   public:
     using Map = std::map<std::string, PreparedPtr, std::less<>>;
 
-    /// 26000: there is none.
+    /// Returns the statement. Fails with 26000 if it does not exist.
     Result<PreparedPtr> find(std::string_view name) const;
-    /// 42P05: there is one. The unnamed one is replaced instead.
+    /// Fails with 42P05 if a statement has this name. Accepts the empty name, because the unnamed statement is
+    /// replaced.
     Status check_unused(std::string_view name) const;
     void add(const PreparedPtr& prepared) { statements_[prepared->name] = prepared; }
     void close(std::string_view name) { statements_.erase(std::string(name)); }
@@ -26,12 +27,13 @@ class PreparedStatements {
     Map statements_;
 };
 
-/// Its portals and cursors, by name. One that is closed ends when the last pointer to it goes.
+/// A session's portals and cursors by name. A closed portal is destroyed when its last reference is released.
 class Portals {
   public:
     using Map = std::map<std::string, PortalPtr, std::less<>>;
 
-    /// 34000: there is none. `noun`: "portal" in the protocol.
+    /// Returns the portal. Fails with 34000 if it does not exist. `noun` is the word used in the error: "portal" for
+    /// protocol messages.
     Result<PortalPtr> find(std::string_view name, std::string_view noun = "cursor") const;
     bool contains(std::string_view name) const { return portals_.contains(name); }
     const Map& all() const { return portals_; }
@@ -39,15 +41,16 @@ class Portals {
     std::string new_name() { return fmt::format("<unnamed portal {}>", ++unnamed_); }
 
     void close(std::string_view name);
-    /// CLOSE. Fails with 34000 if there is no such cursor, and with 24000 if its own query is the caller.
+    /// Executes CLOSE. Fails with 34000 if there is no such cursor, and with 24000 if called from the cursor's own
+    /// query.
     Status close_cursor(std::string_view name);
-    /// CLOSE ALL, which leaves a cursor whose query is the caller.
+    /// Executes CLOSE ALL. Skips a cursor whose own query is the caller.
     void close_cursors();
-    /// Of the last one that was added.
+    /// Returns the number of the most recently added portal.
     std::uint64_t last_number() const { return last_number_; }
-    /// Those added later, but for those that a transaction before has left.
+    /// Closes the portals added after `number`, except cursors held from an earlier transaction.
     void close_after(std::uint64_t number);
-    /// Those that end with a transaction that commits.
+    /// Closes the portals that do not survive a commit: all except WITH HOLD cursors.
     void close_unholdable();
     void close_all() { portals_.clear(); }
 

@@ -52,7 +52,7 @@ Status SessionCatalog::read() {
     return {};
 }
 
-/// The new ones over what was read before, or all of them over what is committed.
+/// Applies the new changes to the previous result if `only_new`, or else all changes to the committed catalog.
 Status SessionCatalog::read_own_changes(bool only_new) {
     transaction_->advance_command();
     OwnCatalog own = only_new ? *own_catalog_ : OwnCatalog();
@@ -77,7 +77,7 @@ Status SessionCatalog::mark_newer_indexes() {
     if (!transaction_) return {};
     const std::optional<Timestamp> snapshot = transaction_->fixed_snapshot();
     if (!snapshot) return {};
-    // What it builds itself is of the newest rows.
+    // An index that this transaction builds contains the newest rows, not those of its snapshot.
     const bool may_have_built = has_own_changes_ && process_.transactions().visible() > *snapshot;
     if (snapshot->value >= catalog_->read_at() && !may_have_built) return {};
     catalog_ = for_older_snapshot(catalog_, *TRY(at(*snapshot)));
@@ -120,7 +120,7 @@ void SessionCatalog::resolve_search_path() {
         std::string wanted = name == "$user" && role ? role->name : name == "pg_temp" ? own : name;
         name.clear();
         const SchemaDescriptor* schema = catalog_->find_schema(wanted);
-        // A schema one may not use is not searched.
+        // Skip schemas on which the role lacks USAGE.
         if (schema && (Authority(*catalog_, process_.database).on(process_.role, *schema, own) &
                        privilege::kUsage)) {
             if (std::ranges::count(search_path_, schema->oid) > 0) return;

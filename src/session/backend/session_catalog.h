@@ -11,59 +11,67 @@
 
 namespace aerolith {
 
-/// The catalog that a session works with: the one all sessions share, unless its transaction has
-/// changes of its own or a snapshot that is older. And the schemas that it searches there.
+/// A session's view of the catalog, and its resolved search path. The view is the node's shared catalog, unless the
+/// transaction has changed the catalog or has an older snapshot.
 class SessionCatalog {
   public:
     SessionCatalog(BackendProcess& process, const Settings& settings)
         : process_(process), settings_(settings) {}
 
-    /// As of the last load(); null before the first.
+    /// Returns the catalog of the last load(), or nullptr before the first.
     const CatalogPtr& current() const { return catalog_; }
+    /// Updates current() with the commits applied on this node and the transaction's own changes.
     Status load();
-    /// After a failure in the middle of one: the next reads it anew.
+    /// Invalidates the catalog so that the next load() reads it again. Used after a statement was unwound.
     void forget() { generation_ = 0; }
-    /// Whether load() would bring nothing of other sessions.
+    /// Returns true if no other session has changed the catalog since load(). Also returns true if the transaction has
+    /// catalog changes of its own.
     bool is_newest() const {
         return has_own_changes_ || generation_ == process_.node.catalogs.generation();
     }
-    /// Whether another node had changes that this one had not; current() has them now.
+    /// Catches up with the leader and reloads the catalog. Returns true if there were changes that this session had not
+    /// seen.
     bool was_behind();
-    /// As it is now, whatever the running statement sees. REQUIRES: locked.
+    /// Returns the latest descriptor of a relation, even if the running statement sees an older one, or nullptr if it
+    /// is dropped.
+    /// REQUIRES: the relation is locked.
     Result<RelationPtr> newest_relation(Oid oid);
-    /// Without this transaction's changes.
+    /// Returns the latest committed catalog, without this transaction's changes, and sets `generation` to its cache
+    /// generation.
     Result<CatalogPtr> committed(std::uint64_t& generation);
-    /// REQUIRES: the transaction protects the moment's versions.
+    /// Returns the committed catalog as of `moment`.
+    /// REQUIRES: the transaction protects the row versions at `moment` from garbage collection.
     Result<CatalogPtr> at(Timestamp moment);
-    /// Another one is current() while the result lives.
+    /// Makes `other` the current() catalog until the result is destroyed.
     ScopedValue<CatalogPtr> replaced_by(CatalogPtr other) { return {catalog_, std::move(other)}; }
-    /// No schema is searched while the result lives: definitions are printed as they are stored.
+    /// Empties the search path until the result is destroyed, so that definitions are printed as they are stored.
     ScopedValue<std::vector<Oid>> without_search_path() { return {search_path_, {}}; }
 
     void begin_transaction(Transaction& transaction);
     void end_transaction();
-    /// REQUIRES: a transaction.
+    /// REQUIRES: a transaction is open.
     CatalogStore& store() { return *store_; }
     bool has_own_changes() const { return has_own_changes_; }
-    /// The next load() has them.
+    /// Records that the transaction has changed the catalog. The next load() includes the changes.
     void note_own_changes() { has_own_changes_ = true; }
-    /// The transaction has gone back to a savepoint. `are_left`: it may have some from before.
+    /// Called after a rollback to a savepoint. `are_left` is true if earlier catalog changes may remain.
     void own_changes_undone(bool are_left);
 
     const std::vector<Oid>& search_path() const { return search_path_; }
-    /// How many at its front the setting does not name.
+    /// Returns the number of leading search_path() entries that are implicit and not named in the setting.
     std::size_t implied_schemas() const { return implied_schemas_; }
-    /// After the setting or the role has changed.
+    /// Recomputes search_path(). Call it after the setting or the role has changed.
     void resolve_search_path();
     std::string temporary_schema_name() const;
-    /// One of that name may be left of another session: it is not searched before it is taken.
+    /// Returns true once the session has claimed its temporary schema. Until then the schema is not searched, because
+    /// one with that name may be left over from another session.
     bool has_temporary_schema() const { return has_temporary_schema_; }
     void take_temporary_schema() { has_temporary_schema_ = true; }
 
   private:
     Status read();
     Status read_own_changes(bool only_new);
-    /// Of the newest catalog: what the transaction's snapshot is too old for.
+    /// Marks the indexes in the current catalog that are too new for the transaction's snapshot.
     Status mark_newer_indexes();
 
     BackendProcess& process_;
@@ -71,13 +79,13 @@ class SessionCatalog {
     Transaction* transaction_ = nullptr;
     std::optional<CatalogStore> store_;
     CatalogPtr catalog_;
-    CatalogPtr past_catalog_;  // of the transaction's snapshot, once it was needed
+    CatalogPtr past_catalog_;  // as of the transaction's snapshot; loaded on demand
     std::uint64_t generation_ = 0;
     bool has_own_changes_ = false;
-    /// What catalog_ was made of, as long as there are such changes; nothing: they were undone.
+    /// The basis of catalog_ while the transaction has catalog changes. Reset when changes are undone.
     struct OwnCatalog {
         std::uint64_t generation = 0;
-        std::size_t changes = 0;  // of store_
+        std::size_t changes = 0;  // number of store_->changes() included
         CatalogPtr catalog;
     };
     std::optional<OwnCatalog> own_catalog_;

@@ -13,7 +13,7 @@
 namespace aerolith {
 namespace {
 
-/// The values of log_statement: each logs what those before it do.
+/// The values of log_statement. Each level includes the previous ones.
 enum class StatementLevel : std::uint8_t { kDdl, kMod, kAll };
 
 StatementLevel level_of(const ast::Statement& statement, Backend& backend) {
@@ -135,7 +135,7 @@ std::string SessionLog::parameters_of(const Portal& portal) {
             continue;
         }
         std::string text;
-        // Not by the session's formats: those look names up in a transaction, which may have ended.
+        // Use default formats: the session's look up names in a transaction, which may have ended.
         type_info(value.type().oid).print(value.datum(), FormatSettings(), text);
         const std::string shown(clip_text(text, static_cast<std::size_t>(longest)));
         all += fmt::format("'{}{}'", boost::replace_all_copy(shown, "'", "''"),

@@ -10,34 +10,35 @@ namespace aerolith {
 
 class Backend;
 
-/// What a session writes to the server's log, by its settings (PostgreSQL manual, 20.8), in the
-/// words that PostgreSQL has and readers of its logs look for.
+/// Writes a session's messages to the server log, as its logging settings require (PostgreSQL manual, 20.8). Uses
+/// PostgreSQL's wording, which log analyzers depend on.
 class SessionLog {
   public:
     explicit SessionLog(Backend& backend) : backend_(backend) {}
 
-    /// An error or a notice, by log_min_messages; with the statement by log_min_error_statement.
+    /// Logs an error or notice if log_min_messages allows it. Includes `statement` if log_min_error_statement allows
+    /// it.
     void report(const Diagnostic& diagnostic, std::string_view statement);
     void connected();
     void disconnected();
 
-    /// What a client has asked for: a text, or else a portal.
+    /// A client request: a query string, or a portal if `portal` is set.
     struct Request {
         std::string_view text;
         const Portal* portal = nullptr;
     };
-    /// Before its statements run, by log_statement.
+    /// Logs a request before it runs, if log_statement requires it.
     void begins(const Request& request, std::span<const RawStatement> statements);
-    /// After it has succeeded, by log_duration and log_min_duration_statement.
+    /// Logs the duration of a successful request, if log_duration or log_min_duration_statement requires it.
     void ended(const Request& request, std::int64_t nanos);
-    /// For auto_explain. `plan`: its lines.
+    /// Logs a plan for auto_explain. `plan` holds the lines of EXPLAIN output.
     void plan(std::string_view query, std::span<const std::string> plan, std::int64_t nanos);
 
   private:
     void note(std::string message, std::string detail = {});
     void note_request(std::string_view before, const Request& request);
     std::string parameters_of(const Portal& portal);
-    /// Whether the setting lets the severity pass.
+    /// Returns true if `severity` reaches the level in the setting named `setting`.
     bool passes(Severity severity, std::string_view setting);
 
     Backend& backend_;

@@ -12,7 +12,7 @@ Status SessionNotifications::send(std::string_view channel, std::string_view pay
         return Error(SqlState::kInvalidParameterValue, "payload string too long");
     if (Mailbox::usage() >= 1)
         return Error(SqlState::kProgramLimitExceeded, "too many notifications in the NOTIFY queue")
-            .hint("A session that listens has to end its transaction, or read what it is sent.");
+            .hint("Listening sessions must end their transactions and read their notifications to free the queue.");
     pending_.add(PendingNotifications::Kind::kNotify, std::string(channel), std::string(payload));
     return {};
 }

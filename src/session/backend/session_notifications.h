@@ -9,19 +9,20 @@
 
 namespace aerolith {
 
-/// LISTEN and NOTIFY of one session: what its transaction is going to do, and what has come.
+/// The LISTEN/NOTIFY state of one session: the pending commands of its transaction, and the notifications received.
 class SessionNotifications {
   public:
     explicit SessionNotifications(BackendProcess& process) : process_(process) {}
     ~SessionNotifications() { process_.node.notifications.unlisten_all(*mailbox_); }
     SessionNotifications(const SessionNotifications&) = delete;
 
-    /// NOTIFY and pg_notify(): when the transaction commits.
+    /// Implements NOTIFY and pg_notify(). The notification is sent when the transaction commits. Fails with 22023 for
+    /// an invalid channel or payload, and with 54000 if the queue is full.
     Status send(std::string_view channel, std::string_view payload);
     PendingNotifications& pending() { return pending_; }
     Mailbox& mailbox() { return *mailbox_; }
 
-    /// See PendingNotifications.
+    /// See PendingNotifications::begin_commit().
     std::string begin_commit() {
         return pending_.begin_commit(process_.node.notifications, process_.database, process_.id,
                                      mailbox_);

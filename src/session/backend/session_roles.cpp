@@ -18,7 +18,7 @@ void SessionRoles::apply_roles() {
 }
 
 Result<Oid> SessionRoles::role_named(const std::string& name) {
-    if (!catalog_.current()) TRY(catalog_.load());  // a setting of the login
+    if (!catalog_.current()) TRY(catalog_.load());  // for a setting applied at login
     if (const auto taken = taken_.find(name); taken != taken_.end() && settings_.is_restoring())
         return taken->second;
     if (const RoleDescriptor* role = catalog_.current()->find_role(name)) return role->oid;

@@ -6,7 +6,7 @@ namespace aerolith {
 
 namespace {
 
-/// Applications change the exceptions for each request. Custom settings are read only at run time.
+/// The exceptions are settings that applications change per request. Custom settings are read only at run time.
 bool may_affect_plans(const SettingSpec& spec) {
     constexpr std::string_view kExceptions[] = {"application_name", "role", "search_path",
                                                 "synchronous_commit"};
@@ -43,7 +43,7 @@ Status SessionSettings::start(const DatabaseDescriptor& database, const RoleDesc
     auto take = [&](const std::vector<std::string>& settings, SettingSource source) {
         for (const std::string& setting : settings) {
             const std::size_t equals = setting.find('=');
-            // One that a newer version refuses keeps nobody out.
+            // A stored value that this server version rejects must not prevent the login.
             (void)set_initial(setting.substr(0, equals), setting.substr(equals + 1), source);
         }
     };

@@ -10,10 +10,10 @@
 
 namespace aerolith {
 
-/// Settings that every statement asks for, in the form it needs them.
+/// Parsed copies of the settings that every statement reads.
 struct HotSettings {
     TransactionOptions default_options;
-    bool default_uncommitted = false;  // READ UNCOMMITTED was asked for
+    bool default_uncommitted = false;  // the default is spelled READ UNCOMMITTED
     std::int64_t statement_timeout_ms = 0;
     std::int64_t idle_timeout_ms = 0, idle_in_transaction_timeout_ms = 0;
     std::size_t work_mem_bytes = 4u << 20;
@@ -22,29 +22,32 @@ struct HotSettings {
     bool synchronous_commit = true;
     bool parallel = true;
     bool reads_from_follower = false;
-    bool reads_without_leader = false;  // then too
+    bool reads_without_leader = false;  // read_from = local; implies reads_from_follower
     bool keeps_foreign_keys = true;
     bool row_security = true;
     bool caches_queries = true;
     bool strings_have_escapes = false;
     bool counts_tables = true, counts_statements = true;
-    bool logs_statements = false, logs_durations = false;  // some; all
+    // log_statement is not none; log_duration
+    bool logs_statements = false, logs_durations = false;
     std::int64_t logged_statement_ms = -1, logged_plan_ms = -1;
     const Encoding* client_encoding = find_encoding("UTF8");
 };
 
-/// "repeatable read"; READ UNCOMMITTED is READ COMMITTED under another name.
+/// Returns the level for a lower-case name such as "repeatable read". READ UNCOMMITTED maps to READ COMMITTED.
 IsolationLevel isolation_level_named(std::string_view name);
 
-/// The settings of a session, and what follows from them for its formats, its waits and its client.
+/// The settings of a session. Applies each change to the session's formats, lock timeouts and HotSettings, and reports
+/// it to the client if the protocol requires that.
 class SessionSettings final : public Settings {
   public:
     explicit SessionSettings(BackendProcess& process);
     SessionSettings(const SessionSettings&) = delete;
 
-    /// Takes those of the files, the database, the role and the start-up packet.
+    /// Loads the initial values from the configuration files, the database, the role and the startup packet.
     Status start(const DatabaseDescriptor& database, const RoleDescriptor& role);
-    /// REQUIRES: between transactions.
+    /// Applies the configuration files if they have been reloaded.
+    /// REQUIRES: no transaction is open.
     void follow_files();
 
     const HotSettings& hot() const { return hot_; }
@@ -53,22 +56,22 @@ class SessionSettings final : public Settings {
     std::uint64_t planning_version() const { return planning_version_; }
     FormatSettings& format() { return format_; }
     const FormatSettings& format() const { return format_; }
-    /// ParameterStatus messages of the start-up.
+    /// Returns the names and values for the ParameterStatus messages at startup.
     std::vector<std::pair<std::string, std::string>> reported() const;
-    /// By client_min_messages.
+    /// Returns whether client_min_messages allows a message of `severity` to be sent to the client.
     bool client_hears(Severity severity) const;
 
-    /// What transaction_isolation and its kin say. `uncommitted`: READ UNCOMMITTED was asked for;
-    /// nothing: as before.
+    /// Updates transaction_isolation, transaction_read_only and transaction_deferrable to match `options`.
+    /// `uncommitted` is true if READ UNCOMMITTED was requested; nullopt keeps the previous choice.
     void show_transaction(const TransactionOptions& options, std::optional<bool> uncommitted = {});
-    /// SET has changed them: they say it already.
+    /// Records that SET has changed the transaction_* settings, which therefore match `options` already.
     void transaction_was_set(const TransactionOptions& options, bool uncommitted) {
         shown_options_ = options;
         shown_uncommitted_ = uncommitted;
     }
 
-    /// For the other parts of the session, once a new value is known to be well-formed; they may
-    /// still refuse it.
+    /// Notifies the session's other components of a new value once it is known to be well-formed. They may still reject
+    /// it.
     std::function<Status(const SettingSpec&, const std::string&)> on_valid_change;
 
   private:

@@ -49,7 +49,7 @@ Counts SessionStatistics::seen(const CountedObject& object) {
 }
 
 void SessionStatistics::reset(Oid relation) {
-    // How tables differ from their statistics is still so.
+    // Keep the counters of changes since the last ANALYZE, which a reset does not make obsolete.
     const CountSet which = ~(bit_of(Count::kGrowth) | bit_of(Count::kChanged));
     process_.node.counts.reset({process_.database, relation}, which);
     process_.node.cluster_sessions.reset_counts_elsewhere({{process_.database, relation, which}});

@@ -8,27 +8,29 @@
 
 namespace aerolith {
 
-/// What a session adds to the node's statistics, and what it sees of the cluster's.
+/// Adds a session's activity to the node's statistics, and caches the session's view of the cluster-wide statistics.
 class SessionStatistics {
   public:
     SessionStatistics(BackendProcess& process, SessionSettings& settings, TempSpace& temp)
         : process_(process), settings_(settings), temp_(temp) {}
 
     TransactionCounts& counts() { return counts_; }
-    /// Waits for other nodes when tables were analyzed or truncated.
+    /// Publishes the transaction's counters. Waits for the other nodes if tables were analyzed or truncated.
     void end_transaction(bool committed);
 
     void begin_statement(const StatementShape& shape);
-    /// It has succeeded. `sql`: what it was parsed from.
+    /// Records a successful statement in pg_stat_statements. `sql` is the text from which `raw` was parsed.
     void end_statement(const RawStatement& raw, std::string_view sql, StatementTable::Run run);
-    /// A Query or an Execute, with its commit; however it has ended.
+    /// Records the duration of a Query or Execute message, including its commit, whether or not it succeeded.
     void end_request(std::int64_t nanos);
     void count_error(const Diagnostic& error);
 
-    /// Of all nodes; the same until the transaction ends, as stats_fetch_consistency has it.
+    /// Returns the counters of `object`, summed over all nodes. They are cached until the transaction ends, unless
+    /// stats_fetch_consistency is none.
     Counts seen(const CountedObject& object);
     void forget_seen() { seen_.reset(); }
-    /// At all nodes; without a relation, of the session's database and all in it.
+    /// Resets the counters of `relation` on all nodes. With kInvalidOid, resets those of the session's database and all
+    /// its relations.
     void reset(Oid relation);
 
   private:
@@ -36,7 +38,7 @@ class SessionStatistics {
     SessionSettings& settings_;
     TempSpace& temp_;
     TransactionCounts counts_{process_.node.counts, process_.database};
-    std::int64_t active_nanos_ = 0;  // that the node has not been told of
+    std::int64_t active_nanos_ = 0;  // not yet added to the node's counters
     std::optional<CountsByObject> seen_;
 };
 

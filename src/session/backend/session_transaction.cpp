@@ -12,7 +12,7 @@
 namespace aerolith {
 namespace {
 
-/// Should the disk stall, another thread goes on with this one's loop.
+/// Commits on this thread. If the disk stalls, another thread takes over this thread's event loop.
 Status commit_away(Transaction& transaction, const CommitOptions& options, Backend& backend) {
     const SessionEval::Away away = backend.away();
     return transaction.commit(options);
@@ -172,8 +172,7 @@ void SessionTransaction::rollback() noexcept {
     finish(false);
 }
 
-/// An implicit transaction is gone; a block waits for ROLLBACK, with what came after its last
-/// savepoint undone.
+/// An implicit transaction is rolled back. A block is undone back to its last savepoint and waits for ROLLBACK.
 void SessionTransaction::abort_statement() noexcept {
     if (state_ == TransactionState::kImplicit || state_ == TransactionState::kIdle) {
         rollback();
@@ -181,7 +180,7 @@ void SessionTransaction::abort_statement() noexcept {
     }
     if (state_ != TransactionState::kBlock) return;
     backend_.portals().close_after(savepoints_.empty() ? 0 : savepoints_.back().last_portal);
-    // Kept for AND CHAIN, where PostgreSQL forgets them (findings/postgresql-chain-after-error.sh).
+    // Keep the options for AND CHAIN. PostgreSQL loses them (findings/postgresql-chain-after-error.sh).
     const TransactionOptions options = transaction_->options();
     transaction_->rollback_to(savepoints_.empty() ? base_savepoint_ : savepoints_.back().id);
     transaction_->set_options(options).value();
@@ -205,7 +204,7 @@ Status SessionTransaction::restart() {
     TransactionOptions options = transaction_->options();
     options.isolation = IsolationLevel::kReadCommitted;
     TRY(transaction_->set_options(options));
-    // The one that the statement began with is not protected any more.
+    // The statement's original snapshot is no longer protected from garbage collection.
     backend_.frame().snapshot = TRY(transaction_->begin_statement());
     has_queried = true;
     return {};

@@ -18,13 +18,13 @@ class Backend;
 
 enum class TransactionState : std::uint8_t {
     kIdle,
-    kImplicit,  ///< ends with the statement, the string of statements, or at Sync
-    kBlock,     ///< BEGIN
-    kFailed,    ///< a block that waits for ROLLBACK
+    kImplicit,  ///< ends with the statement or query string, or at Sync
+    kBlock,  ///< started by BEGIN
+    kFailed,  ///< an aborted block that waits for ROLLBACK
 };
 
-/// The transaction of a session and its savepoints. It tells the session's other parts when it
-/// begins, goes back and ends.
+/// Manages a session's transaction and savepoints. Notifies the session's other components when the transaction begins,
+/// rolls back to a savepoint, or ends.
 class SessionTransaction {
   public:
     explicit SessionTransaction(Backend& backend) : backend_(backend) {}
@@ -36,46 +36,48 @@ class SessionTransaction {
     }
     /// REQUIRES: is_open().
     Transaction& current() { return *transaction_; }
-    /// Of those begun so far.
+    /// Returns the number of transactions that this session has begun.
     std::uint64_t count() const { return count_; }
 
-    /// Begins an implicit one unless there is one.
+    /// Begins an implicit transaction unless a transaction is open.
     Status ensure();
     Status begin_block();
-    /// As SET TRANSACTION, unchecked. See SessionSettings::show_transaction().
+    /// Applies `options` like SET TRANSACTION, without that statement's checks. For `uncommitted`, see
+    /// SessionSettings::show_transaction().
     Status set_options(const TransactionOptions& options, std::optional<bool> uncommitted = {});
-    /// It has ended afterwards, whatever this returns.
+    /// Commits the transaction. It has ended afterwards, even if the commit fails.
     Status commit();
-    /// The same for PREPARE TRANSACTION.
+    /// Executes PREPARE TRANSACTION. The session has no transaction afterwards, even on failure.
     Status prepare(std::string_view id) noexcept;
     void rollback() noexcept;
-    /// After a failed statement.
+    /// Handles a failed statement: rolls back an implicit transaction, or marks a block as failed.
     void abort_statement() noexcept;
-    /// See StatementContext: next_transaction(), restart_transaction(), try_out().
+    /// The next three methods implement next_transaction(), restart_transaction() and try_out() of StatementContext.
     Status next();
     Status restart();
     Status try_out(const std::function<Status()>& work);
-    /// What `work` does to the catalog is undone, unless it succeeds and the caller `keeps` it.
+    /// Runs `work` in a savepoint. Undoes its catalog changes unless it succeeds and `keeps` is true.
     Status attempt(const std::function<Status()>& work, bool keeps);
 
-    /// Begins a statement as Transaction::begin_statement() does. A statement of a function is part of
-    /// a request that the client has not had an answer to. So in a cluster it need not ask the leader
-    /// if another statement of the request has just done so: it sees all that this node has applied.
+    /// Begins a statement like Transaction::begin_statement(). In a cluster, a statement inside a function
+    /// (`is_nested`) skips the round trip to the leader if another statement of the same client request has just made
+    /// one, and sees everything that this node has applied. This is safe because the client has not received a response
+    /// in between.
     Result<Snapshot> begin_statement(std::optional<Timestamp> newest, bool is_nested);
     void begin_request() { leader_asked_at_.reset(); }
 
-    /// Gives its position, from 0. Those of functions have no name.
+    /// Creates a savepoint and returns its position, from 0. Savepoints of functions have an empty name.
     std::size_t add_savepoint(std::string_view name);
-    /// The last one of that name; 3B001: there is none.
+    /// Returns the position of the newest savepoint named `name`. Fails with 3B001 if there is none.
     Result<std::size_t> find_savepoint(std::string_view name) const;
-    /// Undoes all that came after it; it stays itself. A failed block lives again.
+    /// Undoes everything after the savepoint, which itself remains. A failed block becomes usable again.
     Status roll_back_to(std::size_t position);
-    /// It and those after it.
+    /// Releases the savepoint and all later ones.
     void release(std::size_t position);
     std::size_t savepoint_depth() const { return savepoints_.size(); }
 
-    /// Records that `role` chose the moment with AS OF SYSTEM TIME. Until the transaction ends, every
-    /// read at that moment is checked as that role, too.
+    /// Records that `role` chose the timestamp `moment` with AS OF SYSTEM TIME. Until the transaction ends, every read
+    /// at that timestamp is also checked against that role's privileges.
     void note_history_reader(Timestamp moment, Oid role) {
         history_readers_.emplace(moment.value, role);
     }
@@ -88,12 +90,13 @@ class SessionTransaction {
 
     OpenLargeObjects& large_objects() { return large_objects_; }
     void forget_on_commit(SequenceId sequence) { forgotten_sequences_.push_back(sequence); }
-    /// Where in a cluster's log the last transaction that wrote is; 0: nowhere, or unknown.
+    /// Returns the Raft log index of the session's last committed write transaction, or 0 if there is none or it is
+    /// unknown.
     std::uint64_t last_log_index() const { return last_log_index_; }
 
-    /// A query has run, or a definition: it is too late for another isolation level.
+    /// True once a query or DDL statement has run. The isolation level can then no longer change.
     bool has_queried = false;
-    /// The keys of the catalog that a statement of several transactions has committed so far.
+    /// The catalog keys committed so far by a statement that spans several transactions.
     std::vector<std::string> committed_steps;
 
   private:
@@ -103,12 +106,12 @@ class SessionTransaction {
         std::size_t settings_depth;
         std::size_t notifications;
         std::size_t forgotten_sequences;
-        std::uint64_t last_portal;  // that was there before
+        std::uint64_t last_portal;  // the newest portal at the savepoint
         DeferredChecks::Mark deferred;
     };
 
     Status ready_to_commit();
-    /// From here on there is no way back.
+    /// Performs the commit itself, which cannot be undone.
     Status commit_written() noexcept;
     void finish(bool committed) noexcept;
 

@@ -49,7 +49,7 @@ Result<Oid> open_temporary_schema(Backend& backend) {
     if (known && backend.catalog_state().has_temporary_schema()) return known->oid;
     backend.catalog_state().take_temporary_schema();
     if (known) {
-        // Of a session that ended before it could clean up.
+        // The schema was left by a session that ended before it could clean up.
         Oid oid = known->oid;
         TRY(drop_temporary_objects(backend));
         return oid;
@@ -89,7 +89,7 @@ Status end_temporary_tables(Backend& backend) {
     return plan.execute();
 }
 
-/// What it has used is locked; what it has made may not be.
+/// Relations that the transaction used are locked, but those that it created may not be.
 Result<bool> uses_temporary_objects(Backend& backend) {
     if (!backend.catalog_state().has_temporary_schema()) return false;
     std::uint64_t generation = 0;
@@ -106,7 +106,7 @@ Result<bool> uses_temporary_objects(Backend& backend) {
                 (is_used(oid) || !before->relation(oid)))
                 return true;
         }
-        // Of functions and types: what was made or dropped.
+        // For functions and types, only creation and removal are detected.
         const Catalog& other = catalog == before ? backend.catalog() : *before;
         bool differs = false;
         catalog->for_each_object([&](const ObjectHead& object) {

@@ -7,13 +7,13 @@ namespace aerolith {
 
 class Backend;
 
-/// Returns the schema for a new temporary object, and creates that schema on first use.
-/// 42501: the current role lacks the TEMPORARY privilege on the database.
+/// Returns the schema for a new temporary object, and creates that schema on first use. Fails with 42501 if the current
+/// role lacks the TEMPORARY privilege on the database.
 Result<Oid> open_temporary_schema(Backend& backend);
-/// ON COMMIT DELETE ROWS and DROP.
+/// Applies ON COMMIT DELETE ROWS and ON COMMIT DROP. Call it before the transaction commits.
 Status end_temporary_tables(Backend& backend);
 Status drop_temporary_objects(Backend& backend);
-/// Whether the transaction has.
+/// Returns whether the transaction has used, created or dropped a temporary object.
 Result<bool> uses_temporary_objects(Backend& backend);
 
 }  // namespace aerolith

@@ -8,7 +8,7 @@ TraceContext TracedRequest::parent_of(std::string_view sql, Backend& session) {
                  : TraceContext::of_traceparent(session.settings().value("aerolith.traceparent"));
 }
 
-/// By OpenTelemetry's conventions for databases.
+/// Follows OpenTelemetry's semantic conventions for databases.
 void TracedRequest::describe(const RawStatement& raw, std::string_view sql, Backend& session) {
     SpanRecord* span = session.process().span ? session.process().span->record() : nullptr;
     if (!span || !span->attributes.empty()) return;

@@ -6,7 +6,8 @@
 
 namespace aerolith {
 
-/// While it lives the session works in the span of a Query or an Execute, if that belongs to a trace.
+/// A scope that makes the span of a Query or Execute message the session's current span. The span is recorded only if
+/// the request belongs to a trace.
 class TracedRequest {
   public:
     TracedRequest(std::string_view sql, Backend& session)
@@ -15,7 +16,8 @@ class TracedRequest {
           current_(session.process().span, &span_) {}
 
     void note_outcome(const auto& result) { span_.note_outcome(result); }
-    /// The request's first statement names its span. `sql`: what it was parsed from.
+    /// Sets the span's name and attributes from the request's first statement. `sql` is the text from which `raw` was
+    /// parsed.
     static void describe(const RawStatement& raw, std::string_view sql, Backend& session);
 
   private:

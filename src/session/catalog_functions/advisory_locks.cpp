@@ -8,7 +8,7 @@ namespace {
 
 using LockArguments = std::vector<Value>;
 
-/// One number of 64 bits and two of 32 are spaces of their own, in every database.
+/// One 64-bit key and two 32-bit keys are separate key spaces, and each database has its own.
 LockTag tag_of(Backend& session, const LockArguments& arguments) {
     if (arguments.size() == 1)
         return advisory_tag(session.database(),

@@ -10,15 +10,14 @@ namespace {
 Result<ClusterNode*> cluster_for(Backend& session) {
     ClusterNode* cluster = session.storage().cluster();
     if (!cluster)
-        return error(SqlState::kObjectNotInPrerequisiteState, "this node is in no cluster")
-            .hint("`aerolith cluster init` makes a cluster of its data.");
+        return error(SqlState::kObjectNotInPrerequisiteState, "this node is not a member of a cluster").hint("Run `aerolith cluster init` to create a cluster from this node's data.");
     return cluster;
 }
 
 Result<RaftNode> node_number(const Value& argument) {
     const std::int64_t number = argument.as<std::int64_t>();
     if (number > 0) return static_cast<RaftNode>(number);
-    return error(SqlState::kInvalidParameterValue, "nodes have numbers from 1, not {}", number);
+    return error(SqlState::kInvalidParameterValue, "invalid node id {}: node ids start at 1", number);
 }
 
 Result<Value> transfer_leadership(Backend& session, const std::vector<Value>& arguments) {
@@ -102,8 +101,8 @@ Result<Value> read_as(Backend& session, const Value& given, Type type) {
         info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : datum);
 }
 
-/// The key of the row whose key columns have the values, each given as any type that reads like
-/// the column's.
+/// Returns the storage key of the row with the primary key `values`. A value of another type is converted to the
+/// column's type through its text form.
 Result<std::string> row_key(Backend& session, const RelationPtr& table,
                             std::span<const Value> values) {
     const TableFormat format(table);
@@ -141,7 +140,7 @@ Result<Value> row_receipt(Backend& session, const std::vector<Value>& arguments)
     const Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     const RelationPtr table = session.catalog().relation(oid);
     if (!table || table->kind != RelationKind::kTable || table->storage == 0)
-        return error(SqlState::kWrongObjectType, "{} is no table with rows of its own",
+        return error(SqlState::kWrongObjectType, "relation {} is not a table that stores rows",
                      table ? "\"" + table->name + "\"" : std::to_string(oid));
     const std::string key = TRY(row_key(session, table, std::span(arguments).subspan(1)));
     const SchemaDescriptor* schema = session.catalog().schema(table->schema);

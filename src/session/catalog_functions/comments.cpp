@@ -57,8 +57,8 @@ std::vector<CommentRow> comments_in(const Catalog& catalog, Oid database, bool s
 
 namespace {
 
-/// Returns the comments sorted by object. Tools ask for those of all objects one by one, so the list
-/// is kept until the thread sees another catalog. Not inlined, because a fiber can change threads.
+/// Returns the comments sorted by object. Tools request the comments of all objects one by one, so the list is cached
+/// until the thread sees another catalog. Not inlined, because a fiber can change threads.
 [[gnu::noinline]] const std::vector<CommentRow>& sorted_comments(const Catalog& catalog,
                                                                  Oid database, bool shared) {
     thread_local std::pair<std::uint64_t, Oid> sources[2];

@@ -7,10 +7,10 @@
 
 namespace aerolith {
 
-/// A comment as pg_description has it.
+/// One row of pg_description or pg_shdescription. `text` points into the catalog.
 struct CommentRow {
     Oid object = kInvalidOid;
-    Oid class_oid = kInvalidOid;  // of the catalog the object is in
+    Oid class_oid = kInvalidOid;  // the system catalog that contains the object
     std::int32_t column = 0;
     std::string_view text;
 };
@@ -20,7 +20,7 @@ inline constexpr Oid kRelationClass = 1259, kSchemaClass = 2615, kConstraintClas
                      kPolicyClass = 3256, kRuleClass = 2618, kExtensionClass = 3079,
                      kLanguageClass = 2612;
 
-/// Comments of the database's own objects, or with `shared` of databases and roles.
+/// Returns the comments on the objects of `database` or, if `shared`, on all databases and roles.
 std::vector<CommentRow> comments_in(const Catalog& catalog, Oid database, bool shared);
 
 }  // namespace aerolith

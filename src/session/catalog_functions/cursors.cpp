@@ -4,7 +4,8 @@
 namespace aerolith {
 namespace {
 
-/// For WHERE CURRENT OF. NULL: an outer join has found no row of the table.
+/// Returns the location of the cursor's current row for WHERE CURRENT OF, or NULL if an outer join found no row in the
+/// table.
 Result<Value> current_place(Backend& session, const std::vector<Value>& arguments) {
     const auto name = arguments[0].as<std::string_view>();
     const auto table = static_cast<Oid>(arguments[1].as<std::int32_t>());

@@ -136,8 +136,7 @@ Result<Value> get_view_definition(Backend& session, const std::vector<Value>& ar
     Oid oid = arguments[0].type().oid == type_oid::kText
                   ? TRY(session.eval().relation_oid(arguments[0].as<std::string_view>()))
                   : oid_at(arguments, 0);
-    // A width to wrap at asks for the pretty
-    // form, too.
+    // A wrap column as the second argument also selects the pretty form.
     bool pretty = arguments.size() > 1 &&
                   (arguments[1].type().oid != type_oid::kBool || arguments[1].as<bool>());
     if (RelationPtr view = session.catalog().relation(oid)) {
@@ -199,7 +198,7 @@ Result<Value> get_nothing(Backend&, const std::vector<Value>&) {
     return no_text();
 }
 
-/// Of the objects of catalog/object_kinds.h.
+/// Supports only the object kinds in catalog/object_kinds.h, and returns NULL for others.
 Result<Value> describe_object(Backend& session, const std::vector<Value>& arguments) {
     const auto catalog = static_cast<Oid>(arguments[0].as<std::int32_t>()),
                object = static_cast<Oid>(arguments[1].as<std::int32_t>());
@@ -208,7 +207,7 @@ Result<Value> describe_object(Backend& session, const std::vector<Value>& argume
     return Value::text(object_of(object, session).text());
 }
 
-/// All empty: there is none.
+/// Returns an empty address if the object does not exist.
 ObjectAddress find_address(const ObjectAddress& wanted, const Catalog& catalog) {
     std::vector<Oid> wholes{wanted.oid};
     for (const auto& [oid, relation] : catalog.relations()) wholes.push_back(oid);
@@ -219,7 +218,7 @@ ObjectAddress find_address(const ObjectAddress& wanted, const Catalog& catalog) 
     return {};
 }
 
-/// One row: see SessionRows.
+/// Produces one row. See SessionRows for the calling convention.
 Result<Value> identify_object(Backend& session, const std::vector<Value>& arguments) {
     if (arguments.size() == 3) return Value::int8(1);
     const ObjectAddress address =

@@ -8,18 +8,19 @@ namespace aerolith {
 
 class Backend;
 
-/// SQL that would make the index again. `pretty` leaves out redundant parentheses and schemas.
+/// Returns the CREATE INDEX statement for `index`. `pretty` omits redundant parentheses and schema names.
 Result<std::string> index_definition(Backend& session, const RelationDescriptor& table,
                                      const IndexDescriptor& index, bool pretty);
-/// "PRIMARY KEY (a, b)", "CHECK ((a > 0))".
+/// Returns the SQL of a constraint, such as "PRIMARY KEY (a, b)" or "CHECK ((a > 0))".
 Result<std::string> constraint_definition(Backend& session, const RelationDescriptor& table,
                                           const ConstraintDescriptor& constraint, bool pretty);
-/// "RANGE (a, lower(b))". REQUIRES: the table is partitioned.
+/// Returns the partition key, such as "RANGE (a, lower(b))".
+/// REQUIRES: the table is partitioned.
 Result<std::string> partition_key_definition(Backend& session, const RelationDescriptor& table);
-/// "CREATE RULE ...;"
+/// Returns the CREATE RULE statement for `rule`, with a final semicolon.
 Result<std::string> rule_definition(Backend& session, const RelationDescriptor& table,
                                     const RuleDescriptor& rule, bool pretty);
-/// "name=value" as WITH (...) takes it: values that are no plain words are quoted.
+/// Formats "name=value" options as a list for WITH (...). Quotes values that are not plain identifiers.
 std::string option_list(const std::vector<std::string>& options);
 
 }  // namespace aerolith

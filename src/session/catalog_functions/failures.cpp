@@ -13,7 +13,7 @@ std::size_t descend(std::size_t depth) {
     return depth == SIZE_MAX ? 0 : descend(depth + 1) + kept.size() + frame[0];
 }
 
-/// What must end only the statement that it happens to.
+/// Injects a fault for tests. Each kind must abort only the calling statement.
 Result<Value> fail(Backend& session, const std::vector<Value>& arguments) {
     const auto how = arguments[0].datum().as<std::string_view>();
     if (how == "assertion") UNREACHABLE();
@@ -21,7 +21,7 @@ Result<Value> fail(Backend& session, const std::vector<Value>& arguments) {
     if (how == "memory") return Value::int8(std::string(std::size_t{1} << 50, 'x').size());
     if (how == "recursion") return Value::int8(static_cast<std::int64_t>(descend(0)));
     return Error(SqlState::kInvalidParameterValue,
-                 "a statement can fail by assertion, exception, memory or recursion");
+                 "invalid failure kind: must be \"assertion\", \"exception\", \"memory\" or \"recursion\"");
 }
 
 Result<Value> fail_allocations(Backend& session, const std::vector<Value>& arguments) {

@@ -19,7 +19,7 @@ const IndexDescriptor* find_index(Backend& session, const Value& oid) {
     return session.catalog().listed_index(static_cast<Oid>(oid.as<std::int32_t>())).index;
 }
 
-/// What an index can do less for the method it was asked to be of.
+/// Returns true if the index's declared access method does not have `property`.
 bool lacks(const IndexDescriptor& index, std::string_view property) {
     if (kind_of(index) == IndexKind::kInverted) return property != "bitmap_scan";
     const bool is_hash = index.method == "hash", is_brin = index.method == "brin";
@@ -30,7 +30,7 @@ bool lacks(const IndexDescriptor& index, std::string_view property) {
     return is_brin && is_among(property, {"index_scan", "backward_scan"});
 }
 
-/// Included columns have no order, and nothing is looked up by them.
+/// INCLUDE columns have no order and cannot be searched.
 Value property_of_included(std::string_view property) {
     if (property == "returnable") return Value::boolean(true);
     return is_among(property, {"orderable", "distance_orderable"}) ? Value::boolean(false)

@@ -27,7 +27,7 @@ Result<std::size_t> posting_bytes(const IndexDescriptor& index, PostingKind kind
     return bytes;
 }
 
-/// What VACUUM does to it, if it has a tail or a pending list; gives their size in PostgreSQL's pages.
+/// Compacts the index as VACUUM does if it has a tail or a pending list. Returns their size in 8 kB pages.
 Result<Value> clean_pending_list(Backend& session, const std::vector<Value>& arguments) {
     constexpr std::size_t kPageBytes = 8192;
     const Oid oid = oid_at(arguments, 0);
@@ -58,7 +58,7 @@ Status check_inverted_indexes(Backend& session) {
         if (known->temporary || known->partition_key ||
             std::ranges::none_of(known->indexes, is_inverted))
             continue;
-        // Each is locked only while it is read.
+        // Lock each table only while it is being checked.
         const SavepointId before = transaction.savepoint();
         TRY(transaction.lock_relation(oid, RelationLockMode::kAccessShare));
         const RelationPtr table = TRY(session.catalog_state().newest_relation(oid));

@@ -6,7 +6,7 @@ namespace aerolith {
 
 class Backend;
 
-/// Compares those of the session's database with their tables: XX002.
+/// Verifies the inverted (GIN) indexes of the session's database against their tables. Fails with XX002 on a mismatch.
 Status check_inverted_indexes(Backend& session);
 
 }  // namespace aerolith

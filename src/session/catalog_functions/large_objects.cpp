@@ -11,9 +11,9 @@ namespace {
 using ObjectArguments = std::vector<Value>;
 using OpenObject = OpenLargeObjects::Descriptor;
 
-/// How lo_open() takes an object; who writes may read, too.
+/// The modes of lo_open(), INV_WRITE and INV_READ. Write mode also allows reading.
 constexpr std::int32_t kForWriting = 0x20000, kForReading = 0x40000;
-/// What one value may have.
+/// The maximum size of one bytea value.
 constexpr std::int64_t kMostRead = (1 << 30) - 5;
 
 Oid object_oid(const Value& value) {
@@ -204,7 +204,7 @@ Result<std::int64_t> seek(Backend& session, const ObjectArguments& arguments, st
     return open->position = target;
 }
 
-/// For those who count in 32 bits.
+/// Converts a position for the 32-bit functions lo_lseek() and lo_tell().
 Result<Value> narrow(std::int64_t position, std::string_view function,
                      const ObjectArguments& arguments) {
     if (position <= INT32_MAX) return Value::int4(static_cast<std::int32_t>(position));
@@ -246,7 +246,7 @@ Result<Value> lo_truncate64(Backend& session, const ObjectArguments& arguments) 
     return truncate(session, arguments, arguments[1].as<std::int64_t>());
 }
 
-// --- Files of the server
+// --- Server-side files
 
 constexpr std::int64_t kPiece = 1 << 20;
 

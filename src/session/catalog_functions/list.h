@@ -11,24 +11,27 @@ namespace aerolith {
 
 class Backend;
 
-/// A function that reads the catalog or the node. The kernel has dealt with NULL arguments of
-/// strict ones.
+/// A built-in SQL function that needs the session, the catalog or the node. A strict function is never called with NULL
+/// arguments.
 struct CatalogFunction {
     std::string_view name;
     Result<Value> (*call)(Backend& session, const std::vector<Value>& arguments);
 };
 
+/// Returns argument number `at` as an OID.
 inline Oid oid_at(const std::vector<Value>& arguments, std::size_t at) {
     return static_cast<Oid>(arguments[at].as<std::int32_t>());
 }
+/// Returns a NULL of type text.
 inline Value no_text() {
     return Value::null({type_oid::kText});
 }
 
+/// Calls the CatalogFunction named `name`. Fails with 0A000 if there is none.
 Result<Value> call_catalog_function(Backend& session, std::string_view name,
                                     const std::vector<Value>& arguments);
 
-// The families, one file each.
+// The function families, each defined in its own file.
 std::span<const CatalogFunction> definition_functions();
 std::span<const CatalogFunction> program_functions();
 std::span<const CatalogFunction> cursor_calls();

@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-/// to_regclass and its kin: NULL where the cast would fail.
+/// Implements to_regclass() and the other to_reg*() functions: returns NULL if the object does not exist.
 template <Oid type>
 Result<Value> look_up(Backend& session, const std::vector<Value>& arguments) {
     Result<Oid> found =
@@ -43,7 +43,7 @@ Result<Value> always_true(Backend&, const std::vector<Value>&) {
     return Value::boolean(true);
 }
 
-/// As PostgreSQL has them: 4 for UPDATE, 8 for INSERT, 16 for DELETE.
+/// Returns PostgreSQL's bit mask: 4 for UPDATE, 8 for INSERT, 16 for DELETE.
 Result<std::int32_t> change_bits(Backend& session, const std::vector<Value>& arguments,
                                  std::int16_t column) {
     const RelationPtr relation =
@@ -75,7 +75,7 @@ Result<Value> replica_identity_index(Backend& session, const std::vector<Value>&
     return Value::of<std::int32_t>({type_oid::kRegclass}, static_cast<std::int32_t>(primary->oid));
 }
 
-/// By its name as it is, unlike to_regrole().
+/// Finds a role by its exact name, without the identifier parsing of to_regrole().
 Result<Value> role_by_exact_name(Backend& session, const std::vector<Value>& arguments) {
     const RoleDescriptor* role = session.catalog().find_role(arguments[0].as<std::string_view>());
     return role ? Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(role->oid))

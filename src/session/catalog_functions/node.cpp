@@ -18,7 +18,7 @@ namespace {
 constexpr std::int64_t kBlockBytes = 8192;
 constexpr Oid kPgLsn = 3220;
 
-/// In whole blocks, as PostgreSQL's files are.
+/// Rounds up to whole blocks, like the size of a PostgreSQL file.
 std::int64_t stored_bytes(Backend& session, IndexId index) {
     std::uint64_t bytes =
         session.storage().approximate_bytes(KeySpan::of_prefix(index_prefix(index)));
@@ -31,7 +31,7 @@ std::int64_t table_bytes(Backend& session, const RelationDescriptor& table) {
            (table.overflow != 0 ? stored_bytes(session, table.overflow) : 0);
 }
 
-/// Those that do not share the table's own storage: the key of a table is where its rows lie.
+/// Counts only indexes with their own storage. The primary key index is the table itself.
 std::int64_t index_bytes(Backend& session, const RelationDescriptor& table) {
     std::int64_t bytes = 0;
     for (const IndexDescriptor& index : table.indexes) {
@@ -40,7 +40,7 @@ std::int64_t index_bytes(Backend& session, const RelationDescriptor& table) {
     return bytes;
 }
 
-/// NULL for an oid that is no relation; 0 for the system's tables, which are made as they are read.
+/// Returns NULL if the OID is not a relation, and 0 for system tables, which are computed when read.
 template <bool with_rows, bool with_indexes>
 Result<Value> relation_size(Backend& session, const std::vector<Value>& arguments) {
     Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
@@ -66,7 +66,7 @@ Result<const DatabaseDescriptor*> database_named_by(const Value& argument, const
     return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
 }
 
-/// A block, and its tables with their indexes.
+/// Returns the size of the tables and indexes, plus one block for the catalog.
 Result<std::int64_t> database_bytes(Backend& session, Oid database) {
     const CatalogPtr catalog = TRY(session.parts().catalog(database));
     std::int64_t bytes = kBlockBytes;
@@ -88,7 +88,7 @@ Result<Value> database_size(Backend& session, const std::vector<Value>& argument
     return Value::int8(TRY(database_bytes(session, database->oid)));
 }
 
-/// All databases lie in pg_default. What they share counts as a block, as their catalogs do.
+/// All databases are in pg_default. pg_global counts as one block, like each database's catalog.
 Result<Value> tablespace_size(Backend& session, const std::vector<Value>& arguments) {
     constexpr Oid kDefault = 1663, kGlobal = 1664;
     const bool is_named = arguments[0].type().oid != type_oid::kOid;
@@ -118,7 +118,7 @@ Result<Value> relation_filenode(Backend& session, const std::vector<Value>& argu
     return Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(node));
 }
 
-/// Sessions whose locks, held or asked for before, this one waits for.
+/// Returns the sessions that block this one by holding a lock or by being ahead in its wait queue.
 Result<Value> blocking_sessions(Backend& session, const std::vector<Value>& arguments) {
     ArrayBuilder array(type_oid::kInt4);
     for (std::int32_t blocker : session.storage().transactions().lock_manager().blockers(
@@ -130,8 +130,7 @@ Result<Value> blocking_sessions(Backend& session, const std::vector<Value>& argu
     return Value::of<std::string_view>({type_oid::kInt4Array}, bytes);
 }
 
-/// What PostgreSQL's isolation tester asks: whether one of the named sessions keeps this one
-/// waiting.
+/// For PostgreSQL's isolation tester: returns whether one of the listed sessions blocks this one.
 Result<Value> is_blocked_by(Backend& session, const std::vector<Value>& arguments) {
     std::vector<std::int32_t> blockers =
         session.storage().transactions().lock_manager().blockers(arguments[0].as<std::int32_t>());
@@ -175,7 +174,7 @@ Result<Value> notification_usage(Backend&, const std::vector<Value>&) {
     return Value::of<double>({type_oid::kFloat8}, Mailbox::usage());
 }
 
-/// NULLs are as empty texts.
+/// A NULL argument is treated as an empty string.
 Result<Value> notify(Backend& session, const std::vector<Value>& arguments) {
     auto text = [&](std::size_t at) {
         return arguments[at].is_null() ? std::string_view() : arguments[at].as<std::string_view>();
@@ -202,7 +201,8 @@ Result<Value> connection_address(Backend& session, const std::vector<Value>&) {
     TRY(type_info(kInet.oid).parse(text.substr(0, text.find('%')), -1, session.format(), bytes));
     return Value::of<std::string_view>(kInet, bytes);
 }
-/// For each a line: name, bytes, and when it was written last. Without an argument of the default tablespace.
+/// Returns one line per file: name, size in bytes and modification time. Without an argument, uses the default
+/// tablespace.
 Result<Value> temporary_files(Backend& session, const std::vector<Value>& arguments) {
     constexpr Oid kDefaultTablespace = 1663, kGlobalTablespace = 1664;
     const Oid tablespace = arguments.empty() ? kDefaultTablespace : oid_at(arguments, 0);
@@ -217,7 +217,7 @@ Result<Value> temporary_files(Backend& session, const std::vector<Value>& argume
                                  file.st_mtime * 1'000'000 - kUnixMicrosAt2000);
     return Value::text(lines);
 }
-/// 0: it has none yet.
+/// Returns 0 if the session has no temporary schema yet.
 Result<Value> my_temp_schema(Backend& session, const std::vector<Value>&) {
     const SchemaDescriptor* schema = session.catalog().find_schema(session.temporary_schema_name());
     return Value::of<std::int32_t>({type_oid::kOid},
@@ -227,14 +227,14 @@ Result<Value> is_false(Backend&, const std::vector<Value>&) {
     return Value::boolean(false);
 }
 Result<Value> reload_configuration(Backend& session, const std::vector<Value>&) {
-    // At once, so that the next statement has them.
+    // Reload synchronously, so that the next statement sees the new values.
     if (Status read = session.parts().setting_files->reload(); !read.ok())
-        session.notice(Severity::kWarning, "kept the old settings: " + read.error().message());
+        session.notice(Severity::kWarning, "could not reload the configuration files, no changes were applied: " + read.error().message());
     const std::function<void()>& reload = session.parts().options.reload;
     if (reload) reload();
     return Value::boolean(reload != nullptr);
 }
-/// Files of the log are rotated by their size alone.
+/// Does nothing: log files are rotated only by size.
 Result<Value> rotate_log(Backend&, const std::vector<Value>&) {
     return Value::boolean(false);
 }
@@ -246,13 +246,13 @@ Result<Value> export_snapshot(Backend& session, const std::vector<Value>&) {
     return Value::text(TRY(export_snapshot(session)));
 }
 
-/// Changes of a cluster's log, or of the node's own, as a position in it.
+/// Returns the newest visible commit timestamp as an LSN, so that it advances with every commit.
 Result<Value> log_position(Backend& session, const std::vector<Value>&) {
     return Value::of<std::int64_t>(
         {kPgLsn}, static_cast<std::int64_t>(session.storage().transactions().visible().value));
 }
 
-/// See SessionRows.
+/// See SessionRows for the calling convention.
 Result<Value> extension_rows(Backend&, const std::vector<Value>& arguments) {
     const std::vector<AvailableExtension> all = available_extensions();
     if (arguments.empty()) return Value::int8(std::ssize(all) + 1);

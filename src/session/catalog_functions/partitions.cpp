@@ -1,4 +1,4 @@
-// The trees of partitioned tables, and those of their indexes.
+// Functions on the partition trees of tables and indexes.
 #include "catalog/partitions.h"
 
 #include "session/backend/backend.h"
@@ -9,11 +9,11 @@ namespace {
 
 struct TreeNode {
     Oid oid = kInvalidOid, parent = kInvalidOid;
-    RelationPtr table;  // itself, or the one whose index it is
+    RelationPtr table;  // the table itself, or the index's table
     std::int32_t level = 0;
 };
 
-/// Nothing: it is in no tree.
+/// Returns nullopt if the relation is neither partitioned nor a partition.
 std::optional<TreeNode> node_of(Oid oid, const Catalog& catalog) {
     const Catalog::IndexPlace place = catalog.index(oid);
     const RelationPtr table = place.index ? place.table : catalog.relation(oid);
@@ -53,7 +53,7 @@ Value regclass(Oid oid) {
     return oid ? Value::of<std::int32_t>(type, static_cast<std::int32_t>(oid)) : Value::null(type);
 }
 
-/// See SessionRows.
+/// See SessionRows for the calling convention.
 template <auto nodes_of>
 Result<Value> rows(Backend& session, const std::vector<Value>& arguments) {
     const std::vector<TreeNode> nodes =

@@ -18,7 +18,7 @@ Oid oid_of(const Value& value) {
     return static_cast<Oid>(value.as<std::int32_t>());
 }
 
-/// One asked-for privilege, perhaps WITH GRANT OPTION.
+/// One privilege to test, optionally WITH GRANT OPTION.
 struct Question {
     Privileges privilege = 0;
     bool grantable = false;
@@ -54,7 +54,7 @@ bool answer(const std::vector<Question>& questions, Privileges granted, Privileg
     });
 }
 
-/// (role, object, ..., privileges) with the role left out, the current one.
+/// The arguments (role, object, ..., privileges). An omitted role means the current role.
 struct Arguments {
     Oid role = kInvalidOid;
     std::vector<Value> rest;
@@ -170,8 +170,8 @@ Result<Value> has_any_column_privilege(Backend& session, const std::vector<Value
         answer_for(session, questions, split.role, acl, relation->owner, AclKind::kTable));
 }
 
-/// Of a schema, database, function or type, null when split.rest[0] names none: an unknown oid has no answer, an
-/// unknown name is an error.
+/// Tests the privileges on a schema, database, function or type. `object` is null if split.rest[0] names none: an
+/// unknown OID then yields NULL, and an unknown name an error.
 template <class Descriptor>
 Result<Value> answer_on(const Descriptor* object, AclKind kind, std::string_view what,
                         SqlState unknown, Backend& session, const Arguments& split) {
@@ -211,7 +211,7 @@ Result<Value> has_database_privilege(Backend& session, const std::vector<Value>&
                      session, split);
 }
 
-/// The object that a text names, read as a value of regprocedure or regtype.
+/// Returns the OID of an object given by OID or by a name in regprocedure or regtype syntax.
 Result<Oid> registered_oid(Oid type, const Value& name, Backend& session) {
     if (is_oid(name)) return oid_of(name);
     return ObjectNames::of(session.format())->find(type, name.as<std::string_view>());
@@ -298,7 +298,7 @@ Result<Value> default_privileges(Backend& session, const std::vector<Value>& arg
     };
     std::string_view kind = arguments[0].as<std::string_view>();
     char letter = kind.empty() ? '\0' : kind[0];
-    if (letter == 'p') {  // settings: their owner may SET and ALTER SYSTEM, which nobody else gets
+    if (letter == 'p') {  // parameters: only the owner has SET and ALTER SYSTEM
         const Oid owner = oid_of(arguments[1]);
         std::string text = authority(session).item_text({owner, owner, 0, 0});
         text.insert(text.rfind("=/") + 1, "sA");

@@ -9,7 +9,7 @@
 #include "session/routines/routine_calls.h"
 #include "types/type_info.h"
 
-/// Functions and triggers as the SQL that would make them again.
+/// Functions that reconstruct the SQL definitions of routines and triggers.
 namespace aerolith {
 namespace {
 
@@ -73,7 +73,7 @@ std::string setting_text(const std::string& setting) {
     const std::size_t equals = setting.find('=');
     const std::string name = setting.substr(0, equals), value = setting.substr(equals + 1);
     std::string text = " SET " + name + " TO ";
-    // Those that are lists keep the quotes of their parts.
+    // Each element of a list setting is quoted separately.
     if (name == "search_path" || name == "temp_tablespaces" || name == "local_preload_libraries") {
         std::size_t from = 0;
         while (from <= value.size()) {

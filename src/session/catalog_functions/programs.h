@@ -8,7 +8,7 @@ namespace aerolith {
 
 class Backend;
 
-/// "CREATE TRIGGER ..."; `pretty` leaves out schemas that the search path finds.
+/// Returns the CREATE TRIGGER statement for `trigger`. `pretty` omits schemas that are in the search path.
 Result<std::string> trigger_definition(Backend& session, const RelationDescriptor& table,
                                        const TriggerDescriptor& trigger, bool pretty);
 

@@ -16,13 +16,13 @@ Result<SequenceState> state_of(Backend& session, const RelationDescriptor& relat
     options.max = sequence.maximum;
     const SequenceId id{relation.oid, sequence.generation};
     NodeStorage& storage = session.storage();
-    // What has been logged, as after a crash: no value that was given out is beyond it.
+    // Use the logged state, as after a crash: no value that was handed out is beyond it.
     if (only_reads_locally(session))
         return SequenceTable(storage.store(), storage.cluster()->replica()).state(id, options);
     return storage.sequences().state(id, options);
 }
 
-/// NULL before the first nextval().
+/// Returns NULL before the first nextval().
 Result<Value> sequence_last_value(Backend& session, const std::vector<Value>& arguments) {
     RelationPtr relation =
         session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
@@ -32,7 +32,7 @@ Result<Value> sequence_last_value(Backend& session, const std::vector<Value>& ar
     return state.is_called ? Value::int8(state.last_value) : Value::null({type_oid::kInt8});
 }
 
-/// Column by column of SELECT * FROM a_sequence: last_value, log_cnt, is_called.
+/// Returns one column of SELECT * FROM a_sequence: 1 is last_value, 2 is log_cnt, 3 is is_called.
 Result<Value> sequence_column(Backend& session, const std::vector<Value>& arguments) {
     RelationPtr relation =
         session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));

@@ -10,10 +10,10 @@ namespace aerolith {
 
 class CatalogView;
 
-/// As the session writes them.
+/// Returns a name printer that quotes and schema-qualifies names as the session's settings require.
 CatalogNames shown_names(CatalogView& session);
 
-/// "s.f(integer,text)"
+/// Returns a routine's name and input types, such as "s.f(integer,text)".
 std::string shown_signature(CatalogView& session, const FunctionDescriptor& function);
 inline std::string shown_type(CatalogView& session, Type type) {
     return shown_names(session).type(type);
@@ -26,7 +26,7 @@ inline std::string shown_routine(CatalogView& session, const FunctionDescriptor&
 /// needs it. See print_tree().
 Result<std::string> shown_expression(CatalogView& session, const StoredTree& tree,
                                      const RelationDescriptor* table, bool pretty = false);
-/// With the final semicolon.
+/// Returns the SQL of a view's query, with a final semicolon.
 Result<std::string> shown_view(CatalogView& session, const RelationDescriptor& view,
                                bool pretty = false);
 

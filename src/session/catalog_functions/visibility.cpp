@@ -19,7 +19,7 @@ bool is_bare(std::string_view name) {
     return true;
 }
 
-/// Whether the search path finds this very relation under its bare name.
+/// Returns whether the relation's unqualified name resolves to it in the search path.
 Result<Value> table_is_visible(Backend& session, const std::vector<Value>& arguments) {
     Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     std::string name = session.eval().relation_name(oid);
@@ -28,7 +28,7 @@ Result<Value> table_is_visible(Backend& session, const std::vector<Value>& argum
     return Value::boolean(is_bare(name) && found.ok() && *found == oid);
 }
 
-/// Functions live in pg_catalog, which is always searched, but for our own.
+/// Built-in functions are in pg_catalog, which is always searched, except for those in the schema aerolith.
 Result<Value> function_is_visible(Backend& session, const std::vector<Value>& arguments) {
     const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     if (const RoutinePtr routine = session.catalog().routines().find(oid))
@@ -56,7 +56,7 @@ Result<Value> text_search_is_visible(Backend& session, const std::vector<Value>&
     return Value::boolean(is_bare(shown_names(session).text_search(type, *head)));
 }
 
-/// Of what is all in pg_catalog.
+/// For object kinds that exist only in pg_catalog.
 Result<Value> is_visible(Backend&, const std::vector<Value>&) {
     return Value::boolean(true);
 }

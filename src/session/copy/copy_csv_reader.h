@@ -4,13 +4,14 @@
 
 namespace aerolith {
 
+/// Parses the CSV format of COPY FROM.
 class CsvCopyReader final : public CopyReader {
   public:
     using CopyReader::CopyReader;
 
   private:
     struct Field {
-        std::string_view text;  // in the buffer, or the next
+        std::string_view text;  // points into the input buffer or into `unquoted`
         std::string unquoted;
         bool quoted = false;
     };
@@ -18,7 +19,8 @@ class CsvCopyReader final : public CopyReader {
     std::size_t whole_rows(std::string_view text) const override;
     Result<bool> read_row(Chunk& out, std::size_t row) override;
     Result<bool> read_record();
-    /// One that is all in the buffer, on one line, with quotes only around whole fields.
+    /// Fast path for a record that is fully buffered, on one line, and quoted only around whole fields. Returns false,
+    /// consuming nothing, for any other record.
     bool read_plain_record();
     Status read_any_record();
     void start_field();

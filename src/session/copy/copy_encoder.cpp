@@ -10,10 +10,11 @@
 namespace aerolith {
 namespace {
 
-/// Signature, flags, size of the extension.
+/// The signature, the flags and the header extension length.
 constexpr std::string_view kBinaryHeader("PGCOPY\n\377\r\n\0\0\0\0\0\0\0\0\0", 19);
 
-/// Whether it has a control character, a backslash or the delimiter. REQUIRES: it has 8 bytes or more.
+/// Returns true if `text` contains a control character, a backslash or the delimiter.
+/// REQUIRES: text.size() >= 8.
 bool has_special_byte(std::string_view text, char delimiter) {
     constexpr std::uint64_t kEach = 0x0101010101010101;
     const auto below = [](std::uint64_t word, std::uint64_t byte) {
@@ -50,7 +51,7 @@ CopyEncoder::CopyEncoder(const CopyOptions& options, const std::vector<CopyColum
     for (std::string_view pair : {"\\\\", "\bb", "\ff", "\nn", "\rr", "\tt", "\vv"})
         text_escapes_[static_cast<unsigned char>(pair[0])] = pair[1];
     char& delimiter = text_escapes_[static_cast<unsigned char>(options_.delimiter)];
-    if (delimiter == '\0') delimiter = options_.delimiter;  // a tab has its letter
+    if (delimiter == '\0') delimiter = options_.delimiter;  // a tab is already escaped as \t
     const bool is_csv = options_.format == CopyFormat::kCsv;
     for (const CopyColumn& column : columns_) {
         using enum Field::Form;
@@ -164,7 +165,7 @@ void CopyEncoder::append_field(const Field& field, std::size_t row) {
     out_ += '\n';
 }
 
-/// `{"a":1,"b":"x"}`; in an array the next ones begin with a comma.
+/// Appends a row such as `{"a":1,"b":"x"}`. In an array, each row after the first begins with a comma.
 Status CopyEncoder::append_json_row(std::size_t row, bool is_first) {
     if (options_.force_array) out_ += is_first ? ' ' : ',';
     value_ = '{';

@@ -8,19 +8,21 @@
 
 namespace aerolith {
 
-/// Makes rows into what COPY TO sends of them. Each thread needs one of its own.
+/// Encodes rows in the output format of COPY TO. Not thread-safe: each thread needs its own encoder.
 class CopyEncoder {
   public:
-    /// All three outlive it.
+    /// All three arguments must outlive the encoder.
     CopyEncoder(const CopyOptions& options, const std::vector<CopyColumn>& columns,
                 const FormatSettings& format);
 
-    /// The line with the names, in text and CSV.
+    /// Returns the header line with the column names, for the text and CSV formats.
     Result<std::string_view> header();
+    /// Returns the trailer of the binary format, preceded by the file header if `is_first` (no row was sent).
     std::string_view binary_end(bool is_first);
-    /// The chunk that add() takes rows of, for as long as it lives.
+    /// Selects the chunk from which add() reads. The chunk must stay alive while add() is called.
     void read_from(const Chunk& chunk);
-    /// Appends it to rows(), in the client's encoding; the first with what a stream begins with.
+    /// Appends row `row` to rows(), in the output encoding. `is_first` marks the first row of the stream, which the
+    /// binary file header precedes.
     Status add(std::size_t row, bool is_first);
     std::string_view rows() const { return out_.view(); }
     void clear() { out_.truncate(0); }
@@ -31,7 +33,7 @@ class CopyEncoder {
 
         const TypeInfo* type;
         Form form;
-        bool is_plain;  // its texts have nothing to escape
+        bool is_plain;  // its text never needs escaping
         bool is_quoted;
         VectorView values = {};
 
@@ -52,7 +54,7 @@ class CopyEncoder {
     const Chunk* chunk_ = nullptr;
     std::vector<Field> fields_;
     std::array<char, 256>
-        text_escapes_{};  // by byte: what follows its backslash, 0 when it stands for itself
+        text_escapes_{};  // the escape letter of each byte, or 0 if it needs none
     ByteBuffer out_;
     std::string value_;
 };

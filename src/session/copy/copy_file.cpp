@@ -21,7 +21,7 @@ Status check_role(bool for_reading, Backend& session) {
             "anyone.");
 }
 
-/// PostgreSQL's words for what the operating system said.
+/// Wraps an operating system error in PostgreSQL's message.
 Error open_error(const Error& cause, std::string_view path, bool for_reading) {
     return error(cause.state(), "could not open file \"{}\" for {}: {}", path,
                  for_reading ? "reading" : "writing", system_reason(cause))

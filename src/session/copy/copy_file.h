@@ -7,11 +7,10 @@ namespace aerolith {
 
 class Backend;
 
-/// Stands in for the client of COPY with a file of the server: the stream comes from the file or
-/// goes there.
+/// A Client that reads or writes the COPY data stream in a file on the server.
 class CopyFile final : public Client {
   public:
-    /// Checks the role and the path and opens the file; an existing one is replaced.
+    /// Checks the role's privileges and the path, and opens the file. Writing replaces an existing file.
     static Result<std::unique_ptr<CopyFile>> open(std::string_view path, bool for_reading,
                                                   Backend& session);
 

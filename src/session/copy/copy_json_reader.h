@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// One JSON object in each line: its members are the columns of their names, those that are missing
-/// are NULL.
+/// Parses the JSON format of COPY FROM: one object per line. Each member sets the column of the same name, and missing
+/// columns are NULL.
 class JsonCopyReader final : public CopyReader {
   public:
     using CopyReader::CopyReader;

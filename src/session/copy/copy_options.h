@@ -11,14 +11,14 @@ namespace aerolith {
 
 enum class CopyFormat : std::uint8_t { kText, kCsv, kBinary, kJson };
 
-/// Options of COPY, checked as PostgreSQL does (manual, COPY).
+/// The options of a COPY statement (PostgreSQL manual, COPY).
 struct CopyOptions {
     CopyFormat format = CopyFormat::kText;
     char delimiter = '\t';
     std::string null_text = "\\N";
     bool header = false;
     bool header_match = false;
-    bool force_array = false;  // of JSON: all rows are one array
+    bool force_array = false;  // JSON only: wrap all rows in one array
     char quote = '"';
     char escape = '"';
     bool force_quote_all = false;
@@ -27,7 +27,8 @@ struct CopyOptions {
     const Encoding* encoding = nullptr;
 };
 
-/// `encoding` is the client's: what holds unless the statement names another.
+/// Reads and validates the options as PostgreSQL does. `encoding` is the client encoding, used unless the statement
+/// specifies ENCODING.
 Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
                                       const Encoding& encoding);
 

@@ -20,7 +20,7 @@ Result<bool> copy_in_parts(const PhysicalNode& plan, StatementContext& session,
     const Crew crew = maintenance_crew(table, session);
     if (crew.threads < 2) return false;
     const std::size_t ahead = 2 * crew.threads;
-    // A part that makes more is left to the caller, who sends as it prints.
+    // A range whose output exceeds this limit is redone by the caller, which streams it.
     const auto most_bytes =
         static_cast<std::size_t>(number_setting(context.eval, "maintenance_work_mem")) / ahead;
     std::vector<PrintedRows> printed;
@@ -33,7 +33,7 @@ Result<bool> copy_in_parts(const PhysicalNode& plan, StatementContext& session,
     ParallelPipeline pipeline(divided, context);
     context.workers = crew.pool;
     if (!TRY(pipeline.prepare())) return false;
-    // The first part is always the caller's.
+    // The caller always processes the first range, which begins the stream.
     for (const auto& worker : pipeline.workers())
         worker->work = [&, &worker = *worker](std::size_t part) {
             printed[part % ahead].clear();
@@ -47,7 +47,7 @@ Result<bool> copy_in_parts(const PhysicalNode& plan, StatementContext& session,
         job.advance(writer.rows() - before);
         return {};
     };
-    // A worker's failure ends the caller's reading too, and is the one to tell of.
+    // A worker's failure also stops the caller's scan, so report the worker's error first.
     TRY(pipeline.run(ahead, [&](std::size_t part) { return (sent = send(part)).ok(); }));
     TRY(std::move(sent));
     return true;

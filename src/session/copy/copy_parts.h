@@ -6,9 +6,9 @@
 
 namespace aerolith {
 
-/// COPY TO of a large table: several threads each read and print a part of it at a time, and the
-/// caller sends the parts in their order. false: it is not worth it, or the plan cannot be divided;
-/// nothing was written then.
+/// Runs COPY TO of a large table in parallel: workers scan and encode one key range at a time, and the calling thread
+/// sends the ranges in order. Returns false, without writing anything, if the table is too small or the plan cannot be
+/// divided.
 Result<bool> copy_in_parts(const PhysicalNode& plan, StatementContext& session,
                            ExecContext& context, CopyWriter& writer, Job& job);
 

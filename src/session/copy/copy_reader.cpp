@@ -12,7 +12,7 @@
 namespace aerolith {
 namespace {
 
-/// So many bytes are read without help, and a block has about so many.
+/// The input size after which parsing becomes parallel, and the approximate size of a block.
 constexpr std::size_t kUnsharedBytes = 1u << 20, kCopyBlockBytes = 512u << 10;
 
 }  // namespace
@@ -126,7 +126,7 @@ Status CopyReader::parse_block(Block& block, std::uint64_t line) const {
 
 Status CopyReader::finish_block() {
     Block& block = blocks_.front();
-    // Only now is it known which line is the wrong one.
+    // Parse a failed block again, because its line numbers are known only now.
     if (!block.task->finish().ok()) TRY(parse_block(block, line_));
     chunks_ = std::move(block.chunks);
     line_ += block.lines;
@@ -157,7 +157,7 @@ Status CopyReader::next(Chunk& out) {
 }
 
 Status CopyReader::read_rows(Chunk& out) {
-    // Of a slow stream rows are taken as they come: what is wrong with one is told before the end.
+    // Return partial chunks from a slow stream, so that a bad row is reported before the stream ends.
     constexpr std::chrono::milliseconds kPatience(50);
     const auto start = std::chrono::steady_clock::now();
     const std::uint64_t consumed_before = consumed_;
@@ -197,7 +197,7 @@ class TextCopyReader final : public CopyReader {
         return true;
     }
 
-    /// One that ends behind a backslash may go on.
+    /// A line that ends with a backslash may continue on the next line.
     std::size_t whole_rows(std::string_view text) const override {
         std::size_t end = text.rfind('\n');
         while (end != text.npos && end > 0 && text[end - 1] == '\\')
@@ -205,7 +205,7 @@ class TextCopyReader final : public CopyReader {
         return end + 1;
     }
 
-    /// A line without its end; a backslash before the end continues it.
+    /// Reads a line without its terminator. A backslash before the newline continues the line.
     Result<bool> read_line() {
         std::size_t scanned = 0;
         for (;;) {

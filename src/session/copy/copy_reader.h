@@ -11,7 +11,7 @@
 
 namespace aerolith {
 
-/// The bytes of a COPY FROM stream, piece by piece; nullopt at its end.
+/// Returns the next chunk of a COPY FROM stream, or nullopt at its end.
 using CopyInput = std::function<Result<std::optional<std::string_view>>()>;
 
 struct CopyColumn {
@@ -19,24 +19,24 @@ struct CopyColumn {
     Type type;
 };
 
-/// Rows out of a COPY stream in any of the three formats. Errors carry PostgreSQL's context: "COPY
-/// t, line 3, column b".
+/// Base class of the parsers that turn a COPY FROM stream into rows. Errors have PostgreSQL's context, such as "COPY t,
+/// line 3, column b".
 class CopyReader : public RowSource {
   public:
     CopyReader(CopyInput input, CopyOptions options, std::string table,
                std::vector<CopyColumn> columns, const FormatSettings& format);
     Status next(Chunk& out) override;
-    /// From now on they parse a long stream, block by block, while the caller takes the rows before.
+    /// Enables parallel parsing: the workers parse blocks of a long stream while the caller consumes earlier rows.
     void set_crew(Crew crew) { crew_ = crew; }
 
   protected:
-    /// One row into `row` of the chunk; false at the end of the data.
+    /// Parses one row into position `row` of `out`. Returns false at the end of the data.
     virtual Result<bool> read_row(Chunk& out, std::size_t row) = 0;
-    /// How many bytes at the front are whole rows; 0: it cannot be told.
+    /// Returns the length of a prefix of the text that consists of complete rows, or 0 if unknown.
     virtual std::size_t whole_rows(std::string_view) const { return 0; }
-    /// At the end marker: what follows is not data.
+    /// Discards the rest of the stream after the end-of-data marker.
     Status skip_rest();
-    /// Makes at least `wanted` bytes readable; false when the stream ends before.
+    /// Buffers at least `wanted` bytes. Returns false if the stream ends first.
     Result<bool> fill(std::size_t wanted);
     std::string_view buffered() const { return std::string_view(buffer_).substr(at_); }
     void consume(std::size_t bytes) { at_ += bytes, consumed_ += bytes; }
@@ -53,37 +53,38 @@ class CopyReader : public RowSource {
     std::string buffer_;
     std::size_t at_ = 0;
     bool input_ended_ = false;
-    bool has_asked_ = false;  // for more of the stream, since the last row
+    bool has_asked_ = false;  // more input was read since the last row
     std::uint64_t line_ = 0;
     std::string bytes_;
 
   private:
-    /// Some whole rows of the stream, and what a reader of their own makes of them.
+    /// A run of complete rows from the stream, and the result of parsing it with a separate reader.
     struct Block {
         std::string text;
         std::deque<Chunk> chunks;
         std::uint64_t lines = 0;
         bool has_end_marker = false;
-        std::optional<CrewTask> task;  // last: it ends first
+        std::optional<CrewTask> task;  // declared last so that it is destroyed first
     };
 
     Status read_rows(Chunk& out);
     bool may_share() const;
-    /// As many as there are threads, and one.
+    /// Starts parsing blocks until one more than the number of threads is in flight.
     void start_blocks();
-    /// `line`: the number of the one before it.
+    /// `line` is the number of the line before the block, for error messages.
     Status parse_block(Block& block, std::uint64_t line) const;
-    /// Its rows are the next.
+    /// Waits for the oldest block and moves its rows to chunks_.
     Status finish_block();
 
     Crew crew_;
     std::uint64_t consumed_ = 0;
     bool has_end_marker_ = false;
-    Status failure_;            // of the stream, behind the blocks
-    std::deque<Chunk> chunks_;  // before the blocks
+    Status failure_;  // an input error, reported after the pending blocks
+    std::deque<Chunk> chunks_;  // parsed rows that precede blocks_
     std::deque<Block> blocks_;
 };
 
+/// Returns the reader for `options.format`. `format` must outlive it.
 std::unique_ptr<CopyReader> make_copy_reader(CopyInput input, CopyOptions options,
                                              std::string table, std::vector<CopyColumn> columns,
                                              const FormatSettings& format);

@@ -12,7 +12,7 @@ constexpr std::size_t kLeastBatchRows = 512, kMostBatchBytes = 2u << 20, kBatche
 Result<bool> PrintedRows::push(Chunk& chunk) {
     encoder_.read_from(chunk);
     for (std::size_t row = 0; row < chunk.size && !has_stopped_; ++row) {
-        // A row fails again where it is sent, behind those before it.
+        // Drop the error: the sender encodes the row again and reports it after the preceding rows.
         has_stopped_ = encoder_.rows().size() >= most_bytes_ || !encoder_.add(row, false).ok();
         if (!has_stopped_) ends_.push_back(encoder_.rows().size());
     }
@@ -64,7 +64,7 @@ Status CopyWriter::send(const PrintedRows& printed) {
 }
 
 Result<bool> CopyWriter::send_if_whole(const PrintedRows& printed) {
-    // The first row comes with what a stream begins with.
+    // The first row must be encoded together with the stream's header.
     if (printed.has_stopped_ || rows_ == 0) return false;
     TRY(send_batches(0));
     TRY(send(printed));

@@ -9,14 +9,14 @@
 
 namespace aerolith {
 
-/// What COPY TO sends of the rows that are pushed into it, made ahead by another thread. It stops at a
-/// row that fails, and when it has so many bytes. It shares no cache line with another thread's.
+/// A buffer in which a worker thread encodes rows for COPY TO ahead of sending. Stops accepting rows when one fails to
+/// encode or the buffer reaches `most_bytes`. Aligned to avoid false sharing.
 class alignas(64) PrintedRows final : public RowSink {
   public:
     PrintedRows(CopyEncoder encoder, std::size_t most_bytes)
         : encoder_(std::move(encoder)), most_bytes_(most_bytes) {}
     Result<bool> push(Chunk& chunk) override;
-    /// Its memory stays.
+    /// Empties the buffer but keeps its memory.
     void clear();
 
   private:
@@ -24,12 +24,12 @@ class alignas(64) PrintedRows final : public RowSink {
 
     CopyEncoder encoder_;
     std::size_t most_bytes_;
-    std::vector<std::size_t> ends_;  // of the rows in the encoder
+    std::vector<std::size_t> ends_;  // end offset of each row in the encoder's buffer
     bool has_stopped_ = false;
 };
 
-/// Writes pushed rows to the client as a COPY TO stream, one message each: clients that read row by row
-/// expect that. Of many rows other threads make the texts, while this one reads and sends.
+/// Writes pushed rows to the client as a COPY TO stream, with one message per row, as clients that read row by row
+/// expect. For large results, worker threads encode the rows while this thread reads and sends.
 class CopyWriter final : public RowSink {
   public:
     CopyWriter(Client& client, CopyOptions options, std::vector<CopyColumn> columns,
@@ -40,10 +40,11 @@ class CopyWriter final : public RowSink {
     Status end();
     std::uint64_t rows() const { return rows_; }
 
-    /// Whether its columns are printed without the session.
+    /// Returns true if all columns can be formatted without the session, and thus on any thread.
     bool prints_anywhere() const;
     PrintedRows new_printed_rows(std::size_t most_bytes) const;
-    /// In the place of push(). false: they have to be pushed.
+    /// Sends pre-encoded rows instead of push(). Returns false, sending nothing, if `printed` is incomplete or would
+    /// begin the stream; the caller must then push the rows.
     Result<bool> send_if_whole(const PrintedRows& printed);
 
   private:
@@ -62,7 +63,7 @@ class CopyWriter final : public RowSink {
     const std::vector<CopyColumn> columns_;
     const FormatSettings format_;  // a copy, as other threads read it
     CopyEncoder encoder_;
-    std::optional<PrintedRows> spare_;  // of the last batch, with its memory
+    std::optional<PrintedRows> spare_;  // the last batch's buffer, kept for reuse
     Crew crew_;
     std::uint64_t rows_ = 0;
     std::deque<std::unique_ptr<Batch>> batches_;

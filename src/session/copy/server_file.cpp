@@ -8,7 +8,7 @@ Result<std::unique_ptr<File>> open_server_file(std::string_view path, bool for_r
     if (for_reading) return disk.open(name, OpenMode::kRead);
     if (!TRY(disk.exists(name))) return disk.open(name, OpenMode::kCreate);
     std::unique_ptr<File> file = TRY(disk.open(name, OpenMode::kReadWrite));
-    // A device has no size, and refuses to be given one.
+    // A device has size 0 and cannot be truncated.
     if (TRY(file->size()) > 0) TRY(file->truncate(0));
     return file;
 }

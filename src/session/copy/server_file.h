@@ -4,9 +4,10 @@
 
 namespace aerolith {
 
-/// A file that a client names on the server's machine. One that is written begins anew.
+/// Opens a file that a client has named on the server's host. A file opened for writing is created or truncated. Does
+/// not check privileges.
 Result<std::unique_ptr<File>> open_server_file(std::string_view path, bool for_reading);
-/// What the operating system said: "No such file or directory".
+/// Returns the operating system's part of a file error, such as "No such file or directory".
 std::string_view system_reason(const Error& error);
 
 }  // namespace aerolith

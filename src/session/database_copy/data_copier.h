@@ -21,7 +21,8 @@ class DataCopier {
     DataCopier(const Renumbering& numbers, Backend& session, Job& job)
         : numbers_(numbers), session_(session), job_(job) {}
 
-    /// `old` is the table as the source has it. REQUIRES: the session's catalog has its copy.
+    /// Adds a table to copy. `old` is its descriptor in the source.
+    /// REQUIRES: the session's catalog contains the new table.
     Status add_table(const RelationDescriptor& old);
     /// Copies the added tables, and the large objects of the source's database `old_database`.
     Status run(DatabaseSource& source, Oid old_database);

@@ -24,7 +24,7 @@ struct DatabaseImage {
     std::vector<SchemaDescriptor> schemas;
     std::vector<RelationDescriptor> relations;  ///< ascending by OID
     DescriptorLists<ObjectTables>::Tuple objects;
-    /// These two are keyed by the relation's OID in the source, also after renumbering.
+    /// The next two maps are keyed by the relation's OID in the source, even after renumbering.
     std::map<Oid, std::string> statistics;   ///< see encode_statistics()
     std::map<Oid, SequenceState> sequences;  ///< lacks sequences that were never used
 

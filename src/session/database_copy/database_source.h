@@ -17,16 +17,16 @@ class DatabaseSource {
 
     /// Called once, before the other methods.
     virtual Result<DatabaseImage> read_image(Backend& session) = 0;
-    /// Returns the role of this cluster that stands for a role of the source; 42704 if there is none.
+    /// Returns the role of this cluster that corresponds to a role of the source. Fails with 42704 if there is none.
     virtual Result<Oid> map_role(Oid role) const = 0;
 
-    /// Receives a version of a key; no `row` is a deletion. A key can come again with kReplace.
+    /// Receives one version of a key. A `row` of nullopt is a deletion. The same key may be passed again with kReplace.
     using EntrySink = std::function<Status(std::string_view key,
                                            std::optional<std::string_view> row, PutKind kind)>;
-    /// Streams the entries in `spans`, which ascend and are each within one storage.
+    /// Passes the entries in `spans` to `sink`. The spans are sorted, and each is within one storage id.
     virtual Status read_entries(std::span<const KeySpan> spans, const EntrySink& sink,
                                 Backend& session) = 0;
-    /// Makes the last changes in the copy's transaction, whose catalog is the newest by then.
+    /// Makes final changes in the copy's transaction before it commits. The session's catalog is up to date by then.
     virtual Status finish(Backend&) { return {}; }
 };
 

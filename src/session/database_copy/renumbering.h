@@ -16,7 +16,7 @@ class SequenceManager;
 /// shards are identified by these numbers across all databases, so a copy cannot keep them.
 class Renumbering {
   public:
-    /// Returns the role of this cluster that stands for a role of the source.
+    /// Returns the role of this cluster that corresponds to a role of the source.
     using RoleMap = std::function<Result<Oid>(Oid role)>;
 
     /// Allocates a new OID for each of `oids`, in the same order.
@@ -39,13 +39,13 @@ class Renumbering {
     RoleMap roles_;
 };
 
-/// Replaces the owner, and all roles in the privileges.
+/// Maps `owner` and all grantees and grantors in `acl` through `role`.
 Status map_roles(Oid& owner, std::optional<Acl>& acl, const Renumbering::RoleMap& role);
 
 /// Returns whether values of the type contain the OID of an object, as regclass and regtype[] do.
 bool names_objects(Oid type);
-/// Returns whether Renumbering::translate() can change values of the type. Arrays and records also
-/// contain the OIDs of the types of their parts.
+/// Returns whether Renumbering::translate() can change values of the type. Arrays and records also contain the OIDs of
+/// their element and field types.
 bool contains_oids(Oid type);
 
 }  // namespace aerolith

@@ -6,8 +6,8 @@ namespace aerolith {
 
 class Backend;
 
-/// Restores `task.databases` beside the existing databases, under new OIDs, each in a transaction of
-/// its own. `new_name`, unless it is empty, replaces the name of the only one.
+/// Restores `task.databases` alongside the existing databases, under new OIDs, each in its own transaction. If only one
+/// database is restored, a non-empty `new_name` renames it.
 ///
 /// Roles are matched by name. Fails with 42704 if a role that a database refers to does not exist,
 /// and with 42P04 if a name is taken.

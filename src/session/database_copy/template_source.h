@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// A database of this cluster, read at one snapshot and without locks.
+/// The template of CREATE DATABASE: a database of this cluster, read at one snapshot and without locks.
 class TemplateSource final : public DatabaseSource {
   public:
     explicit TemplateSource(DatabasePtr database) : database_(std::move(database)) {}

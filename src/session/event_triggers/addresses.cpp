@@ -108,7 +108,7 @@ class AddressList {
   private:
     static constexpr Oid kDefaultClass = 2604;
 
-    /// With its schema, unless SQL has words of its own for it.
+    /// Returns the schema-qualified name, or the SQL-standard name if the type has one.
     std::string type_name(Oid type) const {
         if (type == kInvalidOid) return "NONE";
         const std::string name = names_.type({type});
@@ -168,7 +168,7 @@ class AddressList {
         return all.emplace_back(std::move(part));
     }
 
-    /// The type of the rows of a relation, or that of arrays.
+    /// Adds a relation's row type or an array type.
     void add_type_part(Oid oid) {
         const ObjectAddress& whole = all.front();
         const bool is_array = type_info(oid).category == 'A';

@@ -4,16 +4,16 @@
 
 namespace aerolith {
 
-/// An object, or a part of one, as event triggers are told of it.
+/// Identifies an object or a sub-object, such as a column, in the form reported to event triggers.
 struct ObjectAddress {
-    Oid catalog = kInvalidOid;  // the system table that has it
+    Oid catalog = kInvalidOid;  // the system catalog that contains the object
     Oid oid = kInvalidOid;
     std::int32_t column = 0;
     std::string type;                           // "table column"
-    std::string schema;                         // empty: it has none
-    std::string name;                           // empty: that does not say which it is
+    std::string schema;  // empty if the object has no schema
+    std::string name;  // empty if the name alone does not identify the object
     std::string identity;                       // "public.t.a"
-    std::vector<std::string> names, arguments;  // pg_get_object_address() takes these
+    std::vector<std::string> names, arguments;  // arguments of pg_get_object_address()
     bool is_part = false;
     std::string comment;
 
@@ -22,8 +22,8 @@ struct ObjectAddress {
     }
 };
 
-/// Of a schema, a relation or an object of catalog/object_kinds.h, then of its parts. Empty: it is not
-/// there.
+/// Returns the address of a schema, a relation or an object of catalog/object_kinds.h, followed by the addresses of its
+/// sub-objects. Returns an empty list if the object does not exist.
 std::vector<ObjectAddress> addresses_of(Oid oid, const Catalog& catalog);
 
 }  // namespace aerolith

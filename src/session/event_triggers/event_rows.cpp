@@ -39,7 +39,7 @@ const ObjectAddress* same_in(const Addresses& addresses, const ObjectAddress& wa
     return found == addresses.end() ? nullptr : &*found;
 }
 
-/// Whether the statement drops it by its name.
+/// Returns whether the statement drops the object explicitly, by name.
 bool is_named(const ObjectAddress& object, const CatalogDifference& difference) {
     if (difference.tag == "DROP OWNED") return !object.is_part;
     if (const auto* alter = difference.statement.try_as<ast::AlterTableStatement>())
@@ -70,7 +70,7 @@ bool is_owned_sequence(Oid oid, const Catalog& catalog) {
     return relation && relation->sequence && relation->sequence->owner_table != kInvalidOid;
 }
 
-/// Whether a part of a table is a default that names a sequence or function which has gone.
+/// Returns whether `part` is a column default that uses a dropped sequence or function.
 bool has_lost_a_need(const ObjectAddress& part, Oid table, const CatalogDifference& difference) {
     if (part.type != "default value") return false;
     const ColumnDescriptor& column =
@@ -93,7 +93,7 @@ std::vector<Value> command_row(const ObjectAddress& object, std::string_view tag
             Value::boolean(in_extension)};
 }
 
-/// Of an object that was there before, the part that a statement is about; null: all of it.
+/// Returns the sub-object of an existing object that the statement changed, or nullptr for the whole object.
 const ObjectAddress* changed_part(const Addresses& before, const Addresses& after,
                                   const CatalogDifference& difference) {
     const std::string_view tag = difference.tag;
@@ -164,7 +164,7 @@ EventRows ddl_commands(const CatalogDifference& difference) {
         const ObjectAddress& whole = after.front();
         const bool is_serial = is_owned_sequence(oid, difference.after);
         if (!before.empty()) {
-            // Others that are written have SQL that names it, or belong to it.
+            // Report only the first altered object. The others merely refer to it or belong to it.
             if ((is_serial && !tag.ends_with("SEQUENCE") && tag != "COMMENT") ||
                 std::exchange(has_altered, true))
                 continue;

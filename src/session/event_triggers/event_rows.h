@@ -4,21 +4,22 @@
 #include "parser/ast/statement.h"
 #include "types/value.h"
 
-/// What a statement has done, as the difference that it has made to the catalog.
+/// Derives the rows that event triggers see by comparing the catalog before and after a statement.
 namespace aerolith {
 
+/// A DDL statement and its effect on the catalog.
 struct CatalogDifference {
     const ast::Statement& statement;
     std::string_view tag;
     const Catalog &before, &after;
-    std::vector<Oid> objects;  // that it has written, in that order
+    std::vector<Oid> objects;  // the objects written, in order of writing
 };
 
 using EventRows = std::vector<std::vector<Value>>;
 
-/// Those of pg_event_trigger_dropped_objects().
+/// Returns the rows of pg_event_trigger_dropped_objects().
 EventRows dropped_objects(const CatalogDifference& difference);
-/// Those of pg_event_trigger_ddl_commands().
+/// Returns the rows of pg_event_trigger_ddl_commands().
 EventRows ddl_commands(const CatalogDifference& difference);
 
 }  // namespace aerolith

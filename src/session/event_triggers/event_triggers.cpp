@@ -10,7 +10,7 @@
 namespace aerolith {
 namespace {
 
-/// In the order of their names.
+/// Fires the matching triggers in order of their names.
 Status fire_event(const DdlEvent& event, Backend& session) {
     const char role = session.settings().value("session_replication_role") == "replica" ? 'R' : 'O';
     std::map<std::string, RoutinePtr> functions;
@@ -26,7 +26,7 @@ Status fire_event(const DdlEvent& event, Backend& session) {
     return {};
 }
 
-/// Each once, where it was written first.
+/// Returns the distinct objects in `keys`, in order of first appearance.
 std::vector<Oid> written_at(std::span<const std::string> keys, const CatalogStore& store) {
     std::vector<Oid> objects;
     std::set<Oid> seen;
@@ -36,7 +36,7 @@ std::vector<Oid> written_at(std::span<const std::string> keys, const CatalogStor
     return objects;
 }
 
-/// With no arguments the number of rows, with a row and a column their value.
+/// Returns the number of rows if there are no arguments, and otherwise the value at (row, column).
 Result<Value> event_value(Backend& session, const std::vector<Value>& arguments,
                           std::string_view event_name, std::string_view complaint) {
     const DdlEvent* event = session.routines().event();

@@ -9,14 +9,15 @@ namespace aerolith {
 
 class Backend;
 
-/// What the function of an event trigger is called for.
+/// The event for which an event trigger function is called.
 struct DdlEvent {
     std::string_view name;  // "sql_drop"
     std::string_view tag;
     const EventRows& rows;
 };
 
-/// Runs a statement that changes the catalog, with the event triggers that it fires around it.
+/// Calls `run` to execute a DDL statement, and fires the ddl_command_start, sql_drop and ddl_command_end triggers
+/// around it. Returns the result of `run`.
 Result<std::string> with_event_triggers(const ast::Statement& statement, Backend& session,
                                         const std::function<Result<std::string>()>& run);
 

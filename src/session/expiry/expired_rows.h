@@ -29,8 +29,8 @@ Result<ExpiryCandidates> find_expired_rows(const RelationDescriptor& table, cons
                                            const std::string& start, std::size_t max_rows,
                                            Backend& session);
 
-/// Locks those of the rows that no other transaction has locked, and deletes those whose newest
-/// version has expired, by a DELETE on `table`. Returns the number of rows deleted.
+/// Locks the rows in `ctids`, skipping rows that other transactions have locked, and deletes those whose newest version
+/// has expired with a DELETE on `table`. Returns the number of rows deleted.
 Result<std::uint64_t> delete_expired_rows(const RelationDescriptor& table, Oid leaf,
                                           std::span<const std::string> ctids, Backend& session);
 

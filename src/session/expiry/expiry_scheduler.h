@@ -9,14 +9,14 @@
 
 namespace aerolith {
 
-/// Decides when each table's row expiry job starts. Used by the one thread of the JobKeeper.
+/// Decides when each table's row expiry job starts. Not thread-safe: only the JobKeeper's thread uses it.
 class ExpiryScheduler {
   public:
     explicit ExpiryScheduler(Instance::Parts& node) : node_(node) {}
 
-    /// Returns a job for each table that is due and has no unfinished one, the longest overdue first.
-    /// A table is due by its schedule after its last stored job, or else after this node first saw
-    /// it. Also deletes all but the newest finished job of each table.
+    /// Returns a new job for each table that is due and has no unfinished job, the most overdue first. A table's
+    /// schedule counts from its last stored job or, if there is none, from when this node first saw the table. Also
+    /// deletes all but the newest finished job of each table.
     Result<std::vector<std::unique_ptr<LastingJob>>> due_jobs(std::span<const StoredJob> stored,
                                                               CancelToken& cancel);
 

@@ -208,7 +208,7 @@ class RowExpiry {
         if (rows > 0) job_.shown().progress(done, std::max(done, static_cast<std::uint64_t>(rows)));
     }
 
-    /// Sleeps to keep the rate limit. A scheduled job also rests for as long as it has worked.
+    /// Sleeps to enforce the rate limit. A scheduled job also sleeps for as long as it has worked.
     Status pace(std::uint64_t deleted) {
         constexpr std::int64_t kSecond = 1'000'000'000, kMinRest = 5'000'000;
         const std::int64_t worked = system_clock().monotonic_nanos() - paced_at_;

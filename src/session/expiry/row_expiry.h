@@ -7,8 +7,8 @@ namespace aerolith {
 
 class Backend;
 
-/// Returns a job that deletes the expired rows of the table as its owner. Only a job that
-/// `is_scheduled` obeys ttl_pause, and rests between batches without a rate limit.
+/// Returns a job that deletes the table's expired rows as the table's owner. Only a scheduled job (`is_scheduled`)
+/// obeys ttl_pause and sleeps between batches even without a rate limit.
 std::unique_ptr<LastingJob> make_expiry_job(const RelationDescriptor& table, Oid database,
                                             bool is_scheduled, NodeStorage& storage);
 
@@ -16,7 +16,7 @@ std::unique_ptr<LastingJob> make_expiry_job(const RelationDescriptor& table, Oid
 /// rows deleted. If some rows cannot be deleted, deletes the others and then fails with the first
 /// error. REQUIRES: the session has no client, and belongs to the job's database and role.
 Result<std::uint64_t> run_expiry(LastingJob& job, Backend& session);
-/// The same, for the list of job kinds.
+/// Calls run_expiry() and discards the count. This is the entry in the table of job kinds.
 Status resume_expiry(LastingJob& job, Backend& session);
 
 }  // namespace aerolith

@@ -27,7 +27,7 @@ Result<std::unique_ptr<Backend>> open_session(const StoredJob& job, Instance::Pa
     const auto database = shared->databases().find(origin.database);
     const RoleDescriptor* role = shared->role(origin.session_role);
     if (database == shared->databases().end() || !role || !shared->role(origin.role))
-        return Error(SqlState::kUndefinedObject, "the job's database or role has been dropped");
+        return Error(SqlState::kUndefinedObject, "cannot resume job: its database or role has been dropped");
     auto session = TRY(connect_job(*database->second, *role, job.record.number, node));
     for (const auto& [name, value] : origin.settings)
         TRY(session->settings().set_initial(name, value));
@@ -52,7 +52,7 @@ Status run(LastingJob& job, Instance::Parts& node) {
     return metered(session->process().meter, [&] { return resume_in(*session, job); });
 }
 
-/// What says that the node or its leader is not there is no failure of the job.
+/// Returns true for transient errors, such as a missing leader or a shutdown, which do not fail the job.
 bool may_pass(const Error& failure) {
     return failure.state() == SqlState::kSerializationFailure ||
            failure.state() == SqlState::kCannotConnectNow ||

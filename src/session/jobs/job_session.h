@@ -8,10 +8,12 @@ namespace aerolith {
 
 class Backend;
 
-/// Goes on with a job of any kind (list.cpp). REQUIRES: the session is like its origin, and in a transaction.
+/// Resumes a durable job of any kind (see list.cpp).
+/// REQUIRES: the session has the database, role and settings of the job's origin, and a transaction is open.
 Status resume_job(LastingJob& job, Backend& session);
 
-/// The same in a session of its own, which has no client: what it has to say goes to the log. Blocks its thread.
+/// Resumes `job` in a new session that has no client, and logs the outcome. Blocks the calling thread until the job
+/// stops.
 void run_in_session(LastingJob& job, Instance::Parts& node);
 
 /// Runs `work` for the job with this number in a new session that has no client, while the caller

@@ -47,7 +47,7 @@ Status resume_job(LastingJob& job, Backend& session) {
     const std::string& name = job.stored().record.kind;
     const auto* kind = std::ranges::find(kJobKinds, name, &JobKind::name);
     if (kind == std::end(kJobKinds))
-        return error(SqlState::kFeatureNotSupported, "this version has no job \"{}\"", name);
+        return error(SqlState::kFeatureNotSupported, "job kind \"{}\" is not supported by this server version", name);
     return kind->resume(job, session);
 }
 

@@ -10,7 +10,7 @@ namespace aerolith {
 namespace {
 
 RestoreHost restore_host(Backend& session) {
-    return {// A node on its own has all rows, wherever they are meant to be.
+    return {// In single-node mode all rows are local, whatever the table's placement.
             .check_table =
                 [&session](const RelationDescriptor& table) {
                     return session.storage().cluster() ? check_nodes(table, session) : Status();
@@ -78,7 +78,7 @@ Result<RestorePoint> RepositoryWork::run_job(
     CancelToken& cancel = session_.cancel_token();
     RestorePoint point;
     const auto with_repository = [&]() -> Status {
-        // No folder is made at a machine that nobody has asked.
+        // A resumed job may run on another host, where it must not create the repository directory.
         if (writes && job.is_resumed()) TRY(Repository::open(place_, keys_, false, cancel));
         return run_with(TRY(Repository::open(place_, keys_, writes, cancel)), job.shown(), writes,
                         [&](BackupRun& run) -> Status {

@@ -6,19 +6,22 @@ namespace aerolith {
 
 class Backend;
 
-/// A session's work with a place of backups, off its fiber, which waits for it.
+/// Runs a session's operations on a backup repository. The work runs on a blocking thread while the session's fiber
+/// waits.
 class RepositoryWork {
   public:
     RepositoryWork(Backend& session, std::string place, RepositoryKeys keys);
 
-    /// These two run the job.
+    /// Runs the durable job `job` to take a backup, and returns the backup's restore point.
     Result<RestorePoint> back_up(const BackupTask& task, LastingJob& job);
+    /// Runs the durable job `job` to restore a backup, and returns the point restored.
     Result<RestorePoint> restore(const RestoreTask& task, LastingJob& job);
-    /// As a job that does not last. `rests`: see Pace.
+    /// Runs `work` as a non-durable job, with a shared lock on the repository. If `rests`, the work is throttled by
+    /// aerolith.backup_busy_share (see Pace).
     Status read(std::string kind, bool rests, const std::function<Status(BackupRun&)>& work);
-    /// Without a lock.
+    /// Runs `work` on the repository without locking it.
     Status look(const std::function<Status(const Repository&)>& work);
-    /// Those of the work so far.
+    /// Sends the warnings collected so far to the client.
     void tell_warnings();
 
   private:
@@ -35,7 +38,9 @@ class RepositoryWork {
     std::vector<std::string> warnings_;
 };
 
+/// Resumes an interrupted BACKUP job.
 Status resume_backup(LastingJob& job, Backend& session);
+/// Resumes an interrupted RESTORE job.
 Status resume_restore(LastingJob& job, Backend& session);
 
 }  // namespace aerolith

@@ -60,12 +60,12 @@ bool AutoAnalyzer::step() {
     Status done = forget_dropped();
     if (done.ok() && settings.value("autovacuum") == "on" && node_.leads())
         done = analyze_changed();
-    if (!done.ok()) report(Severity::kWarning, "automatic analyze: " + done.error().message());
+    if (!done.ok()) report(Severity::kWarning, "automatic analyze failed: " + done.error().message());
     return false;
 }
 
 Status AutoAnalyzer::forget_dropped() {
-    // In this order: what is counted has been in the catalog before, or is not committed yet.
+    // Read the counters first: a counted object that the catalog lacks is then dropped or uncommitted.
     const CountsByObject counted = node_.counts.read();
     const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
     for (const auto& [object, counts] : counted) {
@@ -95,8 +95,7 @@ Status AutoAnalyzer::analyze_changed() {
             const std::int64_t millis = (system_clock().monotonic_nanos() - begin) / 1'000'000;
             const std::int64_t logged = node_.setting_files->integer("log_autovacuum_min_duration");
             if (!analyzed.ok())
-                report(Severity::kWarning, fmt::format("automatic analyze of table \"{}\": {}",
-                                                       name, analyzed.error().message()));
+                report(Severity::kWarning, fmt::format("automatic analyze of table \"{}\" failed: {}", name, analyzed.error().message()));
             else if (logged >= 0 && millis >= logged)
                 report(Severity::kLog,
                        fmt::format("automatic analyze of table \"{}\": {} ms", name, millis));
@@ -122,7 +121,7 @@ bool AutoAnalyzer::is_due(const RelationDescriptor& table, const TableStatistics
     const double threshold = number("autovacuum_analyze_threshold") +
                              number("autovacuum_analyze_scale_factor") * (known ? known->rows : 0);
     if (static_cast<double>(counts[Count::kChanged]) > threshold) return true;
-    // Counts are lost with their node, and so may those of a table's first load be.
+    // Counters are lost when a node restarts, so a table's initial load may have gone uncounted.
     constexpr std::uint64_t kBytesWorthStatistics = 64 << 10;
     return !known && counts[Count::kChanged] == 0 &&
            node_.table_sizes->bytes(table.storage) >= kBytesWorthStatistics;
@@ -169,7 +168,8 @@ Status AutoAnalyzer::sample(Oid database, const RelationPtr& table, Job& job, La
     const std::unique_ptr<SessionSlot> slot = transactions.attach_session(0, &cancel);
     const std::unique_ptr<Transaction> reader = transactions.begin(*slot, {.read_only = true});
     const Snapshot snapshot = TRY(reader->begin_statement());
-    // As it was before the snapshot and after it, so it was then. The snapshot keeps its rows.
+    // A descriptor that is the same before and after the snapshot was taken is valid for it. The snapshot protects the
+    // rows.
     if (!TRY(is_unchanged(database, *table))) return {};
     expect_rows_of(*table, *TRY(node_.catalog(database)), *node_.storage, cancel, job);
     AnalyzerEval eval(*node_.setting_files, cancel);

@@ -13,19 +13,19 @@ namespace aerolith {
 class Job;
 class LastingJob;
 
-/// Renews the statistics of tables that have changed enough, by the rule and the settings of
-/// PostgreSQL's autovacuum (manual, 25.1.6); in a cluster at the node that leads. It reads a table
-/// without a lock, and locks it only to store what it has found, if nobody is in the way: no
-/// statement waits for its scan. At every node it forgets the counts of what was dropped.
+/// Analyzes tables that have changed enough, using the thresholds and settings of PostgreSQL's autovacuum (manual,
+/// 25.1.6). In a cluster, only the leader analyzes. A table is scanned without a lock, so no statement waits for the
+/// scan. It is locked only to store the statistics, which is skipped if the lock is not available. On every node, this
+/// class also removes the counters of dropped objects.
 class AutoAnalyzer {
   public:
-    /// REQUIRES: all other parts are there, and outlive it.
+    /// REQUIRES: all other components of `node` are initialized and outlive this object.
     explicit AutoAnalyzer(Instance::Parts& node);
     ~AutoAnalyzer();
 
-    /// That of a large table lasts.
+    /// The job kind. Only the analysis of a large table is a durable job.
     static constexpr std::string_view kJob = "AUTO ANALYZE";
-    /// Blocks its thread, which may be any.
+    /// Runs or resumes the durable job. May be called on any thread, and blocks it.
     Status run(LastingJob& job, CancelToken& cancel);
 
   private:
@@ -34,15 +34,16 @@ class AutoAnalyzer {
     Status analyze_changed();
     bool is_due(const RelationDescriptor& table, const TableStatistics* known,
                 const Counts& counts);
-    /// Nothing happens to a table that is being altered or analyzed.
+    /// Skips a table that is being altered or analyzed.
     Status analyze(Oid database, const RelationPtr& table);
-    /// `lasting`: null, or that which `job` shows.
+    /// `lasting` is the durable job whose progress `job` reports, or nullptr.
     Status sample(Oid database, const RelationPtr& table, Job& job, LastingJob* lasting,
                   CancelToken& cancel);
-    /// The table's own, or else the server's.
+    /// Returns the table's storage parameter `name`, or the server setting if the table has none.
     std::string parameter(const RelationDescriptor& table, std::string_view name) const;
     Result<bool> is_unchanged(Oid database, const RelationDescriptor& table);
-    /// Whether it was stored. Null: whether it could be.
+    /// Stores `statistics` and returns true, or returns false if the table is locked or has changed. With nullptr, only
+    /// tests whether the lock is available.
     Result<bool> store(Oid database, const RelationDescriptor& table,
                        const TableStatistics* statistics);
     void report(Severity severity, const std::string& text) const;

@@ -6,14 +6,14 @@
 
 namespace aerolith {
 
-/// Says that a disk fills before it is full: at a tenth that is left, and at each half of that.
+/// Decides when to warn about low disk space: when 10% is free, and each time that threshold is halved.
 class DiskWatch {
   public:
-    /// In bytes. The warning, when one is due.
+    /// Returns a warning message if one is due, and nullopt otherwise. Both arguments are in bytes.
     std::optional<std::string> look(std::uint64_t capacity, std::uint64_t available);
 
   private:
-    int warnings_ = 0;  // the next is at a tenth, halved so often
+    int warnings_ = 0;  // the next threshold is 10% halved this many times
 };
 
 }  // namespace aerolith

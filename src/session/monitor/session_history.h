@@ -10,13 +10,13 @@
 
 namespace aerolith {
 
-/// A session that ran a statement at one moment, as nodes tell it each other.
+/// One sample of a session that was executing a statement, in the form that nodes exchange.
 struct SessionSample {
-    std::int64_t time = 0;  ///< microseconds of Unix
+    std::int64_t time = 0;  ///< microseconds since the Unix epoch
     std::int32_t process_id = 0;
     Oid database = kInvalidOid, role = kInvalidOid;
     WaitEvent wait_event = WaitEvent::kNone;
-    std::uint64_t fingerprint = 0;  ///< of the statement; 0: it is being parsed
+    std::uint64_t fingerprint = 0;  ///< of the statement; 0 during parsing
 
     template <class Archive>
     void fields(Archive& archive) {
@@ -24,7 +24,7 @@ struct SessionSample {
     }
 };
 
-/// The samples of the last hour, or as many of the last as 8 MB hold. Thread-safe.
+/// The active session history: the samples of the last hour, limited to the newest 250,000 (about 8 MB). Thread-safe.
 class SessionHistory {
   public:
     void add(std::span<const SessionSample> samples, std::int64_t now) {
@@ -36,7 +36,7 @@ class SessionHistory {
                (samples_.size() > kMostSamples || samples_.front().time < now - kKeptMicros))
             samples_.pop_front();
     }
-    /// The oldest first.
+    /// Returns all samples, oldest first.
     std::vector<SessionSample> read() const {
         const std::lock_guard lock(mutex_);
         return {samples_.begin(), samples_.end()};

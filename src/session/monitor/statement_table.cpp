@@ -8,7 +8,7 @@ bool StatementRecord::Key::matches(const Key& pattern) const {
            (pattern.fingerprint == 0 || pattern.fingerprint == fingerprint);
 }
 
-/// A tenth at once, so that statements which never come again cost little each.
+/// Evicts a tenth of the entries at once, to amortize the cost over statements that run only once.
 void StatementTable::make_room(Entries& entries, std::size_t capacity) {
     constexpr double kFading = 0.95;
     std::vector<std::pair<double, StatementRecord::Key>> used;

@@ -13,14 +13,14 @@
 
 namespace aerolith {
 
-/// All runs of a statement that have succeeded at a node, as nodes tell it each other.
+/// The pg_stat_statements totals of one statement's successful executions on one node, in the form that nodes exchange.
 struct StatementRecord {
     struct Key {
         Oid role = kInvalidOid, database = kInvalidOid;
         std::uint64_t fingerprint = 0;
 
         bool operator==(const Key&) const = default;
-        /// What is 0 in `pattern` may be anything.
+        /// Returns whether this key matches `pattern`, in which a field of 0 is a wildcard.
         bool matches(const Key& pattern) const;
         template <class Archive>
         void fields(Archive& archive) {
@@ -32,7 +32,7 @@ struct StatementRecord {
     std::string text;  ///< see StatementShape::normalize()
     std::int64_t calls = 0, rows = 0;
     std::int64_t total_nanos = 0, min_nanos = INT64_MAX, max_nanos = 0;
-    double squared_nanos = 0;  ///< the sum of the squares
+    double squared_nanos = 0;  ///< sum of the squared durations
 
     template <class Archive>
     void fields(Archive& archive) {
@@ -42,8 +42,8 @@ struct StatementRecord {
     }
 };
 
-/// What pg_stat_statements shows of a node. When it is full, what has been used least of late makes
-/// room. Thread-safe.
+/// The pg_stat_statements entries of one node. When the table is full, it evicts the entries with the lowest recent
+/// usage. Thread-safe.
 class StatementTable {
   public:
     struct Run {
@@ -60,7 +60,7 @@ class StatementTable {
 
     struct Entry {
         StatementRecord record;
-        double usage = 0;  // calls, fading whenever room is made
+        double usage = 0;  // number of calls, decayed at each eviction
     };
     struct KeyHash {
         std::size_t operator()(const StatementRecord::Key& key) const {

@@ -62,12 +62,12 @@ Status post_json(const std::string& url, const std::string& body) {
         curl.get(), CURLOPT_WRITEFUNCTION,
         +[](char*, std::size_t, std::size_t bytes, void*) { return bytes; });
     if (curl_easy_perform(curl.get()) != CURLE_OK) {
-        return Error(SqlState::kConnectionFailure, "the collector does not answer").detail(reason);
+        return Error(SqlState::kConnectionFailure, "could not reach the OTLP collector").detail(reason);
     }
     long status = 0;
     curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
     if (status / 100 == 2) return {};
-    return error(SqlState::kConnectionFailure, "the collector answers with status {}", status);
+    return error(SqlState::kConnectionFailure, "the OTLP collector responded with HTTP status {}", status);
 }
 
 }  // namespace

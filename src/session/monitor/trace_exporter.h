@@ -6,12 +6,13 @@
 
 namespace aerolith {
 
-/// Sends the process's spans to a collector: OTLP over HTTP, as JSON. What that does not take is lost,
-/// and counted. One thread at a time.
+/// Sends the process's trace spans to an OpenTelemetry collector, using OTLP over HTTP with JSON encoding. Spans that
+/// cannot be delivered are dropped and counted. Not thread-safe.
 class TraceExporter {
   public:
-    /// Does not wait. `endpoint`: http://host:4318; empty: there is none. An error is of the sending
-    /// before, and not the same as the last one.
+    /// Starts sending the pending spans in the background, unless a send is in progress. `endpoint` is a URL such as
+    /// http://host:4318, or empty to discard the spans. Returns the error of the previous send, unless it repeats the
+    /// error before it.
     Status step(const std::string& endpoint, std::uint64_t node);
 
   private:

@@ -3,8 +3,8 @@
 namespace aerolith {
 namespace {
 
-/// What identifies an object of any kind here. `kind` is the OID of its system table, or 0 for a
-/// relation or type, because a relation's name is also that of a type.
+/// Identifies an object of any kind. `kind` is the OID of its system table, or 0 for a relation or type, because a
+/// relation's name is also that of a type.
 struct NamedObject {
     Oid oid, descriptor, schema, owner, kind;
     std::string_view name;

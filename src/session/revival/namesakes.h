@@ -4,13 +4,13 @@
 
 namespace aerolith {
 
-/// The script that recreates past tables names the objects that they used. Fails with 42501 if the
-/// name of `object`, an OID of the past catalog, now belongs to another object whose owner is neither
-/// its owner of then nor a superuser. That role could otherwise put its own function into a check,
-/// or its own rows into a policy. Succeeds if nothing has the name.
+/// Guards the script that recreates past tables, which refers to objects by name. Fails with 42501 if the name of
+/// `object`, an OID in the past catalog, now belongs to another object whose owner is neither the former owner nor a
+/// superuser. That role could otherwise inject its own function into a check constraint, or its own rows into a policy.
+/// Succeeds if no object has the name.
 Status check_namesakes(Oid object, const PastTables& past, const Catalog& now);
 
-/// The same for all objects that the tree, which may be null, uses.
+/// Calls check_namesakes() for every object that `tree` uses. `tree` may be null.
 Status check_namesakes(const StoredTree& tree, const PastTables& past, const Catalog& now);
 
 }  // namespace aerolith

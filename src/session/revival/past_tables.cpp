@@ -39,7 +39,7 @@ bool definition_lasts(const TypeDescriptor& old, const TypeDescriptor& current, 
            columns_last(old.attributes, current.attributes, then, now);
 }
 
-/// Values may have the OIDs of their types in them.
+/// The type must keep its OID, because stored values may contain it.
 bool type_lasts(Oid type, const Catalog& then, const Catalog& now) {
     if (type < kFirstUserIndex) return true;
     for (const auto& [oid, old] : then.types()) {
@@ -63,10 +63,7 @@ Status check_types_last(const PastTables& past, const Catalog& now) {
     for (const RelationPtr& table : past.tables) {
         for (const ColumnDescriptor& column : table->columns) {
             if (column.dropped || type_lasts(column.type.oid, *past.catalog, now)) continue;
-            return error(SqlState::kDatatypeMismatch,
-                         "the type of column \"{}\" of table \"{}\" is not here as it was",
-                         column.name, table->name)
-                .hint("RESTORE DATABASE brings both back.");
+            return error(SqlState::kDatatypeMismatch, "cannot restore column \"{}\" of table \"{}\": its type has been dropped or changed", column.name, table->name).hint("Use RESTORE DATABASE to restore the table together with its types.");
         }
     }
     return {};
@@ -81,7 +78,7 @@ Status PastTables::add(const RelationPtr& table, const ast::TableAs& asked,
         return error(SqlState::kWrongObjectType, "\"{}\" is not a table", table->name)
             .at(asked.name.location);
     if (names.contains(table->oid))
-        return error(SqlState::kDuplicateTable, "table \"{}\" is named twice", table->name)
+        return error(SqlState::kDuplicateTable, "table \"{}\" specified more than once", table->name)
             .at(asked.name.location);
     names[table->oid] = asked.new_name.name.empty() ? table->name : asked.new_name.name;
     if (!has(table->oid)) tables.push_back(table);

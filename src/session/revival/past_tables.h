@@ -12,41 +12,44 @@ namespace aerolith {
 class Backend;
 class Client;
 
-/// Tables as another catalog has them: a backup's, or this database's of some time ago.
+/// A set of tables to recreate, as defined in the catalog of a backup or in an earlier version of this database's
+/// catalog.
 struct PastTables {
     CatalogPtr catalog;
     Oid database = kInvalidOid;
-    bool is_of_this_cluster = false;   ///< then roles are told by their OIDs, else by their names
-    std::vector<RelationPtr> tables;   ///< each once
-    std::map<Oid, std::string> names;  ///< of those that were asked for: what they are to be called
+    bool is_of_this_cluster = false;  ///< match roles by OID if true, by name if false
+    std::vector<RelationPtr> tables;  ///< without duplicates
+    std::map<Oid, std::string> names;  ///< target names of the explicitly requested tables
 
-    /// With its partitions and children, as far as `is_wanted`. 42809: it is no ordinary table.
+    /// Adds `table` and those of its partitions and children that `is_wanted` accepts. Fails with 42809 if it is not an
+    /// ordinary table, and with 42P07 if it was already requested.
     Status add(const RelationPtr& table, const ast::TableAs& asked,
                const std::function<bool(const RelationDescriptor&)>& is_wanted);
     bool has(Oid table) const;
-    /// Those that their columns own.
+    /// Returns the sequences owned by columns of the tables.
     std::vector<RelationPtr> sequences() const;
-    /// What stands for one of their roles now; null: none.
+    /// Returns the role in `now` that corresponds to `role` of the past catalog, or nullptr if there is none.
     const RoleDescriptor* role_now(Oid role, const Catalog& now) const;
 };
 
-/// What they had.
+/// The source of the rows and sequence values of PastTables.
 struct PastContents {
-    /// The live columns of a table's own rows.
+    /// Scans a table's own rows, without those of its children. Dropped columns are omitted.
     std::function<Status(const RelationPtr& table, const RowVisitor& each)> scan;
-    /// By the OIDs of the sequences. One that is not here goes on behind the values of its column.
+    /// Sequence states by OID. A sequence that is missing here continues after the last value in its column.
     std::map<Oid, SequenceState> sequences;
 };
 
-/// 42804 unless the types of their columns are here, and take all values that they took.
+/// Fails with 42804 unless every column type still exists in `now` and accepts all the values that it accepted in the
+/// past.
 Status check_types_last(const PastTables& past, const Catalog& now);
 
-/// Makes them anew in the session's transaction, under new OIDs, by the statements that anybody would
-/// use. A part that cannot be any more (a foreign key, a trigger ...) is left out with a warning.
+/// Recreates the tables under new OIDs in the session's transaction, by running ordinary DDL statements, and loads
+/// their rows. A foreign key, trigger or similar element that cannot be recreated is skipped with a warning.
 Status revive_tables(const PastTables& past, const PastContents& contents, Backend& session,
                      Client& client);
 
-/// The schemas in which a name is looked for, in their order.
+/// Returns the schemas to search for `name`, in order: its own schema if it is qualified, or else the search path.
 std::vector<std::string> schemas_to_search(const ast::RelationName& name, Backend& session);
 
 }  // namespace aerolith

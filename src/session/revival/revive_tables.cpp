@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// Whether it says that a definition does not fit the catalog or the rows, and nothing worse.
+/// Returns true if the error only means that a definition does not fit the current catalog or the rows.
 bool is_misfit(const Error& failure) {
     constexpr std::string_view kClasses[] = {"0A", "22", "23", "3F", "42", "P0"};
     return std::ranges::count(kClasses, sqlstate_code(failure.state()).substr(0, 2)) > 0;
@@ -29,7 +29,7 @@ std::optional<std::int64_t> integer_in(const Value& value) {
     }
 }
 
-/// Calls `copy(old, current)` for the parts of two lists that have the same name.
+/// Calls `copy(old, current)` for each pair of elements with the same name, and copies the comment.
 template <class Part>
 void for_namesakes(const std::vector<Part>& old, std::vector<Part>& current, const auto& copy) {
     for (Part& part : current) {
@@ -48,13 +48,13 @@ class Revival {
     Status run() {
         TRY(check_types_last(past_, session_.catalog()));
         script_ = TRY(write_table_script(past_, session_));
-        // No ALTER TABLE commits on its way.
+        // Keep ALTER TABLE from running online, which would commit midway.
         const ScopedValue frame(session_.frame(), StatementFrame{.is_in_string = true});
         // The script has no schema for built-in objects, so no other schema may be searched.
         const ActingAs caller(session_.current_role(), session_);
         TRY(caller.use_safe_search_path());
         for (const TableScript::Step& step : script_.before_rows) TRY(take(step));
-        // Before anything of theirs is evaluated.
+        // Restore the owners before any expression of the tables is evaluated.
         for (const RelationPtr& sequence : sequences_) TRY(give_back(*sequence));
         for (const RelationPtr& table : past_.tables) TRY(give_back(*table));
         TRY(session_.catalog_changed());
@@ -77,15 +77,14 @@ class Revival {
 
     Status take(const TableScript::Step& step) {
         if (!step.failure.empty()) {
-            warn(fmt::format("{} is left out: {}", step.part, step.failure), {});
+            warn(fmt::format("{} was not restored: {}", step.part, step.failure), {});
             return {};
         }
         Status done = session_.transaction_state().attempt([&] { return execute(step.sql); }, true);
         if (done.ok()) return {};
         if (step.part.empty() || !is_misfit(done.error()))
             return without_position(done.take_error());
-        warn(fmt::format("{} is left out: {}", step.part, done.error().message()),
-             "It would be: " + step.sql);
+        warn(fmt::format("{} was not restored: {}", step.part, done.error().message()), "To create it manually, run: " + step.sql);
         return session_.refresh_catalog();
     }
 
@@ -98,7 +97,7 @@ class Revival {
         session_.notice(std::move(warning));
     }
 
-    /// What was made for a relation of the past.
+    /// Returns the new relation that was created for the past relation `old`.
     Result<RelationPtr> made_for(Oid old) {
         const RelationPtr named = script_.named->relation(old);
         const std::string& schema = script_.named->schema(named->schema)->name;
@@ -135,8 +134,8 @@ class Revival {
                 if (!column.dropped) types.push_back(column.type);
             return types;
         };
-        if (types_of(*old) != types_of(*table))  // an event trigger can see to that
-            return error(SqlState::kDatatypeMismatch, "table \"{}\" has got other columns",
+        if (types_of(*old) != types_of(*table))  // an event trigger may have altered it
+            return error(SqlState::kDatatypeMismatch, "cannot restore table \"{}\": its columns were changed while it was being created",
                          table->name);
         const std::unique_ptr<ExecContext> context = session_.make_exec_context();
         TableWriter writer(table, *context);
@@ -149,7 +148,7 @@ class Revival {
         return writer.end_load();
     }
 
-    /// Of the columns that draw from it.
+    /// Tracks the last value in the columns that take values from the sequence `relation`.
     void note_values(const RelationDescriptor& relation, const RelationDescriptor& table,
                      const Chunk& rows) {
         if (contents_.sequences.contains(relation.oid)) return;
@@ -183,9 +182,7 @@ class Revival {
         } else if (const auto last = last_values_.find(old.oid); last != last_values_.end()) {
             state.last_value = last->second;
         } else {
-            warn(
-                fmt::format("sequence \"{}\" begins anew", made->name),
-                "No integer in its column tells how far it was. If need be, say so with setval().");
+            warn(fmt::format("sequence \"{}\" restarts from its start value", made->name), "Its column has no integer value to continue from. Use setval() to set its position.");
             return {};
         }
         SequenceCache cache;
@@ -194,7 +191,7 @@ class Revival {
                                                      state.is_called, {});
     }
 
-    /// `owner`: stands in for the old one.
+    /// Maps an ACL to the current roles. `owner` replaces `old_owner`.
     std::optional<Acl> acl_now(const std::optional<Acl>& old, Oid old_owner, Oid owner) const {
         if (!old) return std::nullopt;
         const auto role_now = [&](Oid role) -> std::optional<Oid> {
@@ -213,7 +210,7 @@ class Revival {
         return acl;
     }
 
-    /// What needs no checking: privileges, comments, switches.
+    /// Copies the properties that need no validation: privileges, comments and flags.
     Status copy_details(Oid oid) {
         const RelationDescriptor& old = *script_.named->relation(oid);
         RelationDescriptor made = *TRY(made_for(oid));

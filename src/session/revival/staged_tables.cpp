@@ -20,7 +20,7 @@ Status StagedTables::find(const ast::TableAs& asked) {
     }
     return error(SqlState::kUndefinedTable, "table \"{}\" is not in the backup",
                  display_name(asked.name))
-        .hint("WITH (until = ...) names a moment at which it was there.")
+        .hint("Use WITH (until = ...) to choose a point in time at which the table existed.")
         .at(asked.name.location);
 }
 
@@ -59,7 +59,7 @@ Status StagedTables::revive(Client& client) {
         auto staged = std::make_shared<RelationDescriptor>(*old);
         staged->storage = storages_.at(old->storage);
         if (old->overflow != 0) staged->overflow = storages_.at(old->overflow);
-        // The others may be of types that are not known here.
+        // Keep only the primary key: other indexes may use types that do not exist here.
         std::erase_if(staged->indexes,
                       [&](const IndexDescriptor& index) { return index.storage != old->storage; });
         for (IndexDescriptor& index : staged->indexes) index.storage = staged->storage;

@@ -5,14 +5,16 @@
 
 namespace aerolith {
 
-/// Tables of a backup, read into a transaction that is never committed.
+/// Implements RESTORE TABLE. Reads tables from a backup into a staging transaction that never commits, and recreates
+/// them from there.
 class StagedTables {
   public:
     explicit StagedTables(Backend& session);
 
-    /// Blocks its thread, while the session waits. 42P01: the backup has no such table.
+    /// Reads the tables `names` at `point`. Blocks the calling thread, and the session must wait meanwhile. Fails with
+    /// 42P01 if a table is not in the backup.
     Status read(ast::List<ast::TableAs> names, BackupRun& run, const RestorePoint& point);
-    /// See revive_tables().
+    /// Recreates the tables that read() has staged. See revive_tables().
     Status revive(Client& client);
 
   private:
@@ -23,7 +25,7 @@ class StagedTables {
     const std::unique_ptr<Transaction> transaction_;
     PastTables past_;
     PastContents contents_;
-    std::map<IndexId, IndexId> storages_;  // those of the backup to those of the transaction
+    std::map<IndexId, IndexId> storages_;  // backup storage id to staging storage id
 };
 
 }  // namespace aerolith

@@ -21,7 +21,7 @@ namespace {
 Result<CatalogPtr> with_free_names(const PastTables& past, Backend& session) {
     const Catalog& now = session.catalog();
     auto named = std::make_shared<Catalog>(*past.catalog);
-    // Its extensions are looked up as those of the session's database.
+    // Extensions are looked up under the OID of the session's database.
     auto database = std::make_shared<DatabaseDescriptor>(*named->databases().at(past.database));
     database->oid = session.database();
     named->add(std::move(database));
@@ -62,7 +62,7 @@ Result<CatalogPtr> with_free_names(const PastTables& past, Backend& session) {
     return CatalogPtr(std::move(named));
 }
 
-/// REQUIRES: the session's catalog is the script's, and it has no search path.
+/// REQUIRES: the session's current catalog is the script's, and its search path is empty.
 class ScriptWriter {
   public:
     ScriptWriter(const PastTables& past, const Catalog& now, TableScript& script, Backend& session)
@@ -74,7 +74,7 @@ class ScriptWriter {
         for (const RelationPtr& old : past_.tables) tables.push_back(named_.relation(old->oid));
         for (const RelationPtr& table : tables) TRY(create(*table));
         for (const RelationPtr& old : sequences_) create_sequence(*named_.relation(old->oid));
-        // As pg_dump has it: each is whole on its own before they become a family.
+        // Like pg_dump, complete each table before attaching it to its parents.
         for (const RelationPtr& table : tables) add_own_parts(*table);
         for (const RelationPtr& table : tables) join_parents(*table);
         for (const RelationPtr& table : tables) add_ties(*table);
@@ -124,7 +124,7 @@ class ScriptWriter {
                                              : std::vector{constraint.check},
                                        constraint.referenced_table)));
     }
-    /// A copy beside the table does not become a part of the table's parent.
+    /// A table restored under a new name is not attached to the original table's parent.
     bool returns_to(Oid parent, const RelationDescriptor& table) const {
         return past_.has(parent) || table.name == past_.catalog->relation(table.oid)->name;
     }
@@ -220,7 +220,7 @@ class ScriptWriter {
         }
     }
 
-    /// What names other objects. A partition gets that of its parent from there.
+    /// Adds the elements that refer to other objects. An attached partition inherits those of its parent.
     void add_ties(const RelationDescriptor& table) {
         const bool is_attached = table.partition_bound && returns_to(table.parents.front(), table);
         for (const ConstraintDescriptor& constraint : table.constraints)
@@ -249,14 +249,14 @@ class ScriptWriter {
         return fmt::format("{} SET ({})", alter(table), option_list(options));
     }
 
-    /// All or none: without a restrictive one the others would show too much.
+    /// Restores all policies or none: without a restrictive policy, the others would expose too many rows.
     Result<std::string> policies_sql(const RelationDescriptor& table) const {
         std::string sql;
         for (const PolicyDescriptor& policy : table.policies) sql += TRY(policy_sql(table, policy));
         return sql;
     }
 
-    /// Empty: it is for nobody who is left.
+    /// Returns an empty string if none of the policy's roles still exists.
     Result<std::string> policy_sql(const RelationDescriptor& table,
                                    const PolicyDescriptor& policy) const {
         std::vector<std::string> roles;

@@ -4,20 +4,22 @@
 
 namespace aerolith {
 
-/// The statements that make past tables again.
+/// The DDL statements that recreate a set of PastTables.
 struct TableScript {
     struct Step {
         std::string sql;           ///< one statement or several
-        std::string part;          ///< what is left out when it fails; empty: it has to succeed
-        std::string failure = {};  ///< why `sql` could not be written; empty if it was
+        /// Describes the element skipped on failure; empty if the step must succeed
+        std::string part;
+        std::string failure = {};  ///< why `sql` could not be generated, or empty
     };
 
-    /// Theirs, with the names that they, their indexes and their sequences are to have.
+    /// The past catalog, with the tables, indexes and sequences renamed to their target names.
     CatalogPtr named;
     std::vector<Step> before_rows, after_rows;
 };
 
-/// What comes along under a name that is taken by now gets "_restored" behind it.
+/// Generates the script. A dependent object (index, sequence or partition) whose name is now taken gets the suffix
+/// "_restored". Fails with 42P07 if the name of a requested table is taken.
 Result<TableScript> write_table_script(const PastTables& past, Backend& session);
 
 }  // namespace aerolith

@@ -10,7 +10,7 @@ namespace {
 
 using TriggeredRow = std::optional<std::vector<Value>>;
 
-/// Not what its type takes for equal: 1.0 is not 1.00.
+/// Compares the stored representations, not by the type's equality: 1.0 differs from 1.00.
 bool is_stored_alike(const Value& left, const Value& right) {
     if (left.is_null() || right.is_null()) return left.is_null() == right.is_null();
     return dispatch_physical(physical_of_type(left.type().oid), [&]<class T>() {
@@ -38,7 +38,7 @@ Result<TriggeredRow> suppress_redundant_update(const TriggerCall& call, EvalCont
     return TriggeredRow();
 }
 
-/// `role`: what a message says before "column", with a space.
+/// `role` is the word that precedes "column" in the error message, with a trailing space.
 Result<std::size_t> field_of_type(const TriggerCall& call, const std::string& name,
                                   std::string_view role, std::initializer_list<Oid> types,
                                   std::string_view type_name) {
@@ -69,7 +69,7 @@ Result<Oid> configuration_by_column(const TriggerCall& call, EvalContext&) {
     return static_cast<Oid>(value.as<std::int32_t>());
 }
 
-/// Arguments: the column to set, the configuration, the columns with the texts.
+/// The trigger's arguments are the tsvector column, the configuration, and the text columns.
 template <auto configuration_of>
 Result<TriggeredRow> update_tsvector(const TriggerCall& call, EvalContext& eval) {
     const std::vector<std::string>& arguments = call.trigger->arguments;

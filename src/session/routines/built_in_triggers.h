@@ -7,10 +7,11 @@
 
 namespace aerolith {
 
-/// Gives the row to write; nothing: none is.
+/// A trigger function implemented in C++. Returns the row to write, or nullopt to skip the row.
 using BuiltInTrigger = Result<std::optional<std::vector<Value>>> (*)(const TriggerCall& call,
                                                                      EvalContext& eval);
-/// Of a function of functions/misc/trigger_list.cpp; null: it is another.
+/// Returns the implementation of a function declared in functions/misc/trigger_list.cpp, or nullptr for any other
+/// function.
 BuiltInTrigger find_built_in_trigger(Oid function);
 
 }  // namespace aerolith

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// SECURITY DEFINER and SET, for as long as the function runs.
+/// A scope that applies a function's SECURITY DEFINER and SET clauses while it runs.
 class RoutineCalls::Caller {
   public:
     Caller(Backend& session, const FunctionDescriptor& function)
@@ -30,7 +30,7 @@ class RoutineCalls::Caller {
         for (auto at = settings_.rbegin(); at != settings_.rend(); ++at)
             if (!session_.settings().was_set_since(depth_, *at->first))
                 (void)session_.settings().set(*at->first, at->second, true);
-        // SET ROLE in any other function lasts, like every SET.
+        // In a function without SECURITY DEFINER, SET ROLE persists like any other SET.
         if (is_definer_ && session_.current_role() != role_) session_.become(role_);
     }
     Caller(const Caller&) = delete;

@@ -16,7 +16,7 @@ using plpgsql::Compiler;
 using plpgsql::Flow;
 using plpgsql::Program;
 
-/// Whether the last statement of a SQL function gives what that returns.
+/// Checks that the last statement of a SQL function returns the declared result type.
 Status check_result(const Prepared& last, Activation& function) {
     const Oid result = function.result_type.oid;
     if (result == type_oid::kVoid) return {};
@@ -87,7 +87,7 @@ class SqlBody final : public plpgsql::Step {
         return Flow::kReturn;
     }
 
-    /// Before there is a call. What is not supported is reported by the call.
+    /// Validates the body without running it. Unsupported features are reported only by a call.
     Status check(Activation& function) {
         PreparedPtr last = std::make_shared<Prepared>();
         for (const plpgsql::SqlPtr& statement : statements) {
@@ -100,7 +100,7 @@ class SqlBody final : public plpgsql::Step {
     }
 
     std::vector<plpgsql::SqlPtr> statements;
-    std::size_t at = 0;  // the one that runs, for CONTEXT
+    std::size_t at = 0;  // the running statement, for CONTEXT
 
   private:
     static Status run_for_effect(plpgsql::EmbeddedSql& sql, Activation& function) {
@@ -189,7 +189,7 @@ Status read_sql(const FunctionDescriptor& function, Compiler& compiler) {
     Program& program = compiler.program();
     program.is_plpgsql = false;
     program.conflict = Variables::Conflict::kColumn;
-    program.outputs.clear();  // the query gives their values
+    program.outputs.clear();  // the query's result supplies their values
     program.body = std::move(body);
     return {};
 }

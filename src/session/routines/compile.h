@@ -4,14 +4,14 @@
 
 namespace aerolith {
 
-/// The body of a function of any language as steps. `types`: what its input parameters are in this
-/// call, where the function takes several. `checks`: as CREATE FUNCTION does, with the syntax of all
-/// that is in it. Positions of errors are offsets in the body.
+/// Compiles the body of a SQL or PL/pgSQL function into a Program. `types` holds the actual input types of this call,
+/// which matter for a polymorphic function. `checks` also validates all embedded SQL, as CREATE FUNCTION does. Error
+/// positions are offsets in the body.
 Result<std::shared_ptr<plpgsql::Program>> compile(const FunctionDescriptor& function,
                                                   std::vector<Oid> types, FunctionSql& sql,
                                                   bool checks);
 
-/// A record or a composite type.
+/// Returns true for record and for composite types.
 bool is_row(Oid type);
 
 }  // namespace aerolith

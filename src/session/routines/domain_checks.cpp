@@ -6,7 +6,7 @@
 #include "types/record/record.h"
 #include "types/type_info.h"
 
-/// The constraints of domains, for EvalContext::check_domain().
+/// Checks the constraints of domains, for EvalContext::check_domain().
 namespace aerolith {
 
 Result<RoutineCalls::Domain*> RoutineCalls::domain(Oid oid) {
@@ -25,7 +25,7 @@ Result<RoutineCalls::Domain*> RoutineCalls::domain(Oid oid) {
     return &known;
 }
 
-/// Values of an array or row type, whose elements or fields are of domains.
+/// Checks the domain constraints of the elements or fields of array or row values.
 Status RoutineCalls::check_parts(const TypeInfo& type, const Vector& values, std::size_t count) {
     auto check = [&](Oid oid, bool is_null, Datum datum) -> Status {
         if (oid < kFirstCatalogType) return {};

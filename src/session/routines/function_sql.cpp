@@ -77,7 +77,7 @@ FunctionSql::OwnSnapshot::~OwnSnapshot() {
 
 Status FunctionSql::may_act() const {
     if (!is_quiet) return {};
-    return Error(SqlState::kInternalError, "a trigger that is tried quietly wants to act");
+    return Error(SqlState::kInternalError, "cannot access data or cause side effects during speculative trigger execution");
 }
 
 EvalContext& FunctionSql::eval() {
@@ -189,7 +189,7 @@ Result<bool> FunctionSql::read(std::string_view sql, std::span<const Oid> column
     }
     auto type_of = [](const ResultField& field) { return base_type(field.type).oid; };
     if (!std::ranges::equal((*prepared)->fields, columns, {}, type_of)) return false;
-    (*prepared)->variables = &none;  // if it has to be planned again
+    (*prepared)->variables = &none;  // in case it must be replanned
     TRY(run(**prepared, {}, true, rows));
     return true;
 }
@@ -259,18 +259,19 @@ void FunctionSql::keep_beyond_transaction(const std::string& cursor) {
 
 Result<Chunk> FunctionSql::fetch(const std::string& cursor, std::uint64_t rows) {
     TRY(may_act());
-    const PortalPtr portal = TRY(session_.portals().find(cursor));  // it may be closed meanwhile
+    // A reference, in case it is closed meanwhile
+    const PortalPtr portal = TRY(session_.portals().find(cursor));
     if (portal->run) {
         Chunk next = TRY(fetch_rows(*portal->run, rows, session_));
         return std::move(portal->pass(next));
     }
-    // Its transaction has ended, and it was read to the end for that.
+    // The cursor was materialized when its transaction ended.
     CursorRows& kept = *portal->rows;
     const std::uint64_t first = kept.position() + 1;
     rows = std::min(rows, kept.size() - std::min(kept.position(), kept.size()));
     Chunk all;
     TRY(kept.send(first, 1, std::min<std::uint64_t>(rows, kVectorSize), [&](Chunk& chunk) {
-        if (all.size > 0) return Status();  // of the next page: another time
+        if (all.size > 0) return Status();  // leave the next page for the next fetch
         all = chunk;
         portal->pass(all);
         kept.move_to(kept.position() + chunk.size);
@@ -357,7 +358,7 @@ Result<Value> FunctionSql::convert(Value value, Type to) {
     return kept->evaluate(*this, {std::move(value)});
 }
 
-/// Field by field.
+/// Converts a row field by field.
 Result<Value> FunctionSql::convert_row(const Value& row, Type to) {
     const std::vector<RowTypeField> wanted = row_type_fields(type_info(to.oid));
     const std::vector<RecordField> given = read_record(row.as<std::string_view>());

@@ -18,16 +18,16 @@ namespace aerolith {
 class RoutineCalls;
 class Backend;
 
-/// An expression that reads nothing but variables, ready to be evaluated again and again, also while
-/// it is being evaluated: by a function that calls itself.
+/// A bound expression that reads only variables, prepared for repeated evaluation. Reentrant, so that recursive
+/// functions can share it.
 class ReadyExpression {
   public:
     explicit ReadyExpression(std::shared_ptr<const Expr> expr);
-    /// `reads_as_caller`: functions that it calls see what the calling statement sees, else all that
-    /// has been done by now.
+    /// Evaluates the expression. If `reads_as_caller`, the routines that it calls use the calling statement's snapshot;
+    /// otherwise they use a new one.
     Result<Value> evaluate(class FunctionSql& sql, const std::vector<Value>& variables,
                            bool reads_as_caller = true);
-    /// Returns the fast form of the expression, or null if it has none so far.
+    /// Returns the compiled form of the expression, or nullptr if it has not been or cannot be compiled.
     ScalarTree* scalar_tree();
 
   private:
@@ -44,81 +44,87 @@ class ReadyExpression {
     std::unique_ptr<ScalarTree> tree_;
 };
 
-/// What a function may do with SQL, within the statement that calls it. Belongs to the session.
+/// The interface through which stored routines run SQL inside the calling statement, like PostgreSQL's SPI. Each
+/// session has one.
 class FunctionSql {
   public:
-    /// `catalog`: where the session has the one of the moment.
+    /// `catalog` is a reference to the session's pointer to its current catalog.
     FunctionSql(Backend& session, RoutineCalls& calls, const CatalogPtr& catalog)
         : session_(session), calls_(calls), catalog_(catalog) {}
 
     EvalContext& eval();
     const Catalog& catalog() { return *catalog_; }
     BindEnvironment bind_environment();
-    /// Another one with each transaction: what was opened in an earlier one is of no use.
+    /// Returns a number that changes with each transaction. Execution state from another epoch is invalid.
     std::uint64_t epoch() const;
 
-    /// Fails while triggers are tried quietly (Triggers::before_quietly()). Asked before whatever
-    /// anybody could notice, or that could notice a row.
+    /// Fails during speculative trigger execution (Triggers::before_quietly()). Call it before any operation that has
+    /// side effects or reads table rows.
     Status may_act() const;
+    /// True during speculative trigger execution.
     bool is_quiet = false;
 
-    /// One statement, or none: empty text. `wanted`: what the only column is to be converted to.
+    /// Parses and plans exactly one statement; fails with 42601 otherwise. If `wanted` is set, the only result column
+    /// is converted to that type.
     Result<PreparedPtr> prepare(const std::string& text, Variables& variables, Type wanted = {});
-    /// The same for a statement of a SQL-standard body.
+    /// Plans a statement of a SQL-standard function body.
     Result<PreparedPtr> prepare(const StoredTree& statement, Variables& variables);
-    /// A trigger's WHEN or a domain's check, with the routines that it calls.
+    /// A trigger's WHEN condition or a domain's check, and the routines that it calls.
     struct Condition {
         std::shared_ptr<ReadyExpression> expression;
         std::vector<RoutinePtr> routines;
     };
-    /// The variables are the parameters of bind_stored_condition().
+    /// Prepares a stored condition. Its variables are the parameters described at bind_stored_condition().
     Result<Condition> prepare_condition(const BoundTree& tree, const RelationDescriptor& table);
-    /// Whether the plan is still as good as a new one.
+    /// Returns true if the plan was made for the current catalog, role and search path.
     bool is_current(const Prepared& prepared);
-    /// Of a SELECT that is nothing but one expression over variables; null: another statement.
+    /// Returns the expression of a SELECT that consists of a single expression over variables, or nullptr for any other
+    /// statement.
     static std::shared_ptr<const Expr> lone_expression(const Prepared& prepared);
     std::unique_ptr<ExecContext> expression_context();
 
     /// See RoutineCalls::call_one().
     Result<Value> call(const Routine& routine, std::span<Value> arguments, Type result);
 
-    /// Runs to the end. `reads_as_caller`: it sees what the calling statement sees, and may not write.
-    /// Gives the rows returned or changed. `rows`: tables that it may read by name.
+    /// Tables that a statement may read by name, such as transition tables, keyed by their number.
     using RowsByNumber = std::map<std::uint32_t, WithRows*>;
+    /// Runs the statement to completion and returns the number of rows returned or changed. If `reads_as_caller`, it
+    /// uses the calling statement's snapshot and may not write.
     Result<std::uint64_t> run(Prepared& prepared, const std::vector<Value>& variables,
                               bool reads_as_caller, PushTarget& target,
                               const RowsByNumber* rows = nullptr);
     /// See EvalContext::read_query().
     Result<bool> read(std::string_view sql, std::span<const Oid> columns,
                       const std::function<Status(const Chunk&)>& each);
-    /// A statement that is no query; its rows, if it has some, go to `client`.
+    /// Runs a utility statement and returns its command tag. Any result rows are sent to `client`.
     Result<std::string> run_other(Prepared& prepared, Variables& names,
                                   const std::vector<Value>& variables, Client& client);
-    /// Which arguments of the CALL that has just run take its results, in their order.
+    /// Returns and clears the positions of the output arguments of the CALL that has just run, in order.
     std::vector<std::size_t> call_outputs();
     void set_call_outputs(std::vector<std::size_t> outputs) { call_outputs_ = std::move(outputs); }
-    /// A cursor over the query with the values that the variables have now. `name` empty: one of its
-    /// own. Gives its name.
+    /// Opens a cursor over the query with the given variable values, and returns its name. Generates a name if `name`
+    /// is empty. Fails with 42P03 if the name is in use.
     Result<std::string> open(PreparedPtr prepared, std::vector<Value> variables, std::string name,
                              std::optional<bool> scroll, bool is_positioned);
-    /// A loop reads it on when the procedure has ended its transaction.
+    /// Keeps the cursor of a FOR loop readable after the procedure commits or rolls back.
     void keep_beyond_transaction(const std::string& cursor);
     Result<Chunk> fetch(const std::string& cursor, std::uint64_t rows);
     Status close(const std::string& cursor);
-    /// FETCH or MOVE, with a direction as SQL has it.
+    /// The result of FETCH or MOVE.
     struct Fetched {
         std::vector<RowTypeField> fields;
-        std::optional<std::vector<Value>> row;  // the first
+        std::optional<std::vector<Value>> row;  // the first row, if any
         std::uint64_t count = 0;
     };
+    /// Runs FETCH or MOVE (`verb`) on `cursor`. `direction` is in SQL syntax.
     Result<Fetched> move(const std::string& cursor, std::string_view verb,
                          const std::string& direction);
 
-    /// With the casts of the catalog as it is.
+    /// Returns a Coercer that uses the casts of the current catalog.
     Coercer coercer(ParameterTypes& parameters);
-    /// Assignment of PL/pgSQL: as SQL's, and through the text form where that has no way.
+    /// Converts a value as PL/pgSQL assignment does: by an assignment cast if there is one, and otherwise through text.
     Result<Value> convert(Value value, Type to);
-    /// Of an expression on its own, as every statement has one; the session's again afterwards.
+    /// A scope that gives an expression its own snapshot, as if it were a statement. Does nothing unless `is_needed`.
     class OwnSnapshot {
       public:
         OwnSnapshot(FunctionSql& sql, bool is_needed);
@@ -131,14 +137,14 @@ class FunctionSql {
         std::optional<Snapshot> before_;
     };
 
-    /// What follows can be undone by itself. Each is left, the innermost first.
+    /// Starts a subtransaction and returns its handle. Each must be ended with end_subtransaction(), innermost first.
     std::size_t begin_subtransaction();
     Status end_subtransaction(std::size_t subtransaction, bool undo);
-    /// COMMIT and ROLLBACK of a procedure.
+    /// Executes COMMIT or ROLLBACK inside a procedure.
     Status end_transaction(bool commit, bool chain);
 
   private:
-    /// The rows of EXPLAIN and SHOW, which run to their end at once.
+    /// Runs EXPLAIN or SHOW to completion and pushes the result rows to `target`.
     Result<std::uint64_t> push_answer(Prepared& prepared, const std::vector<Value>& variables,
                                       PushTarget& target);
     Status keep_answer(Portal& portal);
@@ -150,8 +156,8 @@ class FunctionSql {
     std::map<std::pair<Oid, std::pair<Oid, std::int32_t>>, std::shared_ptr<ReadyExpression>>
         conversions_;
     std::vector<std::size_t> call_outputs_;
-    std::uint64_t conversions_catalog_ = 0;   // whose casts they use
-    std::vector<RoutinePtr> cast_functions_;  // that they call
+    std::uint64_t conversions_catalog_ = 0;  // the catalog number for which conversions_ is valid
+    std::vector<RoutinePtr> cast_functions_;  // routines that conversions_ calls
 };
 
 }  // namespace aerolith

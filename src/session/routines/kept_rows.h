@@ -8,8 +8,8 @@
 
 namespace aerolith {
 
-/// What a statement that is no query answers, for the function that runs it: the first rows, and how
-/// many there are.
+/// A Client that captures the result of a utility statement run by a function: the columns, the first two rows, and the
+/// row count. Rejects COPY.
 class KeptRows : public Client {
   public:
     static constexpr std::size_t kMost = 2;

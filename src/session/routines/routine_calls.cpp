@@ -38,7 +38,7 @@ bool is_same(const FunctionDescriptor& a, const FunctionDescriptor& b) {
 
 }  // namespace
 
-/// Rows that a function has returned, all at once.
+/// The materialized rows that a function has returned.
 class ReturnedRows final : public SetSource {
   public:
     ReturnedRows(std::vector<RowTypeField> fields, TempSpace& temp, std::size_t memory)
@@ -204,7 +204,7 @@ Status RoutineCalls::call(const Routine& routine, std::span<const Vector> argume
 
 Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> arguments,
                                      Type result) {
-    constexpr unsigned kCallsBetween = 16;  // looks at the clock
+    constexpr unsigned kCallsBetween = 16;  // calls between time slice checks
     TRY(calls_++ % kCallsBetween == 0 ? session_.eval().check_interrupts()
                                       : session_.cancel_token().check());
     const ProgramPtr program = TRY(program_of(routine, arguments));
@@ -220,8 +220,8 @@ Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> ar
     return result_of(function, result);
 }
 
-/// Of a function whose rows have the columns that the query says, which are known when it asks for
-/// them.
+/// The rows of a function returning record. The query's column definition list supplies the columns, which are known
+/// only at the first next().
 class RoutineCalls::DefinedRows final : public SetSource {
   public:
     DefinedRows(RoutineCalls& calls, const Routine& routine, std::span<const Value> arguments)
@@ -287,7 +287,7 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::rows_of(const Routine& routine,
     return std::unique_ptr<SetSource>(std::move(rows));
 }
 
-/// The columns of the only row.
+/// Adds the result of a function that does not return a set as a single row.
 Status RoutineCalls::add_one(const Value& row, ReturnedRows& rows) {
     const bool is_whole = is_row(base_type(row.type()).oid);
     std::vector<RecordField> values;

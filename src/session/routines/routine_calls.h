@@ -16,40 +16,40 @@ namespace aerolith {
 
 struct DdlEvent;
 
-/// Calls of the functions that a session's statements make; keeps what it has compiled.
+/// Executes the SQL and PL/pgSQL routines, triggers and domain checks of one session, and caches their compiled forms.
 class RoutineCalls {
   public:
-    /// `catalog`: see FunctionSql.
+    /// For `catalog`, see the constructor of FunctionSql.
     RoutineCalls(Backend& session, const CatalogPtr& catalog)
         : session_(session), sql_(session, *this, catalog) {}
 
-    /// See EvalContext::call_routine() and open_routine().
+    /// Implements EvalContext::call_routine().
     Status call(const Routine& routine, std::span<const Vector> arguments, std::size_t count,
                 Vector& out);
+    /// Implements EvalContext::open_routine().
     Result<std::unique_ptr<SetSource>> open(const Routine& routine,
                                             std::span<const Value> arguments);
-    /// For one row, whose values it takes away.
+    /// Calls a function for one row and converts its result to `result`. Moves from `arguments`.
     Result<Value> call_one(const Routine& routine, std::span<Value> arguments, Type result);
-    /// CALL: gives the values of the procedure's outputs.
+    /// Executes CALL and returns the values of the procedure's output parameters.
     Result<std::vector<Value>> call_procedure(const Routine& routine, std::vector<Value> arguments);
-    /// DO
+    /// Executes a DO block.
     Status run_block(std::string_view language, std::string_view body);
-    /// The trigger's function, if its WHEN holds: gives the row that it wants in the place of the new
-    /// one.
+    /// Calls the trigger's function if its WHEN condition holds. The outcome has the row that replaces the new row.
     Result<TriggerOutcome> fire(const TriggerCall& call);
     /// See InternalQueries::fire_quietly().
     Chunk fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after);
-    /// The function of an event trigger.
+    /// Calls the function of an event trigger.
     Status fire(const Routine& routine, const DdlEvent& event);
-    /// The innermost that is being fired; null: none.
+    /// Returns the innermost event whose trigger is running, or nullptr.
     const DdlEvent* event() const { return event_; }
-    /// Reads the body, as CREATE FUNCTION does before it takes it.
+    /// Validates the function's body, as CREATE FUNCTION does.
     Status check(const FunctionDescriptor& function);
-    /// See EvalContext::check_domain().
-    /// `outermost`: the domain over this one, which messages name.
+    /// Implements EvalContext::check_domain(). For a domain over another domain, `outermost` is the domain that errors
+    /// name.
     Status check_domain(Oid domain, const Vector& values, std::size_t count,
                         Oid outermost = kInvalidOid);
-    /// How many triggers run, one within the other.
+    /// Returns the current nesting depth of triggers, for pg_trigger_depth().
     int trigger_depth() const { return trigger_depth_; }
     bool is_running() const { return depth_ > 0; }
     FunctionSql& sql() { return sql_; }
@@ -58,7 +58,7 @@ class RoutineCalls {
     using ProgramPtr = std::shared_ptr<plpgsql::Program>;
     struct Compiled {
         FunctionDescriptor source;
-        std::uint64_t catalog = 0;  // its variables have the types of that one
+        std::uint64_t catalog = 0;  // the catalog number in which its types were resolved
         ProgramPtr program;
     };
     struct Domain {
@@ -83,7 +83,7 @@ class RoutineCalls {
     Status check_parts(const TypeInfo& type, const Vector& values, std::size_t count);
     Status begin_trigger(const TriggerCall& call, plpgsql::Activation& function);
     void set_trigger_facts(const TriggerCall& call, plpgsql::Activation& function);
-    /// WHEN
+    /// Evaluates the trigger's WHEN condition. Returns true if it has none.
     Result<bool> holds(const TriggerCall& call);
     Result<bool> holds(const TriggerCall& call, const Chunk* before, const Chunk& after,
                        std::size_t row);
@@ -91,8 +91,8 @@ class RoutineCalls {
     Backend& session_;
     FunctionSql sql_;
     std::map<std::pair<Oid, ArgumentTypes>, Compiled> compiled_;
-    RoutinePtr called_last_;                                       // spares the look-up,
-    const decltype(compiled_)::value_type* found_last_ = nullptr;  // and the comparison
+    RoutinePtr called_last_;  // the last routine called, and
+    const decltype(compiled_)::value_type* found_last_ = nullptr;  // its cache entry
     unsigned calls_ = 0;
     std::map<Oid, Domain> domains_;
     struct Condition {
@@ -100,7 +100,7 @@ class RoutineCalls {
         Oid role = kInvalidOid;
         FunctionSql::Condition when;
     };
-    std::map<Oid, Condition> conditions_;  // of triggers
+    std::map<Oid, Condition> conditions_;  // by trigger OID
     int trigger_depth_ = 0;
     const DdlEvent* event_ = nullptr;
     int depth_ = 0;

@@ -111,7 +111,7 @@ class ScalarCode::Builder {
         }
     }
 
-    /// int4pl, int84lt, int8: the names say what they do.
+    /// Recognizes the built-in integer functions by name, such as int4pl, int84lt and int8.
     bool add_call(const Expr& expr, Step step) {
         if (expr.call().function->routine) return add_routine(expr, step);
         std::string_view name = expr.call().function->signature.name;
@@ -134,7 +134,7 @@ class ScalarCode::Builder {
         for (const ExprPtr& child : expr.children)
             if (child->type.oid == type_oid::kBool || !add(*child)) return false;
         if (wanted == 2) step.source = Source::kStack;
-        if (wanted == 2 && expr.children[1]->children.empty()) {  // it need not be pushed
+        if (wanted == 2 && expr.children[1]->children.empty()) {  // a leaf operand needs no push
             steps_.back().op = step.op;
             steps_.back().type = step.type;
             return true;
@@ -156,7 +156,7 @@ class ScalarCode::Builder {
         return code_.calls_routines_ = true;
     }
 
-    /// a AND b AND c, of which the first false one ends it.
+    /// Compiles a chain of AND or OR with short-circuit evaluation.
     bool add_connected(const Expr& expr) {
         const bool all = expr.kind == ExprKind::kAnd;
         std::vector<std::size_t> skips;
@@ -257,7 +257,7 @@ std::optional<ScalarCode::Sum> ScalarCode::as_sum() const {
                 continue;
             case Op::kAnd:
             case Op::kOr: {
-                // The left one does not decide it alone: it would have been skipped.
+                // The left operand did not decide the result, or this step would have been skipped.
                 const bool decides = !right.is_null && (right.value != 0) == (step->op == Op::kOr);
                 top = decides ? right : Cell{step->op == Op::kAnd, top.is_null || right.is_null};
                 continue;

@@ -12,22 +12,21 @@ namespace aerolith {
 
 class FunctionSql;
 
-/// An expression over integers and truth values alone, as loops count and test: steps of a stack
-/// machine, without the vectors that others are computed in. Immutable.
+/// An integer or Boolean expression compiled for a small stack machine. It avoids the cost of vectorized evaluation for
+/// the counters and conditions of loops. Immutable.
 class ScalarCode {
   public:
-    /// Null: something else is in it. The expression outlives it.
+    /// Returns nullptr if the expression has an unsupported type or node. `expr` must outlive the result.
     static std::shared_ptr<const ScalarCode> compile(const Expr& expr);
 
-    /// Into `into`, which may be one of the variables. The same errors as the functions that it
-    /// stands for: 22003, 22012.
-    /// `into` is then as it was.
+    /// Stores the result in `into`, which may be one of the variables. Fails like the corresponding SQL functions, with
+    /// 22003 or 22012, and then leaves `into` unchanged.
     Status evaluate(const std::vector<Value>& variables, FunctionSql& sql, Value& into) const {
         return add_up(variables, into) ? Status() : interpret(variables, sql, into);
     }
-    /// The same for a variable plus a variable or a constant: counters and totals are most of what
-    /// loops compute, and cost less than setting up the stack. False: it is none, or needs a closer
-    /// look.
+    /// Fast path for a variable plus a variable or a constant, which is most of what loops compute and costs less than
+    /// setting up the stack. Returns false, leaving `into` unchanged, for any other expression, a NULL operand or an
+    /// overflow.
     [[gnu::always_inline]] bool add_up(const std::vector<Value>& variables, Value& into) const {
         if (!sum_) return false;
         std::int64_t left = 0, right = sum_->constant, total = 0;
@@ -68,22 +67,22 @@ class ScalarCode {
         kNot,
         kIsNull,
         kIsNotNull,
-        kSkipIfFalse,  // the rest of an AND
+        kSkipIfFalse,  // skips the rest of an AND
         kSkipIfTrue
     };
-    /// Where the last operand of a step is; one before it is on top of the stack.
+    /// The location of a step's last operand. The operand before it, if any, is on the stack.
     enum class Source : std::uint8_t { kNone, kConstant, kVariable, kStack };
     struct Step {
         Op op = Op::kPush;
-        Physical type = Physical::kInt64;  // of what it gives
+        Physical type = Physical::kInt64;  // of the result
         Source source = Source::kNone;
         Physical source_type = Physical::kInt64;
         bool is_null = false;
-        std::uint32_t at = 0;  // a variable's place, or the step to go on with
+        std::uint32_t at = 0;  // a variable's slot, or the target of a jump
         std::int64_t constant = 0;
         const Expr* call = nullptr;
     };
-    struct Cell {  // not initialised: there is a stack of them in every run
+    struct Cell {  // left uninitialized: every run allocates a stack of these
         std::int64_t value;
         bool is_null;
     };
@@ -93,7 +92,7 @@ class ScalarCode {
             bool is_wide;  // bigint, not integer
         };
         Term left;
-        std::optional<Term> right;  // else the constant
+        std::optional<Term> right;  // nullopt: add `constant`
         std::int64_t constant = 0;
     };
     class Builder;

@@ -12,7 +12,7 @@ namespace aerolith {
 /// Not thread-safe, and not reentrant.
 class ScalarTree {
   public:
-    /// Returns null if the expression has a node of another kind. The expression outlives the tree.
+    /// Returns nullptr if the expression has an unsupported node. `expr` must outlive the tree.
     static std::unique_ptr<ScalarTree> compile(const Expr& expr);
 
     /// Computes the value into `into`, which may be one of the variables. Raises the errors of the
@@ -29,7 +29,7 @@ class ScalarTree {
         const Expr* expr;
         Physical physical;
         std::vector<Node> children = {};
-        std::vector<Vector> arguments = {};  // of a call: one row for each child
+        std::vector<Vector> arguments = {};  // for a call: a one-row vector per child
         Vector result = {};
         std::string bytes = {};
         Value element = {};
@@ -42,7 +42,7 @@ class ScalarTree {
     Status compute_logic(Node& node, Cell& out);
     Status compute_case(Node& node, Cell& out);
     Status compute_element(Node& node, Cell& out);
-    /// For the kinds with one operand.
+    /// Handles the node kinds that have one operand.
     Status compute_unary(Node& node, Cell& out);
 
     Node root_;

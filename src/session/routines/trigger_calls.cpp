@@ -5,7 +5,7 @@
 #include "session/routines/plpgsql/compiler.h"
 #include "types/array/array.h"
 
-/// Calls of the functions of a table's triggers.
+/// Calls the functions of table triggers.
 namespace aerolith {
 
 using plpgsql::Activation;
@@ -13,7 +13,7 @@ using plpgsql::Program;
 
 namespace {
 
-/// Rows of a chunk as the values of a record.
+/// Copies rows of a chunk into the slots of a record variable.
 class RecordRows {
   public:
     RecordRows(const plpgsql::Shape& shape, const Chunk& rows) : shape_(shape), rows_(rows) {
@@ -78,7 +78,7 @@ Result<bool> RoutineCalls::holds(const TriggerCall& call) {
     return !truth.is_null() && truth.as<bool>();
 }
 
-/// TG_NAME and its kin.
+/// Sets TG_NAME, TG_OP and the other TG_* variables.
 void RoutineCalls::set_trigger_facts(const TriggerCall& call, Activation& function) {
     const SchemaDescriptor* schema = session_.catalog().schema(call.table->schema);
     const TriggerDescriptor& trigger = *call.trigger;
@@ -132,7 +132,7 @@ Status RoutineCalls::begin_trigger(const TriggerCall& call, Activation& function
     if (!program.trigger_facts.empty()) set_trigger_facts(call, function);
     for (const auto& [variable, row] :
          {std::pair(program.new_row, call.new_row), std::pair(program.old_row, call.old_row)}) {
-        // One that there is not is NULL in all its fields.
+        // A missing OLD or NEW row is NULL in all its fields.
         TRY(function.assign_row(*variable, call.fields, row ? *row : std::vector<Value>()));
     }
     return {};
@@ -186,7 +186,7 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
     return outcome;
 }
 
-/// Whatever fails here fails again when the row has its turn, and is reported then.
+/// Errors are dropped here: the trigger fails again when it is fired normally for that row.
 Chunk RoutineCalls::fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after) {
     Chunk rows;
     const RoutinePtr routine = session_.catalog().routines().find(call.trigger->function);
@@ -217,7 +217,7 @@ Chunk RoutineCalls::fire_quietly(const TriggerCall& call, const Chunk* before, c
             const Caller caller(session_, routine->descriptor);
             const ScopedValue depth(trigger_depth_, trigger_depth_ + 1);
             TRY(function.program.body->run(function));
-            // Any other result has to be looked at more closely.
+            // Any result other than NEW needs the normal path.
             if (function.result_fields != result) return false;
         }
         for (std::size_t i = 0; i < rows.columns.size(); ++i)

@@ -55,7 +55,7 @@ Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>
     if (statement.kind == ast::StatementKind::kCreateTableAs)
         return Error(SqlState::kSyntaxError, "SELECT ... INTO is not allowed here");
     ASSERT(statement.is_query);
-    // What a utility statement may name is not seen by what it calls.
+    // The variables of an enclosing utility statement are not visible to the functions that it calls.
     const ScopedValue names(backend.frame().embedding, Embedding{});
     const PreparedPtr narrow = plan_for_values(statement, variables, backend);
     Prepared& prepared = narrow ? *narrow : statement;
@@ -80,7 +80,7 @@ Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>
 Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Client& client,
                                          Backend& backend) {
     const ast::Statement& statement = *prepared.raw->statement;
-    // The query of a materialized view outlives them.
+    // A materialized view's query outlives the variables, so it cannot use them.
     const auto* create = statement.try_as<ast::CreateTableAsStatement>();
     const bool reads_variables = statement.kind == ast::StatementKind::kCall ||
                                  statement.kind == ast::StatementKind::kExplain ||
@@ -90,7 +90,7 @@ Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Cli
         return Error(SqlState::kFeatureNotSupported, "unsupported transaction command in PL/pgSQL");
     if (const auto* copy = statement.try_as<ast::CopyStatement>(); copy && copy->is_stdio)
         return Error(SqlState::kFeatureNotSupported, "cannot COPY to/from client in PL/pgSQL");
-    // A procedure may end the transaction where the one that calls it may.
+    // A procedure may end the transaction only if its caller may.
     const bool runs_on =
         statement.kind == ast::StatementKind::kCall || statement.kind == ast::StatementKind::kDo;
     const StatementFrame& outer = backend.frame();

@@ -12,19 +12,23 @@ namespace aerolith {
 
 class Backend;
 
-/// A statement that a function runs. `wanted`: what its only column becomes, if anything.
+/// Prepares a statement inside a function, and plans it if it is a query. If `wanted` is set, the only result column is
+/// converted to that type.
 Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
                                   Variables& variables, Type wanted, Backend& backend,
                                   StoredTree stored = nullptr);
-/// Gives the number of rows returned or changed. `reads_as_caller`: the function is not VOLATILE.
-/// `rows`: its transition tables.
+/// Runs a query inside a function and returns the number of rows returned or changed. `reads_as_caller` is true if the
+/// function is not VOLATILE. `rows` holds its transition tables, or is nullptr.
 Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>& variables,
                                    bool reads_as_caller, PushTarget& target,
                                    const std::map<std::uint32_t, WithRows*>* rows,
                                    Backend& backend);
+/// Runs a utility statement inside a function and returns its command tag. Fails with 0A000 for transaction control and
+/// for COPY to or from the client.
 Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Client& client,
                                          Backend& backend);
-/// COMMIT and ROLLBACK inside it; the next one has begun afterwards.
+/// Executes COMMIT or ROLLBACK inside a procedure and begins the next transaction. Fails with 2D000 inside a
+/// transaction block or a subtransaction.
 Status end_transaction_of_procedure(bool commit, bool chain, Backend& backend);
 
 }  // namespace aerolith

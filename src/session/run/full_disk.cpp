@@ -12,8 +12,8 @@
 namespace aerolith {
 namespace {
 
-/// Waits until `condition` holds or a timeout has passed. What the caller does next reports the
-/// actual problem. RocksDB looks for free space every five seconds.
+/// Waits until `condition` holds or a timeout has passed. A timeout is not an error: the caller's next step reports the
+/// actual problem. RocksDB checks for free space every five seconds.
 Status wait_briefly_for(const std::function<bool()>& condition, CancelToken& cancel) {
     const Deadline deadline = Deadline::after(std::chrono::seconds(15) * failure_timeout_scale);
     while (!condition() && !deadline.passed()) {
@@ -46,8 +46,7 @@ Result<Timestamp> discard_history(Backend& backend) {
     notice.state = SqlState::kSuccessfulCompletion;
     notice.message = "discarding the history of all databases because the disk is full";
     notice.detail =
-        "AS OF SYSTEM TIME and UNDROP TABLE no longer reach before this VACUUM. Open transactions "
-        "and tables with their own retention keep their history.";
+        "AS OF SYSTEM TIME and UNDROP TABLE can no longer access data from before this VACUUM. Open transactions and tables with their own retention keep their history.";
     backend.notice(std::move(notice));
     return floor;
 }

@@ -7,7 +7,8 @@ namespace aerolith {
 
 using PlanStatistics = std::map<const PhysicalNode*, ExecContext::NodeStatistics>;
 
-/// As EXPLAIN shows it. `statistics`: of a run; null: there was none.
+/// Returns the plan tree for EXPLAIN. `statistics` holds the measurements of an execution, or is nullptr if the plan
+/// was not run.
 ExplainedNode measured_plan(const PhysicalPlan& plan, bool verbose, PlanStatistics* statistics);
 
 inline double milliseconds(std::int64_t nanoseconds) {

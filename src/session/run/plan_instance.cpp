@@ -7,11 +7,11 @@
 namespace aerolith {
 
 Status PlanInstance::run(PushTarget& target) {
-    // Operators that are measured are others.
+    // Instrumented operators differ from the normal ones, so they are never kept.
     if (context_->statistics || !std::exchange(has_run_, true) || !is_enabled(FastPath::kOperatorReuse))
         return make_operator_tree(*plan_->root, *context_)->run(target);
     if (kept_) count_hit(FastPath::kOperatorReuse);
-    // A failure takes them along, in whatever state it leaves them.
+    // Move the tree out, so that a failure destroys it in whatever state it is left.
     OperatorPtr tree = kept_ ? std::move(kept_) : make_operator_tree(*plan_->root, *context_);
     TRY(tree->run(target));
     if (!is_renewable_) is_renewable_ = can_renew(*tree);

@@ -6,15 +6,16 @@
 
 namespace aerolith {
 
-/// A plan with the context and the operators that run it, for one statement at a time. Operators
-/// that can (executor/operators/renewable.h) are kept for the next one, once the plan has run twice.
+/// A plan with its execution context and operator tree, used by one statement at a time. From the plan's second run on,
+/// a reusable operator tree (executor/operators/renewable.h) is kept for the next statement.
 class PlanInstance {
   public:
     explicit PlanInstance(PhysicalPlanPtr plan) : plan_(std::move(plan)) {}
     PlanInstance(const PlanInstance&) = delete;
 
     bool is_free_for(const PhysicalPlanPtr& plan) const { return plan == plan_ && !context_; }
-    /// The context lives until close(). REQUIRES: it is free.
+    /// Installs the context, which lives until close().
+    /// REQUIRES: the instance is not open.
     ExecContext& open(ExecContext context) { return context_.emplace(std::move(context)); }
     ExecContext& context() { return *context_; }
     Status run(PushTarget& target);

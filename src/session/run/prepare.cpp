@@ -16,7 +16,7 @@ namespace aerolith {
 
 namespace {
 
-/// The query of a statement that runs one with the parameters it is given itself.
+/// Returns the query inside DECLARE CURSOR, EXPLAIN or CREATE TABLE AS, which shares the statement's parameters.
 const ast::Statement* query_inside(const ast::Statement& statement, bool may_have_parameters) {
     const ast::Statement* inner = nullptr;
     if (const auto* declare = statement.try_as<ast::DeclareCursorStatement>())
@@ -41,7 +41,7 @@ Status convert_result(BoundStatement& bound, Type wanted, BindEnvironment& envir
                           {environment.catalog, environment.search_path,
                            keep_in(bound.routines, {environment.catalog, environment.database_oid},
                                    environment.role)});
-    // What SQL has no assignment for, PL/pgSQL converts through its text when it has the value.
+    // Without an assignment cast, PL/pgSQL converts the value through text at run time.
     if (!coercer.can_coerce(field.type.oid, wanted.oid, CastContext::kAssignment)) return {};
     if (bound.plan->kind == LogicalKind::kProject) {
         ProjectItem& item = static_cast<LogicalProject&>(*bound.plan).items.front();
@@ -99,7 +99,7 @@ Result<PreparedPtr> try_prepare(const RawStatement& raw, std::string_view sql,
     return prepared;
 }
 
-/// A missing object may have been created at another node a moment ago.
+/// Retries after catching up, because another node may just have created a missing object.
 Result<PreparedPtr> prepare_twice(const RawStatement& raw, std::string_view sql,
                                   const std::vector<Oid>& types, bool more_parameters,
                                   LiteralParameters* literals, Backend& backend) {
@@ -137,7 +137,7 @@ Result<BoundStatement> bind_pruned(const Prepared& prepared, BindEnvironment& en
     return bind();
 }
 
-/// Constant folding calls such a function, which often depends on a table or a setting after all.
+/// Constant folding calls such a function, and many of them depend on a table or setting despite their label.
 bool has_immutable_routine(const BoundStatement& bound) {
     return std::ranges::any_of(bound.routines, [](const RoutinePtr& routine) {
         return routine->descriptor.volatility == static_cast<char>(Volatility::kImmutable);
@@ -278,7 +278,7 @@ Status plan_for_past(Prepared& prepared, Timestamp moment, Backend& backend) {
     if (prepared.denial) return prepared.denial->clone();
     if (same_types(told, prepared.fields)) return {};
     return Error(prepared.as_of ? SqlState::kFeatureNotSupported : SqlState::kSerializationFailure,
-                 "a column cannot be shown as it was: its type was another one then");
+                 "cannot read a column as of an earlier time: its type has changed since then");
 }
 
 bool is_plan_stale(const Prepared& prepared, Backend& backend) {

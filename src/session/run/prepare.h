@@ -11,24 +11,24 @@ namespace aerolith {
 class Backend;
 class LiteralParameters;
 
-/// A query is planned; of another statement the types of its parameters are found.
-/// `more_parameters`: types of parameters beyond those given are deduced.
+/// Prepares a statement. A query is bound and planned; for any other statement only the parameter types are determined.
+/// If `more_parameters`, the types of parameters beyond `parameter_types` are inferred.
 Result<PreparedPtr> make_prepared(const RawStatement& raw, std::string_view sql,
                                   std::vector<Oid> parameter_types, bool more_parameters,
                                   Backend& backend);
-/// The same for the QueryCache: sets Prepared::is_reusable. With `client_types`, it is the unnamed
-/// statement of the protocol; otherwise its parameters are `literals`.
+/// Like make_prepared(), but for the QueryCache: also sets Prepared::is_reusable. With `client_types`, prepares the
+/// protocol's unnamed statement; otherwise the parameters are `literals`.
 Result<PreparedPtr> make_reusable(const RawStatement& raw, std::string_view sql,
                                   std::optional<std::vector<Oid>> client_types,
                                   LiteralParameters& literals, Backend& backend);
-/// Binds and plans for the catalog, the search path and the role of this moment.
+/// Binds and plans the statement for the current catalog, search path and role.
 Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* literals = nullptr);
 /// Returns a copy of the statement that has only the partitions which these parameter values need,
 /// or null if that would save nothing.
 PreparedPtr plan_for_values(Prepared& prepared, const std::vector<Value>& values, Backend& backend);
-/// Whether one of them was another when it was planned.
+/// Returns true if the catalog, search path, role or row_security setting has changed since planning.
 bool is_plan_stale(const Prepared& prepared, Backend& backend);
-/// Plans it again if the catalog has changed since that moment.
+/// Replans the statement for reading as of `moment`, if the catalog has changed since then.
 Status plan_for_past(Prepared& prepared, Timestamp moment, Backend& backend);
 
 }  // namespace aerolith

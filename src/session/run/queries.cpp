@@ -32,7 +32,7 @@ class ClientTarget final : public RowSink {
     SessionEval& eval_;
 };
 
-/// Logs the plan of a run that takes long (PostgreSQL manual, F.4 auto_explain).
+/// Runs the statement and logs its plan if it is slow (PostgreSQL manual, F.4 auto_explain).
 Status run_explained(StatementRun& run, ExecContext& context, const Prepared& prepared,
                      PushTarget& target, Backend& backend) {
     const std::int64_t least_millis = backend.settings().hot().logged_plan_ms;
@@ -105,14 +105,13 @@ Status run_query(Portal& portal, bool describes, Client& client, Backend& backen
                   : run_explained(run, *context, prepared, target, backend);
     }
     if (!ran.ok()) {
-        // Who has looked for a key and not found it is to try again, rather than hear that it is taken.
+        // A transaction that read the key as absent gets a serialization failure, not a unique violation.
         const bool is_stale = ran.error().state() == SqlState::kUniqueViolation &&
                               TRY(backend.transaction().foresee_commit());
         return is_stale ? no_serial_order() : std::move(ran);
     }
     TRY(backend.transaction().foresee_commit());
-    // The client must not hear of success before the checks that wait for the end of a statement on
-    // its own.
+    // Outside a transaction block, run the deferred checks before success is reported to the client.
     if (!backend.in_transaction_block()) TRY(backend.constraints().settle_deferred(true));
     portal.done = true;
     std::uint64_t rows =
@@ -124,7 +123,7 @@ Status open_cursor(Portal& portal, Backend& backend) {
     TRY(check_cursor_count(backend));
     Prepared& prepared = *portal.statement;
     if (portal.is_positioned && !std::exchange(prepared.is_for_cursor, true))
-        prepared.catalog_number = prepared.catalog_version = 0;  // to be planned anew
+        prepared.catalog_number = prepared.catalog_version = 0;  // forces replanning
     const auto run = std::make_shared<StatementRun>(TRY(StatementRun::begin(prepared, backend)));
     const Snapshot snapshot = TRY(run->open(portal.parameters))->snapshot;
     backend.transaction().pin(snapshot);

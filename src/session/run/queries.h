@@ -6,15 +6,18 @@ namespace aerolith {
 
 class Backend;
 
-/// A whole query at once, streamed to the client, with its tag. `describes`: its columns are told first.
+/// Runs a query to completion, streams its rows to the client and sends the command tag. If `describes`, sends
+/// RowDescription first.
 Status run_query(Portal& portal, bool describes, Client& client, Backend& backend);
-/// Up to `max_rows` more rows (0: all) go to the client. True: there may be more.
+/// Sends up to `max_rows` more rows (0 means all) to the client. Returns true if the portal is suspended and may have
+/// more.
 Result<bool> run_portal(Portal& portal, std::uint64_t max_rows, Client& client, Backend& backend);
 
-/// Starts a cursor's plan at this statement's snapshot.
+/// Opens the portal's plan as a cursor at this statement's snapshot, which stays pinned. The plan runs when rows are
+/// fetched.
 Status open_cursor(Portal& portal, Backend& backend);
 Result<Chunk> fetch_rows(CursorRun& run, std::uint64_t max_rows, Backend& backend);
-/// Cursors WITH HOLD read the rest of their rows before the transaction goes.
+/// Materializes the remaining rows of all WITH HOLD cursors. Call it before the transaction ends.
 Status hold_cursors(Backend& backend);
 
 /// Returns whether the planned statement, or one of its WITH queries, is INSERT, UPDATE, DELETE or MERGE.

@@ -26,7 +26,7 @@ struct QueryCache::Entry {
 
     PreparedPtr prepared;
     RawStatement raw;
-    std::string text;  // that `raw` was parsed from
+    std::string text;  // the text from which `raw` was parsed
     std::vector<Parameter> parameters;
     std::uint64_t settings_version = 0;
     /// The bytes of the tables without statistics when the plan was made.
@@ -60,7 +60,7 @@ Result<Value> literal_value(const QueryPattern::Literal& literal, bool is_negate
     return constant_value(constant, format);
 }
 
-/// The text of a query has no zero byte at its start, so that this key is no pattern.
+/// A query text never starts with a zero byte, so this key cannot collide with a pattern.
 std::string unnamed_key(std::string_view sql, std::span<const Oid> types) {
     std::string key(1, '\0');
     (key += sql) += '\0';
@@ -142,7 +142,7 @@ Result<std::vector<Value>> QueryCache::parameter_values(const Lookup& lookup) {
         values.push_back(TRY(
             literal_value(lookup.pattern.literals[literal], is_negated, type, backend_.format())));
         if (values.back().type().oid != type)
-            return Error(SqlState::kDatatypeMismatch, "a number has another type than before");
+            return Error(SqlState::kDatatypeMismatch, "the type of a literal differs from that of the cached parameter");
     }
     return values;
 }
@@ -190,7 +190,7 @@ Status QueryCache::fill_portal(Lookup& lookup, const RawStatement& raw, std::str
             LiteralParameters none;
             portal.statement = TRY(make_reusable(raw, sql, {}, none, backend_));
             entry.takes_parameters &= !tries_parameters;
-            // A pattern that comes only once is not worth the memory of a plan.
+            // A pattern that occurs only once is not worth the memory of a plan.
             if (std::exchange(entry.was_seen, true) && portal.statement->is_reusable)
                 keep(entry, portal.statement);
             return {};
@@ -208,7 +208,7 @@ Status QueryCache::fill_portal(Lookup& lookup, const RawStatement& raw, std::str
             return {};
         }
     }
-    // The run then parses and binds the text itself, which gives any error its position.
+    // Force the run to parse and bind the text itself, so that any error has the right position.
     prepared.catalog_number = prepared.catalog_version = 0;
     return {};
 }

@@ -17,7 +17,7 @@ class QueryCache {
     struct Entry;
 
   public:
-    /// One text, scanned. It refers to the text.
+    /// The result of scanning one statement text. Points into that text.
     struct Lookup {
         QueryPattern pattern;
         std::shared_ptr<Entry> entry;

@@ -12,23 +12,24 @@ namespace aerolith {
 
 struct RawStatement;
 
-/// Names and values of the function that runs a statement.
+/// The variable names and values of the function that runs a statement.
 struct Embedding {
     Variables* names = nullptr;
     const std::vector<Value>* values = nullptr;
 };
 
-/// What the innermost statement was given by who runs it. Changed by ScopedValue only, so that the
-/// statement around has its own again however that one ends.
+/// The context that the innermost running statement received from its caller. Change it only through ScopedValue, so
+/// that the enclosing statement's frame is restored however the inner one ends.
 struct StatementFrame {
-    bool is_in_string = false;          ///< of several statements
-    bool is_whole_transaction = false;  ///< it may commit on its way
-    /// For the query inside a statement that is none itself: DECLARE CURSOR, EXPLAIN, CALL.
+    bool is_in_string = false;  ///< part of a multi-statement query string
+    bool is_whole_transaction = false;  ///< the statement may commit midway
+    /// The parameters for the query inside a utility statement: DECLARE CURSOR, EXPLAIN or CALL.
     std::span<const Value> parameters;
-    Embedding embedding;                    ///< of such a statement, too
-    const RawStatement* utility = nullptr;  ///< that statement
+    Embedding embedding;  ///< the variables visible to that query
+    const RawStatement* utility = nullptr;  ///< the running utility statement
     std::string_view utility_text;
-    /// By which the STABLE functions read that it calls. Nothing: no plan runs, they take their own.
+    /// The snapshot for the STABLE functions that the statement calls. nullopt if no plan is running; they then take
+    /// their own.
     std::optional<Snapshot> snapshot;
 };
 

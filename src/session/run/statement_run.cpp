@@ -36,7 +36,7 @@ Result<Timestamp> system_time(const Prepared& prepared, const std::vector<Value>
                               Backend& backend) {
     if (!prepared.plan->read_only)
         return Error(SqlState::kFeatureNotSupported,
-                     "AS OF SYSTEM TIME can only be used in a query that reads");
+                     "AS OF SYSTEM TIME can only be used in a read-only query");
     ExecContext context = backend.exec_context(backend.transaction().snapshot());
     context.variables = &parameters;
     const Value value = TRY(evaluate_scalar(*prepared.as_of, context));
@@ -52,7 +52,7 @@ Result<Timestamp> system_time(const Prepared& prepared, const std::vector<Value>
 Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend) {
     StatementRun run(nullptr, backend);
     run.prepared_ = &prepared;
-    // It waits for others, who must not have to wait for its locks.
+    // A deferrable transaction waits for others, so take its snapshot before it holds any lock.
     if (Transaction& transaction = backend.transaction();
         transaction.options().deferrable && transaction.read_only() &&
         transaction.isolation() == IsolationLevel::kSerializable && !transaction.fixed_snapshot())
@@ -68,7 +68,7 @@ Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend) {
         return error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute {} in a read-only transaction", command_name(prepared.kind));
     }
-    // The commit checks again; this spares the client the work until then.
+    // The commit checks again. Failing early saves the client the work until then.
     if (!prepared.plan->read_only && prepared.kind != ast::StatementKind::kSelect &&
         std::ranges::any_of(prepared.tables,
                             [](const TableUse& use) { return !use.table->temporary; }))
@@ -94,8 +94,7 @@ Status StatementRun::plan_and_hold_tables() {
         } else if (!catalog.was_behind()) {
             return planned;
         }
-        // Somebody's change is being committed: let it end before looking again. Whoever commits
-        // may need this very thread.
+        // Another session is committing DDL. Yield before retrying, because that commit may need this thread.
         if (Fiber* fiber = Fiber::current()) fiber->yield();
         TRY(backend_->cancel_token().check());
     }
@@ -116,7 +115,7 @@ Status StatementRun::hold_tables() {
     return {};
 }
 
-/// What a transaction has written, and what a serializable one reads, is the leader's matter.
+/// A transaction that has written, or is serializable, must read through the leader.
 bool StatementRun::reads_from_follower() const {
     const Transaction& transaction = backend_->transaction();
     return backend_->settings().hot().reads_from_follower && backend_->storage().cluster() &&
@@ -209,7 +208,7 @@ ExecContext& StatementRun::open_at(const Snapshot& snapshot, std::span<const Val
 }
 
 void StatementRun::allow_workers() {
-    // A function may write while it is called, and nobody may read then but who calls it.
+    // A routine may write, and no other thread may read the transaction's data while it does.
     if (prepared_->routines.empty() &&
         (backend_->settings().hot().parallel || backend_->storage().cluster()))
         instance_->context().workers = backend_->parts().workers.get();

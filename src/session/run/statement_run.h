@@ -12,47 +12,51 @@ namespace aerolith {
 
 class Backend;
 
-/// One run of a planned statement, from its locks to its last check. Queries of clients, cursors,
-/// COPY, statements of functions and of the system are all this, and one may run within another.
+/// One execution of a planned statement, from taking its locks to its final checks. Used for client queries, cursors,
+/// COPY, and the statements of functions and of the server itself. Runs may be nested.
 ///
 ///     begin(): plan, table locks, privileges -> open(): snapshot -> run(): operators, foreign keys, AFTER triggers
 ///
-/// It is opened once and run once, within one transaction.
+/// A run is opened once and run once, within one transaction.
 class StatementRun {
   public:
-    /// Afterwards the statement's columns can be told: the wait for a lock may have changed them.
-    /// `prepared` outlives open().
+    /// Replans the statement if needed, locks its tables and checks privileges. Describe the result columns only
+    /// afterwards, because they may change during a lock wait. `prepared` must stay alive through open().
     static Result<StatementRun> begin(Prepared& prepared, Backend& backend);
-    /// REQUIRES: its tables are locked, its privileges checked. For open_at() only.
+    /// Creates a run that can be opened only with open_at().
+    /// REQUIRES: the plan's tables are locked and its privileges are checked.
     StatementRun(PhysicalPlanPtr plan, Backend& backend)
         : backend_(&backend), plan_(std::move(plan)) {}
     StatementRun(StatementRun&&) = default;
     ~StatementRun();
 
-    /// Takes the statement's snapshot. The context lives as long as the run.
+    /// Takes the statement's snapshot and returns the execution context, which lives as long as the run.
     Result<ExecContext*> open(std::vector<Value> parameters);
-    /// The same for a statement of a function, whose `variables` outlive the run.
+    /// Like open(), for a statement inside a function. `variables` must outlive the run.
     Result<ExecContext*> open_with_variables(const std::vector<Value>& variables);
-    /// With the snapshot of another statement. `values` only choose the plan.
+    /// Opens the run at an existing snapshot. `values` are used only to choose the plan.
     ExecContext& open_at(const Snapshot& snapshot, std::span<const Value> values = {});
     /// Chooses the generic plan or a custom one for the values. Opening the run calls it.
     void choose_plan(std::span<const Value> values);
     /// REQUIRES: the plan has been chosen.
     const PhysicalPlanPtr& plan() const { return plan_; }
-    /// Lets threads, and other nodes, help. Not for a cursor: while it waits, its transaction may write.
+    /// Allows parallel execution on worker threads and other nodes. Do not use it for a cursor, whose transaction may
+    /// write while it is suspended.
     void allow_workers();
 
+    /// Runs the plan into `target`, and then the statement's foreign key checks and AFTER triggers.
     Status run(PushTarget& target);
-    /// In the place of open() and run(), of a PastQuery.
+    /// Replaces open() and run() for a PastQuery inside the statement of `outer`.
     Status run_within(const ExecContext& outer, PushTarget& target);
-    /// Without the end of the statement: what is to be done then is the caller's.
+    /// Runs only the plan. Returns the foreign key and trigger events, which the caller must process.
     Result<EventQueue> run_operators(PushTarget& target);
 
   private:
-    /// Repeated until the catalog stood still meanwhile.
+    /// Plans the statement and locks its tables. Repeats until the catalog did not change meanwhile.
     Status plan_and_hold_tables();
     Status hold_tables();
-    /// It asks no other node: neither for its snapshot nor for table locks.
+    /// Returns true if the statement reads from the local replica, without contacting the leader for its snapshot or
+    /// for table locks.
     bool reads_from_follower() const;
     Result<Snapshot> take_snapshot();
     /// Returns the snapshot to read, and plans the statement for it if it is in the past.
@@ -63,12 +67,12 @@ class StatementRun {
     Backend* backend_;
     Prepared* prepared_ = nullptr;
     PhysicalPlanPtr plan_;
-    /// In the place of locks: what changes the tables later leaves what it shows as it is.
+    /// Used instead of table locks for a follower read: later DDL does not affect this snapshot.
     std::optional<Snapshot> follower_snapshot_;
-    /// What had been committed when it had its locks.
+    /// The newest commit timestamp at the time that the locks were granted.
     std::optional<Timestamp> newest_;
-    bool is_nested_ = false;                  // a statement of a function
-    std::shared_ptr<PlanInstance> instance_;  // once it is open
+    bool is_nested_ = false;  // a statement inside a function
+    std::shared_ptr<PlanInstance> instance_;  // set when the run is opened
 };
 
 }  // namespace aerolith

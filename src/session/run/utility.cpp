@@ -17,7 +17,7 @@ namespace aerolith {
 
 namespace {
 
-/// "CreateTable" as "CREATE TABLE".
+/// Converts a statement kind such as "CreateTable" to "CREATE TABLE".
 std::string command_words(ast::StatementKind kind) {
     std::string words;
     for (char c : ast::statement_kind_name(kind)) {
@@ -41,7 +41,7 @@ Status check_leaves_no_state(const ast::Statement& statement, Backend& backend) 
                                   : Status();
 }
 
-/// Those that a client has bound, for the query of CREATE TABLE AS.
+/// The parameters that a client has bound, for the query of CREATE TABLE AS.
 struct BoundParameters final : Variables {
     explicit BoundParameters(std::span<const Value> given) : values(given.begin(), given.end()) {}
     Result<std::optional<Variable>> find(std::span<const std::string_view>) override {
@@ -52,8 +52,8 @@ struct BoundParameters final : Variables {
     const std::vector<Value> values;
 };
 
-/// What it has changed by a catalog that others have changed meanwhile is undone, and done again:
-/// to the client it has waited for them.
+/// Runs a DDL statement. If it conflicts with concurrent DDL, undoes and retries it, so that to the client it appears
+/// to have waited.
 Result<std::string> define(const ast::Statement& statement, UtilityHandler handler,
                            Backend& backend) {
     const SessionEval::Away away = backend.away();

@@ -10,7 +10,8 @@ namespace aerolith {
 
 class Backend;
 
-/// Runs one statement that is not a query and gives its tag; empty: the client has it already.
+/// Runs one utility statement (any statement that is not a query) and returns its command tag. Returns an empty string
+/// if the tag has already been sent to the client.
 Result<std::string> run_utility(const RawStatement& raw, std::string_view text, Client& client,
                                 Backend& backend);
 

@@ -26,7 +26,7 @@ std::string command_of(BackupVerb verb) {
 }
 
 struct BackupOptions {
-    /// No secret is part of a statement: statements are shown and logged.
+    /// Key files only: a statement must not contain a secret, because statements are shown and logged.
     RepositoryKeys keys;
     std::string backup;  // empty: the newest
     std::optional<Timestamp> until;
@@ -80,7 +80,7 @@ Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement,
     return options;
 }
 
-/// The place of the schedule is read and written with its keys, unless others are named.
+/// The scheduled backup location uses the configured keys unless the statement names others.
 void take_scheduled_keys(std::string_view place, const SettingFiles& settings,
                          RepositoryKeys& keys) {
     if (place != settings.value("aerolith.backup_to")) return;
@@ -117,11 +117,11 @@ Result<BackupScope> scope_of_backup(const ast::BackupStatement& statement, Backe
     }
     for (const ast::TableAs& named : statement.tables) {
         if (!named.new_name.name.empty())
-            return Error(SqlState::kSyntaxError, "a table gets another name when it is restored")
+            return Error(SqlState::kSyntaxError, "a table can be renamed with AS only in RESTORE, not in BACKUP")
                 .at(named.new_name.location);
         const RelationPtr table = TRY(find_relation(named.name, session));
         if (table->kind != RelationKind::kTable || table->temporary)
-            return error(SqlState::kWrongObjectType, "\"{}\" is not a table that lasts",
+            return error(SqlState::kWrongObjectType, "cannot back up \"{}\": it is not a permanent table",
                          table->name)
                 .at(named.name.location);
         scope.databases = {session.database()};
@@ -135,7 +135,7 @@ Result<BackupScope> scope_of_backup(const ast::BackupStatement& statement, Backe
     return scope;
 }
 
-/// What the client is told of a backup: the columns of backup_fields().
+/// Returns the result row for a backup, with the columns of backup_fields().
 std::vector<Value> summary_of(const RestorePoint& point) {
     const Manifest& manifest = point.backup;
     std::int64_t entries = 0, bytes = 0, own_bytes = 0;
@@ -161,7 +161,7 @@ std::vector<Value> summary_of(const RestorePoint& point) {
 
 using Summaries = std::vector<std::vector<Value>>;
 
-/// One that is damaged does not hide the others.
+/// A corrupt manifest causes a warning, so that it does not hide the other backups.
 Result<Summaries> list_backups(const Repository& repository, const BackupOptions& options,
                                std::vector<std::string>& warnings) {
     const std::vector<ArchiveWindow> windows = TRY(repository.windows());

@@ -58,7 +58,7 @@ Status check_force_columns(const RelationDescriptor& table,
     return {};
 }
 
-/// What a job has read, or written.
+/// Counts the rows that pass through it as the progress of a job.
 class CountedRows final : public RowSource, public PushTarget {
   public:
     CountedRows(RowSource& source, Job& job) : source_(&source), job_(job) {}
@@ -151,7 +151,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
         bound.accesses = binder.accesses();
         return bound;
     };
-    // Its columns are named as they are once it is locked.
+    // Lock first, so that the column names are resolved against the locked definition.
     TRY(session.transaction().lock_relation(table->oid, RelationLockMode::kRowExclusive));
     TRY(session.refresh_catalog());
     BoundStatement bound = TRY(bind_and_lock(bind, session));
@@ -247,7 +247,7 @@ Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
     return bound;
 }
 
-/// prepare_query() without locks, at what this node has applied.
+/// Like prepare_query(), but takes no locks and reads the state that this node has applied.
 Result<BoundStatement> prepare_locally(const std::function<Result<BoundStatement>()>& bind,
                                        Backend& session) {
     BoundStatement bound = TRY(bind());
@@ -300,7 +300,7 @@ Result<std::string> execute_copy(const ast::Statement& syntax, std::string_view,
                 .hint(
                     "Anyone can COPY to stdout or from stdin. psql's \\copy command also works for "
                     "anyone.");
-        return not_supported("COPY with a program of the server");
+        return not_supported("COPY to or from a program");
     }
     CopyOptions options =
         TRY(read_copy_options(statement, *session.settings().hot().client_encoding));

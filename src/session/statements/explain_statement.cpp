@@ -65,7 +65,7 @@ ExplainedBuffers buffers_of(IoCounts& counts) {
             blocks(IoSource::kTemporary, IoOperation::kWrite)};
 }
 
-/// Rows of an analysed statement go nowhere.
+/// Discards the rows of EXPLAIN ANALYZE.
 class DiscardTarget final : public RowSink {
   public:
     Result<bool> push(Chunk&) override { return true; }
@@ -93,7 +93,7 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
     if (const auto* execute = statement.statement->try_as<ast::ExecuteStatement>()) {
         prepared = TRY(session.prepared_statements().find(execute->name));
         parameters = TRY(arguments_of(*execute, *prepared, session));
-        from = {};  // it knows no variables of a function
+        from = {};  // a prepared statement cannot see a function's variables
     } else {
         RawStatement raw;
         raw.statement =
@@ -112,7 +112,7 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
                                                : run.open(std::move(parameters)));
         context->statistics = &statistics;
         context->variables = from.values;
-        // What it calls does not see them.
+        // Hide the variables from the functions that the statement calls.
         const ScopedValue names(session.frame().embedding, Embedding{});
         if (!from.values || from.values->empty()) run.allow_workers();
         DiscardTarget nowhere;

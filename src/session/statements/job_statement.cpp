@@ -22,10 +22,10 @@ Error wrong_state(const JobRecord& job) {
 Status check_owner(Oid owner, Backend& session) {
     if (authority_of(session).owns(session.current_role(), owner)) return {};
     return Error(SqlState::kInsufficientPrivilege,
-                 "must be superuser or the role that has begun the job");
+                 "must be superuser or the role that started the job");
 }
 
-/// One that was paused is left to this node, whose keeper goes on with it or clears it away.
+/// Changes a durable job's state. This node claims a paused job, and its JobKeeper then resumes or cleans it up.
 Status steer(StoredJob& job, JobVerb verb, Backend& session) {
     TRY(check_owner(job.origin.role, session));
     JobRecord& record = job.record;
@@ -40,7 +40,7 @@ Status steer(StoredJob& job, JobVerb verb, Backend& session) {
     return {};
 }
 
-/// One that only its node knows of.
+/// Changes the state of a non-durable job, which exists only in the memory of its node.
 Status steer_passing(std::uint64_t number, JobVerb verb, Backend& session) {
     ClusterSessions& nodes = session.parts().cluster_sessions;
     for (const auto& [node, listed] : nodes.all_jobs(session.cancel_token())) {
@@ -51,18 +51,18 @@ Status steer_passing(std::uint64_t number, JobVerb verb, Backend& session) {
         if (nodes.steer_job(number, state_after(verb), session.cancel_token())) return {};
         if (verb != JobVerb::kCancel)
             return error(SqlState::kWrongObjectType, "job {} cannot be paused", number)
-                .detail("It ends with its statement, or is a step of the node's upkeep.");
+                .detail("The job belongs to a running statement or to the node's background maintenance.");
         if (nodes.cancel_job(number, session.cancel_token())) return {};
         return error(SqlState::kWrongObjectType, "job {} cannot be cancelled", number)
-            .detail("It is the node's own upkeep, or has just ended.");
+            .detail("The job belongs to the node's background maintenance, or it has just ended.");
     }
     return error(SqlState::kUndefinedObject, "job {} does not exist", number)
-        .hint("aerolith.jobs lists them.");
+        .hint("Query aerolith.jobs to list the jobs.");
 }
 
 }  // namespace
 
-/// At once, whatever becomes of the session's transaction.
+/// Takes effect immediately, even if the session's transaction later rolls back.
 Result<std::string> execute_job(const ast::Statement& syntax, std::string_view, Backend& session,
                                 Client&) {
     constexpr const char* kCommands[] = {"PAUSE JOB", "RESUME JOB", "CANCEL JOB"};

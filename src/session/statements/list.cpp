@@ -3,7 +3,7 @@
 namespace aerolith {
 namespace {
 
-/// What a statement has to do with the catalog.
+/// The shared state that a statement depends on: the catalog, only the roles, or neither.
 enum class Looks : std::uint8_t { kAtCatalog, kAtRoles, kAtSession };
 
 struct SessionStatementEntry {

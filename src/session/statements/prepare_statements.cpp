@@ -20,7 +20,7 @@
 namespace aerolith {
 namespace {
 
-/// A statement inside another one shares its tree.
+/// Wraps a statement nested in another one. It shares the outer statement's syntax tree.
 RawStatement inner_statement(const ast::Statement& inner,
                              const std::shared_ptr<const ast::Statement>& owner,
                              std::string_view text) {
@@ -33,7 +33,7 @@ RawStatement inner_statement(const ast::Statement& inner,
 
 }  // namespace
 
-/// The tree of the statement must outlive it: it is parsed again from its own text.
+/// Parses the query again from its own text, because its syntax tree must outlive this statement.
 Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_view text,
                                     Backend& session, Client&) {
     const auto& statement = syntax.as<ast::PrepareStatement>();
@@ -47,7 +47,7 @@ Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_vi
     std::vector<RawStatement> parsed = TRY(Parser().parse(statement.query_text));
     PreparedPtr prepared =
         TRY(make_prepared(parsed.front(), statement.query_text, std::move(types), true, session));
-    // As any other statement on them, it keeps its tables from changing until the block ends.
+    // Like any other statement, PREPARE locks its tables against DDL until the block ends.
     if (prepared->is_query && session.transaction_state().is_in_block()) {
         TRY(session.transaction().begin_statement());
         session.transaction_state().has_queried = true;
@@ -174,7 +174,7 @@ Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::st
 
 namespace {
 
-/// Where FETCH goes in a result it can scroll: the rows it passes and the place it ends at.
+/// The effect of FETCH on a materialized result: the rows that it passes and the final position.
 struct Movement {
     std::uint64_t first = 0, count = 0;  // rows, from 1
     int step = 1;
@@ -220,7 +220,7 @@ Movement movement_of(const ast::FetchStatement& statement, std::uint64_t size,
             all || count > left ? size + 1 : place + static_cast<std::uint64_t>(count)};
 }
 
-/// Those of a portal of the protocol are for Execute.
+/// The formats of a protocol-level portal apply only to Execute, not to FETCH.
 std::span<const ValueFormat> formats_of_fetch(const Portal& portal) {
     return portal.is_cursor ? std::span<const ValueFormat>(portal.formats)
                             : std::span<const ValueFormat>();
@@ -256,7 +256,7 @@ Result<std::string> fetch_from_rows(const ast::FetchStatement& statement, Portal
     return fmt::format("{} {}", statement.is_move ? "MOVE" : "FETCH", movement.count);
 }
 
-/// A portal of the protocol is a cursor too, from the first FETCH on.
+/// A protocol-level portal can also be used as a cursor. The first FETCH starts it.
 Status start_portal(Portal& portal, Backend& session) {
     if (portal.is_cursor || portal.run || portal.done) return {};
     if (!portal.statement->is_query || !portal.statement->returns_rows)
@@ -317,7 +317,7 @@ bool is_lockable(const RelationDescriptor& relation) {
     return relation.kind == RelationKind::kTable || relation.kind == RelationKind::kView;
 }
 
-/// Who may read may keep a table from being dropped; other locks are for those who may change it.
+/// SELECT privilege allows ACCESS SHARE. Stronger locks require a privilege to modify the table.
 bool may_lock(Oid role, const RelationDescriptor& table, RelationLockMode mode, Backend& session) {
     Privileges any = privilege::kUpdate | privilege::kDelete | privilege::kTruncate;
     if (mode == RelationLockMode::kAccessShare) any = privilege::kSelect;
@@ -325,13 +325,13 @@ bool may_lock(Oid role, const RelationDescriptor& table, RelationLockMode mode, 
     return authority_of(session).on(role, table) & any;
 }
 
-/// Locks a table with its descendants, or a view with the relations that it reads. `views` are those
-/// that lead to it.
+/// Locks a table with its descendants, or a view with the relations that it reads. `views` holds the enclosing views,
+/// to avoid cycles.
 Status lock_as(Oid role, const RelationPtr& relation, bool only,
                const ast::LockStatement& statement, std::vector<Oid> views, Backend& session) {
     const auto mode = static_cast<RelationLockMode>(statement.mode);
     if (!may_lock(role, *relation, mode, session)) return permission_denied(*relation);
-    // As for a SELECT there, the snapshot has to do.
+    // As for a local SELECT, the snapshot replaces the lock.
     if (mode == RelationLockMode::kAccessShare && only_reads_locally(session)) return {};
     std::vector<RelationPtr> family{relation};
     if (!only)

@@ -5,24 +5,25 @@
 
 namespace aerolith {
 
-/// A statement about the session itself. Returns its tag; empty when it has already completed
-/// towards the client.
+/// Executes a utility statement that needs the session or the client. Returns the command tag, or an empty string if
+/// the handler has already sent it.
 using SessionStatementHandler = Result<std::string> (*)(const ast::Statement& statement,
                                                         std::string_view text, Backend& session,
                                                         Client& client);
 
-/// Null: not of this list.
+/// Returns the handler for `kind`, or nullptr if it is not a session statement.
 SessionStatementHandler find_session_statement(ast::StatementKind kind);
-/// Whether the statement has to see what others have committed to the catalog; of the others the
-/// session itself knows enough, so that nobody has to be asked.
+/// Returns whether the node must catch up with catalog changes committed on other nodes before running the statement.
+/// Returns false for statements that depend only on session state.
 bool needs_newest_catalog(const ast::Statement& statement, Backend& session);
-/// Rows that SHOW, EXPLAIN, EXECUTE and FETCH will return, for Describe.
+/// Sets the result columns of SHOW, EXPLAIN, EXECUTE, FETCH and the backup statements, for Describe. Leaves
+/// `description` unchanged for other statements.
 void describe_session_statement(const ast::Statement& statement, Backend& session,
                                 Session::StatementDescription& description);
 
-/// For the parameters of a query inside another statement.
+/// Returns the type of each value, such as the parameters of a query inside another statement.
 std::vector<Oid> types_of(std::span<const Value> values);
-/// What EXECUTE gives its statement, in the types that this wants.
+/// Evaluates the arguments of EXECUTE and converts them to the parameter types of `prepared`.
 Result<std::vector<Value>> arguments_of(const ast::ExecuteStatement& statement,
                                         const Prepared& prepared, Backend& session);
 
@@ -48,11 +49,11 @@ Result<std::string> execute_discard(const ast::Statement& statement, std::string
                                     Backend& session, Client& client);
 Result<std::string> execute_copy(const ast::Statement& statement, std::string_view text,
                                  Backend& session, Client& client);
-/// Of the one column of an EXPLAIN.
+/// Returns the type of EXPLAIN's result column: text, json or xml.
 Oid explained_type(const ast::Statement& statement);
 Result<std::string> execute_explain(const ast::Statement& statement, std::string_view text,
                                     Backend& session, Client& client);
-/// The columns that BACKUP and its kin answer with.
+/// Returns the result columns of BACKUP, RESTORE, VERIFY BACKUP and SHOW BACKUPS.
 std::vector<ResultField> backup_fields();
 Result<std::string> execute_backup(const ast::Statement& statement, std::string_view text,
                                    Backend& session, Client& client);
@@ -72,7 +73,7 @@ Result<std::string> execute_unlisten(const ast::Statement& statement, std::strin
                                      Backend& session, Client& client);
 Result<std::string> execute_do(const ast::Statement& statement, std::string_view text,
                                Backend& session, Client& client);
-/// Of a CALL that a client parses: the types of its parameters, and the row that it answers with.
+/// Determines the parameter types and result columns of a CALL in a Parse message.
 Status prepare_call(Prepared& prepared, Backend& session);
 Result<std::string> execute_call(const ast::Statement& statement, std::string_view text,
                                  Backend& session, Client& client);

@@ -5,7 +5,7 @@ namespace aerolith {
 
 namespace {
 
-/// All of that name in the first schema that has any, and whether each is deferrable.
+/// Returns all constraints named `name` in the first schema that has any, and whether each is deferrable.
 Result<std::map<Oid, bool>> constraints_called(const ast::RelationName& name,
                                                const Catalog& catalog, std::vector<Oid> schemas) {
     if (!name.schema.empty()) {

@@ -26,7 +26,7 @@ Result<const SettingSpec*> setting_named(std::string_view name, Backend& session
     return spec;
 }
 
-/// Of SET TIME ZONE INTERVAL '-8' HOUR, by its fields. One that is wrong is told when it is set.
+/// Normalizes the value of SET TIME ZONE INTERVAL '-8' HOUR. An invalid interval is reported later, when it is set.
 std::string interval_text(const ast::SettingValue& value) {
     std::int32_t typmod = -1;
     if (!value.type->type_modifiers.empty()) {
@@ -137,7 +137,7 @@ Result<std::string> execute_set(const ast::Statement& syntax, std::string_view, 
     UNREACHABLE();
 }
 
-/// Nothing: RESET.
+/// Returns the value to store, or nullopt for RESET.
 static Result<std::optional<std::string>> value_to_keep(const ast::SetStatement& statement,
                                                         Backend& session) {
     (void)session.settings().find_or_declare(statement.name);  // as in PostgreSQL

@@ -89,7 +89,7 @@ Result<std::string> export_snapshot(Backend& backend) {
                      "cannot export a snapshot from a subtransaction");
     const std::uint64_t moment = backend.transaction().snapshot().timestamp.value;
     TRY(backend.transaction_state().check_not_in_past("export a snapshot"));
-    // The moment is no secret. The random part keeps the snapshot to those who are given its name.
+    // The timestamp is guessable. The random part limits the snapshot to sessions that are given its name.
     const auto secret = load_big<std::uint64_t>(secure_random_bytes(8).data());
     std::string name = fmt::format("{:08X}-{:08X}-{}", moment >> 32, moment & 0xFFFFFFFF, secret);
     backend.transaction_state().note_export(name);

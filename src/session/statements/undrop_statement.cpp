@@ -8,14 +8,14 @@ namespace {
 
 struct DroppedTable {
     Oid oid = kInvalidOid;
-    Timestamp last;  ///< at which it was there
+    Timestamp last;  ///< the last timestamp at which it existed
 };
 
-/// Those that had the name in the end, in whatever schema; the last to go first.
+/// Returns the dropped tables in any schema whose final name was `name`, most recently dropped first.
 Result<std::vector<DroppedTable>> find_dropped(std::string_view name, Backend& session) {
     MvccStore& store = session.storage().store();
     std::map<Oid, std::pair<Timestamp, bool>>
-        ends;  // of its last version, and whether that has the name
+        ends;  // the end of its last version, and whether that version has the name
     TRY(scan_changes(
         store, {session.store().descriptors_of(ObjectClass::kRelation)},
         store.horizon_of(kDescriptorIndex), session.transaction().visible(),
@@ -73,8 +73,7 @@ Result<std::string> execute_undrop(const ast::Statement& syntax, std::string_vie
             there ? committed->find_relation(there->oid, asked.name.name) : nullptr;
         if (going && !session.catalog().relation(going->oid))
             return error(SqlState::kObjectNotInPrerequisiteState,
-                         "table \"{}\" is dropped by this transaction", going->name)
-                .hint("ROLLBACK brings it back.");
+                         "cannot undrop table \"{}\": it was dropped by the current transaction", going->name).hint("Use ROLLBACK to undo the DROP.");
         for (const auto& [oid, last] : dropped) {
             const PastSnapshot snapshot = TRY(session.transaction().look_back(last));
             const CatalogPtr then = TRY(session.catalog_state().at(last));
@@ -84,9 +83,7 @@ Result<std::string> execute_undrop(const ast::Statement& syntax, std::string_vie
             return std::string("UNDROP TABLE");
         }
     }
-    return error(SqlState::kUndefinedTable, "no table \"{}\" has been dropped lately",
-                 asked.name.name)
-        .hint("After ten minutes, or its retention, RESTORE TABLE brings it back from a backup.")
+    return error(SqlState::kUndefinedTable, "no recently dropped table named \"{}\" was found", asked.name.name).hint("UNDROP TABLE works for ten minutes after the DROP, or for the table's retention period. Use RESTORE TABLE to restore it from a backup.")
         .at(asked.name.location);
 }
 

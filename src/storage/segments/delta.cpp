@@ -27,7 +27,7 @@ Delta::ChangesPtr Delta::changes(const Segment& segment) {
     auto next = std::make_shared<Changes>(Changes{{}, placed_->differ, placed_->are_updates});
     std::vector<PlacedChange> fresh;
     for (const RowChange& change : news) {
-        // Where the segment would end was not known when its build began.
+        // The segment's end was not yet known when its build began, so the delta may cover more keys.
         if (!segment.span.contains(change.key)) continue;
         next->differ.add(fresh.emplace_back(segment.place(change)).differs);
         next->are_updates &= fresh.back().is_update();

@@ -6,25 +6,26 @@
 
 namespace aerolith {
 
-/// All versions that were applied to the span of one segment since its build began. Thread-safe.
-/// Who applies only appends; who reads finds out where in the segment they belong.
+/// The row versions applied to the span of one columnar segment since its build began. Writers only append; readers
+/// compute each change's position in the segment on demand. Thread-safe.
 class Delta {
   public:
     struct Changes {
-        /// By key, then by commit. Their bytes live as long as the delta.
+        /// Sorted by key, then by commit. The bytes are owned by the Delta.
         std::vector<PlacedChange> all;
-        ColumnMask differ;  ///< in any of them
-        bool are_updates = true;
+        ColumnMask differ;  ///< columns that differ in any change
+        bool are_updates = true;  ///< whether all changes update segment rows
     };
     using ChangesPtr = std::shared_ptr<const Changes>;
 
     struct Size {
         std::size_t changes = 0, bytes = 0;
     };
-    /// Copies it.
+    /// Appends a copy of `change` and returns the new size.
     Size add(const RowChange& change);
     Size size() const;
-    /// All that were added before. REQUIRES: always the same segment, with whichever of its columns.
+    /// Returns all changes added so far, positioned in `segment`.
+    /// REQUIRES: every call passes the same segment, although different columns may be loaded.
     ChangesPtr changes(const Segment& segment);
 
   private:
@@ -33,7 +34,7 @@ class Delta {
     std::vector<RowChange> unplaced_;
     Size size_;
 
-    std::mutex placing_;  // before mutex_
+    std::mutex placing_;  // acquired before mutex_
     ChangesPtr placed_ = std::make_shared<const Changes>();
 };
 

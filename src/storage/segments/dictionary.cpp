@@ -11,7 +11,8 @@ bool Dictionary::write(std::span<const RowValue> values, std::vector<std::int64_
     constexpr std::size_t kLongestEntry = 256;
     constexpr std::int64_t kNull = -1;
     const std::size_t most = std::min(kVectorSize - 1, values.size() / 4);
-    boost::unordered_flat_map<std::string_view, std::int64_t> numbers;  // in the order they came in
+    // In order of first occurrence
+    boost::unordered_flat_map<std::string_view, std::int64_t> numbers;
     std::vector<std::string_view> sorted;
     bool with_null = false;
     codes.clear();

@@ -7,23 +7,25 @@
 
 namespace aerolith {
 
-/// The few values that a column of varying length has in a segment, sorted by their bytes and NULL
-/// behind them if there is one. Immutable.
+/// The dictionary of a variable-length column with few distinct values in a segment. Entries are sorted bytewise,
+/// followed by NULL if the column contains it. Immutable.
 class Dictionary {
   public:
-    /// Appends one, and fills `codes`, one for each value. false: there are too many for it to pay.
+    /// Appends a dictionary of `values` to `out` and sets `codes` to the code of each value. Returns false if
+    /// dictionary encoding is not worthwhile, for example because there are too many distinct values.
     static bool write(std::span<const RowValue> values, std::vector<std::int64_t>& codes,
                       std::string& out);
-    /// Takes from the front what write() has made.
+    /// Decodes the output of write() and removes it from the front of `bytes`.
     explicit Dictionary(std::string_view& bytes);
 
+    /// Returns the code of `value`, or nullopt if it is not in the dictionary.
     std::optional<std::uint32_t> find(const RowValue& value) const;
-    /// See Vector::seal_as_dictionary().
+    /// Returns the values, indexed by code. See Vector::seal_as_dictionary().
     const Vector& entries() const { return entries_; }
 
   private:
     Vector entries_;
-    std::span<const std::string_view> sorted_;  // in entries_
+    std::span<const std::string_view> sorted_;  // points into entries_
 };
 
 }  // namespace aerolith

@@ -49,9 +49,9 @@ std::pair<std::uint32_t, bool> PackedBytes::find(std::string_view value, std::ui
 }
 
 void PackedBytes::unpack(BlockRows rows, std::string_view* out) const {
-    const PackedBytes values = *this;  // which `out` cannot be
+    const PackedBytes values = *this;  // a local copy cannot alias `out`
     for (std::size_t i = 0; i < rows.count; ++i) out[i] = values.at(rows[i]);
-    // The processor foresees only what follows each other.
+    // The hardware prefetcher only detects sequential access.
     constexpr std::size_t kLine = 64, kFetchedAhead = kLine;
     for (std::size_t i = 0; rows.picked && i < rows.count; ++i)
         for (std::size_t at = 0; at < std::min(out[i].size(), kFetchedAhead); at += kLine)

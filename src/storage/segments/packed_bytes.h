@@ -6,14 +6,15 @@
 
 namespace aerolith {
 
-/// Byte strings side by side, to be read where they lie. A view of bytes that only this program reads.
+/// A read-only view of contiguously packed byte strings, accessed without copying. The format is private to one server
+/// binary.
 class PackedBytes {
   public:
-    /// Appends them.
+    /// Appends the encoding of `values` to `out`.
     static void write(std::span<const std::string_view> values, std::string& out);
 
     PackedBytes() = default;
-    /// Takes from the front what write() has made.
+    /// Creates a view of the output of write() and removes it from the front of `bytes`.
     explicit PackedBytes(std::string_view& bytes);
 
     std::uint32_t size() const { return count_; }
@@ -22,16 +23,18 @@ class PackedBytes {
         const auto start = load_little<std::uint32_t>(starts_ + i * 4);
         return {bytes_ + start, load_little<std::uint32_t>(starts_ + i * 4 + 4) - start};
     }
-    /// The first of those from `from` on that is not less, and whether it is equal.
-    /// REQUIRES: they ascend. Fast where it is near.
+    /// Returns the position of the first string at or after `from` that is not less than `value`, and whether it is
+    /// equal. Uses galloping search, so it is fastest if the result is near `from`.
+    /// REQUIRES: the strings are sorted.
     std::pair<std::uint32_t, bool> find(std::string_view value, std::uint32_t from) const;
+    /// Stores a view of each selected string in `out`.
     void unpack(BlockRows rows, std::string_view* out) const;
 
   private:
     static constexpr std::uint32_t kVarying = UINT32_MAX;
 
     std::uint32_t count_ = 0, width_ = 0;
-    const char* starts_ = nullptr;  // and the end of the last; null: all have one width
+    const char* starts_ = nullptr;  // count_ + 1 offsets; null if all have one width
     const char* bytes_ = nullptr;
 };
 

@@ -12,7 +12,7 @@ namespace {
 using Head = PackedIntegers::Head;
 
 constexpr std::size_t kRunBytes = sizeof(std::uint32_t) + sizeof(std::int64_t);
-/// A word that is loaded at the byte in which one begins has all of it, or two of half as many.
+/// A 64-bit load at the byte where a value begins covers this many bits: one value, or two of half the width.
 constexpr std::uint32_t kMostLooseBits = 56;
 
 std::uint32_t bits_for(std::uint64_t greatest) {
@@ -35,7 +35,7 @@ struct Unpacker {
     void put(std::size_t i, std::uint64_t distance) const {
         store_little(out + i * sizeof(T), static_cast<T>(least + distance));
     }
-    /// `at(row)` is its distance.
+    /// `at(row)` returns the row's offset from the minimum.
     void each(auto at, std::size_t first = 0) const {
         if (rows.picked)
             for (std::size_t i = first; i < rows.count; ++i) put(i, at(rows.picked[i]));
@@ -127,7 +127,7 @@ void write_runs(std::span<const std::int64_t> values, std::uint32_t runs, char* 
 }
 
 void write_distances(std::span<const std::int64_t> values, const Head& head, char* out) {
-    std::uint64_t waiting = 0, waiting_bits = 0;  // of a byte that is not full yet
+    std::uint64_t waiting = 0, waiting_bits = 0;  // bits of the incomplete last byte
     for (const std::int64_t value : values) {
         waiting |= (static_cast<std::uint64_t>(value) - static_cast<std::uint64_t>(head.least))
                    << waiting_bits;
@@ -146,7 +146,7 @@ void PackedIntegers::write(std::span<const std::int64_t> values, std::string& ou
     if (!values.empty()) std::tie(head.least, head.greatest) = range_of(values);
     head.bits = bits_for(static_cast<std::uint64_t>(head.greatest) -
                          static_cast<std::uint64_t>(head.least));
-    // A word is loaded and stored whole, also at the last byte.
+    // Padded because whole words are loaded and stored, even at the last byte.
     head.bytes = values.size() * head.bits / 8 + sizeof(std::uint64_t);
     std::uint32_t runs = 1;
     for (std::size_t i = 1; i < values.size(); ++i) runs += values[i] != values[i - 1];

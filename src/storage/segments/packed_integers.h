@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-/// Rows of a block: `count` of them from `from` on, or those that `picked` names.
+/// Selects `count` rows of a block: those listed in `picked`, or consecutive rows starting at `from` if it is null.
 struct BlockRows {
     std::uint32_t from = 0, count = 0;
     const std::uint32_t* picked = nullptr;
@@ -18,27 +18,28 @@ struct BlockRows {
     }
 };
 
-/// Integers as distances from the least of them (frame of reference), in as few bits as the greatest
-/// needs, or in whole bytes where these are hardly more; or as runs of equal ones, where those are
-/// long. A view of bytes that only this program reads.
+/// A read-only view of compressed integers. They are bit-packed as offsets from the minimum (frame of reference),
+/// rounded up to whole bytes if that costs little, or run-length encoded if the runs are long. The format is private to
+/// one server binary.
 class PackedIntegers {
   public:
-    /// Appends them.
+    /// Appends the encoding of `values` to `out`.
     static void write(std::span<const std::int64_t> values, std::string& out);
 
     PackedIntegers() = default;
-    /// Takes from the front what write() has made.
+    /// Creates a view of the output of write() and removes it from the front of `bytes`.
     explicit PackedIntegers(std::string_view& bytes);
 
     std::int64_t least() const { return head_.least; }
     std::int64_t greatest() const { return head_.greatest; }
-    /// `out` gets the low `width` bytes of each of the rows' integers: 1, 2, 4 or 8.
+    /// Decodes the selected integers into the array `out`, each truncated to `width` bytes (1, 2, 4 or 8).
     void unpack(BlockRows rows, std::size_t width, void* out) const;
 
     struct Head {
         std::int64_t least = 0, greatest = 0;
-        std::uint32_t bits = 0;  // of each distance
-        std::uint32_t runs = 0;  // in their place: the end of each (u32), then the integers (i64)
+        std::uint32_t bits = 0;  // per offset
+        // If nonzero, the data is the end of each run (u32), followed by the value of each run (i64).
+        std::uint32_t runs = 0;
         std::uint64_t bytes = 0;
     };
 

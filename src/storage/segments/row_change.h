@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// A version of a row, as it is applied.
+/// A new row version that is being applied to the store.
 struct RowChange {
     std::string_view key, row;
     Timestamp commit;

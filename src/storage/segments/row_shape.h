@@ -7,12 +7,12 @@
 
 namespace aerolith {
 
-/// The columns of a table's rows, dropped ones too, whichever layout version a row has. Immutable.
+/// Describes all columns of a table, including dropped ones, and decodes rows of any layout version. Immutable.
 class RowShape {
   public:
     struct Column {
         PhysicalKind kind;
-        /// The bytes of its value in rows that are older than the column; nothing: NULL.
+        /// The column's value in rows written before it was added; nullopt means NULL.
         std::optional<std::string> missing;
         bool is_numeric = false;
         bool operator==(const Column&) const = default;
@@ -27,22 +27,22 @@ class RowShape {
     std::size_t size() const { return columns_.size(); }
     const std::vector<Column>& columns() const { return columns_; }
     const Column& column(std::size_t column) const { return columns_[column]; }
-    /// REQUIRES: at most size().
+    /// Returns the layout with the given version. REQUIRES: version <= size().
     const RowLayout& layout(std::size_t version) const {
         DEBUG_ASSERT(version <= size());
         return layouts_[version];
     }
-    /// XX001 unless the bytes are a whole row of one of the layouts.
+    /// Fails with XX001 unless `row` is a valid row of one of the layouts.
     Status check(std::string_view row) const;
-    /// REQUIRES: the row is checked.
+    /// Returns the value of `column` in `row`. REQUIRES: `row` passes check().
     RowValue value(std::string_view row, std::size_t column) const;
 
   private:
     std::vector<Column> columns_;
-    std::vector<RowLayout> layouts_;  // by version, which is the number of their columns
+    std::vector<RowLayout> layouts_;  // Indexed by version, which equals the number of columns.
 };
 
-/// Some of a shape's columns, a bit each; the last bit stands for all from there on.
+/// A set of columns with one bit per column. The last bit represents column 63 and all later columns.
 struct ColumnMask {
     std::uint64_t bits = 0;
 

@@ -16,7 +16,7 @@ struct SegmentRows {
     std::vector<std::string_view> keys, values;
 };
 
-/// Ends the segment's span where it is full.
+/// Reads the rows of the segment's span, and shortens the span if the segment fills up.
 Status read_rows(OrderedStore& store, SegmentSizes sizes, Segment& segment, SegmentRows& rows) {
     auto stored =
         store.iterate(Family::kRows, segment.span.start, segment.span.end, Caching::kSpare);
@@ -33,7 +33,7 @@ Status read_rows(OrderedStore& store, SegmentSizes sizes, Segment& segment, Segm
         const std::string_view row = stored->value().substr(VersionHead::kBytes);
         TRY(segment.shape->check(row));
         if (row.size() > sizes.bytes)
-            return Error(SqlState::kProgramLimitExceeded, "row is too long for a segment");
+            return Error(SqlState::kProgramLimitExceeded, "row is too large for a columnar segment");
         rows.keys.push_back(rows.arena.copy(stored->key()));
         rows.values.push_back(rows.arena.copy(row));
         segment.digest = XXH3_64bits_withSeed(row.data(), row.size(), segment.digest);

@@ -8,18 +8,19 @@
 
 namespace aerolith {
 
+/// Size limits of a columnar segment and of its blocks.
 struct SegmentSizes {
     std::size_t rows = 65536, bytes = 16u << 20;
-    /// What is read at once stays in the processor's cache until it is used.
+    /// A block is small enough to stay in the CPU cache while it is processed.
     std::size_t block_rows = kVectorSize, block_bytes = 1u << 20;
 };
 
-/// A version of a row, and what it is to a segment.
+/// A row change together with its position in a segment.
 struct PlacedChange : RowChange {
     SegmentKeys::Place place;
-    ColumnMask differs;  ///< from the segment's row, or may
+    ColumnMask differs;  ///< columns that may differ from the segment's row
 
-    /// Whether it takes the place of one of the segment's rows.
+    /// Returns whether the change replaces a row of the segment, as opposed to inserting or deleting one.
     bool is_update() const { return place.is_taken && !deleted; }
 };
 
@@ -27,28 +28,30 @@ class SegmentCheckpoint;
 struct Segment;
 using SegmentPtr = std::shared_ptr<const Segment>;
 
-/// The newest rows of a span of keys at one moment, column by column. Copies share their parts.
+/// A columnar copy of the newest rows in a key span at one point in time. Copies share their keys and columns.
 struct Segment {
-    /// Of the first rows of the span. XX001: one of them does not have the shape; 54000: it is
-    /// longer than a segment. Columns that the checkpoint has are not made again.
+    /// Builds a segment from the first rows of `span`, up to `sizes`. Reuses columns from `checkpoint` if it has them.
+    /// Fails with XX001 if a row does not match `shape`, and with 54000 if a row is larger than a segment.
     static Result<SegmentPtr> build(OrderedStore& store, KeySpan span, RowShapePtr shape,
                                     SegmentSizes sizes, Texts texts = Texts::kPlain,
                                     SegmentCheckpoint* checkpoint = nullptr);
 
+    /// Returns `change` with its position in this segment and the columns in which it differs.
     PlacedChange place(const RowChange& change) const;
-    /// One that has these versions, and shares the columns that they leave as they are. Null: rows
-    /// have come or gone, or it lacks columns. REQUIRES: they are by key, then by commit.
+    /// Returns a copy of the segment with `changes` applied, which shares the unchanged columns. Returns nullptr if a
+    /// change inserts or deletes a row, or if some columns are not in memory.
+    /// REQUIRES: `changes` is sorted by key, then by commit.
     SegmentPtr updated(std::span<const PlacedChange> changes) const;
     std::uint32_t rows() const { return keys->rows(); }
     std::size_t memory() const;
 
     KeySpan span;
     RowShapePtr shape;
-    /// The last commit that it knows of: an older snapshot may see other rows.
+    /// The newest commit reflected in the segment. Older snapshots may see different rows and cannot use it.
     Timestamp newest;
     std::shared_ptr<const SegmentKeys> keys;
-    std::vector<SegmentColumnPtr> columns;  ///< null: it is not in memory
-    /// Of all that build() has made the columns of.
+    std::vector<SegmentColumnPtr> columns;  ///< nullptr if not in memory
+    /// A hash of the input from which build() made the columns. It is the key in a SegmentCheckpoint.
     std::uint64_t digest = 0;
 };
 

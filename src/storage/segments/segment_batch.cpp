@@ -13,14 +13,14 @@ void clear_null(Vector& values, std::size_t row) {
     if (values.has_nulls()) values.writable_nulls()[row / 64] &= ~(std::uint64_t{1} << row % 64);
 }
 
-/// Of a block whose keys have no gaps: adds the rows of as many of the first keys as it has, and
-/// gives their number. Else 0.
+/// Fast path for a block of consecutive keys: appends the rows of the leading `keys` that it contains and returns their
+/// number. Returns 0 for any other block.
 [[gnu::flatten]] std::size_t pick_run(const SegmentKeys::Block& block,
                                       std::span<const std::string_view> keys, Selection& out) {
     const std::size_t size = block.first_key.size(), rows = block.rows;
     if (block.key_width == 0 || block.greatest_key - block.least_key != rows - 1 || size < 8)
         return 0;
-    // The last eight bytes have all that tells its keys apart.
+    // The block's keys differ only in their last eight bytes.
     const std::string_view head(block.first_key.data(), size - 8);
     const auto first = load_big<std::uint64_t>(head.end());
     for (const std::string_view key : keys.first(std::min(keys.size(), kVectorSize))) {
@@ -185,8 +185,8 @@ SegmentCursor::SegmentCursor(SegmentPtr segment, std::shared_ptr<Delta> delta, c
     if (all_changes_->are_updates && !all_changes_->differ.meets(wanted)) changes_ = {};
 }
 
-/// The version that the snapshot sees of the next key that it sees otherwise than the segment has it;
-/// it stays the next.
+/// Returns, without consuming it, the next change that is the snapshot's version of its key and differs from the
+/// segment. Returns nullptr if there is none.
 const PlacedChange* SegmentCursor::next_change() {
     for (; !changes_.empty(); changes_ = changes_.subspan(1)) {
         const PlacedChange& change = changes_[0];
@@ -198,7 +198,7 @@ const PlacedChange* SegmentCursor::next_change() {
     return nullptr;
 }
 
-/// Empty, and of the block at hand.
+/// Resets `batch` to an empty batch of the current block.
 void SegmentCursor::start(SegmentBatch& batch) const {
     if (batch.segment_ != segment_) batch.segment_ = segment_;
     if (batch.delta_ != delta_) batch.delta_ = delta_;
@@ -261,12 +261,13 @@ Status SegmentCursor::pick(std::span<const std::string_view>& keys, SegmentBatch
     return {};
 }
 
-/// With the rows before `end` and the changes among them, and those behind the last row of all.
+/// Fills `batch` with the rows before `end`, merged with the changes among them and, at the end of the span, with any
+/// remaining changes.
 Status SegmentCursor::fill(SegmentBatch& batch, std::uint32_t end) {
     const std::uint32_t first = segment_->keys->blocks()[block_].first;
     batch.from_ = row_ - first;
     Selection& picked = batch.picked_;
-    bool follows = true;  // only rows of the block, or new versions of them, and none left out
+    bool follows = true;  // true while the rows are consecutive in the block
     auto stop_following = [&] {
         if (!std::exchange(follows, false)) return;
         picked.resize(batch.count_);

@@ -4,31 +4,32 @@
 
 namespace aerolith {
 
-/// Up to kVectorSize rows of a segment and its delta, in the order of their keys. Nothing of them is
-/// decoded before a column is asked for, and then only for the rows that are left.
+/// Up to kVectorSize rows of a segment merged with its delta, in key order. A column is decoded only when it is
+/// requested, and only for the rows that are still selected (late materialization).
 class SegmentBatch {
   public:
     std::size_t size() const { return count_; }
-    /// Whether a value of the column may be from `low` to `high`. REQUIRES: it has integers.
+    /// Returns false only if no value of `column` is in [low, high]. REQUIRES: the column is stored as integers.
     bool may_have(std::size_t column, std::int64_t low, std::int64_t high) const;
-    /// The vector keeps what it points to. REQUIRES: the cursor was asked for the column; the type
-    /// lies in rows as it does.
+    /// Decodes `column` into a vector, which keeps the memory that it references alive.
+    /// REQUIRES: the column is among the cursor's `wanted` columns, and `type` has the column's storage representation.
     Vector column(std::size_t column, Type type, Physical physical) const;
-    /// Of its rows, without values.
+    /// Fills `out` with the keys of the batch's rows and empty values.
     void keys(KeyValueBatch& out) const;
-    /// Keeps these rows. REQUIRES: they ascend.
+    /// Narrows the batch to the positions in `rows`. REQUIRES: `rows` is sorted.
     void select(const Selection& rows);
 
   private:
     friend class SegmentCursor;
-    /// A row of the delta, in the place of its older version, or else of whichever row of the block.
+    /// A row from the delta. It overrides the block's older version of the row or, for an insert, an arbitrary
+    /// placeholder row.
     struct Patch {
         std::uint32_t at;
         const PlacedChange* change;
     };
 
     BlockRows rows() const { return {from_, count_, picked_.empty() ? nullptr : picked_.data()}; }
-    /// Calls `visit(at, value)` for the patches that change the column, while it returns true.
+    /// Calls `visit(at, value)` for each patch that changes `column`. Stops and returns false if `visit` returns false.
     bool each_patch(std::size_t column, const auto& visit) const;
     Vector coded_column(std::size_t column) const;
     Vector decimal_column(std::size_t column, Type type) const;
@@ -39,23 +40,24 @@ class SegmentBatch {
     Delta::ChangesPtr changes_;
     std::size_t block_ = 0;
     std::uint32_t from_ = 0, count_ = 0;
-    Selection picked_;  // empty: the rows follow each other
+    Selection picked_;  // empty if the rows are consecutive
     std::vector<Patch> patches_;
 };
 
-/// The rows of a span that lies within one segment, as a snapshot sees them.
+/// Reads the rows visible to a snapshot in a span that is contained in one segment.
 class SegmentCursor {
   public:
-    /// REQUIRES: the snapshot is not older than the segment, and all of it has been applied; the
-    /// segment has the `wanted` columns.
+    /// REQUIRES: `at` is not older than the segment, all commits up to `at` have been applied, and the `wanted` columns
+    /// are in memory.
     SegmentCursor(SegmentPtr segment, std::shared_ptr<Delta> delta, const KeySpan& span,
                   Timestamp at, ColumnMask wanted);
-    /// An empty batch is the end. Reuse it.
+    /// Fills `batch` with the next rows. An empty batch marks the end. Reuse the batch between calls.
     Status next(SegmentBatch& batch);
-    /// Instead: the rows of some of the first keys, which it takes away; there may be none.
-    /// REQUIRES: they are in the span, and ascend from call to call.
+    /// An alternative to next() for lookups by key. Removes some keys from the front of `keys` and fills `batch` with
+    /// their rows, of which there may be none.
+    /// REQUIRES: the keys are in the span and ascend, also across calls.
     Status pick(std::span<const std::string_view>& keys, SegmentBatch& batch);
-    /// Whether all rows of the span are as they were then, for sure.
+    /// Returns true only if no row of the span has changed since `moment`.
     bool is_unchanged_since(Timestamp moment) const {
         return segment_->newest <= moment && !has_changes_;
     }
@@ -68,8 +70,8 @@ class SegmentCursor {
     SegmentPtr segment_;
     std::shared_ptr<Delta> delta_;
     Delta::ChangesPtr all_changes_;
-    std::span<const PlacedChange> changes_;  // of the span, not yet passed
-    bool has_changes_;                       // also of columns that are not wanted
+    std::span<const PlacedChange> changes_;  // remaining changes in the span
+    bool has_changes_;  // counts unwanted columns too
     Timestamp at_;
     ColumnMask wanted_;
     std::uint32_t row_, end_;

@@ -13,7 +13,7 @@ namespace aerolith {
 namespace {
 
 constexpr std::size_t kFrameBytes = 8;
-/// Not 0, with which zeros would be an empty record.
+/// Nonzero, so that a run of zeros is not a valid empty record.
 constexpr std::uint32_t kFrameSeed = 1;
 
 }  // namespace
@@ -41,7 +41,7 @@ Result<SegmentCheckpoint> SegmentCheckpoint::open(Disk& disk, const std::string&
         checkpoint.bounds_.insert({span.start, span.end});
         checkpoint.extents_[digest] = {offset, checkpoint.end_};
     }
-    // For good: columns of before must not come to lie behind the head of another segment.
+    // Truncate durably: stale columns must never appear after the header of a different segment.
     TRY(checkpoint.file_->truncate(checkpoint.end_));
     TRY(checkpoint.file_->sync_data());
     return checkpoint;
@@ -84,7 +84,7 @@ Status SegmentCheckpoint::add(const Segment& segment) {
 
 Result<std::string> SegmentCheckpoint::read(std::uint64_t& offset) {
     const auto damaged = [] {
-        return Error(SqlState::kDataCorrupted, "checkpoint of a segment build is damaged");
+        return Error(SqlState::kDataCorrupted, "checkpoint of a columnar segment build is corrupt");
     };
     char frame[kFrameBytes] = {};
     TRY(file_->pread(frame, sizeof frame, offset));

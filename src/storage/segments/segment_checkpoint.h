@@ -8,27 +8,28 @@
 
 namespace aerolith {
 
-/// The file in which a build keeps the columns that it has made, for who goes on with it. They are found by a digest of their
-/// rows, so those of rows that have changed since, in whatever way, are not. Writes are not synced: what is torn or damaged
-/// is made anew. One thread at a time.
+/// A file in which a segment build saves its finished columns, so that it can resume after a restart. Columns are
+/// looked up by a digest of their rows, so those whose rows have changed in any way are not found. Writes are not
+/// synced; torn or corrupt columns are rebuilt. Not thread-safe.
 class SegmentCheckpoint {
   public:
-    /// Makes the file if there is none.
+    /// Opens the file, creating it if necessary, and truncates any torn tail.
     static Result<SegmentCheckpoint> open(Disk& disk, const std::string& path);
 
-    /// What the build is to do: the last that was set before it was opened.
+    /// Returns the build's serialized plan: the last one that set_plan() stored before the file was opened.
     const std::string& plan() const { return plan_; }
     Status set_plan(std::string_view plan);
-    /// Ends the span where one of its segments begins or ends: a row more or less shall not shift all that follow.
+    /// Shortens `span` to the next boundary of a saved segment, so that one added or removed row does not shift all
+    /// following segments.
     void align(KeySpan& span) const;
-    /// The bytes of each column. None: it does not have them.
+    /// Returns the encoded columns saved under `digest`, or an empty vector if they are missing or unreadable.
     std::vector<std::string> find(std::uint64_t digest);
-    /// REQUIRES: it comes from Segment::build().
+    /// Saves the columns of `segment`. REQUIRES: it was made by Segment::build().
     Status add(const Segment& segment);
     std::size_t bytes() const { return end_; }
 
   private:
-    /// Moves `offset` behind the record.
+    /// Reads the record at `offset` and advances `offset` past it.
     Result<std::string> read(std::uint64_t& offset);
     Status write(std::string_view record, std::uint64_t& offset);
 
@@ -36,8 +37,7 @@ class SegmentCheckpoint {
     std::uint64_t end_ = 0;
     std::string plan_;
     std::set<std::string> bounds_;
-    std::map<std::uint64_t, std::pair<std::uint64_t, std::uint64_t>>
-        extents_;  // by digest: from, to
+    std::map<std::uint64_t, std::pair<std::uint64_t, std::uint64_t>> extents_;  // digest -> file range
 };
 
 }  // namespace aerolith

@@ -12,7 +12,7 @@ namespace {
 
 using Form = SegmentColumn::Form;
 
-/// Fills `integers`, and gives the scale. Nothing: they are not all small and of one scale.
+/// Fills `integers` and returns the scale. Returns nullopt unless all values are small numerics of the same scale.
 std::optional<int> as_decimals(std::span<const RowValue> values,
                                std::vector<std::int64_t>& integers) {
     std::optional<int> scale;
@@ -27,7 +27,7 @@ std::optional<int> as_decimals(std::span<const RowValue> values,
     return scale;
 }
 
-/// Fills `integers`, unless the values stay bytes.
+/// Chooses the encoding and writes the column header. Fills `integers` unless the result is kBytes.
 Form write_column_head(const RowShape::Column& column, std::span<const RowValue> values,
                        std::vector<std::int64_t>& integers, std::string& out) {
     out.assign(3, '\0');
@@ -55,7 +55,7 @@ void write_null_bits(std::span<const RowValue> values, std::string& out) {
         bits[i / 8] = static_cast<char>(bits[i / 8] | values[i].is_null << i % 8);
 }
 
-/// A NULL is as the value before it, which keeps the range narrow and runs long.
+/// Replaces each NULL with the preceding value, which keeps the range narrow and the runs long.
 void fill_in_nulls(std::span<const RowValue> values, std::span<std::int64_t> integers) {
     const auto some = std::ranges::find(values, false, &RowValue::is_null);
     if (some == values.end()) return;
@@ -70,7 +70,8 @@ std::vector<std::string_view> bytes_of(std::span<const RowValue> values) {
     return texts;
 }
 
-/// Puts the `codes` of the texts in their place, and appends the table; not if that saves little.
+/// Compresses `texts` into `codes`, points `texts` at the result and appends the symbol table to `out`. Returns false
+/// if that would save too little.
 bool compress(std::vector<std::string_view>& texts, std::string& codes, std::string& out) {
     const SymbolTable table = SymbolTable::train(texts);
     std::vector<std::size_t> ends{0};
@@ -204,7 +205,7 @@ void SegmentColumn::unpack(std::size_t block, BlockRows rows, Vector& out) const
 void SegmentColumn::decode(std::span<std::string_view> texts, Arena& heap) const {
     std::size_t codes = 0;
     for (const std::string_view text : texts) codes += text.size();
-    // Most of this is never touched; the vector keeps only what is.
+    // Sized for the worst case, so most of it is never touched. Only the used part is copied to the vector.
     const auto room = std::make_unique_for_overwrite<char[]>(codes * SymbolTable::kSymbolBytes);
     char* end = room.get();
     for (std::string_view& text : texts) {

@@ -8,68 +8,71 @@
 
 namespace aerolith {
 
-/// Of 1, 2, 4 or 8 bytes, little endian.
+/// Decodes a little-endian signed integer of 1, 2, 4 or 8 bytes.
 std::int64_t signed_integer(std::string_view bytes);
 
-/// Compressed ones take about half the memory, and have to be decoded by each scan.
+/// Whether a segment compresses strings. Compressed strings take about half the memory, but every scan must decode
+/// them.
 enum class Texts : std::uint8_t { kPlain, kCompressed };
 
-/// The values of one column in the rows of a segment, block by block, as one string of bytes that only
-/// this program reads. Immutable.
+/// One column of a segment, encoded block by block in a single byte string. The format is private to one server binary.
+/// Immutable.
 class SegmentColumn {
   public:
     enum class Form : char {
-        kIntegers,  ///< values of up to eight bytes, whatever they mean
+        kIntegers,  ///< any fixed-size type of up to eight bytes
         kDecimals,  ///< small numerics of one scale, as integers
-        kCodes,     ///< into a dictionary
+        kCodes,  ///< dictionary codes
         kBytes,
-        kSymbols,  ///< bytes, compressed
+        kSymbols,  ///< strings compressed with a SymbolTable
     };
 
-    /// `ends`: of the blocks, as numbers of rows.
+    /// Returns the encoding of `values`. `ends` contains the end row of each block.
     static std::string write(const RowShape::Column& column, std::span<const RowValue> values,
                              std::span<const std::uint32_t> ends, Texts texts);
-    /// Of what write() has made.
+    /// `bytes` must be the output of write().
     SegmentColumn(const RowShape::Column& column, std::string bytes);
     SegmentColumn(const SegmentColumn&) = delete;
 
     const std::string& bytes() const { return bytes_; }
     std::size_t memory() const;
     Form form() const { return form_; }
-    /// REQUIRES: it has codes.
+    /// REQUIRES: form() is kCodes.
     const Dictionary& dictionary() const {
         DEBUG_ASSERT(form_ == Form::kCodes);
         return *dictionary_;
     }
-    /// REQUIRES: it has decimals.
+    /// Returns the scale and magnitude of the block's values. REQUIRES: form() is kDecimals.
     DecimalForm decimal_form(std::size_t block) const;
 
-    /// The zone map: whether a value may be from `low` to `high`. REQUIRES: of integers.
+    /// Checks the zone map: returns false only if no value of `block` is in [low, high].
+    /// REQUIRES: form() is kIntegers.
     bool may_have(std::size_t block, std::int64_t low, std::int64_t high) const {
         DEBUG_ASSERT(form_ == Form::kIntegers);
         return blocks_[block].integers.greatest() >= low && blocks_[block].integers.least() <= high;
     }
-    /// Integers, decimals or codes, `width` bytes each.
+    /// Decodes the selected integers, decimals or dictionary codes into the array `out`, `width` bytes each.
     void unpack_integers(std::size_t block, BlockRows rows, std::size_t width, void* out) const {
         blocks_[block].integers.unpack(rows, width, out);
     }
-    /// Marks those that are NULL; a dictionary has a code for them instead.
+    /// Marks the selected NULL rows in `out`. Does nothing for kCodes, where NULL has its own code.
     void unpack_nulls(std::size_t block, BlockRows rows, Vector& out) const;
-    /// Into a flat vector, NULLs too; its bytes may be this column's. REQUIRES: of integers, bytes or
-    /// symbols.
+    /// Decodes the selected rows, including NULLs, into the flat vector `out`, whose strings may point into this
+    /// column.
+    /// REQUIRES: form() is kIntegers, kBytes or kSymbols.
     void unpack(std::size_t block, BlockRows rows, Vector& out) const;
 
-    /// For the bytes of a value that it does not have as such.
+    /// Scratch space for a value that value() has to decode.
     struct Room {
         std::array<char, 16> number;
         std::string text;
     };
-    /// As it lies in its row.
+    /// Returns one value in its row format. The result may point into `room`.
     RowValue value(std::size_t block, std::uint32_t row, Room& room) const;
 
   private:
     struct Block {
-        const char* nulls = nullptr;  // a bit for each row; null: there are none
+        const char* nulls = nullptr;  // one bit per row; nullptr if no NULLs
         PackedIntegers integers;
         PackedBytes texts;
 

@@ -26,7 +26,7 @@ Result<std::shared_ptr<const SegmentFile>> SegmentFile::write(const Segment& seg
 }
 
 SegmentFile::~SegmentFile() {
-    (void)disk_.remove(path_);  // else the next start does
+    (void)disk_.remove(path_);  // on failure, removed at the next start
 }
 
 Result<std::string> SegmentFile::read(File& file, const Extent& extent) const {
@@ -36,7 +36,7 @@ Result<std::string> SegmentFile::read(File& file, const Extent& extent) const {
     const auto size = static_cast<int>(extent.bytes);
     if (got != extent.stored_bytes || crc32c(0, {stored.get(), got}) != extent.checksum ||
         LZ4_decompress_safe(stored.get(), bytes.data(), static_cast<int>(got), size) != size)
-        return error(SqlState::kDataCorrupted, "column segment \"{}\" is damaged", path_);
+        return error(SqlState::kDataCorrupted, "columnar segment file \"{}\" is corrupt", path_);
     return bytes;
 }
 

@@ -5,9 +5,8 @@
 
 namespace aerolith {
 
-/// The columns of a segment for which there is no memory, each compressed by LZ4. What says where they
-/// lie, and their checksums, stay in memory: no other process can read the file. It goes with this.
-/// Thread-safe.
+/// A file with the LZ4-compressed columns of a segment that does not fit in memory. Offsets and checksums are kept only
+/// in memory, so no other process can read the file. The destructor deletes it. Thread-safe.
 class SegmentFile {
   public:
     static Result<std::shared_ptr<const SegmentFile>> write(const Segment& segment, Disk& disk,
@@ -16,13 +15,13 @@ class SegmentFile {
     ~SegmentFile();
 
     std::size_t bytes() const { return bytes_; }
-    /// A copy of the segment with these columns. XX001: the file is damaged.
+    /// Returns a copy of `segment` with the `wanted` columns loaded. Fails with XX001 if the file is corrupt.
     Result<SegmentPtr> load(const Segment& segment, ColumnMask wanted) const;
 
   private:
     struct Extent {
         std::size_t offset, stored_bytes, bytes;
-        std::uint32_t checksum;  // of the stored ones
+        std::uint32_t checksum;  // of the compressed bytes
     };
     Result<std::string> read(File& file, const Extent& extent) const;
 

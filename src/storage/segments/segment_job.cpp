@@ -6,7 +6,7 @@ namespace aerolith {
 namespace {
 
 constexpr const char* kBuildPrefix = "build-";
-/// Of an empty file beside the checkpoint.
+/// Suffix of an empty marker file next to the checkpoint.
 constexpr const char* kPausedSuffix = ".paused";
 
 struct StoredPlan {
@@ -61,7 +61,7 @@ Result<std::unique_ptr<SegmentJob>> SegmentJob::resume(const std::string& path,
     reader(stored);
     if (!reader.finish().ok() || stored.program != options.program ||
         jobs().is_running(stored.record.number))
-        return Error(SqlState::kObjectNotInPrerequisiteState, "the build is another program's");
+        return Error(SqlState::kObjectNotInPrerequisiteState, "cannot resume segment build: its checkpoint is invalid, in use or from a different server binary");
     const bool is_paused = TRY(options.disk->exists(path + kPausedSuffix));
     stored.record.state = is_paused ? JobState::kPaused : JobState::kRunning;
     Plan plan{{.table = stored.table,

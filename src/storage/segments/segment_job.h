@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// The building of the segments of a span, as a job that its node goes on with after a restart. Its files stay until finish(). One
-/// thread at a time.
+/// A job that builds the columnar segments of a span and resumes after a restart of the node. Its files are kept until
+/// finish(). Not thread-safe.
 class SegmentJob {
   public:
     struct Plan {
@@ -16,19 +16,21 @@ class SegmentJob {
     };
     using Wake = std::function<void()>;
 
-    /// `wake`: somebody has changed its state.
+    /// `wake` is called when the job is paused, resumed or cancelled.
     SegmentJob(Job job, Plan plan, const SegmentOptions& options, Wake wake);
     static std::unique_ptr<SegmentJob> begin(Plan plan, const SegmentOptions& options, Wake wake);
-    /// Those that an earlier process has left in the directory. All other files there go.
+    /// Resumes the jobs that an earlier process left in the segment directory, and deletes all other files there.
     static Result<std::vector<std::unique_ptr<SegmentJob>>> resume_all(
         const SegmentOptions& options, const Wake& wake);
 
     const Plan& plan() const { return plan_; }
     JobState state() const { return job_.record().state; }
-    /// Null: the disk has no room for one.
+    /// Returns the job's checkpoint, or nullptr if disk use is disabled or the file could not be created.
     SegmentCheckpoint* checkpoint() { return checkpoint_ ? &*checkpoint_ : nullptr; }
-    /// `wanted`: what scans have missed by now. The total is an estimate, by the bytes of the rows that are done and left.
+    /// Records progress after the segment `built`. `wanted` is the span that scans have missed so far, and extends the
+    /// plan. The total row count is estimated from the bytes done and the bytes remaining.
     void advance(const Segment& built, const KeySpan& wanted, OrderedStore& rows);
+    /// Ends the job and deletes its files.
     void finish();
 
   private:

@@ -4,39 +4,39 @@
 
 namespace aerolith {
 
-/// The keys of a segment's rows, which are numbered in their order, and where its blocks end. Immutable.
+/// The keys of a segment's rows and the boundaries of its blocks. Rows are numbered in key order. Immutable.
 class SegmentKeys {
   public:
     struct Block {
         std::uint32_t first = 0, rows = 0;
         std::string first_key;
-        std::size_t prefix_size = 0;  // of all its keys
-        PackedBytes keys;             // behind it
-        /// Where all keys have as many bytes behind the prefix, at most 8: how many, and the first
-        /// and the last of them as numbers. Else 0.
+        std::size_t prefix_size = 0;  // length of the keys' common prefix
+        PackedBytes keys;  // the keys without that prefix
+        /// If all key suffixes have the same length of at most 8 bytes: that length, and the first and last suffix as
+        /// big-endian numbers. Otherwise all are 0.
         std::size_t key_width = 0;
         std::uint64_t least_key = 0, greatest_key = 0;
 
-        /// As PackedBytes::find(), of a whole key that is not below the first. Keys without gaps,
-        /// as sequences make them, are not even looked at.
+        /// Like PackedBytes::find(), for a full key that is not less than `first_key`. If the keys are consecutive, as
+        /// those from a sequence are, the position is computed without a search.
         std::pair<std::uint32_t, bool> find(std::string_view key, std::uint32_t from) const;
     };
 
-    /// `ends`: of the blocks, as numbers of rows.
+    /// `ends` contains the end row of each block.
     SegmentKeys(std::span<const std::string_view> keys, std::vector<std::uint32_t> ends);
     SegmentKeys(const SegmentKeys&) = delete;
 
     std::uint32_t rows() const { return ends_.back(); }
-    /// At least one, which may be empty.
+    /// Returns the blocks. There is always at least one, which may be empty.
     const std::vector<Block>& blocks() const { return blocks_; }
     const std::vector<std::uint32_t>& ends() const { return ends_; }
-    /// Of the last one for the row behind all.
+    /// Returns the index of the block that contains `row`, or of the last block if `row` is rows().
     std::size_t block_of(std::uint32_t row) const;
     std::size_t memory() const { return bytes_.capacity() + blocks_.capacity() * sizeof(Block); }
 
     struct Place {
-        std::uint32_t row;  // the first whose key is not less
-        bool is_taken;      // by this key
+        std::uint32_t row;  // first row whose key is not less
+        bool is_taken;  // whether that row has exactly this key
     };
     Place find(std::string_view key) const;
 

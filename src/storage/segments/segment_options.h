@@ -7,41 +7,44 @@
 
 namespace aerolith {
 
-/// Whether the scans of a table read segments.
+/// Whether scans of a table use columnar segments.
 enum class SegmentUse : std::uint8_t {
     kOff,
-    kAuto,  // those that there are; what is scanned much is built in the background
-    kOn,    // a scan builds what it misses
+    kAuto,  // Use existing segments, and build them in the background for frequently scanned spans.
+    kOn,  // a scan builds missing segments itself
 };
 
+/// Configuration of a SegmentStore.
 struct SegmentOptions {
-    /// Of all segments; 0: there are none.
+    /// Memory budget for all segments; 0 disables segments.
     std::size_t memory_bytes = 0;
     SegmentSizes sizes;
-    /// What kAuto is; kOn for tests.
+    /// The mode used for requests with kAuto. Tests set it to kOn.
     SegmentUse automatic = SegmentUse::kAuto;
 
-    /// Of the files of those for which there is no memory, and of checkpoints; 0: there are none.
+    /// Disk budget for checkpoints and for segments that do not fit in memory; 0 disables both.
     std::size_t disk_bytes = 0;
     Disk* disk = nullptr;
-    std::string directory;  ///< it is there
-    /// Tells this program from all others, whose columns may have other bytes.
+    std::string directory;  ///< must already exist
+    /// Identifies the server binary. Checkpoints of another binary are discarded, because its column encoding may
+    /// differ.
     std::string program;
-    /// One of so many goes to a file though there is memory, and the next has its texts compressed;
-    /// 0: none. For tests.
+    /// For tests: every n-th segment is written to a file even if it fits in memory, and the one after it has its
+    /// strings compressed. 0 disables this.
     std::size_t files_every = 0;
-    /// Told of a file that cannot be read.
+    /// Called with the error when a segment file cannot be read.
     std::function<void(const Error&)> report = [](const Error&) {};
 };
 
-/// What a scan wants to read.
+/// Describes the table and columns that a scan reads.
 struct SegmentRequest {
-    KeySpan table;  // all of its keys
+    KeySpan table;  // all keys of the table
     RowShapePtr shape;
     SegmentUse use = SegmentUse::kAuto;
     ColumnMask columns = ColumnMask::all();
-    bool reads_files = true;  ///< false: it wants too few of the rows for that
-    std::string name;         ///< of the table
+    /// False if the scan reads too few rows to justify loading a segment file.
+    bool reads_files = true;
+    std::string name;  ///< the table's name
 };
 
 }  // namespace aerolith

@@ -5,15 +5,15 @@
 namespace aerolith {
 namespace {
 
-/// Fewer are read about as fast from the rows.
+/// Fewer rows than this are read about as fast from the row store.
 constexpr std::size_t kRowsWorthMissing = 256;
-/// A scan has a segment built anew when its delta has one change for so many rows; writers stop
-/// paying for it at one for so many. A short one counts as if it had a quarter of the most rows.
+/// A scan requests a rebuild when the delta exceeds one change per kRowsPerChangeWorn rows. Writers drop the segment at
+/// one change per kRowsPerChangeDropped rows. A small segment counts as a quarter of the maximum size.
 constexpr std::size_t kRowsPerChangeWorn = 16, kRowsPerChangeDropped = 4;
-/// A segment that was read since makes no room: scans of more than fits would only drive out what
-/// they need next.
+/// A segment read within this time is not evicted. Otherwise a scan of more data than fits would evict the segments
+/// that it needs next.
 constexpr std::int64_t kIdleNanos = 60'000'000'000;
-/// A file is read whole, column by column: for fewer of its rows these are read instead.
+/// Files are read in whole columns, so a scan that needs a smaller fraction of a segment uses the row store.
 constexpr std::size_t kLoadedRowsPerWanted = 16;
 constexpr std::size_t kMostWishes = 1024;
 
@@ -177,7 +177,7 @@ SegmentStore::Home SegmentStore::make_room(const Entry* replaced) {
     };
     const std::size_t freed = replaced ? replaced->segment->memory() : 0;
     auto fits = [&](std::size_t most) { return bytes_ - freed + needed <= most; };
-    // The keys of those in files are in memory, too.
+    // Segments in files keep their keys in memory, so reserve part of the budget for those.
     const std::size_t for_columns =
         options_.memory_bytes - (options_.disk_bytes > 0 ? options_.memory_bytes / 4 : 0);
     const bool is_forced = options_.files_every > 0 && ++begun_ % options_.files_every == 0;
@@ -219,7 +219,7 @@ SegmentPtr SegmentStore::build(std::unique_lock<std::mutex>& lock, const KeySpan
     const Entry old = found == entries_.end() ? Entry() : found->second;
     const auto build = builds_.insert(builds_.end(), {span, std::make_shared<Delta>()});
     lock.unlock();
-    // What is wrong with a row, the scan that reads it will say; with the disk, who writes.
+    // Errors are ignored: a corrupt row is reported by the scan that reads it, and a disk error by writers.
     Result<Entry> entry = make_entry(old, span, std::move(shape), home, checkpoint);
     lock.lock();
     std::shared_ptr<Delta> delta = std::move(build->delta);

@@ -11,103 +11,109 @@
 
 namespace aerolith {
 
-/// The first part of a span: of one segment, or up to the next one.
+/// The leading part of a scanned span: either the part within one segment, or the gap up to the next segment.
 struct SegmentPiece {
     KeySpan span;
-    std::optional<SegmentCursor> cursor;  // nothing: it is to be read from the rows
+    std::optional<SegmentCursor> cursor;  // nullopt: read `span` from the row store
 };
 
-/// A node's column segments: a copy of some of its rows that scans read faster (docs/guides/analytics.md).
-/// Any may go at any time. Thread-safe.
+/// A node's columnar segments: copies of some of its rows that are faster to scan (docs/guides/analytics.md). They are
+/// a cache, and any segment may be dropped at any time. Thread-safe.
 ///
-/// A segment with its delta has what the store has, because a build first announces itself and then
-/// reads, while a write first goes to the store and is then told here: what the build does not
-/// read, it is told.
+/// A segment and its delta always match the row store. A build registers itself before it reads the store, and a writer
+/// calls note() after it writes to the store, so any write that the build misses reaches its delta.
 class SegmentStore {
   public:
     explicit SegmentStore(OrderedStore& rows) : rows_(rows) {}
-    /// Before any scan. `wake`: build_next() has work.
+    /// Configures the store. `wake` is called when build_next() has work. Must be called before any scan.
     void enable(SegmentOptions options, Clock& clock, std::function<void()> wake);
-    /// Goes on with the builds of an earlier process, and removes its other files. Before any scan.
+    /// Resumes the builds of an earlier process and removes its other files. Must be called before any scan.
     Status resume_builds();
 
-    // --- Who writes: after the store has it, before any snapshot may see it
+    // --- For writers: call after writing to the row store and before any snapshot can see the change
+    /// Adds `changes` to the deltas of the affected segments and builds.
     void note(std::span<const RowChange> changes);
-    /// false: it need not be told of what the store has in the span by now.
+    /// Returns whether a segment or build overlaps `span`. If not, writes already stored there need not be reported.
     bool watches(const KeySpan& span);
-    /// Rows have changed in some other way.
+    /// Drops the segments that overlap `span`, after its rows have changed in a way not reported to note().
     void forget(const KeySpan& span);
 
-    // --- Who scans
-    /// REQUIRES: all commits up to `at` are applied.
+    // --- For scans
+    /// Returns the first piece of `span`, with a cursor if a segment can serve it at snapshot `at`.
+    /// REQUIRES: all commits up to `at` have been applied.
     SegmentPiece first_piece(const SegmentRequest& request, const KeySpan& span, Timestamp at);
-    /// So many rows were read from a piece without a cursor.
+    /// Reports that a scan read `rows` rows from a piece without a cursor. Enough misses trigger a background build.
     void missed(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
 
-    /// Builds one segment that scans have missed, or one whose delta is long. Whether there was any
-    /// to build. One thread at a time.
+    /// Builds one segment that scans have missed, or rebuilds one whose delta has grown large. Returns false if there
+    /// was no work. Must not be called concurrently.
     bool build_next();
 
+    /// Statistics of one segment.
     struct Line {
         KeySpan span;
         std::size_t rows, bytes, disk_bytes, changes, scans;
     };
     std::vector<Line> list() const;
-    /// In memory.
+    /// Returns the memory used by all segments.
     std::size_t bytes() const;
-    /// In memory and in files.
+    /// Returns the combined memory and disk budget, or 0 if segments are disabled.
     std::size_t most_bytes() const {
         return options_.memory_bytes == 0 ? 0 : options_.memory_bytes + options_.disk_bytes;
     }
-    /// Drops those that were not read for longest, until so much memory is free or none is left.
+    /// Evicts the least recently used segments until `bytes` of memory have been freed or none are left.
     void give_back(std::size_t bytes);
 
   private:
-    /// Rows that the scans of a table have to miss until a build is worth it.
+    /// Number of rows that scans of a table must miss before a build starts.
     static constexpr std::size_t kRowsWorthBuilding = 16384;
 
     struct Entry {
         SegmentPtr segment;
-        std::shared_ptr<const SegmentFile> file;  // null: the segment has its columns
+        std::shared_ptr<const SegmentFile> file;  // null if the columns are in memory
         std::shared_ptr<Delta> delta;
         std::int64_t used_at = 0;  // monotonic nanoseconds
         std::size_t scans = 0;
     };
-    using Entries = std::map<std::string, Entry, std::less<>>;  // by their first keys
+    using Entries = std::map<std::string, Entry, std::less<>>;  // keyed by start key
     struct Build {
         KeySpan span;
-        std::shared_ptr<Delta> delta;  // null: it will be of no use
+        std::shared_ptr<Delta> delta;  // null if the build has been invalidated
     };
-    /// What scans of a table have missed.
+    /// A pending build request: the span and the number of rows that scans of a table have missed.
     struct Wish {
         SegmentRequest request;
         KeySpan span;
         std::size_t rows = 0;
     };
+    /// Where a new segment is stored. kShortMemory is in memory with compressed strings.
     enum class Home : std::uint8_t { kNone, kMemory, kShortMemory, kFile };
 
-    /// The first that ends behind the key.
+    /// Returns the first segment that ends after `key`.
     Entries::iterator first_behind(std::string_view key);
     Entries::iterator drop(Entries::iterator entry);
     void drop_overlapping(const KeySpan& span);
     bool is_worn(const Entry& entry) const;
-    /// Whether it is time to build.
+    /// Adds missed rows to the table's build request. Returns whether they now justify a build.
     bool add_wish(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
-    /// Without the lock. Null: it is to be read from the rows.
+    /// Loads the requested columns from the entry's file. Returns nullptr if the scan should use the row store instead.
+    /// Called without the lock.
     SegmentPtr load(const Entry& entry, const SegmentRequest& request, const KeySpan& span);
-    /// Where a new one has room, when those that are idle have gone.
+    /// Evicts idle segments as needed and returns where a new segment fits, or kNone if it fits nowhere.
     Home make_room(const Entry* replaced);
-    /// Unlocks meanwhile. Null: there is no new segment.
+    /// Builds and installs one segment, releasing `lock` meanwhile. Returns nullptr if none was installed.
     SegmentPtr build(std::unique_lock<std::mutex>& lock, const KeySpan& span, RowShapePtr shape,
                      SegmentCheckpoint* checkpoint = nullptr);
-    /// Without the lock, and all but its delta. `old`: what may only have to be brought up to date.
+    /// Builds an entry, except for its delta. Updates the segment of `old` instead of rebuilding it if possible. Called
+    /// without the lock.
     Result<Entry> make_entry(const Entry& old, const KeySpan& span, RowShapePtr shape, Home home,
                              SegmentCheckpoint* checkpoint);
-    /// Of what is left of the wish, what one build is to do; `replaces`: there is a segment already.
+    /// Returns the span for the next build of `wish`. Sets `replaces` to whether a segment already exists there.
     KeySpan next_span(const Wish& wish, bool& replaces);
-    /// One that is cancelled or has nothing left to do, taken from the others.
+    /// Removes and returns a job that is cancelled or has no work left, or nullptr if there is none.
     std::unique_ptr<SegmentJob> take_ended_job();
-    /// Without the lock. Checkpoints leave half of the disk's bytes to segments.
+    /// Returns whether checkpoints may grow; they must leave half of the disk budget to segments. Called without the
+    /// lock.
     bool has_checkpoint_room() const;
 
     OrderedStore& rows_;
@@ -121,8 +127,8 @@ class SegmentStore {
     std::size_t checkpoint_bytes_ = 0;
     std::atomic<std::size_t> files_{0};
     std::list<Build> builds_;
-    std::map<std::string, Wish> wishes_;                       // by the first key of the table
-    std::map<std::string, std::unique_ptr<SegmentJob>> jobs_;  // the same
+    std::map<std::string, Wish> wishes_;  // keyed by the table's start key
+    std::map<std::string, std::unique_ptr<SegmentJob>> jobs_;  // keyed like wishes_
 };
 
 }  // namespace aerolith

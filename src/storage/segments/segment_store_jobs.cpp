@@ -1,4 +1,4 @@
-// What is built in the background.
+// The background builds of SegmentStore.
 #include "storage/segments/segment_store.h"
 
 namespace aerolith {

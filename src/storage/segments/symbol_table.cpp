@@ -30,7 +30,8 @@ std::vector<std::string_view> sample_of(std::span<const std::string_view> texts)
 
 }  // namespace
 
-/// Each round takes those symbols, and pairs of them, that cover most bytes when the last round's are used.
+/// Each round encodes the sample with the previous table and keeps the symbols, and concatenations of two symbols, that
+/// cover the most bytes.
 SymbolTable SymbolTable::train(std::span<const std::string_view> texts) {
     constexpr int kRounds = 5;
     const std::vector<std::string_view> sample = sample_of(texts);

@@ -8,35 +8,38 @@
 
 namespace aerolith {
 
-/// Compresses short texts so that each can be read by itself: up to 255 strings of up to eight bytes have a
-/// code of one byte, and any other byte takes two (FSST: Boncz, Neumann and Leis, VLDB 2020). Immutable.
+/// Compresses short strings so that each can be decoded independently (FSST: Boncz, Neumann and Leis, VLDB 2020). Up to
+/// 255 symbols of up to eight bytes have a one-byte code; any other byte is escaped and takes two. Immutable.
 class SymbolTable {
   public:
-    /// A code gives at most so many bytes.
+    /// Maximum number of bytes that one code decodes to.
     static constexpr std::size_t kSymbolBytes = 8;
 
-    /// For texts like these; it looks at some of them.
+    /// Returns a table trained on a sample of `texts`.
     static SymbolTable train(std::span<const std::string_view> texts);
-    /// Takes from the front what write() has made, which only this program reads.
+    /// Decodes the output of write() and removes it from the front of `bytes`. The format is private to one server
+    /// binary.
     explicit SymbolTable(std::string_view& bytes);
     void write(std::string& out) const;
 
-    /// Appends the codes.
+    /// Appends the compressed form of `text` to `out`.
     void encode(std::string_view text, std::string& out) const;
-    /// The end of the text. `out` has room for kSymbolBytes for each code.
+    /// Decompresses `codes` into `out` and returns the end of the output.
+    /// REQUIRES: `out` has space for kSymbolBytes bytes per code.
     char* decode(std::string_view codes, char* out) const;
 
   private:
     static constexpr std::uint8_t kEscape = 255;
 
     explicit SymbolTable(std::span<std::string_view> symbols);
-    /// Of the longest symbol that the text begins with. REQUIRES: it is not empty.
+    /// Returns the code of the longest symbol that is a prefix of `text`, or kEscape. REQUIRES: `text` is not empty.
     std::uint8_t code_of(std::string_view text) const;
 
-    // By their first byte, and then the longest first.
+    // Sorted by first byte, then by descending length.
     std::array<std::uint64_t, kEscape> symbols_{};
     std::array<std::uint8_t, kEscape> lengths_{};
-    std::array<std::uint8_t, 257> first_with_{};  // by a first byte, and the end
+    // First code for each leading byte, followed by the number of codes.
+    std::array<std::uint8_t, 257> first_with_{};
 };
 
 }  // namespace aerolith

@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-/// From the least to the greatest key of the rows that were written.
+/// The span from the smallest to the largest row key written.
 class WrittenSpan {
   public:
     void add(Family family, std::string_view start, std::string_view end) {

@@ -6,8 +6,9 @@ namespace aerolith {
 
 using ForgetRows = std::function<void(const KeySpan&)>;
 
-/// The store for who writes rows otherwise than by applying commits, as when they come from another
-/// node: what is kept in memory of the rows that he has written to is forgotten. `store` outlives it.
+/// Returns a wrapper around `store` that calls `forget` with the span of rows covered by each write, so that caches can
+/// be invalidated. For code that writes rows other than by applying commits, such as rows received from another node.
+/// `store` must outlive the wrapper.
 std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, ForgetRows forget);
 
 }  // namespace aerolith

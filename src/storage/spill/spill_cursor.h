@@ -4,12 +4,12 @@
 
 namespace aerolith {
 
-/// The runs of one index, the oldest first. Immutable but for the counter.
+/// The sorted runs of one index, oldest first. Immutable except for `wasted`.
 struct SpillPartition {
     std::vector<SpillRun> runs;
     /// The runs from this one on are of similar sizes and are merged together.
     std::size_t first_to_merge = 0;
-    /// What that merge costs, and what readers have paid because it has not happened, in filter probes.
+    /// The cost of that merge, and the extra work that readers have done without it, both in Bloom filter probes.
     std::uint64_t merge_cost = UINT64_MAX;
     mutable std::atomic<std::uint64_t> wasted{0};
 };
@@ -19,7 +19,8 @@ using SpillPartitionPtr = std::shared_ptr<const SpillPartition>;
 /// first. It sees the set as it was when the cursor was made, and must not outlive the set.
 class SpillCursor {
   public:
-    /// `partitions`: in the order in which they are read. Ignores the first `skipped_runs` of each.
+    /// `partitions` must be in scan order. Skips the first `skipped_runs` runs of each, and entries whose sequence
+    /// number is not below `below`.
     SpillCursor(std::vector<SpillPartitionPtr> partitions, KeySpan span, Direction direction,
                 std::uint64_t below, SpillBlockCache& cache, std::size_t skipped_runs = 0);
     SpillCursor(const SpillCursor&) = delete;
@@ -40,7 +41,7 @@ class SpillCursor {
     const std::size_t skipped_runs_;
     std::size_t opened_ = 0;
     std::vector<SpillRunCursor> runs_;
-    std::vector<SpillRunCursor*> heap_;  // the first has the current entry
+    std::vector<SpillRunCursor*> heap_;  // the front holds the current entry
 };
 
 }  // namespace aerolith

@@ -41,15 +41,15 @@ class SpillBlockCache {
     std::array<Slot, 61> slots_;
 };
 
-/// Iterates over the entries of one run that lie in a span and have not been rolled back.
+/// Iterates over the entries of one run that are in a span and have not been rolled back.
 class SpillRunCursor {
   public:
-    /// Skips entries whose sequence number is not below `below`. An empty end of `span` is no bound.
-    /// The run, the span and the cache must outlive the cursor.
+    /// Skips entries whose sequence number is not below `below`. An empty `span.end` means no upper bound. `run`,
+    /// `span` and `cache` must outlive the cursor.
     SpillRunCursor(const SpillRun& run, const KeySpan& span, Direction direction,
                    std::uint64_t below, SpillBlockCache& cache);
 
-    /// Moves to the next entry, at first to the first one. Returns false at the end.
+    /// Moves to the next entry; the first call moves to the first entry. Returns false at the end.
     Result<bool> next();
     /// Returns the current entry, which is valid until the next call of next().
     const SpillEntry& entry() const { return block_->entries[at_]; }

@@ -35,13 +35,13 @@ class SpillSection {
     std::size_t block_count() const { return blocks_.size(); }
     /// Returns the first block that may have an entry at or after `key`.
     std::size_t block_of(std::string_view key) const;
-    /// Fails with 58030 if the block cannot be read or has a wrong checksum.
+    /// Reads and decompresses a block. Fails with 58030 if it cannot be read or its checksum is wrong.
     Result<SpillBlockPtr> read(std::size_t block) const;
 
     /// Returns false only if the section has no entry for the key.
     bool may_contain(std::string_view key) const;
-    /// Records that a lookup has read a block in vain. Builds a Bloom filter when the misses have
-    /// cost a good part of what building it does.
+    /// Records that a lookup read a block without finding its key. Builds a Bloom filter once the misses have cost
+    /// about a quarter of what building it does.
     Status note_miss() const;
 
     const std::uint64_t id;  ///< unique within its SpillSet

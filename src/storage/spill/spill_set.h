@@ -10,10 +10,10 @@ namespace aerolith {
 /// Versions of keys in temporary files: a small log-structured merge tree (O'Neil et al. 1996) for
 /// the state of one transaction. Memory use is about 0.3 % of the data, plus Bloom filters.
 ///
-/// Each index has its own sorted runs. A batch that starts after the end of the newest run extends
-/// it, so ascending keys make a single run. Runs are merged only when there are too many for one
-/// pass, or when readers have lost as much time on them as the merge takes. A bulk load that nobody
-/// reads is therefore written once and read once.
+/// Each index has its own sorted runs. A batch that starts after the end of the newest run extends it, so ascending
+/// keys make a single run. Runs are merged only when there are too many for one pass, or when readers have lost as much
+/// time on them as the merge takes. A bulk load that the transaction does not query is therefore written once and read
+/// once.
 ///
 /// One thread at a time may call the non-const methods. The const ones are thread-safe.
 class SpillSet {
@@ -21,12 +21,12 @@ class SpillSet {
     explicit SpillSet(SpillSpace& space) : writer_(space) {}
 
     using Add = std::function<Status(const SpillEntry&)>;
-    /// Adds the entries that `produce` passes to its argument, all of them or none.
-    /// REQUIRES: they are in order, and no key has an entry with a higher sequence number already.
+    /// Atomically adds the entries that `produce` passes to its argument.
+    /// REQUIRES: the entries are sorted, and none of their keys already has an entry with a higher sequence number.
     Status add(const std::function<Status(const Add&)>& produce, const Pause& pause);
     /// Removes the entries with this sequence number or a higher one.
     void truncate(std::uint64_t sequence);
-    /// Merges runs if that pays. Costs one atomic load otherwise.
+    /// Merges runs if a merge is due. Otherwise costs one atomic load.
     Status merge_if_due(const Pause& pause) {
         return is_merge_due_.load(std::memory_order_relaxed) ? merge_all_due(pause) : Status();
     }
@@ -35,8 +35,8 @@ class SpillSet {
     /// first, for as long as it returns true.
     Status find(std::string_view key, std::uint64_t below,
                 const std::function<bool(const SpillEntry&)>& visit) const;
-    /// Returns a cursor over the entries in `span` whose sequence number is below `below`. An empty
-    /// end is no bound.
+    /// Returns a cursor over the entries in `span` whose sequence number is below `below`. An empty `span.end` means no
+    /// upper bound.
     std::unique_ptr<SpillCursor> scan(const KeySpan& span, Direction direction,
                                       std::uint64_t below = UINT64_MAX) const;
     /// Returns false only if `span` has no entries. Reads no file.

@@ -21,10 +21,10 @@ Pause yielding_pause(const StopRequest* cancel);
 /// Thread-safe; must outlive every SpillSet.
 class SpillSpace {
   public:
-    /// Fails with 53100 if the disk cannot take so many more bytes.
+    /// Fails with 53100 if the disk does not have space for `bytes` more bytes.
     using CheckRoom = std::function<Status(std::uint64_t bytes)>;
 
-    /// `transaction_bytes`: the memory that one transaction may use for its writes before they spill.
+    /// `transaction_bytes` is the memory that one transaction may use for its writes before they spill.
     SpillSpace(Disk& disk, std::string directory, std::size_t transaction_bytes,
                CheckRoom check_room = {})
         : directory_(disk, std::move(directory)),

@@ -17,7 +17,7 @@ class SpillWriter {
 
     /// Starts a new sequence of entries, and discards an unfinished one. `pause` must live until finish().
     void begin(const Pause& pause);
-    /// REQUIRES: the entries are in order.
+    /// Appends an entry. REQUIRES: entries are added in SpillEntry order.
     Status add(const SpillEntry& entry);
     /// Returns the sections that were written since begin(), in order.
     Result<std::vector<SpillSectionPtr>> finish();

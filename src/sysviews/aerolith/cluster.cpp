@@ -20,8 +20,8 @@ std::string_view role_word(RaftRole role) {
     }
 }
 
-/// Those that are written down and those that the group has; a node may be only one of the two for
-/// a while.
+/// Combines the registered members with the Raft configuration. During a membership change a node may be in only one of
+/// them.
 Result<std::map<RaftNode, std::string_view>> roles_of(const ClusterMembership& membership,
                                                       const AddressBook& members,
                                                       const RaftConfiguration& group) {
@@ -76,7 +76,7 @@ Status produce_nodes(SystemViewContext& context, const VirtualTable::Emit& emit)
     return {};
 }
 
-/// As this node knows them; nothing where it is on its own.
+/// Lists the Raft groups as this node sees them. Empty on a standalone server.
 Status produce_raft_groups(SystemViewContext& context, const VirtualTable::Emit& emit) {
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) return {};
@@ -94,7 +94,7 @@ Status produce_raft_groups(SystemViewContext& context, const VirtualTable::Emit&
     return {};
 }
 
-/// The members of each group.
+/// Lists the members of each Raft group.
 Status produce_replicas(SystemViewContext& context, const VirtualTable::Emit& emit) {
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) return {};
@@ -112,7 +112,7 @@ Status produce_replicas(SystemViewContext& context, const VirtualTable::Emit& em
     return {};
 }
 
-/// How far this node knows the log to be certified, and by whom.
+/// Shows the last log index that this node knows to be certified, and the nodes that signed it.
 Status produce_certificates(SystemViewContext& context, const VirtualTable::Emit& emit) {
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) return {};
@@ -132,7 +132,7 @@ Status produce_certificates(SystemViewContext& context, const VirtualTable::Emit
         .emit();
 }
 
-/// Who is proven to have lied: nobody listens to it any more.
+/// Lists the nodes that are proven to be Byzantine. The other nodes ignore their messages.
 Status produce_evidence(SystemViewContext& context, const VirtualTable::Emit& emit) {
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) return {};
@@ -140,7 +140,7 @@ Status produce_evidence(SystemViewContext& context, const VirtualTable::Emit& em
     RowBuilder row("aerolith", "evidence", emit);
     for (const auto& [node, evidence] : replica.evidence()) {
         const auto offence = contradiction(replica.gate().context(), evidence);
-        if (context.backend.roles().is_superuser())  // it may quote entries of the log
+        if (context.backend.roles().is_superuser())  // the proof may quote log entries
             row.set("proof", to_hex(encode_evidence(evidence)));
         TRY(row.set("consensus_group", kLocalGroup)
                 .set("node", node)

@@ -31,8 +31,8 @@ std::string_view scrub_word(ScrubProgress::State state) {
     return "";
 }
 
-/// A digest and whether it is what a quorum has found; NULL where none has found the same. A digest
-/// lets a guess of the rows be tested, so only superusers see it.
+/// Sets the digest and whether it equals the quorum's. `agrees` stays NULL if no quorum agrees on a digest. Only
+/// superusers see the digest, because it could be used to confirm a guess of the rows.
 void set_digest(RowBuilder& row, SystemViewContext& context, const Digest& digest,
                 const std::optional<Digest>& agreed) {
     if (context.backend.roles().is_superuser()) row.set("digest", to_hex(bytes_of(digest)));
@@ -41,7 +41,7 @@ void set_digest(RowBuilder& row, SystemViewContext& context, const Digest& diges
 
 }  // namespace
 
-/// What the nodes have found of each shard, as the state has it.
+/// Lists each node's digest of each shard, as recorded in the replicated state.
 Status produce_digests(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "digests", emit);
     NodeStorage& storage = context.session.storage();
@@ -60,8 +60,8 @@ Status produce_digests(SystemViewContext& context, const VirtualTable::Emit& emi
     return {};
 }
 
-/// The same by ranges of keys. `bucket` counts those of a shard from 1; the relation is that of
-/// the first key.
+/// Lists the digests per key range. `bucket` numbers the ranges of a shard from 1, and `relation` is that of the
+/// range's first key.
 Status produce_digest_buckets(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "digest_buckets", emit);
     NodeStorage& storage = context.session.storage();
@@ -90,7 +90,7 @@ Status produce_digest_buckets(SystemViewContext& context, const VirtualTable::Em
     return {};
 }
 
-/// Of this node: the scrub that runs, or the last one.
+/// Shows this node's running or most recent scrub.
 Status produce_scrub_progress(SystemViewContext& context, const VirtualTable::Emit& emit) {
     const ScrubProgress progress = context.session.storage().scrub().progress();
     RowBuilder row("aerolith", "scrub_progress", emit);
@@ -108,7 +108,7 @@ Status produce_scrub_progress(SystemViewContext& context, const VirtualTable::Em
         .set("buckets_checked", progress.buckets_checked)
         .set("rows_checked", progress.rows_checked)
         .set("differences", progress.differences);
-    // It may quote keys.
+    // The message may quote keys.
     if (!progress.failure.message.empty() && context.backend.roles().is_superuser())
         row.set("message", progress.failure.message);
     return row.emit();

@@ -71,7 +71,7 @@ Status produce_locks(SystemViewContext& context, const VirtualTable::Emit& emit)
         bool is_row = lock.lock_class == LockClass::kRow;
         row.set("class", class_word(lock.lock_class));
         if (lock.lock_class == LockClass::kRelation) row.set("relation", lock.low);
-        // A hash lets a guess of the key be tested.
+        // The hash could be used to confirm a guess of the key.
         if (is_row && context.backend.roles().is_superuser()) row.set("key_hash", lock.low);
         row.set("mode", is_row ? row_lock_name(static_cast<RowLockMode>(lock.mode))
                                : relation_lock_name(static_cast<RelationLockMode>(lock.mode)));

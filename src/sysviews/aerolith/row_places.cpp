@@ -15,7 +15,7 @@ std::string_view state_of(const RowHolder& holder) {
 
 }  // namespace
 
-/// Rows that not all nodes have; one line for each node that has them.
+/// Lists the key ranges that are not replicated to every node, with one row for each node that stores a range.
 Status produce_row_places(SystemViewContext& context, const VirtualTable::Emit& emit) {
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) return {};

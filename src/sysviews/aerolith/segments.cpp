@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// This node's column segments of the tables of the session's database, in the order of their keys.
+/// Lists this node's columnar segments for the tables of the session's database, in key order.
 Status produce_segments(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "segments", emit);
     const auto relations = relations_by_prefix(context.session.catalog());

@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-/// Where a shard begins within a table or an index, that is its relation.
+/// A shard's `relation` is the table or index that contains its start key, if any.
 Status produce_shards(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "shards", emit);
     NodeStorage& storage = context.session.storage();

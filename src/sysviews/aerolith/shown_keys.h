@@ -9,10 +9,11 @@
 
 namespace aerolith {
 
-/// Tables and indexes of the session's database by the prefix of their keys.
+/// Returns a map from storage key prefix to the OID of the table or index, for all relations in `catalog`.
 std::map<std::string, Oid> relations_by_prefix(const Catalog& catalog);
 
-/// Fills the columns of system views that show storage keys, which contain values of rows.
+/// Fills the system view columns that show storage keys. Keys contain row values, so they are subject to a privilege
+/// check.
 class ShownKeys {
   public:
     explicit ShownKeys(CatalogView& session);

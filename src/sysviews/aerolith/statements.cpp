@@ -10,7 +10,7 @@ Status produce_statements(SystemViewContext& context, const VirtualTable::Emit& 
     RowBuilder row("aerolith", "statements", emit);
     const StatisticsRights rights(context.session);
     const auto millis = [](std::int64_t nanos) { return static_cast<double>(nanos) / 1e6; };
-    // Tells apart statements whose queryid is hidden, and nothing of what they are.
+    // These numbers distinguish statements whose queryid is hidden, without revealing anything about them.
     std::map<std::uint64_t, std::size_t> numbers;
     for (const auto& [node, records] :
          context.backend.parts().cluster_sessions.all_statements(context.session.cancel_token())) {

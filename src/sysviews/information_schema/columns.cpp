@@ -35,7 +35,7 @@ TypePlace place_of(const Catalog& catalog, const TypeInfo& type) {
     return {catalog.schema(own ? own->schema : relation->schema)->name, type.name};
 }
 
-/// A domain is shown as what it is made of.
+/// A domain is reported as its base type.
 void set_type(RowBuilder& row, const std::string& database, const Catalog& catalog, Type type) {
     if (const TypePtr domain = catalog.types().find(type.oid); domain && domain->kind == 'd') {
         row.set("domain_catalog", database)

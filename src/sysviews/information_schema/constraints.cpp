@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// Calls with every constraint, its table and the table's schema.
+/// Calls `visit(table, schema_name, constraint)` for every table constraint.
 template <class Visit>
 Status visit_constraints(const Catalog& catalog, Visit&& visit) {
     for (const auto& [oid, relation] : catalog.relations()) {
@@ -29,12 +29,12 @@ RowBuilder& set_names(RowBuilder& row, const std::string& database, const std::s
         .set("table_name", table.name);
 }
 
-/// What a NOT NULL is called where constraints are listed.
+/// Returns the name under which a NOT NULL constraint is listed.
 std::string not_null_name(const RelationDescriptor& table, const ColumnDescriptor& column) {
     return fmt::format("{}_{}_{}_not_null", table.schema, table.oid, column.number);
 }
 
-/// Of a foreign key's column: the place that the one it refers to has in its key.
+/// Returns the position, within the referenced key, of the column that a foreign key's column refers to.
 std::int64_t position_in_key(const Catalog& catalog, const ConstraintDescriptor& constraint,
                              std::int64_t position) {
     const RelationPtr referenced = catalog.relation(constraint.referenced_table);
@@ -63,7 +63,7 @@ Status produce_table_constraints(SystemViewContext& context, const VirtualTable:
     const ShownTo role(context.session);
     auto emit_one = [&](const RelationDescriptor& table, const std::string& schema,
                         const ConstraintDescriptor& constraint) -> Status {
-        // The standard knows no exclusion constraints.
+        // The SQL standard has no exclusion constraints.
         if (constraint.kind == 'x' || !role.has(table, privilege::kSelect)) return {};
         set_names(row, database, schema, table, constraint)
             .set("constraint_type", constraint_word(constraint.kind));
@@ -152,7 +152,7 @@ Status produce_constraint_column_usage(SystemViewContext& context, const Virtual
     const Catalog& catalog = context.session.catalog();
     auto emit_columns = [&](const RelationDescriptor& own, const std::string& schema,
                             const ConstraintDescriptor& constraint) -> Status {
-        // A foreign key uses what it refers to.
+        // For a foreign key, the referenced columns are listed.
         const bool foreign = constraint.kind == 'f';
         const RelationPtr other = foreign ? catalog.relation(constraint.referenced_table) : nullptr;
         const RelationDescriptor& table = other ? *other : own;

@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-/// What information_schema shows to the current role: what it owns or may do something with
+/// Decides which objects information_schema shows to the current role: those that it owns or has some privilege on
 /// (PostgreSQL manual, "The Information Schema").
 class ShownTo {
   public:
@@ -24,7 +24,8 @@ class ShownTo {
     bool has(const SchemaDescriptor& schema) const {
         return authority_.owns(role_, schema.owner) || authority_.on(role_, schema) != 0;
     }
-    /// `without`: privileges that do not count.
+    /// Returns whether the role owns `relation` or has a privilege, other than those in `without`, on it or on one of
+    /// its columns.
     bool has(const RelationDescriptor& relation, Privileges without = 0) const {
         if (owns(relation) || (authority_.on(role_, relation) & ~without) != 0) return true;
         return std::ranges::any_of(relation.columns, [&](const ColumnDescriptor& column) {

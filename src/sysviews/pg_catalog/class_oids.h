@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// The system tables by which pg_depend and its kin say what kind an object is.
+/// The OIDs of the system catalogs, which identify an object's class in pg_depend, pg_shdepend and similar tables.
 inline constexpr Oid kClassOfTypes = 1247, kClassOfProcedures = 1255, kClassOfRelations = 1259,
                      kClassOfRoles = 1260, kClassOfDatabases = 1262, kClassOfDefaults = 2604,
                      kClassOfConstraints = 2606, kClassOfSchemas = 2615, kClassOfRules = 2618,

@@ -45,7 +45,7 @@ class RelationDependencies {
         return {};
     }
 
-    /// It goes with any of them; without any, with the table.
+    /// Adds auto dependencies on `columns`, or on the table if there are none.
     Status belongs_to(End dependent, const Numbers& columns) {
         return columns.empty() ? rows_.add(dependent, whole_, 'a')
                                : on_columns(dependent, columns, 'a');
@@ -64,7 +64,7 @@ class RelationDependencies {
             TRY(rows_.add(whole_,
                           {kClassOfRelations, sequence->owner_table, sequence->owner_column},
                           sequence->is_identity ? 'i' : 'a'));
-        // A dump makes functions of its rows behind it.
+        // Makes pg_dump create functions that use the row type after the table.
         if (const End type{kClassOfTypes, table_->row_type}; type.object) {
             TRY(rows_.add(type, whole_, 'i'));
             TRY(rows_.add({kClassOfTypes, table_->row_array}, type, 'i'));
@@ -74,7 +74,7 @@ class RelationDependencies {
                           table_->partition_bound ? 'a' : 'n'));
         if (table_->server)
             TRY(rows_.add(whole_, {ForeignServerDescriptor::kCatalog, table_->server}));
-        // So that a dump makes the other table first.
+        // Makes pg_dump create the other table first.
         if (const Oid other = table_->sharding.colocated_with; rows_.catalog.relation(other))
             TRY(rows_.add(whole_, {kClassOfRelations, other}));
         return {};
@@ -90,7 +90,7 @@ class RelationDependencies {
         return rows_.on_trees(value, {column.default_value}, table_->oid);
     }
 
-    /// Those of a partition may be there for those of its table.
+    /// A partition's constraints, indexes and triggers may derive from those of its parent table.
     template <class Part>
     Status add_parts(Oid class_oid, const std::vector<Part>& parts) {
         for (const Part& part : parts) {
@@ -112,7 +112,7 @@ class RelationDependencies {
         return rows_.on_trees(self, {constraint.check});
     }
 
-    /// A foreign key needs the columns that it refers to, and their unique index: a dump makes that
+    /// A foreign key depends on the referenced columns and on their unique index, so that pg_dump creates the index
     /// first.
     Status add_references(End self, const ConstraintDescriptor& key) {
         const RelationPtr referenced = rows_.catalog.relation(key.referenced_table);
@@ -125,7 +125,7 @@ class RelationDependencies {
         return index == kInvalidOid ? Status() : rows_.add(self, {kClassOfRelations, index});
     }
 
-    /// Of an index or of partitions. Gives the columns that its expressions read.
+    /// Adds the dependencies of an index key or partition key. Returns the columns that its expressions read.
     Result<Numbers> add_key(End self, const std::vector<IndexColumn>& key,
                             std::string_view method) {
         Numbers read;
@@ -154,7 +154,7 @@ class RelationDependencies {
         return rows_.on_trees(self, {index.predicate});
     }
 
-    /// Its columns cannot go without the table.
+    /// Partition key columns cannot be dropped without dropping the table.
     Status add(const PartitionKey& key) {
         Numbers numbers = TRY(add_key(whole_, key.columns, key.strategy == 'h' ? "hash" : "btree"));
         for (const IndexColumn& column : key.columns)

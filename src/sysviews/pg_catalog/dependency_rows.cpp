@@ -28,7 +28,7 @@ Status DependencyRows::on_trees(End dependent, const std::vector<StoredTree>& tr
                                 Oid own_table) {
     std::set<ObjectUse> uses;
     std::set<std::string_view> collations;
-    // A rule names its table as OLD and NEW.
+    // A rule refers to its table through OLD and NEW.
     if (dependent.class_oid == kClassOfRules) uses.insert({own_table});
     for (const StoredTree& tree : trees) {
         if (!tree) continue;

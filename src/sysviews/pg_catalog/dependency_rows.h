@@ -8,9 +8,11 @@
 
 namespace aerolith {
 
-/// Writes the rows of pg_depend. What is built in needs no mention, unless PostgreSQL could drop it.
+/// Emits the rows of pg_depend. Dependencies on built-in objects are omitted, except for objects that can be dropped in
+/// PostgreSQL.
 class DependencyRows {
   public:
+    /// One side of a dependency: an object, or a column of it if `column` is not 0.
     struct End {
         Oid class_oid, object;
         std::int16_t column = 0;
@@ -19,12 +21,12 @@ class DependencyRows {
     DependencyRows(CatalogView& view, const VirtualTable::Emit& emit)
         : session(view), catalog(view.catalog()), row_("pg_catalog", "pg_depend", emit) {}
 
-    /// `kind`: pg_depend.deptype
+    /// Emits a row for the dependency of `dependent` on `on`. `kind` is the value of pg_depend.deptype.
     Status add(End dependent, End on, char kind = 'n');
     Status on_type(End dependent, Oid type);
     Status on_collation(End dependent, std::string_view name);
-    /// On everything that the trees use; some may be null. Columns of their own table count only if
-    /// `own_table` is given.
+    /// Emits dependencies on every object that `trees` use, skipping null trees. Columns of the expressions' own table
+    /// are included only if `own_table` is given.
     Status on_trees(End dependent, const std::vector<StoredTree>& trees,
                     Oid own_table = kInvalidOid);
 
@@ -37,7 +39,7 @@ class DependencyRows {
     RowBuilder row_;
 };
 
-/// Of a relation and all its parts.
+/// Emits the dependencies of a relation and of its columns, constraints, indexes, triggers, rules and policies.
 Status add_dependencies(DependencyRows& rows, const RelationPtr& relation);
 
 }  // namespace aerolith

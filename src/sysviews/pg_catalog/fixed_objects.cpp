@@ -22,7 +22,7 @@ Status produce_pg_namespace(SystemViewContext& context, const VirtualTable::Emit
     return {};
 }
 
-/// Rights that built-in objects have from the start; pg_dump leaves those out.
+/// Lists the initial privileges of built-in objects, which pg_dump does not dump.
 Status produce_pg_init_privs(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_init_privs", emit);
     for (Oid oid : {kPgCatalogSchema, kPublicSchema, kInformationSchema, kAerolithSchema}) {

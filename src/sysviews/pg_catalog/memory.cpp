@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-/// What all sessions share, in bytes.
+/// Returns the memory areas that all sessions share, with their sizes in bytes.
 std::vector<std::pair<std::string_view, std::uint64_t>> shared_areas(NodeStorage& storage) {
     const NodeStorage::Statistics statistics = storage.statistics();
     return {{"memtables", statistics.memtable_bytes},
@@ -31,7 +31,7 @@ Status produce_pg_shmem_allocations(SystemViewContext& context, const VirtualTab
     return {};
 }
 
-/// What is counted of a session: the writes of its transaction, and what its statement has taken.
+/// Reports the memory that is tracked per session: its transaction's write set and its statement's allocations.
 Status produce_pg_backend_memory_contexts(SystemViewContext& context,
                                           const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_backend_memory_contexts", emit);

@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-/// `prefix`: of the columns' names.
+/// `prefix` is the prefix of the column names: "agg" or "aggm".
 void set_method(RowBuilder& row, const std::string& prefix, const AggregateMethod& method) {
     row.set(prefix + "transfn", method.transition)
         .set(prefix + "finalfn", method.final)

@@ -51,7 +51,7 @@ Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
             column.collation.empty() ? nullptr : find_collation(column.collation))
         row.set("attcollation", collation->oid);
     if (column.storage) row.set("attstorage", column.storage);
-    // pg_dump ignores other methods than PostgreSQL's in attcompression, but prints all options.
+    // pg_dump ignores compression methods in attcompression that PostgreSQL lacks, but it dumps all attoptions.
     if (column.compression == 'z' || column.compression == 'n')
         row.set("attoptions",
                 array_text({column.compression == 'z' ? "compression=zstd" : "compression=none"}));

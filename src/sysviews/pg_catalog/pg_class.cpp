@@ -25,7 +25,7 @@ RowBuilder& common_part(RowBuilder& row, Oid oid, std::string_view name, Oid sch
         .set("relreplident", 'n');
 }
 
-/// `referenced`: tables that foreign keys refer to.
+/// `referenced` holds the tables that foreign keys refer to.
 Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescriptor& relation,
                      const std::set<Oid>& referenced) {
     const Catalog& catalog = session.catalog();

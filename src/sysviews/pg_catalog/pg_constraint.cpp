@@ -25,7 +25,7 @@ RowBuilder& set_no_foreign_key(RowBuilder& row) {
         .set("confmatchtype", ' ');
 }
 
-/// The OID of one; 0: the session finds none.
+/// Returns the operator's OID as text, or "0" if the session cannot resolve the operator.
 std::string operator_between(std::string_view name, Type left, Type right, CatalogView& session) {
     BindEnvironment environment = session.bind_environment();
     ParameterTypes parameters;
@@ -112,7 +112,7 @@ Status produce_pg_constraint(SystemViewContext& context, const VirtualTable::Emi
                     row.set("confdelsetcols", array_text(texts(constraint.set_columns)));
             }
             std::vector<std::string> columns;
-            // An exclusion constraint may be over expressions, too: 0.
+            // An exclusion constraint may include expressions, which are listed as column 0.
             const IndexDescriptor* index =
                 constraint.kind == 'x' ? relation->find_index(constraint.index) : nullptr;
             for (std::size_t i = 0; index && i < index->columns.size(); ++i)

@@ -12,7 +12,7 @@
 namespace aerolith {
 namespace {
 
-/// What objects of all kinds have: a schema, and what they need.
+/// Adds the dependencies that all kinds of objects have: on their schema and on the objects in `needs`.
 Status add_needs(DependencyRows& rows, Oid class_oid, const ObjectHead& object,
                  const std::vector<Oid>& needs) {
     const DependencyRows::End self{class_oid, object.oid};
@@ -70,7 +70,7 @@ Status add_dependencies(DependencyRows& rows, const ExtensionDescriptor& extensi
     return {};
 }
 
-/// The schema of our own views belongs to an extension, as what pg_dump leaves to the server does.
+/// Makes the schema `aerolith` a member of an extension, so that pg_dump does not dump it.
 Status add_own_schema(DependencyRows& rows) {
     const DependencyRows::End extension{kClassOfExtensions, extension_of_server(rows.session)};
     TRY(rows.add({kClassOfSchemas, kAerolithSchema}, extension, 'e'));
@@ -82,7 +82,7 @@ Status add_own_schema(DependencyRows& rows) {
     return {};
 }
 
-/// The functions of information_schema are the only ones of the system that anything depends on.
+/// The functions of information_schema are the only built-in functions for which dependencies are recorded.
 Status add_system_calls(DependencyRows& rows) {
     constexpr Oid kCharacterLength = 15922, kOctetLength = 15923;
     TRY(rows.add({kClassOfProcedures, kOctetLength}, {kClassOfProcedures, kCharacterLength}));

@@ -7,15 +7,15 @@
 namespace aerolith {
 namespace {
 
-/// Whose locks they are: a session's process, or 0 for a prepared transaction.
+/// Identifies a lock holder. The process ID is 0 for a prepared transaction.
 using Holder = std::pair<std::int32_t, TransactionId>;
 
 Holder holder_of(const LockInfo& lock) {
     return {lock.process_id, lock.transaction_id};
 }
 
-/// PostgreSQL keeps locks of rows with the rows, and lists none: who wants one waits for the
-/// transaction that has it. aerolith.locks has them all.
+/// PostgreSQL stores row locks in the rows and does not list them. A waiter is shown as waiting for the holder's
+/// transaction ID instead. aerolith.locks lists the row locks themselves.
 class LockRows {
   public:
     explicit LockRows(const VirtualTable::Emit& emit) : row_("pg_catalog", "pg_locks", emit) {}
@@ -40,7 +40,7 @@ class LockRows {
                        lock.fast_path);
     }
 
-    /// What every transaction has of itself until it ends.
+    /// Emits the locks that every transaction holds on its own IDs until it ends.
     Status own(const Holder& holder) {
         if (holder.first != 0) {
             row_.set("locktype", "virtualxid").set("virtualxid", name(holder));
@@ -93,7 +93,7 @@ Status produce_pg_locks(SystemViewContext& context, const VirtualTable::Emit& em
     });
     if (!is_listed) holders.insert({context.backend.process().id, 0});
     for (const Holder& holder : holders) TRY(rows.own(holder));
-    // System tables need no locks; tools count on the one that PostgreSQL has for reading this one.
+    // System tables are read without locks, but tools expect the lock that PostgreSQL takes on pg_locks itself.
     const Holder own = *holders.lower_bound({context.backend.process().id, 0});
     TRY(rows.relation_or_object(
         {LockClass::kRelation, 0, VirtualTables::find("pg_catalog", "pg_locks")->oid,

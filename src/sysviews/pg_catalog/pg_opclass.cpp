@@ -10,7 +10,7 @@
 namespace aerolith {
 namespace {
 
-/// Those of gin have their OIDs from catalog/operator_classes.
+/// The OIDs of the GIN classes match those in catalog/operator_classes.
 constexpr ExtensionClass kExtensionClasses[] = {
     {"pg_trgm", "gin", "gin_trgm_ops", 15401, type_oid::kText, false},
     {"pg_trgm", "gist", "gist_trgm_ops", 15402, type_oid::kText, false},

@@ -17,7 +17,7 @@ RowBuilder& set_operator(RowBuilder& row, const OperatorSpec& spec) {
         .set("oprcode", spec.function);
 }
 
-/// The commutator or negator, with these operands: it is enough that one of the two names the other.
+/// Returns the commutator or negator with these operand types. It suffices that either operator names the other.
 Oid partner_of(const OperatorDescriptor& op, OperatorName OperatorDescriptor::*link, Oid left,
                Oid right, const Catalog& catalog) {
     if ((op.*link).schema == kPgCatalogSchema) {

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// As the cluster has them now, whatever the statement's snapshot.
+/// Lists the cluster's current prepared transactions, regardless of the statement's snapshot.
 Status produce_pg_prepared_xacts(SystemViewContext& context, const VirtualTable::Emit& emit) {
     CatalogView& session = context.session;
     TRY(session.storage().transactions().catch_up(session.cancel_token()));

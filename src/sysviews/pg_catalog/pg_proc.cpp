@@ -52,7 +52,7 @@ Oid language_of(const FunctionDescriptor& function) {
     return function.language == "sql" ? kSql : kPlpgsqlLanguage;
 }
 
-/// Names, modes and types of all parameters, where they say more than the input types do.
+/// Sets the names, modes and types of all parameters, but only where they add information to the input types.
 void set_parameters(RowBuilder& row, const FunctionDescriptor& function) {
     std::vector<std::string> names, modes, types;
     for (const FunctionParameter& parameter : function.parameters) {

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::string_view kNoTargets = "({QUERY :targetList <>})";
 
-/// Of PostgreSQL's node tree what tools read to follow keys through views: where columns come from.
+/// Builds the subset of PostgreSQL's node tree that tools read to follow keys through views: the origin of each column.
 std::string target_tree(const RelationDescriptor& view, CatalogView& session) {
     BindEnvironment binding = session.bind_environment();
     binding.role = kBootstrapRole;
@@ -41,7 +41,7 @@ Status emit_rule(RowBuilder& row, Oid view, std::string_view query) {
 
 }  // namespace
 
-/// A view is a rule to PostgreSQL: what it reads depends on that.
+/// PostgreSQL represents a view as a rule, and records the view's dependencies on that rule.
 Status produce_pg_rewrite(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_rewrite", emit);
     for (const auto& [oid, relation] : context.session.catalog().relations()) {

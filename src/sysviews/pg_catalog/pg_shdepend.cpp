@@ -13,7 +13,7 @@ struct SharedObject {
     std::int16_t column = 0;
 };
 
-/// Roles that are there from the start need no mention.
+/// Dependencies on built-in roles are not recorded.
 Status emit_role(RowBuilder& row, const SharedObject& object, Oid role, char kind) {
     if (role < kFirstUserOid) return {};
     row.set("dbid", object.database)
@@ -23,7 +23,7 @@ Status emit_role(RowBuilder& row, const SharedObject& object, Oid role, char kin
     return row.set("refclassid", kClassOfRoles).set("refobjid", role).set("deptype", kind).emit();
 }
 
-/// Who owns an object, and who was granted something of it.
+/// Emits the dependencies of an object on its owner and its grantees.
 Status emit_roles(RowBuilder& row, const SharedObject& object, Oid owner,
                   const std::optional<Acl>& acl) {
     if (object.column == 0) TRY(emit_role(row, object, owner, 'o'));

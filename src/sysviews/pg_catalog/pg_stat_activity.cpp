@@ -12,7 +12,7 @@ void set_time(RowBuilder& row, std::string_view column, std::int64_t unix_micros
     if (unix_micros != 0) row.set(column, unix_micros - kUnixMicrosAt2000);
 }
 
-/// `is_shown`: what it does, too.
+/// Unless `is_shown` is set, only the identity of the session is shown, not its activity.
 void set_session(RowBuilder& row, const ActivityRecord& session, bool is_shown) {
     row.set("datid", session.database)
         .set("datname", session.database_name)
@@ -29,7 +29,7 @@ void set_session(RowBuilder& row, const ActivityRecord& session, bool is_shown) 
     }
     row.set("client_port", session.client_port);
     set_time(row, "backend_start", session.backend_start);
-    // A statement is listed before it begins a transaction of its own.
+    // A statement becomes active before its implicit transaction begins.
     const bool begins = session.state == "active" && session.transaction_start == 0;
     set_time(row, "xact_start", begins ? session.query_start : session.transaction_start);
     set_time(row, "query_start", session.query_start);

@@ -1,4 +1,4 @@
-// The pg_stat_progress_* views, of the sessions of all nodes.
+// The pg_stat_progress_* views, which cover the sessions of all nodes.
 #include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// Those that have ended are not known, so `lockers_done` stays 0 and the total shrinks.
+/// Finished lockers are not tracked, so `lockers_done` stays 0 and the total shrinks instead.
 void set_lockers(RowBuilder& row, std::int32_t process_id, CatalogView& session) {
     const std::vector<std::int32_t> lockers =
         session.storage().transactions().lock_manager().blockers(process_id);

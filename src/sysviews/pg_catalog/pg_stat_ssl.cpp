@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Nothing is told of clients' certificates yet.
+/// The client certificate columns are not filled in yet.
 Status produce_pg_stat_ssl(SystemViewContext& context, const VirtualTable::Emit& emit) {
     ClusterSessions& sessions = context.backend.parts().cluster_sessions;
     CancelToken& cancel = context.session.cancel_token();

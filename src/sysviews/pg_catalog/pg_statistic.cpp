@@ -10,7 +10,7 @@
 namespace aerolith {
 namespace {
 
-/// What a numbered place of a row holds, in the numbers of PostgreSQL.
+/// The values of pg_statistic.stakindN, as in PostgreSQL.
 enum class StatisticKind : std::int16_t { kCommonValues = 1, kHistogram = 2, kCorrelation = 3 };
 
 Oid operator_of(std::string_view name, Oid type) {

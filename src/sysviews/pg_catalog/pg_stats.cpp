@@ -19,7 +19,7 @@ std::string values_text(const std::vector<Value>& values, const FormatSettings& 
 
 }  // namespace
 
-/// Of the tables the current role may read.
+/// Lists only the columns that the current role may read.
 Status produce_pg_stats(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_stats", emit);
     CatalogView& session = context.session;

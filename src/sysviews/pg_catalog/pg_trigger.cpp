@@ -22,7 +22,7 @@ int type_bits(const TriggerDescriptor& trigger) {
     return bits;
 }
 
-/// Each with a zero byte behind it, as bytea.
+/// Returns the NUL-terminated arguments as a bytea literal.
 std::string argument_bytes(const std::vector<std::string>& arguments) {
     std::string text = "\\x";
     for (const std::string& argument : arguments) {

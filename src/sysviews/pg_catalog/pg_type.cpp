@@ -13,7 +13,7 @@
 namespace aerolith {
 namespace {
 
-/// The functions of all types of a kind.
+/// The I/O functions shared by all types of one kind.
 constexpr TypeIo kRowIo{.input = 2290, .output = 2291, .receive = 2402, .send = 2403};
 constexpr TypeIo kEnumIo{.input = 3506, .output = 3507, .receive = 3532, .send = 3533};
 constexpr TypeIo kArrayIo{
@@ -105,14 +105,14 @@ Status emit_own_array(RowBuilder& row, const ObjectHead& of, Oid array, Oid elem
         .emit();
 }
 
-/// The type of a table's rows and that of their arrays.
+/// Emits a table's row type and its array type.
 Status emit_row_type(RowBuilder& row, const RelationDescriptor& relation) {
     own_part(row, relation, {relation.row_type, relation.name, 'c', 'C', kRowIo, -1, 'd'});
     TRY(row.set("typrelid", relation.oid).set("typarray", relation.row_array).emit());
     return emit_own_array(row, relation, relation.row_array, relation.row_type);
 }
 
-/// The type itself and that of its arrays.
+/// Emits a user-defined type and its array type.
 Status emit_own_type(RowBuilder& row, CatalogView& session, const TypeDescriptor& type) {
     if (type.kind == 'd') {
         TRY(emit_domain(row, session, type));
@@ -143,7 +143,7 @@ Status produce_pg_type(SystemViewContext& context, const VirtualTable::Emit& emi
     }
     for (const auto& [oid, type] : context.session.catalog().types())
         TRY(emit_own_type(row, context.session, *type));
-    // Listed only, under the OIDs of their tables: no value has such a type.
+    // The row types of system tables are only listed, under the OIDs of their tables. No value has such a type.
     for (const TableFact& fact : table_facts()) {
         const SchemaDescriptor* schema = context.session.catalog().find_schema(fact.schema);
         if (!schema) continue;

@@ -29,7 +29,7 @@ Status produce_pg_database(SystemViewContext& context, const VirtualTable::Emit&
     return {};
 }
 
-/// Settings of databases; roles have none yet.
+/// Lists the settings of databases and of roles.
 Status produce_pg_db_role_setting(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_db_role_setting", emit);
     for (const auto& [oid, database] : context.session.catalog().databases()) {

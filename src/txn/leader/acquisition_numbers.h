@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// The request numbers of a transaction's lock acquisitions, by position. The numbers ascend and are mostly
-/// consecutive, so they are run-length encoded: a transaction may have millions.
+/// The request numbers of a transaction's lock acquisitions, indexed by position. A transaction may have millions. The
+/// numbers ascend and are mostly consecutive, so they are run-length encoded.
 class AcquisitionNumbers {
   public:
     std::uint64_t size() const { return size_; }

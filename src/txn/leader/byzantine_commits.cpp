@@ -10,7 +10,7 @@ namespace aerolith {
 
 namespace {
 
-/// After this long without the entry, the node asks a quorum whether there is one.
+/// If the entry has not arrived after this long, the node asks a quorum whether it exists.
 constexpr std::chrono::milliseconds kEntryIsLate{50};
 
 /// Returns the leader's offence if the verdict shows one, given that it granted the locks.
@@ -88,7 +88,7 @@ Status ByzantineCommits::await_outcome(Pending& commit) {
     commit.deadline = client_.next_leader_deadline();
     for (;;) {
         Result<Leadership> leader = client_.leader(commit.deadline, cancel);
-        // In this order: what was missed may have used up the ticket before the decision.
+        // The order matters: entries that this node missed may have consumed the ticket before the decision.
         if (commit.requests > 0 && commit.outcome.missed.load()) return outcome_unknown();
         if (commit.outcome.decided.is_set()) return conclude(commit);
         if (!leader.ok()) return give_up(leader.take_error());
@@ -157,7 +157,7 @@ void ByzantineCommits::take_reply(Pending& commit, Reply& reply) {
     commit.failure = locks_lost_error();
 }
 
-// An honest leader replies after it has applied the entry, so a quorum knows of it.
+// An honest leader replies only after it has applied the entry, so a quorum must have the entry.
 bool ByzantineCommits::verify_done(Pending& commit, const Reply& reply) {
     OriginRegistry::Outcome& outcome = commit.outcome;
     if (wait(outcome.decided, Deadline::after(kEntryIsLate)) == WaitResult::kReady) return true;
@@ -188,7 +188,7 @@ Status ByzantineCommits::conclude(Pending& commit) {
         if (commit.request.log_index) *commit.request.log_index = decision.index;
         return {};
     }
-    // Locks from an earlier term, as those of a prepared transaction may be, say nothing of this leader.
+    // Locks from an earlier term, such as those of a prepared transaction, are no evidence against this leader.
     std::unique_lock lock(commit.session.mutex);
     const bool has_granted_locks =
         commit.session.began_in == decision.term && commit.request.ends_prepared.empty();

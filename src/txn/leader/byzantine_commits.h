@@ -9,13 +9,13 @@
 
 namespace aerolith {
 
-/// Snapshots and commits of this node's sessions in byzantine mode. The leader still orders commits,
-/// but no result rests on its reply: a quorum confirms each snapshot, and the outcome of a commit is
-/// what this node finds in the confirmed log. A leader whose reply turns out false is deposed. See
-/// "Transactions in byzantine mode" in docs/internals/signing.md. Thread-safe.
+/// Implements snapshots and commits for this node's sessions in byzantine mode. The leader still orders commits, but
+/// its replies are not trusted: a quorum confirms each snapshot, and the outcome of a commit is read from the confirmed
+/// log. A leader whose reply proves false is deposed. See "Transactions in byzantine mode" in
+/// docs/internals/signing.md. Thread-safe.
 class ByzantineCommits final : public CommitManager {
   public:
-    /// `requests` builds the requests to the leader, which are those of crash mode.
+    /// `requests` builds the requests to the leader, which are the same as in crash mode.
     ByzantineCommits(GatewayCommits& requests, LeaderClient& client, GatewayLocks& locks,
                      OriginRegistry& origins, RaftReplica& replica, MvccStore& store,
                      ReadQuorum& quorum)
@@ -50,10 +50,11 @@ class ByzantineCommits final : public CommitManager {
         Digest digest{};
         Deadline deadline{};
         GatewayCommits::Staged staged = {};
-        unsigned requests = 0;  ///< that may have reached a leader
-        /// The error for the client, once the ticket is used up; until then the commit is abandoned.
+        unsigned requests = 0;  ///< requests that may have reached a leader
+        /// The error to return once the ticket has been consumed. While this is set, the node sends requests to abandon
+        /// the commit.
         std::optional<Error> failure{};
-        RaftTerm refused_in = 0;  ///< the term whose leader refused the first request
+        RaftTerm refused_in = 0;  ///< the term whose leader rejected the first request
     };
 
     Status commit_in_slot(GatewaySession& session, CommitRequest& request, std::uint32_t slot);
@@ -61,7 +62,8 @@ class ByzantineCommits final : public CommitManager {
     /// Returns the next request for the leader; nullopt if it cannot be sent yet.
     Result<std::optional<std::string>> next_request(Pending& commit, const Leadership& leader);
     void take_reply(Pending& commit, Reply& reply);
-    /// Returns whether the log has the entry that the leader has reported as done.
+    /// Returns whether the log contains the entry that the leader reported as committed. Deposes the leader if a quorum
+    /// shows that it does not.
     bool verify_done(Pending& commit, const Reply& reply);
     Status conclude(Pending& commit);
     bool guards(SigningGuards::Guard guard) const;

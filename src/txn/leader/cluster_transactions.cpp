@@ -3,8 +3,8 @@
 namespace aerolith {
 namespace {
 
-/// Above what an earlier life of the node's process can have given out, at a million commits a
-/// second.
+/// Returns a number above any that an earlier process of this node can have used, assuming at most a million commits
+/// per second.
 std::uint64_t first_commit_number(Clock& clock) {
     return static_cast<std::uint64_t>(clock.wall_micros());
 }
@@ -99,7 +99,7 @@ Status ClusterTransactions::place_rows(const PlacementOrder& order, CancelToken&
     return client_.await_reply(reply, cancel);
 }
 
-// The service first: this node may have to register with itself.
+// Notify the service first, because this node may have to register with itself.
 void ClusterTransactions::changed(const Leadership& leadership) {
     service_.changed(leadership);
     client_.changed(leadership);

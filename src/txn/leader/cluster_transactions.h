@@ -13,37 +13,41 @@
 namespace aerolith {
 
 struct ClusterTransactionsOptions {
-    /// The nodes whose locks a new leader asks for; it may name this one too.
+    /// Returns the nodes that must register their locks with a new leader. The list may include this node.
     std::function<std::vector<RaftNode>()> members;
     LeaderTimes times;
     LeaderPatience patience;
-    /// What this node has applied; outlives this.
+    /// This node's applied copy of the shard map. Must outlive the ClusterTransactions.
     const ShardMap* map = nullptr;
-    /// nullptr: there is one group only, for good. Outlives this.
+    /// The logs of the shard groups; nullptr if there will only ever be one Raft group. Must outlive the
+    /// ClusterTransactions.
     PartLogs* parts = nullptr;
     PartSizes part_sizes;
-    std::uint64_t shard_bytes = 0;   ///< from which on a shard is split; 0: never
-    std::uint64_t shard_writes = 0;  ///< the same, in writes per second
-    /// nullptr: all nodes have all rows, for good. Outlives this.
+    std::uint64_t shard_bytes = 0;  ///< size at which a shard is split; 0 means never
+    std::uint64_t shard_writes = 0;  ///< writes per second at which a shard is split; 0 means never
+    /// The row placement; nullptr if every node always stores all rows. Must outlive the ClusterTransactions.
     const Placement* placement = nullptr;
     std::function<PlacementMembers()> placement_members;
     const RowSources* rows = nullptr;
-    /// The group's replica in byzantine mode; otherwise nullptr. Outlives this.
+    /// The system group's replica in byzantine mode, otherwise nullptr. Must outlive the ClusterTransactions.
     RaftReplica* byzantine = nullptr;
-    /// For the row locks of large transactions; nullptr: they stay in memory. Outlives this.
+    /// Temporary disk space for the row locks of large transactions; if nullptr, they stay in memory. Must outlive the
+    /// ClusterTransactions.
     SpillSpace* spill = nullptr;
 };
 
-/// Transactions of a node whose group is replicated: who leads decides about locks, snapshots,
-/// commits and sequences; this node asks it, or decides itself while it leads.
+/// The transaction services of a cluster node. The leader manages locks, snapshots, commits and sequences. This class
+/// sends this node's requests to the leader, and serves the requests of all nodes while this node is the leader.
 ///
-/// To wire a node, in this order: the store, the replica without having applied anything yet; this,
-/// which takes the replica's set_origins() and the source's on_change(); handler() to the network
-/// as PeerService::kLeader, and read_quorum() if there is one;
-/// start the replica and the network; start(). Then a TransactionManager
-/// over locks() and commits(), with TransactionManagerOptions::node, and a SequenceManager over
-/// sequences(). To close: the sessions, stop(), the replica, so that nobody waits for it
-/// any more, the network, this.
+/// Startup order:
+/// 1. Open the store and the replica, without applying any entry yet.
+/// 2. Construct this object. It calls the replica's set_origins() and the source's on_change().
+/// 3. Register handler() with the network as PeerService::kLeader, and read_quorum() if it is not null.
+/// 4. Start the replica and the network, then call start().
+/// 5. Create a TransactionManager over locks() and commits(), with TransactionManagerOptions::node set, and a
+/// SequenceManager over sequences().
+/// Shutdown order: end the sessions, call stop(), stop the replica (which wakes its waiters), stop the network, and
+/// destroy this object.
 class ClusterTransactions {
   public:
     ClusterTransactions(LeadershipSource& source, PeerNetwork& network, Replica& replica,
@@ -51,12 +55,12 @@ class ClusterTransactions {
     ~ClusterTransactions();
 
     void start();
-    /// Nothing is decided here, and nobody is asked, from here on.
+    /// Stops serving requests as the leader and sending requests to the leader.
     void stop();
 
     PeerHandler& handler() { return service_; }
     LockManager& locks() { return locks_; }
-    /// For PeerService::kReadQuorum; nullptr unless in byzantine mode.
+    /// Returns the handler for PeerService::kReadQuorum in byzantine mode, otherwise nullptr.
     PeerHandler* read_quorum() { return quorum_.get(); }
     CommitManager& commits() {
         return byzantine_ ? static_cast<CommitManager&>(*byzantine_) : commits_;
@@ -64,9 +68,10 @@ class ClusterTransactions {
     SequenceSource& sequences() { return sequences_; }
     /// Returns the leader with which this node has registered its locks; node 0 if there is none.
     Leadership registered_leader() { return client_.current(); }
-    /// Begins shards and waits until that is in force; fails as aerolith::place_shards().
+    /// Creates shards that begin at `starts`, and waits until the change has taken effect. Fails as
+    /// aerolith::place_shards() does.
     Status place_shards(std::span<const ShardStart> starts, CancelToken& cancel);
-    /// Changes who has which rows and waits until this node knows of it.
+    /// Changes which nodes store which rows, and waits until this node has applied the change.
     Status place_rows(const PlacementOrder& order, CancelToken& cancel);
 
   private:

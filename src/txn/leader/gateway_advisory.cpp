@@ -1,4 +1,4 @@
-// Advisory locks, which may outlive the transaction, and the listings of all locks.
+// Advisory locks, which may outlive the transaction, and lock listings, both through requests to the leader.
 #include <algorithm>
 
 #include "runtime/statement_cancel.h"

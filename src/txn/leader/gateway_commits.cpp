@@ -20,9 +20,9 @@ Status GatewayCommits::commit(LockOwner& owner, CommitRequest request) {
     return result;
 }
 
-// A leader is named only once this node has applied what was committed before its term. What has
-// not been seen by then never happens, and may be asked for again; within a term the leader itself
-// knows what it was asked before.
+// Retrying is safe. A new leader is reported only after this node has applied everything committed before its term, so
+// a commit that has not been seen by then can never take effect. Within one term, the leader detects duplicate
+// requests.
 Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& request,
                                  std::uint64_t number, OriginRegistry::Outcome& outcome) {
     const bool is_large = TRY(needs_staging(request));
@@ -65,7 +65,7 @@ Result<bool> GatewayCommits::needs_staging(const CommitRequest& request) const {
     return request.large_writes || !TRY(entry_writes_ahead(request, piece_bytes_)).empty();
 }
 
-// The leader answers how many bytes it has. A new leader has none.
+// Each reply gives the number of bytes that the leader has received. A new leader has none.
 Result<GatewayCommits::Staged> GatewayCommits::stage(GatewaySession& session,
                                                      const CommitRequest& request,
                                                      std::uint64_t number) {
@@ -135,13 +135,13 @@ std::optional<Status> GatewayCommits::conclude(GatewaySession& session, const Le
     if (reply.verdict == Verdict::kDone) {
         Result<TimestampAnswer> committed = reply.as<TimestampAnswer>();
         if (!committed.ok()) return Status(committed.take_error());
-        // It is committed even if this wait is cut short; the next snapshot waits for it again.
+        // The transaction is committed even if this wait is interrupted; the next snapshot waits again.
         (void)client_.await_visible(committed->timestamp, cancel, true);
         std::lock_guard lock(session.mutex);
         if (session.term == leader.term) session.forget_all();  // the leader has released them
         return Status();
     }
-    // An earlier request, whose answer was lost, may have been more successful.
+    // An earlier request, whose reply was lost, may have succeeded.
     const bool has_caught_up = client_.await_visible(reply.visible, cancel, true).ok();
     if (outcome.applied.is_set()) return Status();
     if (!has_caught_up)
@@ -199,7 +199,7 @@ Result<Timestamp> GatewayCommits::begin_serializable(LockOwner& owner, CancelTok
     return snapshot;
 }
 
-// Ends with the release of the transaction's locks, or is replaced by the next.
+// The leader ends the serializable snapshot when it releases the transaction's locks, or when the next one begins.
 void GatewayCommits::end_serializable(LockOwner&, Timestamp) {}
 
 }  // namespace aerolith

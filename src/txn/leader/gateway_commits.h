@@ -8,11 +8,11 @@
 
 namespace aerolith {
 
-/// Snapshots and commits of this node's sessions, decided by whoever leads.
+/// Implements snapshots and commits for this node's sessions by sending requests to the leader.
 class GatewayCommits final : public CommitManager {
   public:
-    /// `first_number`: above every number that this node gave to a commit before. `piece_bytes`: a
-    /// transaction that writes more is brought to the leader in such pieces, ahead of its commit.
+    /// `first_number` must be above every commit number that this node has used before. A transaction that writes more
+    /// than `piece_bytes` is streamed to the leader in chunks of that size before it commits.
     GatewayCommits(LeaderClient& client, GatewayLocks& locks, Replica& replica,
                    OriginRegistry& origins, std::uint64_t first_number, std::size_t piece_bytes)
         : client_(client),
@@ -32,29 +32,31 @@ class GatewayCommits final : public CommitManager {
     void end_serializable(LockOwner& session, Timestamp snapshot) override;
     std::uint64_t commits() const override { return commits_.load(std::memory_order_relaxed); }
 
-    // --- The requests, which ByzantineCommits sends too
-    /// Returns the number for the origin of a new commit.
+    // --- Request builders, also used by ByzantineCommits
+    /// Returns a new commit number, which together with the node id forms the commit's Origin.
     std::uint64_t next_number() { return next_number_.fetch_add(1); }
-    /// What one leader has been sent ahead of a commit.
+    /// The number of bytes of writes that were sent to the leader of `term` before the commit.
     struct Staged {
         RaftTerm term = 0;
         std::uint64_t bytes = 0;
     };
     /// Returns whether stage() has to precede the commit.
     Result<bool> needs_staging(const CommitRequest& request) const;
-    /// Sends the writes to the leader piece by piece, and starts again if the leader changes.
+    /// Streams the writes to the leader in chunks, and restarts from the beginning if the leader changes.
     Result<Staged> stage(GatewaySession& session, const CommitRequest& request,
                          std::uint64_t number);
-    /// `staged`: bytes of writes that the leader has. Nothing: the session is ahead of the leader.
+    /// Encodes the commit request. `staged` is the number of bytes of writes that the leader already has. Returns
+    /// nullopt if the session is already in a later term than `leader`.
     Result<std::optional<std::string>> message(GatewaySession& session, const Leadership& leader,
                                                const CommitRequest& request, std::uint64_t staged,
                                                std::uint64_t number);
+    /// Sends the leader a request to close `timestamp` (see CommitManager::close()), and returns its reply.
     Result<Reply> ask_to_close(Timestamp timestamp, CancelToken& cancel);
 
   private:
     Status commit_as(GatewaySession& session, const CommitRequest& request, std::uint64_t number,
                      OriginRegistry::Outcome& outcome);
-    /// What an answer means; nothing: ask again.
+    /// Converts the leader's reply into the outcome of the commit. Returns nullopt if the request must be retried.
     std::optional<Status> conclude(GatewaySession& session, const Leadership& leader, Reply& reply,
                                    OriginRegistry::Outcome& outcome, CancelToken& cancel);
 

@@ -17,7 +17,8 @@ void GatewayLocks::attach(LockOwner& owner) {
     sessions_.push_back(owner.gateway_);
 }
 
-// Its mutex keeps the upkeep, which may hold a copy of the pointer, from a session that is gone.
+// upkeep() may still hold a pointer to the session. The `detached` flag, set under the mutex, keeps it from using the
+// destroyed owner.
 void GatewayLocks::detach(LockOwner& owner) {
     ASSERT(owner.held_.empty());
     GatewaySession& session = *owner.gateway_;
@@ -40,7 +41,7 @@ Result<bool> GatewayLocks::prepare(GatewaySession& session, const Leadership& le
     if (session.lost) return locks_lost_error();
     if (session.term > leader.term) return false;
     if (session.term < leader.term) {
-        // It came after this node had registered, or it would have been brought along.
+        // The session was not part of this node's registration, so the new leader does not have its locks.
         if (!session.holds_nothing()) {
             lose(session);
             return locks_lost_error();
@@ -193,7 +194,7 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
 std::size_t GatewayLocks::lock_ahead(LockOwner& owner, std::span<const Wanted> rows,
                                      CancelToken& cancel) {
     GatewaySession& session = session_of(owner);
-    std::vector<std::size_t> wanted;  // of the rows: each once, and none that is held
+    std::vector<std::size_t> wanted;  // indexes into rows, without duplicates and held locks
     std::vector<LockName> names;
     {
         std::lock_guard lock(session.mutex);
@@ -283,7 +284,7 @@ void GatewayLocks::end_transaction(GatewaySession& session) {
         is_felt = session.keeps_others_out();
         const bool tell = session.forget_after(0) || session.has_begun || session.release_from != 0;
         session.has_begun = false;
-        if (session.lost) {  // so are the session's
+        if (session.lost) {  // session-level advisory locks are lost too
             session.owner.session_held_.clear();
             session.release_from = 0;
             session.lost = false;
@@ -296,7 +297,8 @@ void GatewayLocks::end_transaction(GatewaySession& session) {
     send_release(session, true, is_felt);
 }
 
-// Whoever hears of the end of a transaction may ask for its rows with NOWAIT, at any node.
+// Once a client sees the transaction end, it may lock the same rows with NOWAIT on any node. So a release that matters
+// to others must be confirmed first.
 void GatewayLocks::send_release(GatewaySession& session, bool transaction_ended, bool is_felt) {
     const Leadership leader = client_.current();
     const RequestHead head = client_.head(leader);

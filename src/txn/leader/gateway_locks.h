@@ -11,11 +11,12 @@
 
 namespace aerolith {
 
-/// The locks of this node's sessions, kept by whoever leads. What a session holds is remembered
-/// here too: it is not asked for twice, and a new leader is told of it.
+/// Implements locking for this node's sessions by sending requests to the leader's lock table. Each session's locks are
+/// also recorded locally, to avoid repeated requests and to re-register them with a new leader after a failover.
 class GatewayLocks final : public LockManager {
   public:
-    /// `max_bytes`: the memory for one transaction's row locks. `wake_upkeep` has upkeep() called soon.
+    /// `max_bytes` limits the local memory for one transaction's row locks. `wake_upkeep` must schedule a prompt call
+    /// of upkeep().
     GatewayLocks(LeaderClient& client, OriginRegistry& origins, std::size_t max_bytes,
                  std::function<void()> wake_upkeep)
         : client_(client),
@@ -45,37 +46,38 @@ class GatewayLocks final : public LockManager {
     std::vector<Listed> list() override;
     std::vector<std::int32_t> blockers(std::int32_t process_id) override;
 
-    /// One round of what is due in the background: registers with a new leader, repeats releases
-    /// that the leader has not confirmed. Waits for the leader's answers. false: the leader could
-    /// not be reached, the sooner the next round the better.
+    /// Runs one round of background work: registers the sessions' locks with a new leader, and resends unconfirmed
+    /// releases. Blocks for the leader's replies. Returns false if the leader could not be reached; the caller should
+    /// then retry soon.
     bool upkeep();
 
     // --- For commits
     static GatewaySession& session_of(const LockOwner& owner) { return *owner.gateway_; }
-    /// Asks the leader for something that changes the session, again until one answers. `make`
-    /// gives the request's bytes for a number not used before; `accept` runs, with session.mutex
-    /// held, when the answer counts.
+    /// Sends a request that changes the session's state at the leader, and retries until a leader replies. `make`
+    /// encodes the request for a fresh request number. `accept` is called with session.mutex held when a successful
+    /// reply arrives in the session's current term.
     Status ask(GatewaySession& session, CancelToken& cancel,
                const std::function<std::string(const RequestHead&, const SessionHead&,
                                                std::uint64_t number)>& make,
                const std::function<Status(const Reply&, std::uint64_t number)>& accept);
-    /// What ask() does before a request: brings the session to the leader's term. false: it is
-    /// ahead of it. REQUIRES: session.mutex.
+    /// Moves the session to the leader's term, as ask() does before each request. Returns false if the session is
+    /// already in a later term, and 40001 if it has lost its locks. REQUIRES: session.mutex is held.
     Result<bool> prepare(GatewaySession& session, const Leadership& leader);
-    /// The leader has no locks of it any more. REQUIRES: session.mutex.
+    /// Marks the session's locks as lost, which fails its transaction. REQUIRES: session.mutex is held.
     void lose(GatewaySession& session);
-    /// Tells the leader that the transaction has ended, if it may think otherwise.
+    /// Releases the transaction's locks, and notifies the leader if it may hold any state for the transaction.
     void end_transaction(GatewaySession& session);
 
   private:
     Result<LockOutcome> acquire_as(LockOwner& owner, AcquireKind kind, const LockTag& tag,
                                    std::uint8_t mode, WaitPolicy policy, CancelToken& cancel);
-    /// The answer says how many of the first ones are held then.
+    /// Requests a batch of locks. `count_held` extracts from the reply how many leading locks of `names` were acquired.
     template <class Request>
     Status ask_for_many(GatewaySession& session, const std::vector<LockName>& names,
                         CancelToken& cancel,
                         const std::function<Result<std::size_t>(const Reply&)>& count_held);
-    /// `is_felt`: waits until the leader has done it.
+    /// Sends a release to the leader. If `is_felt`, the locks may block others, and the call waits for the leader's
+    /// confirmation.
     void send_release(GatewaySession& session, bool transaction_ended, bool is_felt);
     bool register_sessions(const Leadership& leadership);
     std::string gather(const Leadership& leadership);
@@ -83,7 +85,7 @@ class GatewayLocks final : public LockManager {
     static void settled(GatewaySession& session, const Release& release, const Leadership& leader);
     std::vector<GatewaySessionPtr> sessions();
 
-    /// Locks that one message has room for.
+    /// The maximum number of locks that fit in one registration message.
     static constexpr std::size_t kMaxRegistered = 1'500'000;
 
     LeaderClient& client_;
@@ -92,9 +94,9 @@ class GatewayLocks final : public LockManager {
     const std::function<void()> wake_upkeep_;
     std::mutex sessions_mutex_;
     std::vector<GatewaySessionPtr> sessions_;
-    std::vector<std::uint64_t> ended_;  // sessions the leader may still know
+    std::vector<std::uint64_t> ended_;  // closed sessions that the leader may still know
     std::uint64_t next_id_ = 1;
-    // Of upkeep()
+    // Used only by upkeep()
     Leadership registering_;
     std::string registration_;
     bool registered_ = false;

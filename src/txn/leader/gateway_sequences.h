@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Sequences whose values whoever leads gives out.
+/// Implements sequences for this node's sessions by sending requests to the leader.
 class GatewaySequences final : public SequenceSource {
   public:
     explicit GatewaySequences(LeaderClient& client) : client_(client) {}

@@ -29,7 +29,7 @@ SessionHead GatewaySession::counts() const {
     return head;
 }
 
-/// Whether what is held makes wait for at least the same.
+/// A request is covered if the held modes conflict with every mode that the requested mode conflicts with.
 bool GatewaySession::covers(const LockTag& tag, std::uint8_t mode) const {
     DEBUG_ASSERT(is_held(mutex));
     auto found = masks.find(tag);

@@ -14,69 +14,75 @@
 
 namespace aerolith {
 
-/// What a session of this node holds at the leader, as far as this node knows. The owner's own
-/// lists of locks are kept as they are where the lock table is at hand.
+/// This node's record of the locks that one of its sessions holds at the leader. The lock lists in `owner` are
+/// maintained in the same way as with a local LockTable.
 struct GatewaySession {
     GatewaySession(LockOwner& owner, std::uint64_t id) : owner(owner), id(id) {}
 
     LockOwner& owner;
     const std::uint64_t id;
-    mutable std::mutex mutex;  ///< of the rest, and of the owner's lists
-    /// Under which its locks are registered, or are about to be.
+    mutable std::mutex mutex;  ///< guards the members below and the owner's lists
+    /// The term in which the session's locks are registered, or are about to be.
     RaftTerm term = 0;
-    /// The last term whose leader is known to have had what is held.
+    /// The last term whose leader is known to have had the session's locks.
     RaftTerm known_in = 0;
-    /// The term in which the transaction made its first request that still counts.
+    /// The term in which the transaction requested the oldest lock that it still holds.
     RaftTerm began_in = 0;
     /// The term of the last reply that GatewayLocks::ask() has accepted.
     RaftTerm answered_in = 0;
-    /// OriginRegistry::drops() before it held anything.
+    /// The value of OriginRegistry::drops() before the session acquired its first lock.
     std::uint64_t drops_before = 0;
-    /// The leader does not have its locks: nothing more is done for the transaction.
+    /// True if the leader no longer has the session's locks. All further requests of the transaction fail.
     bool lost = false;
-    AcquisitionNumbers numbers;  ///< of the owner's acquisitions
+    AcquisitionNumbers numbers;  ///< request numbers of the owner's acquisitions
     boost::unordered_flat_map<LockTag, LockMask, LockTagHash> masks;
     std::uint64_t next_number = 1;
-    /// Given back and not yet confirmed by the leader; 0: nothing.
+    /// The first request number whose release the leader has not yet confirmed; 0 if there is none.
     std::uint64_t release_from = 0;
-    std::uint64_t release_until = 0;  ///< what is numbered from here on was not meant
-    /// What becomes of the commit that was asked for; nullptr: none was.
+    std::uint64_t release_until = 0;  ///< exclusive end of the unconfirmed release
+    /// The outcome of the commit in progress; nullptr if there is none.
     OriginRegistry::OutcomePtr committing;
-    bool has_begun = false;        ///< the leader has more of the transaction than its locks
-    bool end_unconfirmed = false;  ///< of the transaction
-    /// The leader may know of it.
+    /// The leader has state for the transaction besides locks: staged writes or a serializable snapshot.
+    bool has_begun = false;
+    bool end_unconfirmed = false;  ///< The leader has not yet confirmed the end of the transaction.
+    /// True if a request was sent for this session, so that the leader may have state for it.
     bool introduced = false;
-    bool detached = false;  ///< the owner is gone
+    bool detached = false;  ///< the owner has been detached
 
     void set_committing(OriginRegistry::OutcomePtr outcome) {
         std::lock_guard lock(mutex);
         committing = std::move(outcome);
     }
 
-    // --- REQUIRES: mutex
-    /// By the session's fiber only: its settings are no part of what the mutex guards.
+    // --- REQUIRES: mutex is held
+    /// Returns counts() plus the session's settings. Only the session's fiber may call it, because the mutex does not
+    /// guard the settings.
     SessionHead head() const;
+    /// Returns a SessionHead with only the ids, the pending release and the lock counts.
     SessionHead counts() const;
+    /// Returns whether the locks already held make a request for `mode` on `tag` unnecessary.
     bool covers(const LockTag& tag, std::uint8_t mode) const;
-    /// Whether others may be refused at once because of it: by all but the weak locks of tables.
+    /// Returns whether the transaction may hold a lock other than a weak table lock, which could make another
+    /// transaction's NOWAIT request fail.
     bool keeps_others_out() const;
     bool has_session_lock(const LockTag& tag, std::uint8_t mode) const;
     void record(const LockTag& tag, std::uint8_t mode, std::uint64_t number);
     void record_claims(std::uint32_t index, std::span<const std::uint64_t> rows,
                        std::uint64_t number);
+    /// Adds the acquisitions from request `number` onward to the release that the leader has yet to confirm.
     void release_unacknowledged(std::uint64_t number);
-    /// Forgets the acquisitions from the position on; whether there were any.
+    /// Removes the acquisitions at or after `position` and marks them for release. Returns whether there were any.
     bool forget_after(std::size_t position);
     void forget_all();
-    /// Drops the older half of the row locks from this node's memory. The leader keeps them, but a new leader
-    /// cannot be told of them: the transaction fails with 40001 after a failover.
+    /// Drops the older half of the row locks from this node's memory. The leader keeps them, but they cannot be
+    /// registered with a new leader, so the transaction fails with 40001 after a failover.
     void evict_old_row_locks();
     bool knows_all_locks() const { return owner.spilled_below_ == 0; }
-    /// What an earlier leader has committed and nobody has heard of yet: its locks are free again,
-    /// and others may have them.
+    /// Returns whether the commit in progress has been applied, even though no reply may have arrived. Its locks have
+    /// then been released, and other transactions may hold them.
     bool has_committed() const { return committing && committing->applied.is_set(); }
     bool holds_nothing() const { return numbers.empty() && owner.session_held_.empty(); }
-    /// REQUIRES: knows_all_locks()
+    /// Returns the session's locks for registration with a new leader. REQUIRES: knows_all_locks()
     RegisteredSession registration() const;
 
   private:

@@ -1,4 +1,4 @@
-// What a gateway does in the background so that the leader knows what its sessions hold.
+// The gateway's background work, which keeps the leader's record of its sessions' locks up to date.
 #include <algorithm>
 
 #include "txn/leader/gateway_locks.h"
@@ -7,7 +7,7 @@ namespace aerolith {
 
 bool GatewayLocks::upkeep() {
     const Leadership now = client_.source().leadership();
-    if (now.leader == 0 || client_.stopped()) return true;  // its naming wakes
+    if (now.leader == 0 || client_.stopped()) return true;  // woken when a leader is elected
     if (registering_ != now) {
         registering_ = now;
         registered_ = false;
@@ -22,7 +22,8 @@ bool GatewayLocks::upkeep() {
     return settle(now);
 }
 
-/// From here on the answers of an older leader count no more.
+/// Builds the registration request and moves the sessions to the new term, so that replies from older leaders are
+/// ignored.
 std::string GatewayLocks::gather(const Leadership& leadership) {
     RegisterRequest request;
     request.head = client_.head(leadership);

@@ -8,9 +8,9 @@ namespace aerolith {
 
 namespace {
 
-/// A replica that has been stopped shows nothing more.
+/// A stopped replica applies nothing more, so waits check for stop() at this interval.
 constexpr std::chrono::seconds kLookWhetherStopped{1};
-/// After this long without a commit that the leader has reported, the node asks a quorum about it.
+/// If a commit that the leader has reported has not arrived after this long, the node asks a quorum about it.
 constexpr std::chrono::milliseconds kCommitIsLate{50};
 
 }  // namespace
@@ -33,7 +33,7 @@ void LeaderClient::changed(const Leadership& leadership) {
         if (leadership.leader != 0) earlier = std::exchange(last_leader_, leadership.leader);
         wake_all();
     }
-    // It may hang instead of being gone.
+    // The previous leader may be hanging rather than disconnected, so abandon the calls to it.
     if (earlier != 0 && earlier != leadership.leader && earlier != self())
         network_.give_up(earlier, PeerService::kLeader);
 }

@@ -16,15 +16,17 @@ namespace aerolith {
 class RaftReplica;
 class ReadQuorum;
 
-/// Bounds how long a statement looks for a leader: from the last that answered.
+/// Timeouts for requests to the leader.
 struct LeaderPatience {
+    /// How long a statement waits for a leader, counted from the last contact with one.
     std::chrono::milliseconds next_leader{10'000};
-    std::chrono::milliseconds answer{5'000};   ///< to what needs no waiting
-    std::chrono::milliseconds release{1'000};  ///< of locks; it is repeated in the background
-    std::chrono::milliseconds retry{5};
+    std::chrono::milliseconds answer{5'000};  ///< for the reply to a request that does not block
+    /// For a lock release, which is then retried in the background
+    std::chrono::milliseconds release{1'000};
+    std::chrono::milliseconds retry{5};  ///< pause between retries
 };
 
-/// How this node asks whoever leads; itself without the network. Thread-safe.
+/// Sends this node's requests to the current leader, bypassing the network if this node is the leader. Thread-safe.
 class LeaderClient {
   public:
     LeaderClient(LeadershipSource& source, PeerNetwork& network, PeerHandler& own, Replica& replica,
@@ -36,32 +38,34 @@ class LeaderClient {
           patience_(patience),
           incarnation_(incarnation) {}
 
-    /// Turns on byzantine mode. REQUIRES: before the first request; both outlive this.
+    /// Enables byzantine mode. REQUIRES: no request has been sent yet, and both arguments outlive this object.
     void distrust_leader(RaftReplica& replica, ReadQuorum& quorum) {
         byzantine_ = &replica;
         quorum_ = &quorum;
     }
-    /// Returns whether a snapshot in the leader's reply can be used as it is.
+    /// Returns whether a snapshot in the leader's reply can be used without confirmation by a quorum.
     bool trusts_snapshots() const;
-    /// Deposes the leader of the term, and returns the error, 40001, for the statement that caught it.
+    /// Deposes the leader of `term`, and returns the error (40001) for the statement that detected the false reply.
     /// REQUIRES: byzantine mode.
     Error caught_lying(RaftTerm term, const std::string& offence);
 
-    /// Registered with the leader: from here on it is asked.
+    /// Records that this node has registered with the leader, which allows requests to be sent to it.
     void registered(const Leadership& leadership);
-    /// The leadership has changed: nobody is asked before registered(), and who led before need not
-    /// answer any more.
+    /// Handles a leadership change: holds back new requests until registered(), and abandons outstanding calls to the
+    /// previous leader.
     void changed(const Leadership& leadership);
-    /// Nobody is asked from here on.
+    /// Makes all current and future waits for a leader fail.
     void stop();
     bool stopped();
 
-    /// The leader, once this node has registered with it. 57P03 after `patience`.
+    /// Waits until this node has registered with a leader, and returns that leader. Returns 57P03 after `deadline` or
+    /// stop().
     Result<Leadership> leader(Deadline deadline, CancelToken& cancel);
     Deadline next_leader_deadline() const { return Deadline::after(patience_.next_leader); }
-    /// Whom to ask just now; nobody: leader 0.
+    /// Returns the leader with which this node is registered, without waiting. Its `leader` field is 0 if there is
+    /// none.
     Leadership current();
-    /// Before the same is tried again: a moment, less when the leader changes.
+    /// Sleeps briefly before a retry. Returns early if the leadership changes.
     void pause();
 
     RequestHead head(const Leadership& leader) const { return {leader.term, incarnation_}; }
@@ -71,22 +75,26 @@ class LeaderClient {
     /// Returns whether another node is the leader and is connected.
     bool has_remote_leader();
 
-    /// kStale when there is no answer: it may have been acted upon.
+    /// Sends one request and waits for the reply. If none arrives, the verdict is kStale, and the request may or may
+    /// not have been executed.
     Result<Reply> call(const Leadership& leader, std::string request, Deadline deadline,
                        CancelToken& cancel);
-    /// The same for what may wait long; the patience then begins anew.
+    /// Like call(), but without a deadline, for requests that may block at the leader. If the call took a while, it
+    /// restarts the `next_leader` timeout.
     Result<Reply> call_long(const Leadership& leader, std::string request, CancelToken& cancel,
                             Deadline& next_leader);
+    /// Sends a one-way message, which may be lost.
     void send(const Leadership& leader, std::string message);
 
-    /// The same until a leader answers. `make(leader)` gives the request's bytes; 40001 for kLost.
+    /// Sends a request and retries until a leader replies. `make(leader)` encodes the request. Returns the leader's
+    /// error for kFailed, 40001 for kLost, and 57P03 if no leader replies in time.
     Result<Reply> ask(CancelToken& cancel,
                       const std::function<std::string(const Leadership&)>& make);
 
-    /// Parks until this node has applied what the leader had. A cancellation ends it, and stop().
-    /// With `needs_leader` it also fails, with 57P03, once no leader has been known for a while.
+    /// Waits until this node has applied all commits up to `timestamp`. Fails on cancellation or stop(). With
+    /// `needs_leader`, it also fails with 57P03 if there has been no leader for the `next_leader` timeout.
     Status await_visible(Timestamp timestamp, CancelToken& cancel, bool needs_leader = false);
-    /// Calls await_visible() for what the leader had applied when it replied. In byzantine mode it
+    /// Waits until this node has applied everything that the leader had applied when it replied. In byzantine mode it
     /// fails as caught_lying() does if a quorum knows of no such commit.
     Status await_reply(const Reply& reply, CancelToken& cancel);
 

@@ -4,7 +4,8 @@
 
 namespace aerolith {
 
-/// The transaction's locks are gone, and others may have changed what they guarded.
+/// Returns the error (40001) for a transaction that has lost its locks, so that others may have changed the data that
+/// they protected.
 inline Error locks_lost_error() {
     return Error(SqlState::kSerializationFailure,
                  "could not serialize access due to a change of the cluster's leader")
@@ -12,7 +13,7 @@ inline Error locks_lost_error() {
         .hint("The transaction might succeed if retried.");
 }
 
-/// Returns the error, 40003, of a commit that may or may not take effect.
+/// Returns the error (40003) for a commit that may or may not take effect.
 inline Error outcome_unknown(
     std::string detail =
         "The cluster lost its leader or its quorum before the commit was confirmed.") {
@@ -22,6 +23,7 @@ inline Error outcome_unknown(
         .hint("Check whether the transaction has taken effect before you run it again.");
 }
 
+/// Returns the error (40003) for a commit whose wait was cancelled before the outcome was known.
 inline Error commit_wait_cancelled() {
     return outcome_unknown(
         "The wait for the commit was canceled, but the commit may still complete.");
@@ -34,8 +36,8 @@ inline Error no_leader_error() {
             "succeed if retried.");
 }
 
-/// Errors of a replica, a lock table or the network that say no more than that another node
-/// decides or will, or that who did can no longer be asked.
+/// Returns whether an error from a replica, a lock table or the network only means that the leader has changed, is
+/// changing, or is unreachable.
 inline bool leadership_has_gone(const Error& error) {
     return error.state() == SqlState::kConnectionFailure ||
            error.state() == SqlState::kCannotConnectNow ||

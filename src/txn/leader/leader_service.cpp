@@ -12,7 +12,7 @@ std::shared_ptr<LeaderTerm> LeaderService::current() {
 
 void LeaderService::changed(const Leadership& leadership) {
     std::lock_guard one_at_a_time(change_mutex_);
-    // While nobody is known, whoever led decides nothing alone.
+    // While no leader is known, the old term can stay: it cannot commit anything without a quorum.
     if (stopped_ || leadership.leader == 0 || leadership.term <= newest_) return;
     newest_ = leadership.term;
     std::shared_ptr<LeaderTerm> next;
@@ -67,8 +67,8 @@ void LeaderService::upkeep() {
     drop_absent_nodes(term);
 }
 
-/// By how things are, not by what has happened: a node's two connections end one after the other, and an
-/// entry may not get into the log.
+/// This polls the current state instead of reacting to events, because a node's two connections close at different
+/// times and a DropLocks entry may fail to reach the log.
 void LeaderService::drop_absent_nodes(const std::shared_ptr<LeaderTerm>& term) {
     const std::int64_t now = parts_.clock.monotonic_nanos();
     const std::map<RaftNode, std::int64_t> before = std::exchange(absent_since_, {});

@@ -13,14 +13,15 @@
 
 namespace aerolith {
 
+/// The leader's timeouts for other nodes.
 struct LeaderTimes {
-    /// How long a new leader waits for the locks of members it is connected to.
+    /// How long a new leader waits for connected members to register their locks.
     std::chrono::milliseconds registration{1000};
-    /// How long the locks of a node stay that is no longer connected.
+    /// How long the leader keeps the locks of a disconnected node.
     std::chrono::milliseconds disconnection{1000};
 };
 
-/// What this node does for others, and for itself, while it leads. Thread-safe.
+/// Serves the transaction requests of all nodes, including this one, while this node is the leader. Thread-safe.
 class LeaderService final : public PeerHandler {
   public:
     LeaderService(LeaderParts parts, PeerNetwork& network,
@@ -30,11 +31,12 @@ class LeaderService final : public PeerHandler {
           members_(std::move(members)),
           times_(times) {}
 
-    /// The group's leadership has changed.
+    /// Handles a leadership change: ends the current LeaderTerm, and begins a new one if this node is the new leader.
     void changed(const Leadership& leadership);
-    /// Opens a term whose time has come, drops nodes that stay away. Now and then.
+    /// Runs periodic work: opens the term once registration is complete or has timed out, and releases the locks of
+    /// disconnected nodes.
     void upkeep();
-    /// This node decides nothing any more.
+    /// Ends the current term and serves no further requests.
     void stop();
 
     void received(RaftNode from, std::string_view message) override;
@@ -43,7 +45,7 @@ class LeaderService final : public PeerHandler {
     void heard(RaftNode from) override;
     void disconnected(RaftNode peer) override;
 
-    /// Commits made as leader.
+    /// Returns the number of commits that this node has made as the leader, over all terms.
     std::uint64_t commits();
 
   private:
@@ -63,9 +65,9 @@ class LeaderService final : public PeerHandler {
     std::mutex mutex_;
     std::shared_ptr<LeaderTerm> term_;
     std::int64_t began_ = 0;
-    std::set<RaftNode> unheard_;  ///< since their connection to this node has ended
+    std::set<RaftNode> unheard_;  ///< nodes silent since their connection closed
     std::uint64_t earlier_commits_ = 0;
-    std::map<RaftNode, std::int64_t> absent_since_;  ///< of upkeep()
+    std::map<RaftNode, std::int64_t> absent_since_;  ///< used only by upkeep()
 };
 
 }  // namespace aerolith

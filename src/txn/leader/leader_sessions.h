@@ -16,53 +16,56 @@
 
 namespace aerolith {
 
-/// A session of any node as the leader knows it: its locks and how far its requests have come.
+/// The leader's state for one session on any node: its locks and the progress of its requests.
 struct LeaderSession {
     LeaderSession(std::uint64_t id, std::int32_t process_id) : id(id), owner(process_id) {}
 
-    /// Makes what the owner has acquired since the last call one acquisition, with the gateway's number.
+    /// Records the locks acquired since the last call as one acquisition, with the gateway's request number.
     void record_acquisition(std::uint64_t number) {
         owner.join_since(acquired.size());
         acquired.push_back(number);
     }
 
-    const std::uint64_t id;  ///< its node's
-    FiberMutex busy;         ///< guards the rest; held while a request of the session is at work
+    const std::uint64_t id;  ///< assigned by the session's node
+    /// Guards the members below. Held while a request of the session is executing.
+    FiberMutex busy;
     bool gone = false;
     LockOwner owner;
-    AcquisitionNumbers acquired;  ///< by the owner's position
+    AcquisitionNumbers acquired;  ///< request numbers, by LockOwner position
     std::uint64_t session_held = 0;
     std::optional<Timestamp> serializable;
-    std::unique_ptr<PartStager::Staged> staged;  ///< of a large transaction, what has come
-    /// Of the last request that the two are of.
+    std::unique_ptr<PartStager::Staged> staged;  ///< writes of a large transaction received so far
+    /// The number of the last request that set `serializable` or `staged`.
     std::uint64_t transaction_number = 0;
-    /// The last commit, so that one that is asked for again is not made again.
+    /// The number of the last commit, used to deduplicate retried commit requests.
     std::uint64_t commit_number = 0;
-    std::optional<std::string> commit_answer;  ///< nothing: its outcome is not known
+    std::optional<std::string> commit_answer;  ///< nullopt while the outcome is unknown
 };
 using LeaderSessionPtr = std::shared_ptr<LeaderSession>;
 
-/// The sessions of one term, by node and id. Thread-safe.
+/// The leader's sessions in one term, by node and session id. Thread-safe.
 class LeaderSessions {
   public:
     LeaderSessions(LockTable& locks, CommitPipeline& commits) : locks_(locks), commits_(commits) {}
     ~LeaderSessions();
 
-    /// Creates it when it is new; not busy yet.
+    /// Returns the session, creating it if necessary. Does not lock its `busy` mutex.
     LeaderSessionPtr find_or_create(RaftNode node, const SessionHead& head);
     LeaderSessionPtr find(RaftNode node, std::uint64_t id);
     std::vector<LeaderSessionPtr> of_node(RaftNode node);
     std::set<RaftNode> nodes();
 
-    // --- REQUIRES: session.busy
-    /// Gives back what its gateway gave back; false: what is left is not what the gateway thinks it
-    /// has, and all of it is gone.
+    // --- REQUIRES: session.busy is held
+    /// Applies the pending release and the settings in `head`. If the remaining lock counts differ from the gateway's,
+    /// drops the session with all its locks and returns false.
     bool bring_up_to_date(RaftNode node, LeaderSession& session, const SessionHead& head);
+    /// Releases the acquisitions numbered `from` or higher. Does nothing if the session has one numbered `until` or
+    /// higher, which shows that the release is outdated.
     void release(LeaderSession& session, std::uint64_t from, std::uint64_t until);
-    /// What a gateway says later of its releases; it may be long done.
+    /// Applies a release that the gateway sent asynchronously. Duplicate and outdated releases are ignored.
     void release(LeaderSession& session, const Release& release);
     void end_transaction(LeaderSession& session);
-    /// The session is no more; all its locks go.
+    /// Removes the session and releases all its locks.
     void drop(RaftNode node, LeaderSession& session);
 
   private:

@@ -62,7 +62,8 @@ std::string LeaderTerm::run(RaftNode from, FieldReader& reader, CancelToken& can
     if constexpr (!std::is_same_v<Request, RegisterRequest>) {
         if (!is_registered(from, request.head.incarnation)) return stale();
     }
-    // A commit ends locks: who has yet to register must not find free what was not.
+    // Lock requests wait until registration ends. So do commits, because they release locks: a node that registers late
+    // must not find a lock free that was held in the meantime.
     constexpr bool waits_for_all =
         std::is_same_v<Request, AcquireRequest> || std::is_same_v<Request, AcquireRowsRequest> ||
         std::is_same_v<Request, AcquireAllRequest> || std::is_same_v<Request, ClaimRequest> ||
@@ -121,7 +122,7 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
         case LeaderRequest::kPlaceRows:
             return run<PlaceRowsRequest>(from, reader, cancel);
         case LeaderRequest::kRelease:
-            break;  // is not answered
+            break;  // a one-way message; see release()
     }
     return failure(FieldReader::damaged());
 }
@@ -144,7 +145,7 @@ void LeaderTerm::drop_node(RaftNode node) {
     }
 }
 
-/// Whoever commits without a quorum is busy for as long as there is none. False: some are.
+/// A session that commits without a quorum stays busy until a quorum returns, so this must not wait for busy sessions.
 bool LeaderTerm::drop_idle_sessions(RaftNode node) {
     bool all = true;
     for (const LeaderSessionPtr& session : sessions_.of_node(node)) {
@@ -193,7 +194,7 @@ std::string LeaderTerm::take(RaftNode from, const RegisterRequest& request, Canc
         std::lock_guard lock(mutex_);
         auto found = registered_.find(from);
         if (found != registered_.end() && found->second.incarnation == request.head.incarnation)
-            return found->second.answer;  // the first answer was lost
+            return found->second.answer;  // a retry: the first reply was lost
     }
     drop_node(from);
     const bool late = gate_.is_open();

@@ -22,52 +22,58 @@ namespace aerolith {
 
 class RaftReplica;
 
-/// What a leader decides with.
+/// The node's components and settings that a LeaderTerm uses.
 struct LeaderParts {
     LeadershipSource& source;
     Replica& replica;
     MvccStore& store;
     Clock& clock;
     const ShardMap& map;
-    PartLogs* parts;  ///< nullptr: there is one group only, for good
+    PartLogs* parts;  ///< nullptr if there will only ever be one Raft group
     PartSizes part_sizes;
-    std::uint64_t shard_bytes;       ///< from which on a shard is split; 0: never
-    std::uint64_t shard_writes = 0;  ///< the same, in writes per second
-    /// nullptr: all nodes have all rows, for good.
+    std::uint64_t shard_bytes;  ///< size at which a shard is split; 0 means never
+    std::uint64_t shard_writes = 0;  ///< writes per second at which a shard is split; 0 means never
+    /// The row placement; nullptr if every node always stores all rows.
     const Placement* placement = nullptr;
     std::function<PlacementMembers()> placement_members;
-    const RowSources* rows = nullptr;        ///< where rows are that this node does not have
-    const RaftReplica* byzantine = nullptr;  ///< `replica`, in byzantine mode
-    SpillSpace* spill = nullptr;             ///< for row locks; nullptr: they stay in memory
+    const RowSources* rows = nullptr;  ///< locates rows stored on other nodes
+    const RaftReplica* byzantine = nullptr;  ///< same as `replica` in byzantine mode, else nullptr
+    /// Temporary disk space for row locks; if nullptr, they stay in memory.
+    SpillSpace* spill = nullptr;
 };
 
-/// One term in which this node leads: its lock table, its order of commits, its sequences. They
-/// begin empty; what the sessions of all nodes hold they register. Thread-safe.
+/// The leader's state for one Raft term: the lock table, the commit pipeline and the sequences. A term starts without
+/// session locks, and each node then registers the locks that its sessions hold. Thread-safe.
 class LeaderTerm {
   public:
+    /// Creates the term and restores the locks of prepared transactions.
     /// REQUIRES: everything committed before the term has been applied.
     static Result<std::shared_ptr<LeaderTerm>> begin(RaftTerm term, const LeaderParts& parts);
 
     RaftTerm term() const { return term_; }
-    /// Answers a request whose kind and term have been read; the answer's bytes.
+    /// Executes a request and returns the encoded reply. `reader` is positioned after the request's kind, and the
+    /// caller has checked the term.
     std::string answer(RaftNode from, LeaderRequest kind, FieldReader& reader, CancelToken& cancel);
-    /// Carries out a ReleaseRequest; never waits.
+    /// Executes a ReleaseRequest. Never blocks.
     void release(RaftNode from, const ReleaseRequest& request);
 
-    /// Now everything goes on; what nodes have not registered by now is lost.
+    /// Ends the registration phase and starts serving lock and commit requests. Locks that have not been registered by
+    /// now are lost.
     void open() { gate_.open(); }
     bool is_open() const { return gate_.is_open(); }
     bool has_registered(RaftNode node);
     std::set<RaftNode> nodes_with_sessions() { return sessions_.nodes(); }
-    /// The node is gone for good, or has forgotten everything. Waits for its requests at work.
+    /// Drops all sessions of a node that was removed or has restarted. Waits for their running requests.
     void drop_node(RaftNode node);
+    /// Drops the node's sessions that are not executing a request. Returns whether all sessions were dropped.
     bool drop_idle_sessions(RaftNode node);
-    /// The node is silent: writes down that its locks are free, so that it does not bring them to a
-    /// later leader; upkeep() then frees them.
+    /// Proposes a DropLocks entry for an unreachable node, so that the node cannot register its locks with a later
+    /// leader. Once the entry is applied, upkeep() releases the locks.
     static void let_go_of(const std::shared_ptr<LeaderTerm>& self, RaftNode node);
-    /// What is due since then; waits for requests at work.
+    /// Runs periodic work: releases the locks of dropped nodes, removes orphaned parts, splits and merges shards, and
+    /// adjusts row placement. May block.
     void upkeep();
-    /// Another node may lead: who waits here is sent away.
+    /// Ends the term because another node may be the leader. Waiting requests fail.
     void end();
 
     std::uint64_t commits() const { return commits_.commits(); }
@@ -84,7 +90,7 @@ class LeaderTerm {
     std::string done() { return encode_reply(Verdict::kDone, parts_.replica.visible()); }
     std::string failure(const Error& error);
     std::string stale();
-    /// The answer to a request of a session that is `busy` meanwhile.
+    /// Runs `work` with the session's `busy` mutex held, and returns the encoded reply.
     std::string for_session(RaftNode from, const SessionHead& head,
                             const std::function<std::string(LeaderSession&)>& work);
     std::string for_session_or(
@@ -114,36 +120,37 @@ class LeaderTerm {
     std::string take(RaftNode from, const PlaceShardsRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const PlaceRowsRequest& request, CancelToken& cancel);
 
-    /// The latest that anybody may have been told of. Without a lease it waits until a quorum has
-    /// followed this node once more; nothing: another may lead.
+    /// Returns a timestamp at or above every acknowledged commit. Without a lease, it waits for a quorum to confirm
+    /// this node's leadership (Raft's ReadIndex). Returns nullopt if the leadership could not be confirmed.
     std::optional<Timestamp> latest(CancelToken& cancel);
-    /// Has the replicas start on the table files for the sorted parts from `first_new` on. After the last
-    /// part, waits until this node has its files. Ends early if `go_on` returns false.
+    /// Makes the replicas start writing table files for the sorted parts from `first_new` onward. After the last part,
+    /// waits until this node's files are complete. Stops early if `go_on` returns false.
     void prepare_replicas(const PartStager::Staged& staged, std::size_t first_new, bool is_last,
                           const std::function<bool()>& go_on);
     void drop_dead_parts();
-    /// REQUIRES: changing_map_ is held.
+    /// Fails if the term has ended or the previous change is still undecided. REQUIRES: changing_map_ is held.
     Status check_last_change() const;
     /// Proposes a change of shards or placement, and waits for it. REQUIRES: changing_map_ is held.
     Status propose_change(std::string entry);
     using ChangeMap = std::function<Result<std::vector<Shard>>(const std::vector<Shard>& before)>;
-    /// Waits until the map is in force here.
+    /// Changes the shard map and waits until the change has been applied on this node.
     Status change_map(const ChangeMap& change);
-    /// With those of colocated tables. `why`: for whoever looks at jobs.
+    /// Splits `shard` at `middle`, along with the shards of colocated tables. `why` is appended to the job's
+    /// description.
     Status split_shard(const Shard& shard, const std::string& middle, ShardStart::Group group,
                        std::string_view why);
-    /// Of what is cut off for its size.
+    /// Chooses the Raft group for the new half of a shard that is split because of its size.
     ShardStart::Group group_of_half(const KeySpan& rows) const;
     void split_large_shards();
-    /// Waits until what changes is in force here.
+    /// Changes the row placement and waits until the change has been applied on this node.
     Status change_places(const std::function<Status(PlacementPlan&)>& change);
     Status check_order(const PlacementOrder& order) const;
     void settle_places();
-    /// How much lies where, now and then.
+    /// Refreshes the size estimates of the placed ranges, at most once a minute.
     void weigh_places();
-    /// Whether commits say where the keys of their parts lie, for nodes that have no rows there.
+    /// Returns whether commit records must list the key ranges of their parts, for nodes that do not store those rows.
     bool names_keys() const;
-    /// One at a time: what the others take is then known anew.
+    /// Splits at most one shard because of its write load. The load of the others is then measured again.
     void split_busy_shard();
     void merge_dropped_shards();
     void merge_small_shards(std::int64_t now);
@@ -175,7 +182,7 @@ class LeaderTerm {
     std::mutex mutex_;
     std::map<RaftNode, Registered> registered_;
     std::vector<RaftNode> let_go_of_;
-    // Of upkeep()
+    // Used only by upkeep()
     std::int64_t shards_looked_at_ = 0;
     std::int64_t suspicious_until_ = 0;
     std::int64_t look_for_parts_at_ = 0;

@@ -1,4 +1,4 @@
-// What a leader does with requests for snapshots, commits and values of sequences.
+// The leader's handlers for snapshot, commit and sequence requests.
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/raft_replica.h"
@@ -11,7 +11,7 @@ namespace aerolith {
 
 namespace {
 
-/// Less than whoever asks waits for an answer.
+/// Shorter than the gateway's timeout for a reply.
 constexpr std::chrono::seconds kConfirmation{4};
 constexpr std::chrono::milliseconds kLookAgain{5};
 
@@ -21,7 +21,7 @@ std::optional<Timestamp> LeaderTerm::latest(CancelToken& cancel) {
     const std::int64_t asked = parts_.clock.monotonic_nanos();
     const Deadline deadline = Deadline::after(kConfirmation);
     for (;;) {
-        // The timestamp first: it is then vouched for that nobody knew of a later one.
+        // Read the timestamp first, so that the leadership check proves that no later commit existed at that time.
         const Timestamp visible = parts_.replica.visible();
         if (parts_.source.holds_lease(term_) || parts_.source.is_followed_since(term_, asked))
             return visible;
@@ -46,8 +46,8 @@ std::string LeaderTerm::take(RaftNode from, const CommitMessage& request, Cancel
         [&](LeaderSession& session) { return commit(from, session, request, cancel); });
 }
 
-/// From how much on it has, whoever sends it learns from the answer: a piece may come twice, and a
-/// new leader has none.
+/// The reply tells the gateway from which offset to continue, because a chunk may arrive twice and a new leader has
+/// none.
 std::string LeaderTerm::take(RaftNode from, const StageRequest& request, CancelToken& cancel) {
     return for_session(from, request.session, [&](LeaderSession& session) {
         session.transaction_number = request.number;
@@ -92,7 +92,7 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
         (request.conditions && (!parts_.byzantine || !request.conditions->valid())))
         return failure(FieldReader::damaged());
     if (request.serializable && session.serializable != request.snapshot)
-        return failure(locks_lost_error());  // this term has not watched what it read
+        return failure(locks_lost_error());  // this term has not tracked conflicts with its reads
     PartStager::Staged alone(stager_, request.number);
     const bool is_large = session.staged && session.staged->number() == request.number;
     PartStager::Staged& staged = is_large ? *session.staged : alone;
@@ -120,8 +120,8 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     commit.effects = request.entry;
     commit.written = staged.keys();
     commit.sync = request.sync;
-    // Whoever waits for it elsewhere, or is to be told of something, is not kept waiting.
-    // In byzantine mode every read at another node may wait for it.
+    // Followers must learn of the commit at once if a session on another node waits for it, or if it carries
+    // notifications. In byzantine mode every read on another node may wait for it.
     commit.quiet = from == parts_.source.self() && !request.conditions &&
                    load_little<CommandKind>(request.entry.data()) != CommandKind::kNotify;
     commit.snapshot = request.snapshot;
@@ -137,7 +137,7 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     if (!committed.ok() && committed.error().state() == SqlState::kStatementCompletionUnknown)
         return stale();
     if (!committed.ok() && leadership_has_gone(committed.error())) {
-        // Kept out of the log, by a handover that may come to nothing: it can be asked for again.
+        // The entry was rejected during a leadership transfer that may still fail, so allow a retry.
         if (committed.error().state() == SqlState::kCannotConnectNow) session.commit_number = 0;
         return stale();
     }

@@ -1,4 +1,4 @@
-// What a leader does with requests for locks.
+// The leader's handlers for lock requests.
 #include <algorithm>
 
 #include "txn/leader/leader_errors.h"
@@ -98,7 +98,7 @@ std::string LeaderTerm::take(RaftNode from, const AcquireAllRequest& request, Ca
             }
             session.record_acquisition(number++);
         }
-        // The timestamp first: it is then vouched for that nobody knew of a later one.
+        // Read the timestamp first, so that the lease check proves that no later commit existed at that time.
         const Timestamp newest = parts_.replica.visible();
         return done(AcquireAllAnswer{parts_.source.holds_lease(term_) ? newest : Timestamp()});
     });
@@ -136,7 +136,8 @@ std::string LeaderTerm::take(RaftNode from, const ReleaseAdvisoryRequest& reques
     });
 }
 
-// A session at work has brought the same with its request; that of an older term is gone.
+// A busy session can be skipped, because its running request carries the same release. Sessions of older terms no
+// longer exist.
 void LeaderTerm::release(RaftNode from, const ReleaseRequest& request) {
     if (ended_.load() || !is_registered(from, request.head.incarnation)) return;
     LeaderSessionPtr session = sessions_.find(from, request.release.session.id);

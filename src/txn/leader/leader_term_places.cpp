@@ -1,4 +1,4 @@
-// What a leader does about who has which rows.
+// The leader's management of row placement: which nodes store which rows.
 #include "cluster/commands/list.h"
 #include "runtime/statement_cancel.h"
 #include "txn/leader/leader_term.h"
@@ -15,18 +15,14 @@ Status carry_out(const PlacementOrder& order, PlacementPlan& plan) {
     const NodeLabels labels = TRY(parse_labels(order.labels));
     if (order.kind == Kind::kWriteOff && !plan.write_off(order.node))
         return error(SqlState::kObjectNotInPrerequisiteState,
-                     "node {} has rows that no other node has", order.node);
+                     "node {} stores the only copy of some rows", order.node);
     for (const auto& [start, end] : order.spans) {
         const KeySpan span{std::string(start), std::string(end)};
         if (order.kind == Kind::kPlace && !plan.place(span, order.replicas, labels))
             return error(SqlState::kObjectNotInPrerequisiteState,
-                         "no node with the labels \"{}\" takes rows now", order.labels)
-                .hint("Look at aerolith.nodes.");
+                         "cannot place rows: no node with the labels \"{}\" is accepting rows", order.labels).hint("Check the labels and states of the nodes in aerolith.nodes.");
         if (order.kind == Kind::kMove && plan.move(span, order.node, order.to) == 0)
-            return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot have these rows",
-                         order.to)
-                .detail("It takes no rows now, or lacks the labels of their placement.")
-                .hint("Look at aerolith.nodes and aerolith.row_places.");
+            return error(SqlState::kObjectNotInPrerequisiteState, "cannot move these rows to node {}", order.to).detail("The node is not accepting rows, or lacks the labels that their placement requires.").hint("Check aerolith.nodes and aerolith.row_places.");
         if (order.kind == Kind::kFilled) plan.filled(order.node, span, order.index);
         if (order.kind == Kind::kRefill) plan.refill(order.node, span, order.index);
         if (order.kind == Kind::kLost) plan.lost(order.node, span, order.index);
@@ -52,7 +48,7 @@ Status LeaderTerm::change_places(const std::function<Status(PlacementPlan&)>& ch
 Status LeaderTerm::check_order(const PlacementOrder& order) const {
     if (!parts_.placement)
         return Error(SqlState::kObjectNotInPrerequisiteState,
-                     "rows of a node on its own cannot be placed");
+                     "cannot change row placement in single-node mode");
     std::string first_user_key;
     append_big(first_user_key, kFirstUserIndexId);
     for (const PlacementOrder::Span& span : order.spans) {
@@ -90,7 +86,7 @@ void LeaderTerm::weigh_places() {
     placed_bytes_ = std::move(bytes);
 }
 
-/// Shards that are cut can lie at different nodes.
+/// Cuts the placed ranges at shard boundaries, so that shards can be stored on different nodes, and rebalances them.
 void LeaderTerm::settle_places() {
     if (!parts_.placement || parts_.placement->is_everywhere()) return;
     weigh_places();

@@ -1,4 +1,4 @@
-// What a leader does about shards.
+// The leader's management of shards: splitting, merging, and removing orphaned parts.
 #include "cluster/commands/list.h"
 #include "cluster/shard_merge.h"
 #include "common/assert.h"
@@ -14,15 +14,15 @@ namespace aerolith {
 
 namespace {
 
-/// For so long a part may be on its way to its group that nobody waits for any more.
+/// How long an abandoned part may still be in transit to its group.
 constexpr std::int64_t kStrayNanos = 60'000'000'000;
-/// Of the time, looking for such parts takes one part in so many: it reads those of large
-/// transactions under way, too.
+/// The search for orphaned parts may take 1/kRarely of the time. It is slow because it also reads the parts of running
+/// large transactions.
 constexpr std::int64_t kRarely = 20;
-/// Two shards become one when together they have less than this part of what splits one.
+/// Two shards are merged when together they are below 1/kSmallPart of the split thresholds.
 constexpr std::uint64_t kSmallPart = 4;
 
-/// What transactions have dropped is listed until nobody can want to see it any more.
+/// Returns the ids of the dropped indexes that a snapshot may still read.
 std::set<std::uint32_t> dropped_indexes(MvccStore& store) {
     std::set<std::uint32_t> dropped;
     if (const auto listed = read_dropped_indexes(store); listed.ok())
@@ -32,7 +32,7 @@ std::set<std::uint32_t> dropped_indexes(MvccStore& store) {
 
 struct LiveRows {
     std::uint64_t bytes = 0;
-    KeySpan largest;  // of the spans between dropped indexes
+    KeySpan largest;  // the largest span between dropped indexes
 };
 
 LiveRows live_rows(KeySpan rest, const std::set<std::uint32_t>& dropped, CommittedRows& rows) {
@@ -66,7 +66,7 @@ void LeaderTerm::drop_dead_parts() {
     replica_.propose(encode_entry(DropParts{std::move(*dead)}), {}, [](const Status&) {});
 }
 
-/// One that was given up may yet come about, and the next would undo it.
+/// A change whose wait was abandoned may still be applied, and the next change would then undo it.
 Status LeaderTerm::check_last_change() const {
     DEBUG_ASSERT(changing_map_.is_locked());
     const bool is_in_doubt = ended_.load() || (last_change_ && !last_change_->is_decided());
@@ -78,7 +78,7 @@ Status LeaderTerm::propose_change(std::string entry) {
         .await_or_fail(statement_cancel_token(), [this] { return !ended_.load(); });
 }
 
-// Whoever has chosen a group by the map before may still write to it: where a part lies does not
+// A transaction that chose a group from the old map may still write to that group, because a part's location does not
 // depend on the map.
 Status LeaderTerm::change_map(const ChangeMap& change) {
     TRY(changing_map_.lock(statement_cancel_token()));
@@ -93,7 +93,7 @@ Status LeaderTerm::change_map(const ChangeMap& change) {
 std::string LeaderTerm::take(RaftNode, const PlaceShardsRequest& request, CancelToken&) {
     if (!parts_.parts)
         return failure(Error(SqlState::kObjectNotInPrerequisiteState,
-                             "shards of a node on its own cannot be split or merged"));
+                             "cannot split or merge shards in single-node mode"));
     Status changed = change_map(
         [&](const std::vector<Shard>& before) { return place_shards(before, request.starts); });
     if (ended_.load()) return stale();
@@ -102,7 +102,7 @@ std::string LeaderTerm::take(RaftNode, const PlaceShardsRequest& request, Cancel
 
 Status LeaderTerm::split_shard(const Shard& shard, const std::string& middle,
                                ShardStart::Group group, std::string_view why) {
-    // Its rows are still there, and it would be merged again at once.
+    // Do not split within a dropped index: its rows are still stored, but the shard would be merged again at once.
     if (middle.size() >= sizeof(std::uint32_t) &&
         dropped_indexes(parts_.store).contains(load_big<std::uint32_t>(middle.data())))
         return {};
@@ -117,8 +117,8 @@ Status LeaderTerm::split_shard(const Shard& shard, const std::string& middle,
                       [&](Job&) { return change_map(split); });
 }
 
-/// Commits to one group take one round, and all nodes have the log of the first. Another log spares
-/// those that do not have the rows.
+/// A commit within one group takes one consensus round, and all nodes receive the system group's log. A new group pays
+/// off only if it spares nodes that do not store the rows.
 ShardStart::Group LeaderTerm::group_of_half(const KeySpan& rows) const {
     if (!parts_.placement) return ShardStart::Group::kSame;
     const auto ranges = parts_.placement->ranges();
@@ -173,7 +173,7 @@ void LeaderTerm::merge_dropped_shards() {
     (void)run_as_job("shard merge", "dropped tables", [&](Job&) { return change_map(without); });
 }
 
-/// Only what nobody asked for goes again by itself.
+/// Only shards that were split automatically are merged automatically.
 void LeaderTerm::merge_small_shards(std::int64_t now) {
     const auto shards = parts_.map.shards();
     auto is_small = [&](const std::string& joint) {
@@ -181,7 +181,7 @@ void LeaderTerm::merge_small_shards(std::int64_t now) {
         Shard both = (*shards)[at - 1];
         both.end = (*shards)[at].end;
         const KeySpan span = rows_of(both);
-        // Of what lies at other nodes the size may not be known just now.
+        // The size of rows on other nodes may be unavailable right now.
         const bool is_here = !parts_.placement || parts_.placement->serves(span, {UINT64_MAX});
         return (*shards)[at].by_itself && is_here &&
                parts_.store.engine().approximate_bytes(Family::kRows, span.start, span.end) <

@@ -6,14 +6,15 @@
 
 namespace aerolith {
 
-/// How a table gets fewer shards.
+/// A plan to reduce the number of shards of a table.
 struct MergePlan {
-    std::size_t before = 1;          ///< how many it has
-    std::vector<std::string> ended;  ///< where shards begin that become part of the one before
+    std::size_t before = 1;  ///< the current number of shards
+    /// Start keys of the shards that are merged into their predecessors.
+    std::vector<std::string> ended;
 };
 
-/// Of neighbours those go together that weigh least, until `count` are left, and with them those of
-/// colocated tables. `prefix`: of the table's rows.
+/// Plans to merge the lightest adjacent shards of a table, as measured by `weigh`, until `count` remain. The
+/// corresponding shards of colocated tables are merged too. `prefix` is the key prefix of the table's rows.
 MergePlan plan_merge(const std::vector<Shard>& shards, std::string_view prefix, std::size_t count,
                      const std::function<std::uint64_t(const KeySpan&)>& weigh);
 

@@ -16,15 +16,14 @@
 
 namespace aerolith {
 
-// What a gateway, the node that runs a session, says to the node that leads. A request is
-// version(u8) kind(u8) and the fields in their order. Never change or reuse a kind; fields change
-// with the version.
+// The messages from a gateway (the node that runs a session) to the leader. A request is version(u8) kind(u8) followed
+// by the fields in order. Never change or reuse a kind; changing fields requires a new version.
 
 enum class LeaderRequest : std::uint8_t {
     kRegister = 1,
     kAcquire = 2,
     kClaim = 3,
-    kRelease = 4,  ///< not answered
+    kRelease = 4,  ///< one-way; has no reply
     kReleaseAdvisory = 5,
     kSettle = 6,
     kListLocks = 7,
@@ -48,18 +47,21 @@ enum class LeaderRequest : std::uint8_t {
 /// First byte of every request.
 inline constexpr std::uint8_t kLeaderVersion = 4;
 
-/// A gateway numbers the acquisitions of a session and never gives a number twice. Releases mean
-/// all from a number on; they are repeated until the leader has confirmed them.
+/// Identifies the session in a request and carries its lock state. A gateway gives each acquisition of a session a
+/// unique, ascending number. A release covers all acquisitions from some number onward, and is resent until the leader
+/// confirms it.
 struct SessionHead {
-    std::uint64_t id = 0;  ///< by which its node knows it: never given twice
+    std::uint64_t id = 0;  ///< assigned by the session's node; never reused
     std::int32_t process_id = 0;
     std::uint32_t transaction_id = 0;
     Oid database = kInvalidOid;
-    std::uint32_t lock_timeout = 0;  ///< milliseconds, as the next
-    std::uint32_t deadlock_timeout = 0;
-    std::uint64_t release_from = 0;  ///< given back first; 0: nothing
-    std::uint64_t held = 0;          ///< acquisitions that are left then: both must agree on it
-    std::uint64_t session_held = 0;  ///< advisory locks of the session
+    std::uint32_t lock_timeout = 0;  ///< milliseconds
+    std::uint32_t deadlock_timeout = 0;  ///< milliseconds
+    /// Before the request, release the acquisitions from this number onward; 0 releases none.
+    std::uint64_t release_from = 0;
+    /// The number of acquisitions left after that release. The leader's count must match.
+    std::uint64_t held = 0;
+    std::uint64_t session_held = 0;  ///< number of session-level advisory locks
 
     void fields(auto& archive) {
         archive(id, process_id, transaction_id, database, lock_timeout, deadlock_timeout,
@@ -67,18 +69,18 @@ struct SessionHead {
     }
 };
 
-/// From whom a request is: of the term, by one life of the node's process.
+/// The header of every request: the term that it is meant for, and a random id of the sender's process.
 struct RequestHead {
     RaftTerm term = 0;
     std::uint64_t incarnation = 0;
     void fields(auto& archive) { archive(term, incarnation); }
 };
 
-/// A session's locks, told to a new leader.
+/// A session's locks, as registered with a new leader.
 struct RegisteredSession {
     struct Acquisition {
         std::uint64_t number = 0;
-        std::vector<LockName> locks;  ///< several when rows were claimed
+        std::vector<LockName> locks;  ///< more than one for a batch of row claims
         void fields(auto& archive) { archive(number, locks); }
     };
     SessionHead head;
@@ -98,7 +100,7 @@ struct RegisterRequest {
     std::vector<RegisteredSession> sessions;
     void fields(auto& archive) { archive(head, sessions); }
 };
-/// Sessions whose locks the leader could not take over.
+/// Lists the sessions whose locks the leader could not restore.
 struct RegisterAnswer {
     std::vector<std::uint64_t> refused;
     void fields(auto& archive) { archive(refused); }
@@ -121,7 +123,7 @@ struct AcquireAnswer {
     void fields(auto& archive) { archive(outcome); }
 };
 
-/// In the order in which they are to be locked. They take as many numbers from `number` on.
+/// Requests several locks, in the order given. They use consecutive request numbers, starting at `number`.
 template <LeaderRequest kind>
 struct AcquireManyRequest {
     static constexpr LeaderRequest kKind = kind;
@@ -132,37 +134,38 @@ struct AcquireManyRequest {
     void fields(auto& archive) { archive(head, session, number, locks); }
 };
 
-/// Rows, up to the first that would have to be waited for.
+/// Locks rows without waiting, and stops at the first one that is unavailable.
 using AcquireRowsRequest = AcquireManyRequest<LeaderRequest::kAcquireRows>;
 struct AcquireRowsAnswer {
-    std::uint64_t locked = 0;  ///< of the first ones
+    std::uint64_t locked = 0;  ///< how many leading rows were locked
     void fields(auto& archive) { archive(locked); }
 };
 
-/// Tables, each waited for; all or none.
+/// Locks tables, blocking on each. Acquires either all locks or none.
 using AcquireAllRequest = AcquireManyRequest<LeaderRequest::kAcquireAll>;
 struct AcquireAllAnswer {
-    Timestamp newest;  ///< see LockManager::acquire_all(); 0: nobody vouches for it
+    Timestamp newest;  ///< see LockManager::acquire_all(); 0 if the leader has no lease
     void fields(auto& archive) { archive(newest); }
 };
 
+/// Claims rows for insertion; see LockManager::claim_rows().
 struct ClaimRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kClaim;
     RequestHead head;
     SessionHead session;
     std::uint64_t number = 0;
-    std::uint32_t index = 0;  ///< of all the rows
+    std::uint32_t index = 0;  ///< the index that contains all the rows
     std::vector<std::uint64_t> rows;
     void fields(auto& archive) { archive(head, session, number, index, rows); }
 };
 struct ClaimAnswer {
     bool all = false;
-    bool recorded = false;               ///< as an acquisition
-    std::vector<std::uint64_t> claimed;  ///< when not all
+    bool recorded = false;  ///< whether it counts as an acquisition
+    std::vector<std::uint64_t> claimed;  ///< the rows held, if `all` is false
     void fields(auto& archive) { archive(all, recorded, claimed); }
 };
 
-/// The session gave back what is numbered from session.release_from to below `until`.
+/// Releases the session's acquisitions with numbers in [session.release_from, until).
 struct Release {
     SessionHead session;
     std::uint64_t until = 0;
@@ -175,7 +178,7 @@ struct ReleaseRequest {
     Release release;
     void fields(auto& archive) { archive(head, release); }
 };
-/// What releases, and ends of sessions, the leader may not have heard of.
+/// Resends the releases and the ids of closed sessions that the leader has not confirmed.
 struct SettleRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kSettle;
     RequestHead head;
@@ -183,7 +186,7 @@ struct SettleRequest {
     std::vector<std::uint64_t> ended;
     void fields(auto& archive) { archive(head, releases, ended); }
 };
-/// Sessions at work just then: to be asked again.
+/// Lists the sessions that were executing a request, for which the gateway must retry.
 struct SettleAnswer {
     std::vector<std::uint64_t> busy;
     void fields(auto& archive) { archive(busy); }
@@ -228,7 +231,7 @@ struct BlockersAnswer {
     void fields(auto& archive) { archive(process_ids); }
 };
 
-/// For answers that say no more than their head.
+/// A reply without a body.
 struct EmptyAnswer {
     void fields(auto&) {}
 };
@@ -248,13 +251,13 @@ struct ReadSpan {
     std::string_view end;
     void fields(auto& archive) { archive(start, end); }
 };
-/// The next piece of what a large transaction writes, ahead of its commit.
+/// Carries the next chunk of a large transaction's writes, before its commit.
 struct StageRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kStage;
     RequestHead head;
     SessionHead session;
-    std::uint64_t number = 0;  ///< in the row of the acquisitions'
-    std::uint64_t commit = 0;  ///< the number of the origin
+    std::uint64_t number = 0;  ///< from the same sequence as acquisition numbers
+    std::uint64_t commit = 0;  ///< the number in the commit's Origin
     bool sync = true;
     WritePiece piece;
     void fields(auto& archive) {
@@ -262,24 +265,24 @@ struct StageRequest {
     }
 };
 struct StageAnswer {
-    std::uint64_t staged = 0;  ///< from where on the leader needs what is written
+    std::uint64_t staged = 0;  ///< bytes received so far; the next offset to send
     void fields(auto& archive) { archive(staged); }
 };
 struct CommitMessage {
     static constexpr LeaderRequest kKind = LeaderRequest::kCommit;
     RequestHead head;
     SessionHead session;
-    std::uint64_t number = 0;  ///< of the origin
+    std::uint64_t number = 0;  ///< the number in the commit's Origin
     bool sync = true;
     bool serializable = false;
     Timestamp snapshot;
     std::vector<ReadSpan> reads;
-    std::uint64_t staged = 0;  ///< bytes of writes that the leader has already
-    std::string_view entry;    ///< a WriteTransaction or a Notify, with the other writes
+    std::uint64_t staged = 0;  ///< bytes of writes already sent with StageRequest
+    std::string_view entry;  ///< a WriteTransaction or a Notify with the remaining writes
     // See CommitRequest
     std::optional<PreparedHold> prepares;
     std::string_view ends_prepared;
-    std::optional<CommitConditions> conditions;  ///< with them, the answer is an AttestedAnswer
+    std::optional<CommitConditions> conditions;  ///< If set, the reply is an AttestedAnswer.
     void fields(auto& archive) {
         archive(head, session, number, sync, serializable, snapshot, reads, staged, entry, prepares,
                 ends_prepared, conditions);
@@ -289,11 +292,11 @@ struct AttestedAnswer {
     std::string attestation;  ///< the encoded result of RaftReplica::attest_commit()
     void fields(auto& archive) { archive(attestation); }
 };
-/// Byzantine mode: uses up the ticket of a commit, so that the commit can never take effect.
+/// In byzantine mode, consumes the ticket of a commit, so that the commit can never take effect.
 struct AbandonRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kAbandon;
     RequestHead head;
-    std::uint64_t number = 0;  ///< of the origin
+    std::uint64_t number = 0;  ///< the number in the commit's Origin
     CommitTicket ticket;
     void fields(auto& archive) { archive(head, number, ticket); }
 };
@@ -308,7 +311,7 @@ struct BeginSerializableRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kBeginSerializable;
     RequestHead head;
     SessionHead session;
-    std::uint64_t number = 0;  ///< in the row of the acquisitions'
+    std::uint64_t number = 0;  ///< from the same sequence as acquisition numbers
     void fields(auto& archive) { archive(head, session, number); }
 };
 
@@ -342,7 +345,7 @@ struct TakeValuesRequest {
 };
 struct TakeValuesAnswer {
     std::int64_t first = 0;
-    std::int64_t count = 0;  ///< 0: exhausted
+    std::int64_t count = 0;  ///< 0 if the sequence is exhausted
     void fields(auto& archive) { archive(first, count); }
 };
 struct SetSequenceRequest {
@@ -372,7 +375,7 @@ struct ForgetSequenceRequest {
     void fields(auto& archive) { archive(head, sequence); }
 };
 
-/// Begins shards.
+/// Changes the shard boundaries; see place_shards().
 struct PlaceShardsRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kPlaceShards;
     RequestHead head;

@@ -8,7 +8,7 @@ namespace aerolith {
 
 namespace {
 
-/// Fills parts up, one for each group at a time.
+/// Collects writes into parts, with one open part per group.
 class Filling {
   public:
     explicit Filling(std::size_t most_bytes) : most_bytes_(most_bytes) {}

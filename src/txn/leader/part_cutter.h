@@ -9,8 +9,8 @@
 
 namespace aerolith {
 
-/// Cuts what a transaction writes into parts, each for the group that has the keys. The writes may
-/// come in pieces, cut anywhere.
+/// Splits a transaction's encoded writes into parts: batches of writes for the Raft group that owns their keys. The
+/// input may arrive in chunks that are cut at any byte.
 class PartCutter {
   public:
     struct Part {
@@ -18,22 +18,23 @@ class PartCutter {
         std::string writes;
     };
 
-    /// `most_bytes`: of a part.
+    /// `most_bytes` is the maximum size of a part.
     explicit PartCutter(std::size_t most_bytes) : most_bytes_(most_bytes) {}
 
     using OnKey = std::function<void(std::string_view key, const Shard& shard)>;
-    /// In the order in which each group needs them. `on_key` is told of each key, and of the shard
-    /// whose group gets it. `keeps_order`: the parts, one after the other, have the writes in their order.
+    /// Splits the next chunk and returns its parts, in the order in which each group needs them. Calls `on_key` with
+    /// each key and its shard. If `keeps_order` is true, the concatenation of all parts preserves the order of the
+    /// writes.
     Result<std::vector<Part>> cut(std::string_view writes, const std::vector<Shard>& shards,
                                   const OnKey& on_key, bool keeps_order = false);
-    /// Whether the last write is whole.
+    /// Returns whether the input so far ends at the boundary of a write.
     bool is_at_end() const { return left_ == 0 && begun_.empty(); }
 
   private:
     std::size_t most_bytes_;
-    std::string begun_;        // of a write whose key is not known yet
-    std::uint64_t group_ = 0;  // of the last write
-    std::size_t left_ = 0;     // of its bytes, still to come
+    std::string begun_;  // start of a write whose key is still incomplete
+    std::uint64_t group_ = 0;  // the group of the last write
+    std::size_t left_ = 0;  // bytes of the last write still to come
 };
 
 }  // namespace aerolith

@@ -9,7 +9,7 @@ namespace aerolith {
 
 namespace {
 
-/// Requests are answered on the thread that moves the network's bytes.
+/// Yields, because requests are handled on the network I/O thread.
 void let_others_run() {
     if (Fiber* fiber = Fiber::current(); fiber && fiber->slice_used()) fiber->yield();
 }
@@ -18,12 +18,12 @@ void let_others_run() {
 
 PartStager::Staged::~Staged() {
     if (numbers_.empty()) return;
-    // More numbers than one for a part that was tried again.
+    // A part that was retried has several numbers, and its earlier copies are orphans.
     if (!committed_ || numbers_.size() > parts_.size()) stager_.suspects_.store(true);
     stager_.end(numbers_);
 }
 
-/// Part of the keys would be worse than none.
+/// Key ranges are tracked from the first part or not at all, because an incomplete list would be wrong.
 void PartStager::begin(Staged& staged) {
     if (staged.parts_.empty() && !staged.spans_ && names_keys_()) staged.spans_.emplace();
 }
@@ -86,7 +86,7 @@ Status PartStager::place(Staged& staged, const std::vector<PartCutter::Part>& cu
 
 Status PartStager::add(Staged& staged, const WritePiece& piece, bool sync, const GoOn& go_on,
                        const OnKey& on_key) {
-    if (!parts_) return Error(SqlState::kFeatureNotSupported, "there are no groups for parts");
+    if (!parts_) return Error(SqlState::kFeatureNotSupported, "cannot stage the writes of a large transaction: this node has no shard logs");
     if (!staged.keys_) staged.keys_ = std::make_shared<WrittenKeys>();
     begin(staged);
     PartCutter cutter = staged.cutter_;
@@ -119,7 +119,7 @@ Result<std::string> PartStager::finish(Staged& staged, std::string_view entry, b
     if (staged.bytes_ == 0 && (!parts_ || entry.size() <= most_in_record()))
         return std::string(entry);
     if (!staged.cutter_.is_at_end())
-        return Error(SqlState::kDataCorrupted, "what a transaction writes is truncated");
+        return Error(SqlState::kDataCorrupted, "could not commit: the staged writes of the transaction are truncated");
     begin(staged);
     const std::string_view writes = TRY(writes_of(entry));
     std::vector<PartCutter::Part> parts =
@@ -140,8 +140,7 @@ Result<std::string> PartStager::finish(Staged& staged, std::string_view entry, b
                                     static_cast<std::uint32_t>(staged.sorted_parts_)});
 }
 
-// What earlier leaders committed has been applied here before this term began, and has taken its
-// parts along.
+// Commits of earlier leaders were applied here before this term began, and have already consumed their parts.
 Result<std::vector<PartName>> PartStager::dead_parts(MvccStore& store) {
     std::vector<KeptPart> kept = TRY(kept_parts(store));
     std::set<std::uint64_t> groups;

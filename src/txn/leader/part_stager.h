@@ -15,22 +15,25 @@
 
 namespace aerolith {
 
-/// How much a transaction writes decides where that goes.
+/// Size thresholds, in bytes, that decide whether a transaction's writes go into its commit record or into separately
+/// logged parts.
 struct PartSizes {
-    /// Up to here all is in the commit record: one round, whatever groups the shards have.
+    /// Writes up to this size go into the commit record, which takes one consensus round regardless of the shards'
+    /// groups.
     std::size_t record = 64u << 10;
-    /// At most so much where nodes lack rows, for all get the record.
+    /// A lower limit for `record` when some nodes do not store all rows, because every node receives the commit record.
     std::size_t record_to_all = 2u << 10;
-    /// What one entry of a log holds at most; whoever commits sends two at a time.
+    /// The maximum size of the writes in one log entry. A gateway sends two parts' worth per message.
     std::size_t part = 4u << 20;
 };
 
-/// Of one term's leader: brings what transactions write to shards with groups of their own, and all
-/// that large ones write, into the logs of these groups before they commit. Thread-safe.
+/// Stages writes before their commit by appending them, as parts, to the logs of their shards' Raft groups. It handles
+/// writes to shards with their own group, and all writes of large transactions. Belongs to the leader of one term.
+/// Thread-safe.
 class PartStager {
   public:
-    /// `parts`: nullptr where there is one group only, for good. `names_keys`: whether commits say
-    /// where the keys of their parts lie.
+    /// `parts` is nullptr if there will only ever be one Raft group. `names_keys` returns whether commit records must
+    /// list the key ranges of their parts.
     PartStager(RaftTerm term, const ShardMap& map, PartLogs* parts, const PartSizes& sizes,
                std::function<bool()> names_keys)
         : term_(term),
@@ -39,11 +42,11 @@ class PartStager {
           sizes_(sizes),
           names_keys_(std::move(names_keys)) {}
 
-    /// One transaction's parts. They are dropped some time after this is gone, unless they have
-    /// been committed. Used by one thread at a time.
+    /// The staged parts of one transaction. Unless they were committed, they are removed some time after this object is
+    /// destroyed. Not thread-safe.
     class Staged {
       public:
-        /// `number`: the commit's, as its gateway numbers it.
+        /// `number` is the commit number that the gateway assigned.
         Staged(PartStager& stager, std::uint64_t number)
             : number_(number), stager_(stager), cutter_(stager.sizes_.part) {}
         ~Staged();
@@ -51,15 +54,15 @@ class PartStager {
         Staged& operator=(const Staged&) = delete;
 
         std::uint64_t number() const { return number_; }
-        /// What add() has taken.
+        /// Returns the number of bytes that add() has accepted.
         std::uint64_t bytes() const { return bytes_; }
-        /// Of all its writes, when some were added; else nullptr.
+        /// Returns the keys of all the transaction's writes, or nullptr if add() was never called.
         std::shared_ptr<const WrittenKeys> keys() const { return keys_; }
-        /// Returns how many of the first parts have ascending writes; see CommitParts::sorted.
+        /// Returns how many leading parts contain writes in ascending key order; see CommitParts::sorted.
         std::size_t sorted_parts() const { return sorted_parts_; }
         /// Returns the entry that announces the sorted parts from `first_new` on.
         PrepareParts announcement(std::size_t first_new, bool is_last) const;
-        /// Its entry is in the log.
+        /// Records that the commit entry is in the log, so that the parts are kept.
         void committed() { committed_ = true; }
 
       private:
@@ -76,24 +79,24 @@ class PartStager {
         std::set<std::uint64_t> numbers_;
         std::vector<PartName> parts_;
         std::size_t sorted_parts_ = 0;
-        /// Of each shard, in its group, from the first key to the last; when commits say so.
+        /// The range of written keys for each group and shard. Set only if the commit record lists key ranges.
         std::optional<std::map<std::pair<std::uint64_t, ShardId>, KeySpan>> spans_;
         bool committed_ = false;
     };
 
     using GoOn = std::function<bool()>;
     using OnKey = std::function<void(std::string_view key)>;
-    /// The next piece of what a large transaction writes, cut anywhere. 57P03: a group has no
-    /// leader, or `go_on` says no; nothing was taken then.
+    /// Stages the next chunk of a large transaction's writes, which may be cut at any byte. Fails with 57P03 if a group
+    /// has no leader or `go_on` returns false; the chunk then counts as not added.
     Status add(Staged& staged, const WritePiece& piece, bool sync, const GoOn& go_on,
                const OnKey& on_key);
-    /// A transaction's entry (a WriteTransaction or a Notify) as it is to be committed, with what
-    /// was added before. Fails as add() does.
+    /// Stages those writes of `entry` (a WriteTransaction or a Notify) that do not belong in the commit record, and
+    /// returns the entry to commit, which refers to all staged parts. Fails as add() does.
     Result<std::string> finish(Staged& staged, std::string_view entry, bool sync,
                                const GoOn& go_on);
-    /// Whether there may be parts that nobody will commit, which was not asked since.
+    /// Returns whether parts may have been orphaned since the last call.
     bool suspects_dead_parts() { return suspects_.exchange(false); }
-    /// Those that nobody will commit. Waits for other nodes.
+    /// Returns the orphaned parts, which no transaction will commit. Blocks on requests to other nodes.
     Result<std::vector<PartName>> dead_parts(MvccStore& store);
 
   private:
@@ -112,7 +115,7 @@ class PartStager {
     std::mutex mutex_;
     std::uint64_t last_number_ = 0;
     std::set<std::uint64_t> live_;
-    std::atomic<bool> suspects_{true};  // earlier leaders may have left some
+    std::atomic<bool> suspects_{true};  // earlier leaders may have left orphans
 };
 
 }  // namespace aerolith

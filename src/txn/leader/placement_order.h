@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// What a leader is to change in who has which rows; see the functions of PlacementPlan.
+/// A request to the leader to change which nodes store which rows. Each kind corresponds to a method of PlacementPlan.
 struct PlacementOrder {
     enum class Kind : std::uint8_t {
         kPlace = 1,
@@ -24,12 +24,14 @@ struct PlacementOrder {
 
     Kind kind = Kind::kPlace;
     std::vector<Span> spans;
-    std::uint32_t replicas = 0;  ///< kPlace
-    std::string_view labels;     ///< kPlace; see node_labels.h
-    RaftNode node = 0;           ///< the one it is about; of kMove who has the rows now
-    RaftNode to = 0;             ///< kMove
+    std::uint32_t replicas = 0;  ///< for kPlace: the replication factor
+    std::string_view labels;  ///< for kPlace; see node_labels.h
+    RaftNode node = 0;  ///< the affected node; for kMove, the source
+    RaftNode to = 0;  ///< for kMove: the destination
+    /// For kFilled and kRefill, the log index after which the node applies writes to the rows. For kLost, the index at
+    /// which it lost them.
     RaftIndex index =
-        0;  ///< kFilled, kRefill: what the node applies since; kLost: where it lost them
+        0;
 
     void fields(auto& archive) { archive(kind, spans, replicas, labels, node, to, index); }
 };

@@ -120,7 +120,7 @@ void ReadQuorum::received(RaftNode from, std::string_view message) {
 }
 
 Result<std::string> ReadQuorum::called(RaftNode, std::string_view, CancelToken&) {
-    return Error(SqlState::kProtocolViolation, "the read quorum service takes no requests");
+    return Error(SqlState::kProtocolViolation, "the read quorum service accepts only one-way messages, not requests");
 }
 
 }  // namespace aerolith

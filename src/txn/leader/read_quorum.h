@@ -12,23 +12,23 @@ namespace aerolith {
 
 class RaftReplica;
 
-/// Byzantine mode: brings this node up to date without trusting the leader (a quorum read index).
+/// Brings this node up to date in byzantine mode without trusting the leader (a quorum-based read index).
 ///
-/// The node asks every member how far its log is certified, and waits until it has applied as far as
-/// each member of some quorum reports. A quorum has confirmed every acknowledged commit, and two
-/// quorums share an honest member. A liar that reports too much is left out of the quorum.
-/// Concurrent callers share rounds, but never one that was sent before they called. Thread-safe.
+/// The node asks every member how far its log is certified, and waits until it has applied as far as each member of
+/// some quorum reports. A quorum has confirmed every acknowledged commit, and any two quorums share an honest member. A
+/// Byzantine member that reports too high an index is left out of the quorum. Concurrent callers share rounds, but
+/// never one that was sent before they called. Thread-safe.
 ///   message = kind(u8) round(u64) index(u64; 0 in a probe)
 class ReadQuorum final : public PeerHandler {
   public:
     enum class Kind : std::uint8_t { kProbe = 1, kReport = 2 };
 
-    /// `life`: random, so that reports for an earlier run of the process do not count.
+    /// `life` must be random, so that replies meant for an earlier run of the process are ignored.
     /// REQUIRES: the replica has not been started.
     ReadQuorum(RaftReplica& replica, PeerNetwork& network, std::uint64_t life);
 
-    /// Waits until this node has applied every entry that any honest node had applied before the call.
-    /// 57P03 after the deadline or stop().
+    /// Waits until this node has applied every entry that any honest node had applied before the call. Returns 57P03
+    /// after the deadline or stop().
     Status catch_up(Deadline deadline, CancelToken& cancel);
     void stop();
 
@@ -39,7 +39,7 @@ class ReadQuorum final : public PeerHandler {
   private:
     struct Waiter {
         std::uint64_t first_round = 0;
-        std::map<RaftNode, RaftIndex> reported;  // the lowest of each member
+        std::map<RaftNode, RaftIndex> reported;  // the lowest index reported by each member
         bool is_confirmed = false;
         Event done;
     };
@@ -53,9 +53,9 @@ class ReadQuorum final : public PeerHandler {
     PeerNetwork& network_;
     std::mutex mutex_;
     std::list<Waiter*> waiters_;
-    std::uint64_t round_;          // the last that was sent
-    std::set<RaftNode> answered_;  // that round
-    bool is_in_flight_ = false;    // no quorum has answered it yet
+    std::uint64_t round_;  // the last round sent
+    std::set<RaftNode> answered_;  // members that have answered round_
+    bool is_in_flight_ = false;  // no quorum has answered round_ yet
     bool wants_round_ = false;
     bool stopped_ = false;
 };

@@ -8,14 +8,16 @@
 
 namespace aerolith {
 
-/// Holds back who wants something of a new leader until it knows what others have. Thread-safe.
+/// Blocks requests to a new leader until the nodes have registered their locks. Thread-safe.
 class RegistrationGate {
   public:
-    /// Lets everybody through from here on; false: they are refused instead.
+    /// Lets all current and future waiters proceed, unless the gate has been closed.
     void open();
+    /// Makes all current and future waits fail, permanently.
     void close();
     bool is_open() const;
-    /// Whether the caller may go on.
+    /// Blocks until the gate is opened or closed. Returns true if it is open, and false if it is closed or the wait was
+    /// cancelled.
     bool wait(CancelToken& cancel);
 
   private:

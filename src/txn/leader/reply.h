@@ -8,25 +8,27 @@
 
 namespace aerolith {
 
-/// How the leader takes a request. On the wire.
+/// The leader's result for a request. The values are part of the wire format.
 enum class Verdict : std::uint8_t {
     kDone = 0,
-    kFailed = 1,  ///< the error is the answer
-    kStale = 2,   ///< the node does not lead in the request's term; it may have acted as it ended
-    kLost = 3,    ///< the leader has not the locks that the session thinks it has
+    kFailed = 1,  ///< the request failed with Reply::error
+    /// The node is not the leader of the request's term. It may have executed the request before the term ended.
+    kStale = 2,
+    kLost = 3,  ///< the leader does not have the session's locks
 };
 
-/// The head of every answer: version(u8) verdict(u8) visible(u64), for kFailed the error, for kDone
-/// the answer's fields.
+/// A decoded reply from the leader. The encoding is version(u8) verdict(u8) visible(u64), followed by the error for
+/// kFailed or by the answer's fields for kDone.
 struct Reply {
     Verdict verdict = Verdict::kStale;
-    /// What the leader had applied when it answered.
+    /// The newest commit that the leader had applied when it replied.
     Timestamp visible;
     std::optional<Error> error;
     std::string body;
-    /// Of the leader that was asked. Set by LeaderClient; not on the wire.
+    /// The term of the leader that received the request. Set by LeaderClient; not part of the wire format.
     std::uint64_t term = 0;
 
+    /// Decodes the body as an `Answer`. Fails if the body is malformed.
     template <class Answer>
     Result<Answer> as() const {
         FieldReader reader(body);

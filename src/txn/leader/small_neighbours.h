@@ -8,20 +8,20 @@
 
 namespace aerolith {
 
-/// Finds shards that nobody asked for and that have been small for long, together with the one
-/// before. One thread at a time.
+/// Finds candidates for merging: automatically split shards that, together with their predecessor, have been small for
+/// five minutes. Not thread-safe.
 class SmallNeighbours {
   public:
     static constexpr std::int64_t kPatienceNanos = 300'000'000'000;
 
-    /// `small`: whether the two shards that meet at the key would make a small one. The key between
-    /// two that may become one.
+    /// Returns the boundary key between two shards that can be merged, or nullopt. `small(key)` must return whether
+    /// merging the two shards that meet at `key` would give a small shard. `now` is in monotonic nanoseconds.
     std::optional<std::string> find(const std::vector<Shard>& shards,
                                     const std::function<bool(const std::string& key)>& small,
                                     std::int64_t now);
 
   private:
-    std::map<std::string, std::int64_t> since_;  // by the key between them
+    std::map<std::string, std::int64_t> since_;  // by boundary key, when first seen small
 };
 
 }  // namespace aerolith

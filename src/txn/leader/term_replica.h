@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// A replica that takes proposals of one term's leader only: what was decided in it, timestamps
-/// above all, means nothing in a later one.
+/// A Replica wrapper that ties every proposal to one term. A leader's decisions, especially its timestamps, are invalid
+/// in later terms, so such proposals are rejected there.
 class TermReplica final : public Replica {
   public:
     TermReplica(Replica& replica, RaftTerm term) : replica_(replica), term_(term) {}

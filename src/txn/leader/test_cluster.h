@@ -1,7 +1,7 @@
 #pragma once
 
-// Several nodes in one process for tests: a network of function calls that can be cut, and a log
-// that every node applies on a thread of its own.
+// An in-process cluster for tests: a network of function calls that can be partitioned, and a shared log that every
+// node applies on its own thread.
 
 #include <doctest/doctest.h>
 
@@ -24,7 +24,7 @@ namespace aerolith::test_cluster {
 
 class World;
 
-/// What is committed. Only its leader may append.
+/// The committed log, shared by all nodes. Only the leader may append.
 class FakeLog {
   public:
     struct Entry {
@@ -32,7 +32,7 @@ class FakeLog {
         std::string data;
     };
 
-    /// 0: refused.
+    /// Appends an entry and returns its index, or 0 if it was rejected.
     RaftIndex append(RaftNode node, std::string data) {
         std::lock_guard lock(mutex_);
         swallowed += swallow_;
@@ -47,17 +47,17 @@ class FakeLog {
         swallow_ = false;
         return ++term_;
     }
-    /// Proposals vanish until the next election.
+    /// Drops all proposals until the next election.
     void swallow() {
         std::lock_guard lock(mutex_);
         swallow_ = true;
     }
-    /// They are taken again, in the same term.
+    /// Accepts proposals again, in the same term.
     void stop_swallowing() {
         std::lock_guard lock(mutex_);
         swallow_ = false;
     }
-    /// The entry after `applied`, once there is one; nothing when `stopped`.
+    /// Waits for the entry after `applied` and returns it. Returns nullopt once `stopped` is set.
     std::optional<Entry> next(RaftIndex applied, const std::atomic<bool>& held,
                               const std::atomic<bool>& stopped) {
         std::unique_lock lock(mutex_);
@@ -101,13 +101,13 @@ class FakeReplica final : public Replica {
         log_.wake();
         if (thread_.joinable()) thread_.join();
     }
-    /// Applies nothing while held.
+    /// Pauses or resumes applying entries.
     void hold(bool held) {
         held_.store(held);
         log_.wake();
     }
     RaftIndex applied() const { return applied_.load(); }
-    /// The leader does not hear of what it proposed any more.
+    /// Fails all pending proposals, as a loss of leadership does.
     void lose_leadership() {
         std::vector<OnApplied> waiting;
         {
@@ -169,7 +169,7 @@ class FakeReplica final : public Replica {
     std::thread thread_;
 };
 
-/// Parts go into the one log there is.
+/// A PartLogs that stages all parts in the single shared log.
 class FakeParts final : public PartLogs {
   public:
     FakeParts(RaftNode node, FakeLog& log, FakeReplica& replica)
@@ -195,7 +195,7 @@ class FakeParts final : public PartLogs {
     std::vector<KeptPart> kept_elsewhere(std::uint64_t) override { return {}; }
 
     std::atomic<std::size_t> staged{0};
-    std::atomic<std::size_t> most{SIZE_MAX};  ///< from which on none gets there
+    std::atomic<std::size_t> most{SIZE_MAX};  ///< staging stalls after this many parts
 
   private:
     const RaftNode node_;
@@ -287,7 +287,7 @@ struct Node {
 
 class World {
   public:
-    /// `part_bytes`: transactions that write more are cut into parts; 0: there are none.
+    /// Creates `count` nodes. Transactions that write more than `part_bytes` are split into parts; 0 disables parts.
     explicit World(std::size_t count, ClusterTransactionsOptions times = {},
                    std::size_t part_bytes = 0)
         : options(times), has_parts(part_bytes > 0) {
@@ -308,8 +308,8 @@ class World {
     }
     Node& operator[](RaftNode node) { return *nodes[node - 1]; }
 
-    /// The node leads a new term; it and all others that are not cut off learn it, the leader last.
-    /// Those nodes always register before the registration timeout.
+    /// Makes `leader` the leader of a new term, and informs it and, if `tell_followers`, all other reachable nodes. The
+    /// informed nodes always register before the registration timeout.
     void elect(RaftNode leader, bool tell_followers = true) {
         clock.pause();
         const RaftTerm term = log.elect(leader);
@@ -337,7 +337,7 @@ class World {
         (*this)[node].source.set(leadership);
     }
 
-    /// From and to the node nothing gets through; calls under way break.
+    /// Partitions the node from all others, and fails its calls in progress.
     void cut(RaftNode node) {
         std::vector<std::shared_ptr<Call>> broken;
         {
@@ -396,10 +396,10 @@ class World {
     std::set<RaftNode> cut_off;
     std::vector<std::shared_ptr<Call>> calls;
     std::vector<std::thread> threads;
-    /// Of commits, to the node: the answer does not arrive.
+    /// Commit requests to this node are executed, but their replies are lost.
     std::atomic<RaftNode> lose_commit_answers{0};
     std::atomic<int> lost_answers{0};
-    /// One-way messages do not arrive.
+    /// If true, one-way messages are dropped.
     std::atomic<bool> lose_messages{false};
     std::atomic<std::uint64_t> call_count{0};
     ShardMap map{ShardMap::initial()};
@@ -471,7 +471,7 @@ inline bool FakeNetwork::connected(RaftNode peer) const {
     return !world_.is_cut(self_) && !world_.is_cut(peer);
 }
 
-/// Does not wait long for nodes that are gone.
+/// Returns options with short timeouts for unreachable nodes.
 inline ClusterTransactionsOptions hasty() {
     using std::chrono::milliseconds;
     ClusterTransactionsOptions options;
@@ -539,7 +539,7 @@ struct Client {
     std::unique_ptr<Transaction> transaction;
 };
 
-/// Runs on a thread of its own; joined by result().
+/// Runs `work` on its own thread; result() joins the thread.
 template <class Work>
 struct Background {
     explicit Background(Work work) : thread([this, work] { answer.emplace(work()); }) {}

@@ -6,7 +6,7 @@ namespace aerolith {
 
 namespace {
 
-/// Transactions write in patterns: every nth write may always be the same table's.
+/// Hashes the write number for sampling. Writes follow patterns, so every nth write might always hit the same table.
 std::uint64_t scatter(std::uint64_t number) {
     number = (number ^ (number >> 30)) * 0xbf58476d1ce4e5b9;
     number = (number ^ (number >> 27)) * 0x94d049bb133111eb;
@@ -54,7 +54,7 @@ std::uint64_t WriteLoad::per_second(const Shard& shard) const {
                                       each_per_second_);
 }
 
-/// The middle of what came first has to divide what came later, too.
+/// The median of the first half of the samples must also divide the second half.
 std::optional<std::string> WriteLoad::middle(const Shard& shard) const {
     if (most_ == 0 || per_second(shard) < most_) return {};
     std::lock_guard lock(mutex_);

@@ -4,26 +4,26 @@
 
 namespace aerolith {
 
-/// One message of the writes that a gateway sends to the leader ahead of a commit.
+/// One chunk of the writes that a gateway streams to the leader before a commit.
 struct WritePiece {
-    /// What the leader knows about the writes of a piece.
+    /// The ordering guarantee for the writes in a chunk.
     enum class Order : std::uint8_t {
         kAny,
-        kSorted,      ///< they continue the ascending writes of CommitRequest::large_writes
-        kLastSorted,  ///< and are the last of those
+        kSorted,  ///< continues the ascending writes of CommitRequest::large_writes
+        kLastSorted,  ///< like kSorted, and is the last such chunk
     };
 
-    std::uint64_t offset = 0;  ///< the bytes of all earlier pieces
-    std::string_view bytes;    ///< as in a WriteTransaction, cut anywhere
+    std::uint64_t offset = 0;  ///< total size of all earlier chunks
+    std::string_view bytes;  ///< encoded as in a WriteTransaction; cut at any byte
     Order order = Order::kAny;
 };
 
-/// Returns the writes of the request's entry if they are too many for one message, else nothing.
+/// Returns the writes of the request's entry if they exceed `piece_bytes` and must be streamed; otherwise returns an
+/// empty string.
 Result<std::string_view> entry_writes_ahead(const CommitRequest& request, std::size_t piece_bytes);
 
-/// Encodes the large writes of the request and then entry_writes_ahead(), and passes them to `send` in pieces
-/// of at most `piece_bytes`, up to the first error. Holds about one piece in memory. Repeating the call
-/// yields the same pieces.
+/// Encodes the request's large writes followed by entry_writes_ahead(), and passes them to `send` in chunks of at most
+/// `piece_bytes`. Stops at the first error. Holds about one chunk in memory. Repeating the call yields the same chunks.
 Status for_each_piece(const CommitRequest& request, std::size_t piece_bytes,
                       const std::function<Status(const WritePiece&)>& send);
 

@@ -22,7 +22,7 @@ Status PreparedLocks::keep(const PreparedHold& prepared) {
         std::lock_guard lock(mutex_);
         if (kept_.size() >= kMost)
             return Error(SqlState::kOutOfMemory, "maximum number of prepared transactions reached")
-                .hint("End some of those that pg_prepared_xacts shows.");
+                .hint("Use COMMIT PREPARED or ROLLBACK PREPARED to end transactions listed in pg_prepared_xacts.");
     }
     take_up(prepared);
     return {};

@@ -11,33 +11,35 @@
 
 namespace aerolith {
 
-/// The locks of prepared transactions at whoever decides about locks: they belong to no session,
-/// and come from the store where somebody else had them before. Thread-safe.
+/// Holds the locks of prepared transactions in the lock table of the leader or standalone node. They belong to no
+/// session, and are restored from the store after a restart or failover. Thread-safe.
 class PreparedLocks {
   public:
-    /// As the setting max_prepared_transactions says.
+    /// The maximum number of prepared transactions, as shown by max_prepared_transactions.
     static constexpr std::size_t kMost = 1000;
 
     explicit PreparedLocks(LockTable& table) : table_(table) {}
     ~PreparedLocks();
     PreparedLocks(const PreparedLocks&) = delete;
 
-    /// REQUIRES: everything committed has been applied, and nobody has locked anything yet.
+    /// Restores the locks of all stored prepared transactions.
+    /// REQUIRES: all committed entries have been applied, and no lock has been acquired yet.
     Status recover(MvccStore& store);
-    /// 53200: there are too many. REQUIRES: whoever prepares it holds its locks until this returns.
+    /// Takes over the locks of a transaction that is being prepared. Returns 53200 if there are too many prepared
+    /// transactions. REQUIRES: the transaction holds its locks until this returns.
     Status keep(const PreparedHold& prepared);
     void release(std::string_view id);
 
     bool empty();
-    /// Whether a serializable transaction comes too late for one that is prepared: that has read
-    /// what this one writes. If it is to be prepared too, which of them commits first is open: nor
-    /// may it have read what the other writes.
+    /// Returns whether a serializable transaction must abort because it writes a key that a prepared transaction has
+    /// read. If it is being prepared itself (`prepares`), either may commit first, so it also must not have read a key
+    /// that the other writes.
     bool comes_too_late(const ReadSpans& reads, const WrittenKeys& written,
                         const PreparedHold* prepares);
 
   private:
     struct Kept {
-        LockOwner owner{0};  ///< as pg_blocking_pids() tells it: no process
+        LockOwner owner{0};  ///< process id 0, as shown by pg_blocking_pids()
         ReadSpans reads;
         WrittenKeys written;
     };

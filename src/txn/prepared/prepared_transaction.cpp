@@ -32,7 +32,7 @@ Result<PreparedTransaction> PreparedTransaction::decode(std::string_view head) {
     PreparedTransaction prepared;
     reader(format, prepared);
     if (format != kFormat || !reader.finish().ok())
-        return Error(SqlState::kDataCorrupted, "record of a prepared transaction is damaged");
+        return Error(SqlState::kDataCorrupted, "stored record of a prepared transaction is corrupt");
     return prepared;
 }
 

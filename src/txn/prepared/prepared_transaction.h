@@ -12,26 +12,26 @@ namespace aerolith {
 
 class MvccStore;
 
-/// What a prepared transaction keeps others from: its locks, and changes of what it has read when
-/// it is serializable. Between nodes and on disk: never change.
+/// The resources that a prepared transaction holds: its locks and, if it is serializable, its read and write sets. Part
+/// of the wire and on-disk formats; do not change.
 struct PreparedHold {
     struct Read {
         std::string start, end;
         void fields(auto& archive) { archive(start, end); }
     };
-    std::string id;  ///< the client's name for it
+    std::string id;  ///< the identifier given in PREPARE TRANSACTION
     std::uint32_t transaction_id = 0;
     Oid database = kInvalidOid;
     std::vector<LockName> locks;
-    // Of a serializable one
+    // Set only for a serializable transaction
     std::vector<Read> reads;
     std::vector<std::string> writes;  ///< keys
     bool valid() const { return std::ranges::all_of(locks, &LockName::valid); }
     void fields(auto& archive) { archive(id, transaction_id, database, locks, reads, writes); }
 };
 
-/// A transaction between PREPARE TRANSACTION and COMMIT PREPARED or ROLLBACK PREPARED, as it is
-/// kept: rows of a system index that every node has. On disk: never change.
+/// A transaction between PREPARE TRANSACTION and COMMIT PREPARED or ROLLBACK PREPARED. It is stored as rows of a system
+/// index that is replicated to every node. On-disk format; do not change:
 ///   head   index 3: "h" id 00                  -> format(u8) and the fields
 ///   writes index 3: "w" id 00 number(u32 BE)   -> a piece of: table locks(u32 size, fields of
 ///                                                 TableLockCondition) and its WriteTransaction
@@ -44,19 +44,20 @@ struct PreparedTransaction {
     PreparedHold hold;
     Oid owner = kInvalidOid;
     std::int64_t prepared_at = 0;     ///< microseconds since 1970
-    std::vector<Sequence> forgotten;  ///< sequences that are gone once it has committed
-    std::uint32_t pieces = 0;
+    std::vector<Sequence> forgotten;  ///< sequences to delete when it commits
+    std::uint32_t pieces = 0;  ///< number of "writes" rows
     void fields(auto& archive) { archive(hold, owner, prepared_at, forgotten, pieces); }
 
     static constexpr std::size_t kPieceBytes = 1u << 20;
 
+    /// Returns the encoded value of the head row.
     std::string head() const;
     static Result<PreparedTransaction> decode(std::string_view head);
     static std::string head_key(std::string_view id);
     std::string piece_key(std::uint32_t number) const;
 };
 
-/// Those that this node has applied, by id.
+/// Returns the prepared transactions in this node's store, ordered by id.
 Result<std::vector<PreparedTransaction>> read_prepared_transactions(MvccStore& store);
 
 }  // namespace aerolith

@@ -1,4 +1,4 @@
-// The two halves of a commit that somebody else coordinates, as members of Transaction.
+// The Transaction methods that implement both phases of an externally coordinated two-phase commit.
 #include "cluster/commands/write_transaction.h"
 #include "cluster/shard_map.h"
 #include "storage/fields.h"
@@ -13,14 +13,16 @@
 namespace aerolith {
 namespace {
 
-/// Who makes a table reads all of the catalog; locks guard what it makes of that.
+/// Catalog keys are left out of the conflict sets: creating a table reads the whole catalog, and locks protect the
+/// result.
 bool is_of_catalog(std::string_view key) {
     return key.size() < 4 || load_big<std::uint32_t>(key.data()) < kPreparedIndexId;
 }
 
 }  // namespace
 
-/// Returns the writes and fills in the locks. A prepared transaction is kept in memory, by every new leader too.
+/// Returns the encoded writes and fills in the locks. The size is limited because every leader keeps prepared
+/// transactions in memory.
 Result<std::string> Transaction::effects_to_prepare(PreparedHold& hold) {
     // The options of small nodes and of tests must not make ordinary transactions fail.
     constexpr std::uint64_t kAlwaysAllowedBytes = 16u << 20;
@@ -30,13 +32,13 @@ Result<std::string> Transaction::effects_to_prepare(PreparedHold& hold) {
     if ((write_set_ ? write_set_->content_bytes(WriteSet::Part::kAll) : 0) > limit ||
         session_.locks_.position() > limit / sizeof(LockName))
         return Error(SqlState::kProgramLimitExceeded, "transaction is too large to be prepared")
-            .detail(fmt::format("Its writes and locks may take {} MB each.", limit >> 20))
+            .detail(fmt::format("Its writes and its locks are each limited to {} MB.", limit >> 20))
             .hint("Commit it in one phase, or start the server with a larger --write-memory.");
     hold.locks = TRY(held_locks());
     return effects(true);
 }
 
-/// The record takes the place of what the transaction has written.
+/// Commits a record of the transaction's writes instead of the writes themselves.
 Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& options) {
     ASSERT(active_);
     PreparedHold& hold = prepared.hold;
@@ -79,7 +81,7 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
     return commit(options);
 }
 
-/// Whether the id is free, and now this transaction's.
+/// Locks the id for this transaction. Returns false if the id is in use.
 Result<bool> Transaction::claim_prepared(std::string_view id) {
     const std::string key = PreparedTransaction::head_key(id);
     if (TRY(lock_row(key, RowLockMode::kUpdate, WaitPolicy::kNoWait)) == LockOutcome::kNotAvailable)
@@ -106,7 +108,7 @@ Status Transaction::end_prepared(const PreparedTransaction& prepared, bool commi
     for (std::uint32_t number = 0; number < prepared.pieces; ++number) {
         const std::string key = prepared.piece_key(number);
         if (!TRY(latest(key, piece)).exists())
-            return Error(SqlState::kDataCorrupted, "record of a prepared transaction is damaged");
+            return Error(SqlState::kDataCorrupted, "stored record of a prepared transaction is corrupt");
         if (commits) entry.append(piece.view());
         write_set_->add(key, {}, WriteKind::kErase, command_);
     }
@@ -124,8 +126,8 @@ Status Transaction::end_prepared(const PreparedTransaction& prepared, bool commi
     return repeat_effects(stored.rest());
 }
 
-/// Under the locks that are kept for it, nobody has changed what they were made of.
-/// The writes do not spill: PREPARE has limited their size, and this must succeed on a full disk.
+/// Replays the stored writes. The locks of the prepared transaction have kept their rows unchanged. The writes do not
+/// spill: PREPARE has limited their size, and this must succeed on a full disk.
 Status Transaction::repeat_effects(std::string_view entry) {
     ByteReader reader(entry.substr(sizeof(CommandKind)));
     const WriteTransaction written = TRY(WriteTransaction::decode(reader));

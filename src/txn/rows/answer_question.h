@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// What a store says to a question, whichever node asked it. REQUIRES: the store has the rows.
+/// Executes a row read request, from this or another node, against the local store. REQUIRES: the store has the rows.
 Result<RowAnswer> answer_from(MvccStore& store, const RowQuestion& question);
 
 }  // namespace aerolith

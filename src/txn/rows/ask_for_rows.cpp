@@ -6,7 +6,7 @@ namespace aerolith {
 
 namespace {
 
-/// For a node that has the rows to come back, or another to take its place.
+/// How long to wait for a node with the rows to come back or be replaced.
 constexpr std::chrono::seconds kPatience{10};
 constexpr std::chrono::seconds kAnswer{5};
 constexpr std::chrono::milliseconds kLookAgain{20};
@@ -15,17 +15,15 @@ Error nobody_has_rows(const Placement::Piece& piece) {
     std::string nodes;
     for (const RaftNode node : piece.elsewhere)
         nodes += fmt::format("{}{}", nodes.empty() ? "" : ", ", node);
-    return Error(SqlState::kCannotConnectNow, "no node that has the rows can be reached")
-        .detail(fmt::format("They are at node {}.", nodes))
-        .hint("Start it, or let more nodes have the rows: ALTER TABLE ... SET (replicas = n).");
+    return Error(SqlState::kCannotConnectNow, "could not read rows: no node that stores them is reachable").detail(fmt::format("The rows are stored on these nodes: {}.", nodes)).hint("Start one of these nodes. To tolerate more failures, raise the replication factor with ALTER TABLE ... SET (replicas = n).");
 }
 
 Error rows_too_old() {
     return Error(SqlState::kSnapshotTooOld, "snapshot too old")
-        .detail("The rows have moved to other nodes since.");
+        .detail("The rows were moved to other nodes after the snapshot was taken.");
 }
 
-/// Another node may do better.
+/// Returns whether the request should be retried on another node.
 bool may_go_elsewhere(const Error& error) {
     return error.state() == SqlState::kCannotConnectNow ||
            error.state() == SqlState::kConnectionFailure;

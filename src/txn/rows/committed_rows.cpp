@@ -8,13 +8,13 @@
 namespace aerolith {
 
 namespace {
-/// Whoever can answer for any snapshot has all that there is.
+/// A node that can serve any snapshot also has the newest versions.
 constexpr Timestamp kNewest{UINT64_MAX};
 /// Above all keys there are.
 // NOLINTNEXTLINE(bugprone-throwing-static-initialization): a short string does not allocate
 const std::string kEndOfKeys(8, '\xff');
 
-/// To drop a table is how one gives up rows whose nodes are lost: nobody is to wait for these any longer.
+/// Dropping a table is the way to give up rows whose nodes are lost, so reads must not wait for such rows.
 class DroppedRows {
   public:
     explicit DroppedRows(std::multimap<std::uint32_t, Timestamp> indexes)
@@ -28,12 +28,12 @@ class DroppedRows {
         const auto found = indexes_.find(load_big<std::uint32_t>(span.start.data()));
         return found != indexes_.end() && found->second <= moment;
     }
-    /// What a failure to read them means.
+    /// Converts an unreachable-node error into 72000 if the span belongs to a dropped table.
     Error judge(Error failure, const KeySpan& span) const {
         if (failure.state() != SqlState::kCannotConnectNow || !were_dropped_by(span, kNewest))
             return failure;
         return Error(SqlState::kSnapshotTooOld,
-                     "a table was dropped whose nodes cannot be reached");
+                     "could not read the history of a dropped table: the nodes that store it are unreachable");
     }
 
   private:
@@ -42,8 +42,8 @@ class DroppedRows {
 
 }  // namespace
 
-/// Placement is looked at again behind the read: what has left this node meanwhile was not there
-/// any more, or only in part.
+/// The placement is checked again after the read, because rows that left this node meanwhile may have been missing from
+/// the result.
 Result<std::optional<RowAnswer>> CommittedRows::try_to_ask(const RowQuestion& question,
                                                            CancelToken& cancel) {
     const auto is_served = [&] {
@@ -241,7 +241,7 @@ std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {
     return bytes;
 }
 
-/// Goes from piece to piece; `rest_` is what has not been given out yet.
+/// Scans a span one placed range at a time, locally or remotely. `rest_` is the part not yet returned.
 class CommittedRows::PlacedCursor final : public ScanCursor {
   public:
     PlacedCursor(CommittedRows& reader, KeySpan span, Timestamp at, Direction direction,
@@ -325,7 +325,7 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
     const Timestamp at_;
     const bool forward_;
     CancelToken& cancel_;
-    std::unique_ptr<ScanCursor> here_;  // of this node's store, up to here_end_
+    std::unique_ptr<ScanCursor> here_;  // scans the local store up to here_end_
     std::string here_end_;
 };
 

@@ -13,21 +13,22 @@ class Replica;
 struct SegmentPiece;
 struct SegmentRequest;
 
-/// Where a node of a cluster finds rows that it does not have itself.
+/// The components through which a cluster node reads rows that are stored on other nodes.
 struct RowSources {
     const Placement& placement;
     PeerNetwork& network;
-    const Replica& replica;  ///< of the first group: what this node has applied
+    const Replica& replica;  ///< the system group's replica on this node
 };
 
-/// Committed rows as transactions read them: this node's, and those that only others have. Of these
-/// a read asks a node that has them, and another one when that fails; 57P03 when none can be
-/// reached, 72000 when none can answer for a snapshot as old. Thread-safe.
+/// Reads committed rows for transactions, from the local store or, if this node does not store them, from a node that
+/// does. A failed remote read is retried on another replica. Methods fail with 57P03 if no replica is reachable, and
+/// with 72000 if none has data for so old a snapshot. Thread-safe.
 class CommittedRows {
   public:
-    /// `sources`: nullptr for a node that has all rows. Outlives this.
+    /// `sources` is nullptr on a node that stores all rows. Otherwise it must outlive this object.
     CommittedRows(MvccStore& store, const RowSources* sources) : store_(store), sources_(sources) {}
 
+    /// Reads the row at `key` as of `at` into `out`, and returns whether it exists.
     Result<bool> get(std::string_view key, Timestamp at, RowBuffer& out, CancelToken& cancel) {
         if (is_here(key, at)) [[likely]] {
             Result<bool> found = store_.get(key, at, out);
@@ -36,67 +37,70 @@ class CommittedRows {
         }
         return get_placed(key, at, out, cancel);
     }
-    /// Adds rows of these keys that are at other nodes, with one request for many. What it does not
-    /// get, for one reason or another, get() does.
+    /// Prefetches into `rows` those of `keys` that are stored on other nodes, in batched requests. Best effort: the
+    /// caller must fall back to get() for keys that were not fetched.
     Status get_ahead(std::vector<std::string> keys, Timestamp at, RowsAhead& rows,
                      CancelToken& cancel);
-    /// `since`: the oldest snapshot for which what has become of the row is of interest.
+    /// Returns the newest version of `key` and copies its row to `out`. The read goes to a node that has the row's
+    /// history back to `since`.
     Result<MvccStore::Version> latest(std::string_view key, Timestamp since, RowBuffer& out,
                                       CancelToken& cancel);
-    /// Returns false only if no commit after `snapshot` has written the key. Reads nothing.
+    /// Returns false only if no commit after `snapshot` has written the key. Performs no I/O.
     bool may_have_changed(std::string_view key, Timestamp snapshot) const {
         return !all_here() || store_.may_have_changed(key, snapshot);
     }
     Result<bool> keys_kept_since(std::string_view key, Timestamp at, CancelToken& cancel);
-    /// Whether no key of the span has a version of any age.
+    /// Returns true if no key in `span` has any version.
     Result<bool> untouched(const KeySpan& span, CancelToken& cancel);
     std::unique_ptr<ScanCursor> scan(KeySpan span, Timestamp at, Direction direction,
                                      CancelToken& cancel);
-    /// See MvccStore::scan_written; false also where this node has not had the rows all that time.
+    /// See MvccStore::scan_written. Also returns false if this node has not stored the rows for the whole period.
     Result<bool> scan_written(const KeySpan& span, Timestamp since, Timestamp at,
                               const MvccStore::ChangeVisitor& each);
-    /// The versions of all rows that begin or end in (from, to], some of them twice; those that began before come
-    /// without their row. REQUIRES: `to` is visible; a snapshot at `from` is held.
+    /// Visits all row versions that begin or end in (from, to], possibly more than once. Versions that began earlier
+    /// are passed without their row. REQUIRES: `to` is visible, and a snapshot at `from` is held.
     Status scan_changes(Timestamp from, Timestamp to, const VersionVisitor& each,
                         CancelToken& cancel);
-    /// 72000: of some rows no node has the versions since then. REQUIRES: a snapshot of then is held.
+    /// Returns 72000 if, for some range, no node has the versions back to `since`. REQUIRES: a snapshot at `since` is
+    /// held.
     Status check_kept(Timestamp since, CancelToken& cancel);
-    /// Whether this node has had all rows since then.
+    /// Returns whether this node can serve all rows at `since` and later.
     bool has_all(Timestamp since) const;
     /// Returns whether no row of the span has a placement, so that every node stores all of them.
     bool is_on_all_nodes(const KeySpan& span) const;
-    /// See SegmentStore; only of what this node has.
+    /// See SegmentStore::first_piece(). Only rows stored on this node get a cursor.
     SegmentPiece first_piece(const SegmentRequest& request, const KeySpan& span, Timestamp at);
     void missed_segments(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
-    /// See MvccStore::divide; where rows lie at different nodes it is cut too.
+    /// Like MvccStore::divide, but also splits wherever the set of nodes that store the rows changes.
     Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts,
                                         CancelToken& cancel);
-    /// See OrderedStore::approximate_bytes; of rows that cannot be reached nothing.
+    /// See OrderedStore::approximate_bytes. Unreachable rows count as 0.
     std::uint64_t approximate_bytes(const KeySpan& span);
 
   private:
     class PlacedCursor;
 
-    /// To be asked before a read of the store and behind it.
+    /// The placement can change during a read, so check it both before and after reading the store.
     bool all_here() const { return !sources_ || sources_->placement.is_everywhere(); }
     bool is_here(std::string_view key, Timestamp at) const {
         return !sources_ || sources_->placement.serves(key, at);
     }
     Result<bool> get_placed(std::string_view key, Timestamp at, RowBuffer& out,
                             CancelToken& cancel);
-    /// What this node's store says, if it can answer by then still; else what another node does.
-    /// Nothing when parts of the span have just gone different ways.
+    /// Answers from the local store if it serves the span both before and after the read, and otherwise from another
+    /// node. Returns nullopt if the span has just been split between different nodes.
     Result<std::optional<RowAnswer>> try_to_ask(const RowQuestion& question, CancelToken& cancel);
-    /// An empty answer then.
+    /// Like try_to_ask(), but returns an empty answer instead of nullopt.
     Result<RowAnswer> ask(const RowQuestion& question, CancelToken& cancel);
-    /// Of what the same nodes have all of.
+    /// Returns the longest prefix of `span` that is stored on one set of nodes.
     KeySpan first_piece(const KeySpan& span) const;
 
     MvccStore& store_;
     const RowSources* const sources_;
 };
 
-/// Asks those in turn that have the span. Nothing: this node has it by now.
+/// Sends the request to the nodes that store the span, in turn, until one answers. Returns nullopt if this node now
+/// serves the span itself. Fails with 57P03 or 72000, as described for CommittedRows.
 Result<std::optional<RowAnswer>> ask_for_rows(const RowSources& sources,
                                               const RowQuestion& question, CancelToken& cancel);
 

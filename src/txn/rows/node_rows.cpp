@@ -34,12 +34,12 @@ Status NodeRows::may_lose_rows(RaftNode node, RaftIndex applied) {
     if (!placement_.counts_on(node, applied)) return {};
     if (placement_.has_only_copy(node))
         return error(SqlState::kObjectNotInPrerequisiteState,
-                     "node {} has rows that no other node has", node);
+                     "node {} stores the only copy of some rows", node);
     {
         std::lock_guard lock(mutex_);
         to_write_off_.insert(node);
     }
-    return error(SqlState::kCannotConnectNow, "others still count on the rows of node {}", node);
+    return error(SqlState::kCannotConnectNow, "node {} cannot discard its rows yet because it still counts as one of their replicas", node);
 }
 
 Timestamp NodeRows::needed_elsewhere() const {

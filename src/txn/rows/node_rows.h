@@ -11,12 +11,15 @@
 
 namespace aerolith {
 
-/// What a node of a cluster does about rows that not all nodes have. To wire it: placement() to the
-/// replica of the first group before it begins; connect(); handler() to the network as
-/// PeerService::kRows; sources() and needed_elsewhere() to the transaction manager; start().
+/// A cluster node's support for partial replication, where some rows are stored on only a subset of the nodes. Startup
+/// order:
+/// 1. Pass placement() to the system group's replica before it starts.
+/// 2. Call connect(), and register handler() with the network as PeerService::kRows.
+/// 3. Pass sources() and needed_elsewhere() to the transaction manager.
+/// 4. Call start().
 class NodeRows {
   public:
-    /// `map`: as this node has applied it; outlives this.
+    /// `map` is this node's applied copy of the shard map, and must outlive this object.
     NodeRows(RaftNode self, const ShardMap& map, Clock& clock)
         : placement_(self), board_(placement_, map, clock) {}
 
@@ -25,17 +28,21 @@ class NodeRows {
     const RowSources* sources() const { return sources_ ? &*sources_ : nullptr; }
     PeerHandler& handler() { return *service_; }
     void start(Scheduler& scheduler, RowUpkeepHost host);
-    /// The sessions are gone. Before the network and the leader's client stop.
+    /// Stops the background work. Call it after all sessions have ended, and before the network and the LeaderClient
+    /// stop.
     void stop();
 
     RowNewsBoard& board() { return board_; }
-    /// Versions that are visible from there on have to stay.
+    /// Returns the oldest timestamp at which other nodes may still read from this node. Versions visible at or after it
+    /// must be kept.
     Timestamp needed_elsewhere() const;
-    /// See ReplicaGroupsOptions.
+    /// Returns OK if `node` may discard its rows to install a snapshot; see ReplicaGroupsOptions. Returns 55000 if it
+    /// has the only copy of some rows, and 57P03 until the placement has stopped relying on it.
     Status may_lose_rows(RaftNode node, RaftIndex applied);
     /// See ReplicaGroupsOptions::needed_behind.
     RaftIndex log_needed_behind(std::uint64_t group) const { return board_.needed_behind(group); }
-    /// `all` as the leader knows them, of which these may lead.
+    /// Returns the membership input for placement planning. `all` lists the members known to the leader, and `able`
+    /// those that are eligible for leadership.
     PlacementMembers members(std::set<RaftNode> all, std::set<RaftNode> able) const;
 
   private:

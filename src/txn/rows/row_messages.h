@@ -6,34 +6,34 @@
 
 namespace aerolith {
 
-// What a node asks another one that has rows which it has not itself. A request is version(u8)
-// kind(u8) and the fields in their order. Never change or reuse a kind; fields change with the
-// version.
+// The messages with which a node reads rows that are stored on another node. A request is version(u8) kind(u8) followed
+// by the fields in order. Never change or reuse a kind; changing fields requires a new version.
 
 enum class RowRequest : std::uint8_t {
-    kRow = 1,        ///< of the key, as the snapshot shows it
-    kNewest = 2,     ///< of the key, whoever committed it and whenever
+    kRow = 1,  ///< the key's row in the snapshot
+    kNewest = 2,  ///< the key's newest committed version
     kKeysKept = 3,   ///< see MvccStore::keys_kept_since
-    kUntouched = 4,  ///< whether the span has no version of any age
+    kUntouched = 4,  ///< whether the span has no versions at all
     kScan = 5,
-    kDivide = 6,   ///< see MvccStore::divide; the parts' starts as keys
-    kSize = 7,     ///< bytes, as an estimate
-    kRows = 9,     ///< of the keys, as the snapshot shows them: as many as fit into an answer
-    kStored = 10,  ///< a scan of rows as the store has them, VersionHead and all
-    /// See scan_changes(): from `at` to `seen`. Each row has the end of its life (u64 LE) in front; the answer's own
-    /// is where to go on.
+    kDivide = 6,  ///< see MvccStore::divide; returns the start keys
+    kSize = 7,  ///< the estimated size in bytes
+    kRows = 9,  ///< the keys' rows in the snapshot, as many as fit in one answer
+    kStored = 10,  ///< a scan of raw stored versions, including the VersionHead
+    /// The changes from `at` to `seen`; see scan_changes(). Each row is prefixed with the version's end timestamp (u64
+    /// LE). RowAnswer::row is the key at which to continue.
     kChanges = 11,
 };
 
 inline constexpr std::uint8_t kRowsVersion = 1;
 
+/// A request to read rows from a node that stores them.
 struct RowQuestion {
     RowRequest kind = RowRequest::kRow;
     Timestamp at;    ///< the snapshot
-    Timestamp seen;  ///< what the node has to have applied before it answers
-    KeySpan span;    ///< a key's own where the question is about one
+    Timestamp seen;  ///< the node must apply up to here before answering
+    KeySpan span;  ///< for a single key, KeySpan::of_key()
     bool reverse = false;
-    std::uint32_t count = 0;          ///< of rows, or parts, at most
+    std::uint32_t count = 0;  ///< maximum number of rows or ranges
     std::vector<std::string> keys{};  ///< kRows: ascending, all in the span
 
     void fields(auto& archive) {
@@ -45,36 +45,37 @@ struct RowQuestion {
 struct RowLine {
     std::string key;
     std::string row;
-    Timestamp commit;  ///< where it was asked for
+    Timestamp commit;  ///< set for kStored and kChanges
     void fields(auto& archive) { archive(key, row, commit); }
 };
 
-/// What each kind does not need stays empty.
+/// The reply to a RowQuestion. Fields that the request's kind does not use stay empty.
 struct RowAnswer {
-    bool found = false;    ///< the row is there, the answer is yes
+    bool found = false;  ///< the row exists, or the predicate is true
     bool deleted = false;  ///< the newest version is a deletion; `row` is the key it moved to
-    bool more = false;     ///< the span has more rows behind these
+    bool more = false;  ///< the span has more rows after these
     Timestamp commit;
-    std::uint64_t size = 0;  ///< kSize: bytes; kRows: how many keys it is about
+    std::uint64_t size = 0;  ///< kSize: bytes; kRows: number of keys covered
     std::string row;
     std::vector<RowLine> lines;
     void fields(auto& archive) { archive(found, deleted, more, commit, size, row, lines); }
 };
 
-/// In place of an index: the node needs nothing of the group's log.
+/// A special index in RowNews::Durable: the node does not need the group's log.
 inline constexpr RaftIndex kNeedsNone = UINT64_MAX;
-/// In place of a group: the index is up to where the first group's log has been applied.
+/// A special group in RowNews::Durable: the index is the applied index of the system group.
 inline constexpr std::uint64_t kAppliedOfFirst = 0;
 
-/// Told to all nodes now and then; what is `durable` only while not all have all rows.
+/// The status that each node periodically broadcasts. Durable indexes are included only while some rows are not on all
+/// nodes.
 struct RowNews {
     struct Durable {
         std::uint64_t group = 0;
-        RaftIndex index = 0;  ///< up to here the group's log is in the node's store for good
+        RaftIndex index = 0;  ///< the group's log is flushed to the node's store up to here
         void fields(auto& archive) { archive(group, index); }
     };
     std::vector<Durable> durable;
-    Timestamp oldest_snapshot;  ///< that its sessions read at
+    Timestamp oldest_snapshot;  ///< the oldest snapshot of the node's sessions
     void fields(auto& archive) { archive(durable, oldest_snapshot); }
 };
 

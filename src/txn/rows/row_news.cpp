@@ -37,7 +37,7 @@ Timestamp RowNewsBoard::oldest_snapshot(const std::set<RaftNode>& nodes) const {
     for (const RaftNode node : nodes) {
         const auto heard = heard_.find(node);
         if (heard == heard_.end()) return {};
-        // Who was cut off for long reads nothing any more that it has to ask others for.
+        // A node that has been partitioned for long no longer reads rows from other nodes.
         if (clock_.monotonic_nanos() - heard->second.at < kLately)
             oldest = std::min(oldest, heard->second.news.oldest_snapshot);
     }
@@ -54,7 +54,7 @@ bool RowNewsBoard::is_in_need(RaftNode node, std::uint64_t group) const {
     return !nodes || nodes->contains(node);
 }
 
-/// Who has said that it needs none of the log does so all the same once it is given rows.
+/// A node that reported kNeedsNone needs the log again once rows are assigned to it.
 RaftIndex RowNewsBoard::needed_behind(std::uint64_t group) const {
     if (placement_.is_everywhere()) return UINT64_MAX;
     const auto ranges = placement_.ranges();

@@ -11,30 +11,31 @@
 
 namespace aerolith {
 
-/// What the nodes have said of themselves that others need to know, where not all have all rows.
-/// Thread-safe.
+/// Keeps the latest status (RowNews) of each node, to determine which log entries and row versions are still needed
+/// when some rows are not on all nodes. Thread-safe.
 class RowNewsBoard {
   public:
-    /// `map`: as this node has applied it.
+    /// `map` is this node's applied copy of the shard map.
     RowNewsBoard(const Placement& placement, const ShardMap& map, Clock& clock)
         : self_(placement.self()), placement_(placement), map_(map), clock_(clock) {}
 
     void put(RaftNode node, const RowNews& news);
-    /// The oldest snapshot that anybody reads at who was heard of lately.
+    /// Returns the oldest snapshot of all nodes that reported in the last ten seconds.
     Timestamp oldest_snapshot() const;
-    /// The same of these nodes; 0 while one of them has not been heard of since this one began.
+    /// Like oldest_snapshot(), but only for `nodes`. Returns 0 if one of them has not reported since this node started.
     Timestamp oldest_snapshot(const std::set<RaftNode>& nodes) const;
-    /// Behind it the group's log is needed, here too: of some rows all nodes that have them have
-    /// yet to write these entries down. Nodes that have not been heard of since this one began
-    /// count as having nothing.
+    /// Returns the index after which the group's log must be retained, on this node too, because for some range no
+    /// replica has flushed the later entries yet. A node that has not reported since this node started counts as having
+    /// flushed nothing.
     RaftIndex needed_behind(std::uint64_t group) const;
-    /// Whether the node has rows that the group's log is about, or is being given some.
+    /// Returns whether the node needs the group's log, because it stores or is receiving rows of that group.
     bool is_in_need(RaftNode node, std::uint64_t group) const;
-    /// Whether the node has written down what the first group's log has up to the entry.
+    /// Returns whether the node has flushed the system group's log up to `entry`.
     bool has_written(RaftNode node, RaftIndex entry) const;
-    /// Which of the nodes had not applied then what this one had a little earlier.
+    /// Returns those of `nodes` that lag: they have not recently reported applying as much as this node had at its
+    /// previous report.
     std::set<RaftNode> behind(const std::set<RaftNode>& nodes) const;
-    /// Not heard of for so long that others are to have its rows.
+    /// Returns whether the node has been silent for five minutes, after which its rows are re-replicated elsewhere.
     bool is_missing(RaftNode node) const;
 
   private:
@@ -53,7 +54,8 @@ class RowNewsBoard {
     Clock& clock_;
     mutable std::mutex mutex_;
     std::map<RaftNode, Heard> heard_;
-    RaftIndex applied_before_ = 0;  // by this node, one time of telling ago; under mutex_
+    // This node's applied index at its previous report; under mutex_
+    RaftIndex applied_before_ = 0;
 };
 
 }  // namespace aerolith

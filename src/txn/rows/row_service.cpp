@@ -7,7 +7,7 @@ namespace aerolith {
 
 namespace {
 
-/// This node may have been cut off; whoever asks can then ask another.
+/// How long to wait for this node to catch up. It may be partitioned; the requester then tries another node.
 constexpr std::chrono::seconds kCatchUp{2};
 
 bool reads_at_snapshot(RowRequest kind) {
@@ -33,11 +33,11 @@ Status RowService::await(Timestamp seen, CancelToken& cancel) {
         case WaitResult::kTimeout:
             break;
     }
-    return Error(SqlState::kCannotConnectNow, "the node is behind");
+    return Error(SqlState::kCannotConnectNow, "could not serve a remote read: the node has not yet applied the requested snapshot");
 }
 
-/// Nothing holds the horizon back for who asks, but what was collected by then, placement, and
-/// whether another state came, are looked at behind the read.
+/// A remote read does not hold back the horizon. Instead, garbage collection, placement changes and snapshot
+/// installations are checked for after the read.
 Result<std::string> RowService::called(RaftNode, std::string_view request, CancelToken& cancel) {
     const RowQuestion question = TRY(decode_rows_message<RowQuestion>(request));
     const std::uint64_t replacements = store_.replacements();
@@ -46,7 +46,7 @@ Result<std::string> RowService::called(RaftNode, std::string_view request, Cance
     RowAnswer answer = served ? TRY(answer_from(store_, question)) : RowAnswer();
     if (!served || !placement_.serves(question.span, question.at) ||
         store_.replacements() != replacements)
-        return Error(SqlState::kCannotConnectNow, "the node does not have the rows");
+        return Error(SqlState::kCannotConnectNow, "could not serve a remote read: the node does not store the requested rows");
     if (reads_at_snapshot(question.kind) && store_.horizon_of(question.span.start) > question.at)
         return Error(SqlState::kSnapshotTooOld, "snapshot too old");
     return encode_rows_message(answer);

@@ -6,15 +6,16 @@
 
 namespace aerolith {
 
-/// Answers other nodes out of this node's store. Thread-safe.
+/// Serves other nodes' row reads from this node's store. Thread-safe.
 class RowService final : public PeerHandler {
   public:
     RowService(MvccStore& store, const Placement& placement, Replica& replica, RowNewsBoard& board)
         : store_(store), placement_(placement), replica_(replica), board_(board) {}
 
-    /// A RowNews.
+    /// Records a RowNews message from another node.
     void received(RaftNode from, std::string_view message) override;
-    /// A RowQuestion. 57P03: another node has to be asked; 72000: the snapshot is too old.
+    /// Answers a RowQuestion. Fails with 57P03 if the caller should try another node, and with 72000 if the snapshot is
+    /// too old.
     Result<std::string> called(RaftNode from, std::string_view request,
                                CancelToken& cancel) override;
     void disconnected(RaftNode) override {}

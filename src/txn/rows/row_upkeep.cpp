@@ -6,7 +6,7 @@
 namespace aerolith {
 
 namespace {
-/// What is written down of rows and rows themselves lie in the same span: all of them.
+/// A span that covers all rows, including system rows.
 constexpr PlacementOrder::Span kAllRows{std::string_view("\0", 1), "\xff\xff\xff\xff"};
 }  // namespace
 
@@ -43,7 +43,7 @@ Status RowUpkeep::add_written(RowNews& news) {
     return {};
 }
 
-/// Entries that it has yet to apply may still name parts of groups that it was in need of.
+/// System group entries that this node has yet to apply may still refer to parts in groups that it needed earlier.
 RaftIndex RowUpkeep::written(std::uint64_t group, RaftIndex durable, RaftIndex durable_system) {
     const RaftNode self = host_.sources.placement.self();
     if (group == kLocalGroup || host_.votes(group) || host_.board.is_in_need(self, group)) {
@@ -63,7 +63,7 @@ void RowUpkeep::write_down() {
     (void)host_.store.engine().flush();
 }
 
-/// Who still needs it asks again.
+/// Failures are ignored: a node that still needs the write-off requests it again.
 void RowUpkeep::order_write_offs() {
     for (const RaftNode node : host_.to_write_off()) {
         PlacementOrder order;
@@ -74,7 +74,7 @@ void RowUpkeep::order_write_offs() {
     }
 }
 
-/// Rows that went when this node took over another's state.
+/// Reports to the leader the rows that this node lost by installing a snapshot from another node.
 bool RowUpkeep::recover_lost() {
     const std::optional<RaftIndex> at = host_.sources.placement.lost_at();
     if (!at) return false;
@@ -98,7 +98,7 @@ bool RowUpkeep::begin_fill() {
     return true;
 }
 
-/// The leader may have thought better of it, or this node may have lost everything meanwhile.
+/// The leader may have changed the placement, or this node may have lost its rows in the meantime.
 bool RowUpkeep::is_current() const {
     for (const PlacedRange& range : host_.sources.placement.fills()) {
         if (range.span.start == fill_->range.span.start && range.span.end == fill_->range.span.end)
@@ -125,7 +125,7 @@ bool RowUpkeep::go_on() {
     if (done.ok()) return true;
     if (done.error().state() == SqlState::kSnapshotTooOld)
         (void)host_.order(order_of(PlacementOrder::Kind::kRefill), stopping_);
-    return false;  // the same again a little later
+    return false;  // retry at the next step
 }
 
 Status RowUpkeep::take_page() {
@@ -147,7 +147,7 @@ Status RowUpkeep::take_page() {
     return {};
 }
 
-/// The log does not have the rows that came: they have to be on the disk first.
+/// The copied rows are not in the log, so they must be flushed before the copy is reported as complete.
 Status RowUpkeep::finish() {
     TRY(host_.store.engine().flush());
     TRY(host_.order(order_of(PlacementOrder::Kind::kFilled), stopping_));

@@ -13,36 +13,39 @@
 
 namespace aerolith {
 
+/// The node's components and callbacks that RowUpkeep uses.
 struct RowUpkeepHost {
     const RowSources& sources;
     MvccStore& store;
     RowNewsBoard& board;
     Clock& clock;
-    /// Nothing is applied while it is held. Not had while all that the node has is being replaced.
+    /// Returns a lock that keeps log entries from being applied. The result is unlocked while a snapshot from another
+    /// node is being installed.
     std::function<std::unique_lock<std::mutex>()> hold;
-    /// By group, up to where its log is in the store for good.
+    /// Returns, for each Raft group, the index up to which its log is flushed to the store.
     std::function<Result<std::map<std::uint64_t, RaftIndex>>()> durable;
-    /// Of the first group's log.
+    /// Returns the applied index of the system group.
     std::function<RaftIndex()> applied;
-    /// Whether the node has a vote in the group.
+    /// Returns whether this node is a voter in the group.
     std::function<bool(std::uint64_t group)> votes;
     std::function<Timestamp()> oldest_snapshot;
     std::function<std::vector<RaftNode>()> members;
-    /// Nodes whose rows are about to go, new since it was asked last: they are not to count.
+    /// Returns the nodes that, since the last call, have asked to discard their rows. The placement must stop counting
+    /// them as replicas.
     std::function<std::set<RaftNode>()> to_write_off;
-    /// Has the leader write it down.
+    /// Sends a placement change to the leader and waits until it is applied.
     std::function<Status(const PlacementOrder&, CancelToken&)> order;
 };
 
-/// Has this node get the rows that it is to have, a page at a time, and tells the others what they
-/// need to know of it. Stepped by a service that may wait.
+/// Copies to this node, page by page, the rows that the placement assigns to it, and broadcasts this node's status
+/// (RowNews). Driven by a background service that may block.
 class RowUpkeep {
   public:
     explicit RowUpkeep(RowUpkeepHost host) : host_(std::move(host)) {}
 
-    /// Whether there is more to do at once.
+    /// Does one unit of work. Returns whether more work is ready immediately.
     bool step();
-    /// step() waits for nobody any more. Thread-safe.
+    /// Cancels the waits of current and future step() calls. Thread-safe.
     void stop() { stopping_.cancel(CancelReason::kShutdown); }
 
   private:
@@ -58,9 +61,10 @@ class RowUpkeep {
 
     void tell();
     Status add_written(RowNews& news);
-    /// Of a group's log, for the others to know.
+    /// Returns the index of the group's log to report to other nodes: `durable`, or kNeedsNone.
     RaftIndex written(std::uint64_t group, RaftIndex durable, RaftIndex durable_system);
-    /// Others wait for that before they let go of the node, and of logs.
+    /// Flushes the store if other nodes are waiting for that before they remove this node from a group and drop its
+    /// log.
     void write_down();
     void order_write_offs();
     bool recover_lost();
@@ -74,7 +78,7 @@ class RowUpkeep {
     RowUpkeepHost host_;
     CancelToken stopping_;
     std::int64_t told_at_ = 0;
-    /// By group: it needs none of the log of what comes behind this entry of the first one's.
+    /// For each group, the index in the system group's log after which this node no longer needs the group's log.
     std::map<std::uint64_t, RaftIndex> unneeded_;
     bool has_to_write_ = false;
     std::int64_t wrote_at_ = 0;

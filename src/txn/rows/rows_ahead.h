@@ -9,25 +9,25 @@
 
 namespace aerolith {
 
-/// Committed rows that only other nodes have, got together before they are looked up one by one.
+/// Committed rows of other nodes, prefetched in a batch before they are looked up one by one.
 class RowsAhead {
   public:
-    /// Whoever looks up others finds them all the same.
+    /// The size at which prefetching stops. Rows that were not prefetched are read individually.
     static constexpr std::size_t kMostBytes = 4u << 20;
 
-    /// From here on it is about this snapshot.
+    /// Discards all rows and sets the snapshot that later rows belong to.
     void clear(Timestamp at) {
         at_ = at;
         rows_.clear();
         bytes_ = 0;
     }
-    /// `row`: nothing when the snapshot has none with the key.
+    /// Adds the result for `key`. `row` is nullopt if the key has no row in the snapshot.
     void add(std::string key, std::optional<std::string> row) {
         bytes_ += key.size() + (row ? row->size() : 0);
         rows_.insert_or_assign(std::move(key), std::move(row));
     }
     bool is_full() const { return bytes_ >= kMostBytes; }
-    /// nullptr: it is not known here.
+    /// Returns the result for `key` at snapshot `at`, or nullptr if it was not prefetched.
     const std::optional<std::string>* find(std::string_view key, Timestamp at) const {
         if (at != at_) return nullptr;
         const auto found = rows_.find(key);

@@ -24,7 +24,7 @@ void append_stored_element(Physical physical, Datum value, std::string& out) {
     });
 }
 
-/// Steps of one subscript in each dimension, in elements.
+/// Returns the stride of each dimension, in elements.
 std::vector<std::size_t> strides(const std::vector<ArrayDimension>& dimensions) {
     std::vector<std::size_t> steps(dimensions.size(), 1);
     for (std::size_t at = dimensions.size(); at-- > 1;)
@@ -134,7 +134,7 @@ void append_array_header(Oid element, bool has_nulls, const std::vector<ArrayDim
     }
 }
 
-/// `place` counts the elements from 0.
+/// Returns the element at the zero-based row-major position `place`.
 static Value element_at(const ArrayView& array, std::string_view bytes, std::size_t place) {
     const Type type{array.element_type(), -1};
     if (const std::optional<std::size_t> offset = fixed_offset(array, bytes, place))
@@ -298,7 +298,7 @@ int compare_arrays(std::string_view left_bytes, std::string_view right_bytes) {
             if (has_left != has_right) return has_left ? 1 : -1;
             break;
         }
-        if (l.is_null() || r.is_null()) {  // NULL equals NULL and is above all
+        if (l.is_null() || r.is_null()) {  // NULLs are equal to each other and sort last
             if (l.is_null() != r.is_null()) return l.is_null() ? 1 : -1;
             continue;
         }

@@ -12,14 +12,14 @@
 
 namespace aerolith {
 
-/// Arrays as bytes, little endian:
+/// The storage format of an array, little endian:
 ///   `element type u32 | dimensions u8 | has nulls u8 | u16 0 | per dimension: size i32, lower
 ///   bound i32 | elements`
-/// with the elements in row-major order, each `u32 size` (0xFFFFFFFF: NULL) and that many bytes.
-/// Values of fixed width have their memory bytes. An empty array has no dimension.
+/// The elements follow in row-major order, each as `u32 size` (0xFFFFFFFF for NULL) and that many bytes. Fixed-width
+/// values use their in-memory representation. An empty array has zero dimensions.
 inline constexpr int kMaxArrayDimensions = 6;
 
-/// Between elements as text: a box has commas of its own.
+/// Returns the element delimiter of the text format: ';' for box, whose text contains commas, and otherwise ','.
 constexpr char array_delimiter(Oid element) {
     constexpr Oid kBox = 603;
     return element == kBox ? ';' : ',';
@@ -31,7 +31,7 @@ struct ArrayDimension {
     bool operator==(const ArrayDimension&) const = default;
 };
 
-/// Reads an array in place: cheap to make, nothing copied.
+/// A read-only view of an array in storage format. It copies nothing, so `bytes` must outlive it.
 class ArrayView {
   public:
     explicit ArrayView(std::string_view bytes);
@@ -42,7 +42,7 @@ class ArrayView {
     std::vector<ArrayDimension> dimensions() const;
     std::size_t size() const { return count_; }
 
-    /// Steps through the elements in storage order. Returns false at the end.
+    /// Iterates over the elements in storage order. next() advances to the next element, or returns false at the end.
     class Cursor {
       public:
         explicit Cursor(const ArrayView& array)
@@ -66,11 +66,12 @@ class ArrayView {
     std::size_t dimensions_, count_;
 };
 
-/// Writes an array: elements first come, first placed; dimensions at the end.
-/// Beyond it a value cannot be sent or stored.
+/// The maximum size of an array in bytes. A larger value cannot be sent or stored.
 inline constexpr std::size_t kMaxArrayBytes = 0x3FFFFFFF;
+/// Returns PostgreSQL's error 54000, "array size exceeds the maximum allowed".
 Error array_too_large();
 
+/// Builds an array in storage format. Add the elements in row-major order, then pass the dimensions to finish().
 class ArrayBuilder {
   public:
     explicit ArrayBuilder(Oid element);
@@ -78,9 +79,10 @@ class ArrayBuilder {
     void add_null();
     void add_value(const Value& value);
     std::size_t size() const { return count_; }
-    /// Of the elements.
+    /// Returns the encoded size of the elements added so far.
     std::size_t bytes() const { return elements_.size(); }
-    /// One dimension with lower bound 1, none when there is no element.
+    /// Appends the result to `out` as a one-dimensional array with lower bound 1, or as an empty array if no element
+    /// was added.
     void finish(std::string& out) const;
     void finish(const std::vector<ArrayDimension>& dimensions, std::string& out) const;
 
@@ -92,30 +94,34 @@ class ArrayBuilder {
     std::string elements_;
 };
 
-/// The bytes that stand before the elements.
+/// Appends the part of the storage format that precedes the elements.
 void append_array_header(Oid element, bool has_nulls, const std::vector<ArrayDimension>& dimensions,
                          std::string& out);
 
-/// Element at subscripts (PostgreSQL's lower bounds apply); NULL when a subscript is outside or
-/// there are too few.
+/// Returns the element at `subscripts`, honoring the array's lower bounds. Returns NULL if a subscript is out of range
+/// or the number of subscripts differs from the number of dimensions.
 Value array_element(std::string_view array, const std::vector<std::int32_t>& subscripts);
-/// Part between bounds, one pair per dimension; bounds of the result start at 1.
+/// The inclusive bounds of a slice in one dimension. An omitted bound defaults to the array's own.
 struct ArrayBounds {
     std::int32_t lower, upper;
     bool has_lower = true, has_upper = true;
 };
+/// Appends the slice of `array` given by one ArrayBounds per dimension to `out`. The result's lower bounds are 1.
 void array_slice(std::string_view array, const std::vector<ArrayBounds>& bounds, std::string& out);
-/// With one element replaced or added at the end or before the start (UPDATE t SET a[i] = v).
+/// Appends to `out` a copy of `array` with one element set to `value` (UPDATE t SET a[i] = v). A one-dimensional array
+/// is extended with NULLs as needed. Fails with 2202E on invalid subscripts.
 Status array_assign(std::string_view array, const std::vector<std::int32_t>& subscripts,
                     const Value& value, std::string& out);
 
-/// The same for a slice, from `source`'s elements in their order. An absent bound is the array's own.
+/// Like array_assign(), but assigns the elements of `source`, in order, to a slice. An omitted bound defaults to the
+/// array's own.
 Status array_assign_slice(std::string_view array, const std::vector<ArrayBounds>& bounds,
                           std::string_view source, std::string& out);
 
+/// Compares two arrays by their elements and then by their dimensions, returning <0, 0 or >0. NULL elements sort last.
 int compare_arrays(std::string_view left, std::string_view right);
 
-/// Text form with braces, as array_out prints it.
+/// Appends the array's text format, as PostgreSQL's array_out() prints it.
 void print_array(std::string_view array, const FormatSettings& settings, std::string& out);
 
 }  // namespace aerolith

@@ -6,12 +6,12 @@
 
 namespace aerolith {
 
-/// Does what array_assign() does, to `array` itself and in constant time. Returns false and changes
-/// nothing unless the array has one dimension, and the value is not NULL and follows the last
-/// element or replaces one of a fixed size.
+/// Performs array_assign() in place and in constant time. This requires a one-dimensional array and a non-NULL `value`
+/// that is either appended directly after the last element or replaces a fixed-width element. Otherwise returns false
+/// and leaves `array` unchanged.
 bool array_assign_in_place(Value& array, std::int32_t subscript, const Value& value);
 
-/// Does what array_element() does for one subscript, without allocating.
+/// Like array_element() with a single subscript, but avoids allocating temporary vectors.
 Value array_element_of_list(std::string_view array, std::int32_t subscript);
 
 }  // namespace aerolith

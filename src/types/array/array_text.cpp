@@ -145,7 +145,7 @@ class ArrayReader {
     Status read_element() {
         std::string value;
         bool quoted = false;
-        std::size_t kept = 0;  // without spaces at the end
+        std::size_t kept = 0;  // length of `value` without trailing whitespace
         while (at_ < text_.size()) {
             char c = text_[at_];
             if (c == '"') {

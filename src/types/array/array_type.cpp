@@ -8,8 +8,8 @@ namespace {
 
 constexpr std::size_t kMaxElements = 134217727;
 
-/// ndim, flags, element type, (size, lower bound) each, then length-prefixed elements; all big
-/// endian.
+/// Parses the binary wire format: ndim, flags, element type, the size and lower bound of each dimension, and the
+/// length-prefixed elements. All integers are big endian.
 Status receive_array(std::string_view wire, Oid element, std::int32_t typmod, std::string& bytes) {
     auto take = [&](std::int32_t& value) {
         if (wire.size() < 4) return false;
@@ -108,7 +108,7 @@ void print_array_datum(Datum value, const FormatSettings& settings, std::string&
     print_array(value.as<std::string_view>(), settings, out);
 }
 
-/// int2vector and oidvector: numbers with spaces between.
+/// Prints an int2vector or oidvector as numbers separated by spaces.
 void print_number_vector(Datum value, const FormatSettings& settings, std::string& out) {
     ArrayView array(value.as<std::string_view>());
     ArrayView::Cursor cursor = array.elements();
@@ -131,8 +131,8 @@ std::uint64_t hash_array(Datum value) {
     return hash_integer(hash);
 }
 
-/// Each element behind 02, NULL as 03, the end as 01; dimensions follow to tell apart what elements
-/// do not.
+/// Key format: 02 and the element's key for each element, 03 for a NULL, and 01 as terminator. The dimensions follow to
+/// distinguish arrays with equal elements.
 void encode_array_key(Datum value, std::string& out) {
     ArrayView array(value.as<std::string_view>());
     ArrayView::Cursor cursor = array.elements();

@@ -22,7 +22,7 @@ Error subscript_error(std::string_view message) {
     return error(SqlState::kArraySubscriptError, "{}", message);
 }
 
-/// Every place of `bounds`, the last subscript fastest: its position among the elements.
+/// Calls `visit` with the row-major position of each element within `bounds`, in row-major order.
 void for_each_place(const std::vector<ArrayDimension>& dimensions,
                     const std::vector<ArrayBounds>& bounds,
                     const std::function<void(std::size_t)>& visit) {

@@ -8,8 +8,8 @@
 
 namespace aerolith {
 
-/// A bit string, the first bit being the highest of the first byte. Stored as
-/// `number of bits u32 little endian | bytes`, bits beyond the last being 0.
+/// A bit string. The first bit is the most significant bit of the first byte. The storage format is `number of bits
+/// (u32, little endian) | bytes`, with unused trailing bits set to 0.
 class Bits {
   public:
     explicit Bits(std::size_t size) : size_(size), bytes_((size + 7) / 8, '\0') {}
@@ -22,9 +22,9 @@ class Bits {
     const std::string& bytes() const { return bytes_; }
     bool operator[](std::size_t at) const { return bytes_[at / 8] >> (7 - at % 8) & 1; }
     void set(std::size_t at, bool one);
-    /// From `at` on; what lies outside is not there.
+    /// Returns up to `count` bits starting at `at`. The range is clamped to the end of the string.
     Bits part(std::size_t at, std::size_t count) const;
-    /// Zeros behind, or cut there.
+    /// Returns a copy that is truncated or zero-padded on the right to `size` bits.
     Bits resized(std::size_t size) const;
     void append(const Bits& more);
     bool operator==(const Bits&) const = default;
@@ -36,7 +36,8 @@ class Bits {
     std::string bytes_;
 };
 
-/// Digits, of two or, after an x, of sixteen kinds.
+/// Parses binary digits with an optional 'b' prefix, or hexadecimal digits with an 'x' prefix. Fails with 22P02 on an
+/// invalid digit.
 Result<Bits> parse_bits(std::string_view text);
 int compare_bits(const Bits& left, const Bits& right);
 

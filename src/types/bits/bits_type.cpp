@@ -11,7 +11,7 @@ Bits bits_of(Datum value) {
     return Bits::load(value.as<std::string_view>());
 }
 
-/// An explicit cast cuts or pads.
+/// Checks the length against `typmod` and stores the bits. An explicit cast truncates or pads instead of failing.
 template <bool varying>
 Status fit(const Bits& bits, std::int32_t typmod, bool is_explicit, std::string& out) {
     const auto length = static_cast<std::size_t>(std::max(typmod, 0));

@@ -9,9 +9,11 @@
 namespace aerolith {
 
 void append_hex(std::string_view bytes, std::string& out);
-/// Spaces between pairs are skipped, as PostgreSQL does.
+/// Decodes hexadecimal digits and appends the result to `bytes`. Like PostgreSQL, skips whitespace between digit pairs.
+/// Fails with 22023 on invalid input.
 Status parse_hex(std::string_view text, std::string& bytes);
 void print_bytea(std::string_view bytes, ByteaOutput form, std::string& out);
+/// Parses bytea input in hex format (starting with \x) or escape format, and appends the result to `bytes`.
 Status parse_bytea(std::string_view text, std::string& bytes);
 
 }  // namespace aerolith

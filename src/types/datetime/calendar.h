@@ -11,7 +11,7 @@ inline constexpr std::int64_t kMicrosPerSecond = 1'000'000;
 inline constexpr std::int64_t kMicrosPerMinute = 60 * kMicrosPerSecond;
 inline constexpr std::int64_t kMicrosPerHour = 60 * kMicrosPerMinute;
 inline constexpr std::int64_t kMicrosPerDay = 24 * kMicrosPerHour;
-/// Days from 1970-01-01 to 2000-01-01, where PostgreSQL's dates and timestamps start.
+/// The number of days from the Unix epoch to PostgreSQL's epoch for dates and timestamps, 2000-01-01.
 inline constexpr std::int64_t kUnixEpochDays = 10957;
 inline constexpr std::int64_t kUnixEpochMicros = kUnixEpochDays * kMicrosPerDay;
 
@@ -26,7 +26,7 @@ inline bool is_infinite_date(std::int32_t d) {
     return d == kDateInfinity || d == kDateMinusInfinity;
 }
 
-/// Days since 2000-01-01 of a proleptic Gregorian date; year 0 is 1 BC.
+/// Converts a proleptic Gregorian date to days since 2000-01-01. Year 0 is 1 BC.
 constexpr std::int64_t days_from_civil(std::int64_t year, int month, int day) {
     year -= month <= 2;
     std::int64_t era = (year >= 0 ? year : year - 399) / 400;
@@ -40,6 +40,7 @@ struct CivilDate {
     std::int64_t year;
     int month, day;
 };
+/// Converts days since 2000-01-01 to a proleptic Gregorian date. Year 0 is 1 BC.
 constexpr CivilDate civil_from_days(std::int64_t days) {
     days += kUnixEpochDays + 719468;
     std::int64_t era = (days >= 0 ? days : days - 146096) / 146097;
@@ -61,7 +62,7 @@ constexpr int days_in_month(std::int64_t year, int month) {
     constexpr int kDays[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
     return month == 2 && is_leap_year(year) ? 29 : kDays[month - 1];
 }
-/// 0 Sunday ... 6 Saturday.
+/// Returns the weekday (0 = Sunday ... 6 = Saturday) of a date given in days since 2000-01-01.
 constexpr int day_of_week(std::int64_t days) {
     return static_cast<int>(((days + 6) % 7 + 7) % 7);
 }
@@ -69,11 +70,11 @@ constexpr std::int64_t floor_div(std::int64_t value, std::int64_t by) {
     return value / by - (value % by < 0);
 }
 
-/// A timestamp taken apart.
+/// A timestamp split into its date and time of day.
 struct TimestampFields {
     CivilDate date;
-    std::int64_t days;         // since 2000-01-01
-    std::int64_t time_of_day;  // microseconds
+    std::int64_t days;  // days since 2000-01-01
+    std::int64_t time_of_day;  // microseconds since midnight
 };
 inline TimestampFields split_timestamp(std::int64_t timestamp) {
     std::int64_t days = floor_div(timestamp, kMicrosPerDay);
@@ -92,7 +93,7 @@ inline bool is_valid_date(std::int64_t days) {
     return days >= kFirstDay && days < kDateEnd;
 }
 
-/// Rounds to `precision` digits of a second (0..6); other precisions leave the value.
+/// Rounds `micros` to `precision` fractional digits of a second. Returns it unchanged if `precision` is not in 0..6.
 std::int64_t round_to_precision(std::int64_t micros, std::int32_t precision);
 
 }  // namespace aerolith

@@ -14,7 +14,7 @@ bool is_one_of(char c, std::string_view set) {
     return set.find(c) != set.npos;
 }
 
-/// Takes pieces from the front of a text.
+/// Reads fields one at a time from the start of a string.
 class FieldReader {
   public:
     explicit FieldReader(std::string_view text) : text_(text) {}
@@ -23,7 +23,7 @@ class FieldReader {
         while (at_ < text_.size() && is_space(text_[at_])) ++at_;
         return at_ >= text_.size();
     }
-    /// Punctuation between fields gives none.
+    /// Skips one punctuation character that only separates fields. Returns false if there is none.
     bool ignores_punctuation() {
         if (!is_punctuation(text_[at_]) || is_one_of(text_[at_], ".+-")) return false;
         ++at_;
@@ -80,7 +80,7 @@ class FieldReader {
         take_while([&](char c) { return is_digit(c) || c == delimiter; });
         return FieldKind::kDate;
     }
-    /// Letters, or a date or zone that starts with them.
+    /// Reads a word, or a date or time zone name that starts with a letter.
     FieldKind word() {
         letters();
         char next = peek();

@@ -14,10 +14,10 @@ inline bool is_letter(char c) {
     return (c | 0x20) >= 'a' && (c | 0x20) <= 'z';
 }
 
-/// How a piece of a date/time or interval text looks, before anybody knows what it means.
+/// The lexical class of a field in date/time or interval input, before the field is interpreted.
 enum class FieldKind : std::uint8_t {
     kNumber,   // "2004", "20040102", "04.5"
-    kDate,     // digits or a word with - / . behind: "2004-01-02", "jan-8-99", "gmt+3"
+    kDate,  // digits or a word followed by - / or . as in "2004-01-02", "jan-8-99", "gmt+3"
     kTime,     // "04:05:06.7"
     kOffset,   // a sign and digits: "+02:30"
     kWord,     // "january"
@@ -26,14 +26,14 @@ enum class FieldKind : std::uint8_t {
 
 struct DateTimeField {
     FieldKind kind = FieldKind::kNumber;
-    char sign = '\0';       // of kOffset and kSpecial; spaces may have followed it
-    std::string_view text;  // without the sign, as written
+    char sign = '\0';  // set for kOffset and kSpecial; whitespace after it is skipped
+    std::string_view text;  // the field as written, without the sign
 };
 
-/// The pieces of a text, in order.
+/// Splits date/time or interval input into fields. The fields point into the input string.
 class DateTimeFields {
   public:
-    /// False when the text has a character that belongs nowhere, or too many pieces.
+    /// Splits `text` into fields. Returns false if it contains an invalid character or more than 25 fields.
     bool split(std::string_view text);
     std::span<const DateTimeField> all() const { return {fields_.data(), count_}; }
 
@@ -50,11 +50,11 @@ enum class DateTimeWordKind : std::uint8_t {
     kWeekday,
     kHalfDay,   // am, pm
     kEra,       // ad, bc
-    kUnit,      // a label before a number: value is a DateTimeUnit
+    kUnit,  // a unit label before a number; `value` is a DateTimeUnit
     kTimeMark,  // t
     kDaylight,  // dst
     kNow,
-    kDay,  // today and its neighbours: value counts from today
+    kDay,  // today, tomorrow, yesterday; `value` is the offset in days
     kAllballs,
     kEpoch,
     kInfinity,
@@ -67,9 +67,10 @@ struct DateTimeWord {
     int value = 0;
 };
 
-/// The word PostgreSQL knows by these letters, in any case; ten of them count.
+/// Looks up one of PostgreSQL's date/time keywords, ignoring case and all but the first ten letters. Returns a word of
+/// kind kNone if there is no match.
 DateTimeWord find_datetime_word(std::string_view letters);
-/// Whether `letters` are `name`, which is in lower case, as far as ten letters go.
+/// Returns true if the first ten characters of `letters` equal `name`, ignoring case. `name` must be in lower case.
 bool same_datetime_word(std::string_view name, std::string_view letters);
 
 }  // namespace aerolith

@@ -81,7 +81,8 @@ Status DateTimeReader::date_number(std::string_view text, bool text_month, unsig
         case kMonthPart:
             return text_month && year_first ? set_year(value, size) : set_day(value);
         case kYearPart | kMonthPart:
-            if (text_month && size >= 3 && short_year_) {  // DD-MON-YYYY after all
+            // The first number was the day: DD-MON-YYYY
+            if (text_month && size >= 3 && short_year_) {
                 fresh_ = kDayPart;
                 day_ = std::exchange(year_, value);
                 short_year_ = false;

@@ -230,7 +230,7 @@ bool DateTimeReader::is_abbreviation(std::string_view letters) {
 Status DateTimeReader::month_name(int month) {
     if (time_only_) return syntax_error();
     fresh_ = kMonthPart;
-    // A number took the month's place before the name was there: it was the day.
+    // An earlier number was read as the month before the month name appeared, so it must have been the day.
     if (has(kMonthPart) && !text_month_ && !has(kDayPart) && month_ >= 1 && month_ <= 31) {
         day_ = month_;
         fresh_ = kDayPart;
@@ -283,7 +283,7 @@ void DateTimeReader::set_moment(std::int64_t local, bool with_time) {
     year_ = static_cast<int>(fields.date.year);
     month_ = fields.date.month;
     day_ = fields.date.day;
-    julian_ = true;  // the year is not to be adjusted
+    julian_ = true;  // prevents check_date() from adjusting the year
     if (!with_time) return;
     hour_ = static_cast<int>(fields.time_of_day / kMicrosPerHour);
     minute_ = static_cast<int>(fields.time_of_day / kMicrosPerMinute % 60);
@@ -332,7 +332,7 @@ Result<ParsedDateTime> DateTimeReader::finish() {
     result.has_date = has(kDateParts);
     result.has_time = has(kTimeParts);
     if (time_only_ ? !result.has_time : !result.has_date) return syntax_error();
-    // Without a date nobody knows what a zone with summer time says.
+    // The offset of a zone with daylight saving time cannot be determined without a date.
     if (time_only_ && !result.has_date && zone_ && !zone_->is_fixed()) return syntax_error();
     if (time_only_) TRY(check_time());
     if (result.has_date) {

@@ -3,7 +3,7 @@
 namespace aerolith {
 namespace {
 
-/// Not negative, with zeros before it. REQUIRES: width <= 6
+/// Appends a non-negative number, zero-padded to `width` digits. REQUIRES: width <= 6
 void put(std::string& out, std::int64_t number, std::size_t width) {
     char digits[6];
     std::int64_t rest = number;
@@ -50,7 +50,7 @@ void print_calendar_date(const CivilDate& date, const FormatSettings& settings, 
     put(out, year, 4);
 }
 
-/// "Wed Dec 17 07:37:16 1997", the style that mixes date and time.
+/// Prints "Wed Dec 17 07:37:16 1997", the style that interleaves date and time.
 void print_postgres_style(const TimestampFields& fields, const FormatSettings& settings,
                           std::string& out) {
     out += kDayNames[day_of_week(fields.days)].substr(0, 3);

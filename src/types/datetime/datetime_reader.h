@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-// What has been said so far. A thing said twice is an error.
+// Bit flags for the fields that the input has specified so far. Specifying a field twice is an error.
 inline constexpr unsigned kYearPart = 1, kMonthPart = 2, kDayPart = 4, kHourPart = 8,
                           kMinutePart = 16, kSecondPart = 32, kFractionPart = 64, kZonePart = 128,
                           kDayOfYearPart = 256, kHalfPart = 512, kEraSaid = 1024,
@@ -18,7 +18,7 @@ inline constexpr unsigned kDateParts = kYearPart | kMonthPart | kDayPart;
 inline constexpr unsigned kTimeParts = kHourPart | kMinutePart | kSecondPart | kFractionPart;
 inline constexpr std::int64_t kJulianOf2000 = 2451545;
 
-/// Gives the pieces of one text their meaning, by PostgreSQL's rules.
+/// Parses one date/time string by interpreting its fields according to PostgreSQL's rules.
 class DateTimeReader {
   public:
     DateTimeReader(std::string_view text, std::string_view type_name,
@@ -36,38 +36,38 @@ class DateTimeReader {
     Error month_day_overflow() const;
     bool has(unsigned parts) const { return (said_ & parts) == parts; }
 
-    /// Digits at the front, taken off.
+    /// Parses the leading integer of `digits` and removes it from the string.
     Result<int> whole(std::string_view& digits) const;
     static int leading_number(std::string_view digits);
-    /// ".5" in microseconds; nothing may follow the digits.
+    /// Parses a fraction such as ".5" into `fraction_`, in microseconds. Fails if anything follows the digits.
     Status fraction(std::string_view text);
     Status read_field(const DateTimeField& field);
     Status everything(bool& what);
     Status date_or_zone(const DateTimeField& field);
     Status date_beside_time(const DateTimeField& field);
-    /// "hhmmss-zz"
+    /// Parses a time with a negative UTC offset in the form "hhmmss-zz".
     Status time_with_offset(std::string_view text, unsigned known);
     Status named_zone(std::string_view name);
-    /// Parts between delimiters; one may be a month's name.
+    /// Parses a date whose components are separated by delimiters. One component may be a month name.
     Status read_date(std::string_view text);
     static constexpr std::size_t kMostParts = 25;
 
     Status number(std::string_view text);
     Status time_number(std::string_view text);
-    /// A number without a label: what it is follows from what has been said.
+    /// Interprets a number without a unit label. Its meaning depends on the fields already seen (`said`).
     Status date_number(std::string_view text, bool text_month, unsigned said);
     Status set_year(int value, std::size_t digits);
     Status set_month(int value);
     Status set_day(int value);
-    /// A date or a time without delimiters.
+    /// Parses a date or time without delimiters, such as "20040102" or "040506".
     Status run_together(std::string_view text, unsigned said);
-    /// hh:mm[:ss[.fraction]]
+    /// Parses hh:mm[:ss[.fraction]].
     Status clock(std::string_view text);
     Status check_time() const;
     std::int64_t time_of_day() const;
     Status read_offset(char sign, std::string_view text);
     Error displacement_error() const;
-    /// A number behind a letter that says what it is: "y2001m02d04", "t040506".
+    /// Parses a number that follows a unit label, as in "y2001m02d04" or "t040506".
     Status labelled(std::string_view text);
     Status julian_day(int value);
     Status julian_with_fraction(int value, std::string_view rest);
@@ -75,7 +75,7 @@ class DateTimeReader {
     bool is_abbreviation(std::string_view letters);
     Status month_name(int month);
     Status time_mark();
-    /// "now" and its kin.
+    /// Handles the special values now, today, tomorrow, yesterday, epoch, allballs and infinity.
     Status moment_word(const DateTimeWord& word);
     void set_moment(std::int64_t local, bool with_time);
     Status check_date();
@@ -89,6 +89,7 @@ class DateTimeReader {
     bool time_only_;
     std::span<const DateTimeField> fields_;
     std::size_t place_ = 0;
+    /// Field flags: those seen in earlier fields, and those set by the current field.
     unsigned said_ = 0, fresh_ = 0;
     std::optional<DateTimeUnit> label_;
     int year_ = 0, month_ = 0, day_ = 0, day_of_year_ = 0, hour_ = 0, minute_ = 0, second_ = 0;

@@ -11,21 +11,22 @@
 
 namespace aerolith {
 
-/// What a date/time text says, before it becomes a value of a type.
+/// The components of a parsed date/time string, before conversion to a specific type.
 struct ParsedDateTime {
     bool infinity = false, minus_infinity = false;
     bool has_date = false, has_time = false;
-    std::int64_t days = 0;               // since 2000-01-01
+    std::int64_t days = 0;  // days since 2000-01-01
     std::int64_t time_of_day = 0;        // microseconds; 24:00:00 allowed
     std::optional<std::int32_t> offset;  // seconds east of UTC
     std::optional<Zone> zone;
 
     std::int64_t local() const { return days * kMicrosPerDay + time_of_day; }
-    /// With the zone that was written, else the session's.
+    /// Returns the timestamp in UTC, using the input's time zone if it has one and otherwise the session's.
     std::int64_t utc(const FormatSettings& settings) const;
 };
 
-/// PostgreSQL's date/time input. `type_name` is for messages: "date", "timestamp with time zone".
+/// Parses date/time input as PostgreSQL does. `type_name`, such as "date" or "timestamp with time zone", appears in
+/// error messages and selects the time-only syntax for time types.
 Result<ParsedDateTime> parse_datetime(std::string_view text, std::string_view type_name,
                                       const FormatSettings& settings);
 
@@ -34,7 +35,7 @@ Error timestamp_out_of_range();                      // 22008 timestamp out of r
 
 void print_date(std::int32_t date, const FormatSettings& settings, std::string& out);
 void print_time_of_day(std::int64_t micros, std::string& out);
-/// "+02", "+05:30"
+/// Appends a UTC offset such as "+02" or "+05:30".
 void print_offset(std::int32_t seconds_east, std::string& out);
 void print_timestamp(std::int64_t timestamp, const FormatSettings& settings, std::string& out);
 void print_timestamptz(std::int64_t timestamp, const FormatSettings& settings, std::string& out);

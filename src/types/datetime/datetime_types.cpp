@@ -125,8 +125,8 @@ struct TimeType {
     }
 };
 
-/// timetz lives in an Interval: microseconds of the local time, and in `days` the zone, seconds
-/// west of UTC.
+/// A timetz is stored in an Interval: `microseconds` is the local time and `days` is the zone offset in seconds west of
+/// UTC.
 struct TimetzType {
     static std::int64_t utc(const Interval& time) {
         return time.microseconds + time.days * kMicrosPerSecond;

@@ -4,7 +4,8 @@
 
 namespace aerolith {
 
-/// Values of timestamptz count from 2000-01-01 UTC, clocks from 1970: microseconds between the two.
+/// The number of microseconds from the Unix epoch, which system clocks use, to 2000-01-01 UTC, the epoch of
+/// timestamptz.
 inline constexpr std::int64_t kUnixMicrosAt2000 = 946'684'800'000'000;
 
 }  // namespace aerolith

@@ -11,7 +11,7 @@
 namespace aerolith {
 namespace {
 
-// Every unit may be named once: a bit each.
+// One bit per unit, because each unit may appear only once in the input.
 enum Said : unsigned {
     kSaidMicros = 1,
     kSaidMillis = 2,
@@ -89,7 +89,7 @@ constexpr Unit kUnits[] = {
     {"yrs", kSaidYears},
 };
 
-/// A value with its unit into the sum; false when it does not fit.
+/// Adds `value` + `fraction` of `unit` to `sum`. Returns false on overflow.
 bool add_value(IntervalSum& sum, Said unit, std::int64_t value, double fraction) {
     switch (unit) {
         case kSaidMicros:
@@ -120,13 +120,13 @@ bool add_value(IntervalSum& sum, Said unit, std::int64_t value, double fraction)
     UNREACHABLE();
 }
 
-/// Reads the pieces from right to left: a unit stands behind its number.
+/// Parses the fields from right to left, because a unit follows its number.
 class IntervalReader {
   public:
     IntervalReader(std::string_view text, std::int32_t typmod, IntervalStyle style)
         : text_(text), range_(interval_range(typmod)), style_(style) {}
 
-    /// Empty when the text is not of this form.
+    /// Returns nullopt if the input is not in this format.
     Result<std::optional<Interval>> read() {
         DateTimeFields split;
         if (!split.split(text_)) return std::optional<Interval>();
@@ -148,7 +148,7 @@ class IntervalReader {
         return error(SqlState::kIntervalFieldOverflow, "interval field value out of range: \"{}\"",
                      text_);
     }
-    /// In the SQL style a sign before the first piece holds for all, unless there are more signs.
+    /// With IntervalStyle sql_standard, a leading sign applies to all fields unless another field has a sign.
     void find_common_sign() {
         if (style_ != IntervalStyle::kSqlStandard || fields_.empty() || fields_[0].sign != '-')
             return;
@@ -232,7 +232,7 @@ class IntervalReader {
         if (unit == kSaidHours) unit_ = kSaidDays;
         return true;
     }
-    /// The sign goes with the digits, so that the lowest value fits.
+    /// Parses the sign together with the digits, so that INT64_MIN does not overflow.
     Result<bool> take_number(std::string_view& rest, bool negative, std::int64_t& value) const {
         char digits[32] = {'-'};
         std::size_t size = 0;
@@ -254,7 +254,7 @@ class IntervalReader {
         return failure == std::errc() && end == text.data() + text.size();
     }
 
-    /// "hh:mm:ss.f"; days may stand before it.
+    /// Parses "hh:mm:ss.f". A number without a unit before it counts days.
     Result<bool> read_clock(std::string_view text, bool negative) {
         std::int64_t hours = 0, minutes = 0, seconds = 0;
         double fraction = 0;
@@ -380,7 +380,7 @@ class IsoIntervalReader {
                 return syntax_error();
         }
     }
-    /// yyyymmdd, or years-months-days, of which the last ones may be missing.
+    /// Parses yyyymmdd or years-months-days, where trailing components may be omitted.
     Status read_plain_date() {
         constexpr std::size_t kPackedWidth = 8;
         if (width_ == kPackedWidth && !rest_.starts_with('-')) {

@@ -39,7 +39,7 @@ void print_clock(const IntervalFields& fields, int hour_width, std::string& out)
     print_seconds(fields.seconds, fields.fraction, 2, out);
 }
 
-/// "1 year 2 mons -3 days +04:05:06": a sign follows wherever the last field was negative.
+/// Prints "1 year 2 mons -3 days +04:05:06". A field that follows a negative field gets an explicit sign.
 void print_postgres(const IntervalFields& fields, std::string& out) {
     std::size_t start = out.size();
     bool after_negative = false;

@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// An interval under construction. The adders give false when a field overflows; fractions of a
-/// unit go to the smaller ones as PostgreSQL spreads them.
+/// Accumulates the fields of an interval during parsing. The add functions return false if a field overflows.
+/// Fractional values are carried into smaller units as in PostgreSQL.
 class IntervalSum {
   public:
     bool add_micros(std::int64_t value, double fraction, std::int64_t unit) {
@@ -28,7 +28,7 @@ class IntervalSum {
     bool add_months(std::int64_t value, double fraction) {
         return !__builtin_add_overflow(months_, value, &months_) && add_part_of_days(fraction, 30);
     }
-    /// Fractions of years and more become whole months.
+    /// Adds `value` + `fraction` times `unit` years. The fraction is rounded to whole months.
     bool add_years(std::int64_t value, double fraction, std::int32_t unit) {
         std::int32_t years = 0;
         double extra = std::rint(fraction * unit * 12);

@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-/// -1 when one of them is no digit.
+/// Returns the value of the `count` digits at `at`, or -1 if any character is not a digit.
 int read_digits(std::string_view text, std::size_t at, std::size_t count) {
     int value = 0;
     for (std::size_t i = at; i < at + count; ++i) {

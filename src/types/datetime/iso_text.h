@@ -6,12 +6,13 @@
 
 namespace aerolith {
 
-/// The shapes in which programs mostly send dates and times, read without the general reader's
-/// ambiguities: empty for every other text, valid or not.
+/// Fast paths for the ISO 8601 formats that most clients send. They return nullopt for any other input, valid or not,
+/// which must then go through the general parser.
 
-/// "2024-02-29": days since 2000-01-01.
+/// Parses a date like "2024-02-29" and returns days since 2000-01-01.
 std::optional<std::int64_t> read_iso_date(std::string_view text);
-/// "2024-02-29 23:59:58" with up to six digits of a fraction: microseconds since 2000-01-01.
+/// Parses a timestamp like "2024-02-29 23:59:58", with up to six fractional digits, and returns microseconds since
+/// 2000-01-01.
 std::optional<std::int64_t> read_iso_timestamp(std::string_view text);
 
 }  // namespace aerolith

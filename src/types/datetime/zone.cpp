@@ -2,7 +2,7 @@
 
 #include <date/tz.h>
 
-// In C++20 the header's own use of this name is ambiguous (findings/date-posix-zones-in-cpp20.sh).
+// In C++20, the library header's unqualified use of this name is ambiguous (findings/date-posix-zones-in-cpp20.sh).
 namespace Posix {
 using date::hh_mm_ss;
 }
@@ -30,7 +30,7 @@ using Seconds = std::chrono::seconds;
 struct Abbreviation {
     std::string_view name;
     std::int32_t seconds;
-    std::string_view zone;  // if not always the same offset
+    std::string_view zone;  // set if the offset has varied over time
 };
 constexpr Abbreviation kAbbreviations[] = {
 #define AEROLITH_OFFSET(name, seconds) {name, seconds, {}},
@@ -40,7 +40,7 @@ constexpr Abbreviation kAbbreviations[] = {
 #undef AEROLITH_ZONE
 };
 
-/// In order.
+/// The abbreviations that denote daylight saving time, sorted for binary search.
 constexpr std::string_view kSummerAbbreviations[] = {
     "acdt", "acsst", "adt",  "aedt", "aesst",  "akdt",   "almst",  "awsst",  "azost",
     "bdst", "brst",  "bst",  "cadt", "cdt",    "cest",   "cetdst", "chadt",  "clst",
@@ -54,8 +54,8 @@ const Abbreviation* find_abbreviation(std::string_view lower) {
     return found == std::end(kAbbreviations) ? nullptr : &*found;
 }
 
-/// The zone files end in 2037. A later moment has the rules of a year before with the same days of
-/// the week; what to subtract, in seconds.
+/// The zone files end in 2037, so a later time uses the rules of an earlier year with the same calendar. Returns the
+/// number of seconds to subtract to reach that year.
 std::int64_t beyond_files(std::int64_t unix_seconds) {
     std::int64_t year = civil_from_days(floor_div(unix_seconds, 86400) - kUnixEpochDays).year;
     if (year < 2037) return 0;
@@ -89,7 +89,7 @@ std::int64_t utc_seconds(std::int64_t micros) {
     return floor_div(micros, kMicrosPerSecond) + kUnixEpochDays * 86400;
 }
 
-/// Takes "UTC" off "UTC+3", or "+03" with its brackets off "<+03>-3".
+/// Removes and returns the leading abbreviation: "UTC" from "UTC+3", or "+03" from "<+03>-3".
 std::string_view take_abbreviation(std::string_view& text) {
     const bool has_brackets = text.starts_with('<');
     const std::size_t end =
@@ -99,7 +99,7 @@ std::string_view take_abbreviation(std::string_view& text) {
     return name;
 }
 
-/// Takes "+2:30" off a text; seconds to the west.
+/// Removes a leading offset such as "+2:30" from `text` and returns it in seconds west of UTC.
 std::optional<std::int32_t> take_offset(std::string_view& text) {
     const int sign = text.starts_with('-') ? -1 : 1;
     if (text.starts_with('+') || text.starts_with('-')) text.remove_prefix(1);
@@ -121,8 +121,9 @@ std::string offset_text(std::int32_t seconds) {
                        size % 60);
 }
 
-/// "UTC+3", "+02:30", "<+03>-3", "EST5EDT,M3.2.0,M11.1.0": hours count to the west. The library is
-/// stricter about abbreviations than PostgreSQL, so it gets stand-ins.
+/// Parses a POSIX zone such as "UTC+3", "+02:30", "<+03>-3" or "EST5EDT,M3.2.0,M11.1.0", where positive offsets are
+/// west of UTC. The date library is stricter about abbreviations than PostgreSQL, so it is given the placeholders STD
+/// and DST.
 std::optional<Zone> posix_zone(std::string_view text) {
     Zone zone;
     zone.abbreviation = take_abbreviation(text);
@@ -145,7 +146,7 @@ std::optional<Zone> posix_zone(std::string_view text) {
     return zone;
 }
 
-/// What a zone's own abbreviation stood for: in a period, or the nearest one before that has it.
+/// Returns the offset that `abbreviation` denoted in `period`, or in the latest earlier period that used it.
 std::optional<std::int32_t> abbreviated_offset(const date::time_zone& zone, date::sys_info period,
                                                std::string_view abbreviation) {
     constexpr std::int64_t kBeforeAllRules = -10'000'000'000;
@@ -156,7 +157,8 @@ std::optional<std::int32_t> abbreviated_offset(const date::time_zone& zone, date
     return static_cast<std::int32_t>(period.offset.count());
 }
 
-/// `Moment`: date::sys_seconds or date::local_seconds. REQUIRES: the zone has rules.
+/// Returns the zone's period at `micros`. `Moment` is date::sys_seconds or date::local_seconds. REQUIRES: the zone is
+/// named or has daylight saving rules.
 template <class Moment>
 auto period_at(const Zone& zone, std::int64_t micros) {
     const std::int64_t seconds = utc_seconds(micros);
@@ -164,7 +166,8 @@ auto period_at(const Zone& zone, std::int64_t micros) {
     return zone.named ? zone.named->get_info(moment) : zone.summer->rules.get_info(moment);
 }
 
-/// Moments that follow each other are mostly of one period, which the library takes long to find.
+/// Caches the last period per thread, because consecutive timestamps usually share one and the library's lookup is
+/// slow.
 [[gnu::noinline]] std::int32_t named_offset_at(const date::time_zone& zone, std::int64_t micros) {
     struct Period {
         const date::time_zone* zone = nullptr;
@@ -208,8 +211,8 @@ std::int64_t Zone::to_local(std::int64_t utc) const {
 std::int64_t Zone::to_utc(std::int64_t local) const {
     if (!named && !summer) return local - fixed_seconds * kMicrosPerSecond;
     const date::local_info info = period_at<date::local_seconds>(*this, local);
-    // In a gap the offset before it holds; of two readings the later one, after daylight saving
-    // ended, holds.
+    // A skipped local time uses the offset before the transition. An ambiguous one uses the later offset, after
+    // daylight saving time has ended.
     const date::sys_info& used =
         info.result == date::local_info::ambiguous ? info.second : info.first;
     const std::int64_t utc = local - used.offset.count() * kMicrosPerSecond;

@@ -27,8 +27,8 @@ bool parse_special(std::string_view word, T& value) {
     return true;
 }
 
-/// Whether the decimal lies in the middle between two values of the type, which only whole numbers
-/// do that are as short. PostgreSQL takes it for neither.
+/// Returns true if `decimal` is exactly halfway between `value` and an adjacent float. With so few digits this only
+/// happens for large integers. PostgreSQL prints such a decimal for neither of the two floats.
 template <class T>
 bool is_between_values(T value, std::string_view decimal) {
     constexpr T kFirst = T(4) * (std::uint64_t{1} << (std::numeric_limits<T>::digits - 1));
@@ -41,7 +41,7 @@ bool is_between_values(T value, std::string_view decimal) {
     return exact != wide && exact - wide == (static_cast<long double>(next) - wide) / 2;
 }
 
-/// The fewest digits that no other value of the type has.
+/// Returns the shortest scientific notation that uniquely identifies `value`.
 template <class T>
 std::string_view shortest_digits(T value, std::span<char> room) {
     constexpr auto kForm = std::chars_format::scientific;
@@ -57,7 +57,7 @@ std::string_view shortest_digits(T value, std::span<char> room) {
     }
 }
 
-/// Digits and exponent as to_chars gives them ("1.25e-07") in PostgreSQL's choice of notation.
+/// Prints the shortest digits, choosing between fixed and scientific notation ("1.25e-07") as PostgreSQL does.
 template <class T>
 void print_shortest(T value, std::string& out) {
     char scientific[40];
@@ -96,7 +96,7 @@ struct FloatType {
     static int compare(Datum left, Datum right) {
         return compare_floats(left.as<T>(), right.as<T>());
     }
-    /// real and double precision of equal value hash alike.
+    /// Equal real and double precision values have the same hash.
     static std::uint64_t hash(Datum value) {
         double wide = value.as<T>();
         if (wide == 0) wide = 0;

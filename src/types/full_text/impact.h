@@ -7,12 +7,12 @@
 
 namespace aerolith::fts {
 
-/// What a lexeme's positions in one document can give to its rank at most, in one byte. Lists of
-/// rows by it make an impact-ordered index (Anh and Moffat, "Pruned query evaluation using
-/// pre-computed impacts", 2006). Stored: never change.
+/// A one-byte upper bound on how much one lexeme's positions in a document can contribute to the document's rank.
+/// Posting lists grouped by this value form an impact-ordered index (Anh and Moffat, "Pruned query evaluation using
+/// pre-computed impacts", 2006). The encoding is stored on disk and must never change.
 class Impact {
   public:
-    /// The least: one position of weight D, or none.
+    /// Constructs the lowest impact, which stands for no position or a single position of weight D.
     Impact() = default;
     explicit Impact(std::uint8_t byte) : byte_(byte) {}
     explicit Impact(const Lexeme& lexeme) {
@@ -27,10 +27,11 @@ class Impact {
 
     std::uint8_t byte() const { return byte_; }
     bool is_least() const { return byte_ == 0; }
-    /// As Position::weight.
+    /// Returns the highest weight of any position, from 3 (A) to 0 (D).
     int heaviest() const { return byte_ >> 6; }
-    /// At most so many positions, and so many of them of a weight above D.
+    /// Returns an upper bound on the number of positions.
     int positions() const { return kSteps[byte_ & 7]; }
+    /// Returns an upper bound on the number of positions with a weight above D.
     int heavy_positions() const { return heaviest() > 0 ? kSteps[byte_ >> 3 & 7] : 0; }
 
   private:

@@ -12,18 +12,19 @@ namespace aerolith::fts {
 inline constexpr Oid kTsVector = 3614, kTsQuery = 3615, kRegconfig = 3734, kRegdictionary = 3769,
                      kRegdictionaryArray = 3770;
 
-/// A text search configuration and the dictionary of its words, as PostgreSQL has them built in.
+/// One of PostgreSQL's built-in text search configurations, together with its dictionary.
 struct Language {
     std::string_view name;
-    Oid configuration, dictionary;  // stored in rows: never change
+    Oid configuration, dictionary;  // OIDs; stored in rows, so they must never change
 
     bool is_simple() const { return name == "simple"; }
     std::string dictionary_name() const { return std::string(name) + (is_simple() ? "" : "_stem"); }
 };
 
-/// "simple" is the first.
+/// Returns all built-in languages, with "simple" first.
 std::span<const Language> languages();
-/// 42704: there is none.
+/// Looks up a built-in language by the name or OID of its configuration or, if `by_dictionary`, of its dictionary.
+/// Fails with 42704 if there is none.
 Result<const Language*> find_language(std::string_view name, bool by_dictionary = false);
 Result<const Language*> find_language(Oid oid, bool by_dictionary = false);
 

@@ -8,19 +8,19 @@ namespace aerolith::fts {
 
 inline constexpr std::size_t kLongestLexeme = 2046;
 
-/// Reads the text of a tsvector or tsquery from its front.
+/// A scanner for the text format of tsvector and tsquery. `rest` is the unread input.
 struct TextReader {
     TextReader(std::string_view type_name, std::string_view text)
         : type(type_name), whole(text), rest(text) {}
 
     bool take(char c) { return rest.starts_with(c) && (rest.remove_prefix(1), true); }
-    /// Whether something follows.
+    /// Skips whitespace. Returns true if any input remains.
     bool skip_spaces();
-    /// Too large ones come as INT32_MAX.
+    /// Reads an unsigned integer, clamped to INT32_MAX. Returns nullopt if the next character is not a digit.
     std::optional<int> number();
-    /// 3 for A to 0 for D.
+    /// Reads a weight letter and returns 3 (A) to 0 (D), or nullopt if there is none.
     std::optional<int> weight();
-    /// In quotes, or up to a space or one of `ends`.
+    /// Reads a lexeme, either quoted or ending before whitespace, a colon or a character in `ends`.
     Result<std::string> lexeme(std::string_view ends);
     Error failure(std::string_view what = "syntax error") const;
 
@@ -29,7 +29,7 @@ struct TextReader {
 
 void print_lexeme(std::string_view lexeme, std::string& out);
 
-/// Reads the binary forms, which are also what is stored.
+/// A scanner for the binary wire format of tsvector and tsquery, which is also their storage format.
 struct WireReader {
     template <class T>
     Result<T> number() {

@@ -66,7 +66,7 @@ struct QueryParser {
     int open = 0;
 };
 
-/// In parentheses if it binds less than `least`.
+/// Prints `node`, in parentheses if its precedence is lower than that of `*least`.
 void print_query(const QueryNode& node, const Op* least, std::string& out) {
     const Op* own = std::ranges::find(kLoosestFirst, node.op);
     if (own < least) out += "( ";
@@ -115,7 +115,7 @@ Result<QueryNode> read_query_node(WireReader& in) {
 
 }  // namespace
 
-/// A checksum that has the table of CRC-32, and shifts the other way.
+/// PostgreSQL's legacy CRC-32, which uses the standard table but shifts in the opposite direction.
 std::int32_t order_of_lexeme(std::string_view text) {
     std::uint32_t sum = UINT32_MAX;
     for (unsigned char byte : text) {

@@ -8,54 +8,58 @@
 
 namespace aerolith::fts {
 
-/// The numbers are those of the binary form.
+/// The kind of a tsquery node. The operators' values are their codes in the binary format.
 enum class Op : std::uint8_t { kLexeme, kNot, kAnd, kOr, kPhrase };
 
 inline constexpr int kLongestDistance = 16384;
 Error invalid_distance();
 
-/// Lies in TsQuery::nodes, behind its operands.
+/// A node of a tsquery. It must be stored in TsQuery::nodes, directly after its operands, because left() and right()
+/// use pointer arithmetic.
 struct QueryNode {
     Op op = Op::kLexeme;
     std::string text;
-    std::uint8_t weights = 0;  // a bit for each that counts; 0: all
+    std::uint8_t weights = 0;  // one bit per accepted weight; 0 accepts all
     bool is_prefix = false;
     int distance = 0;
-    int size = 1, depth = 1;  // of the tree that ends here
+    int size = 1, depth = 1;  // node count and height of this node's subtree
 
-    /// Also what NOT is of.
+    /// Returns the right operand, or the only operand of NOT.
     const QueryNode& right() const { return this[-1]; }
     const QueryNode& left() const { return this[-1 - right().size]; }
+    /// Returns true if this is a lexeme node that matches `lexeme`, ignoring weights.
     bool names(std::string_view lexeme) const {
         return op == Op::kLexeme && (is_prefix ? lexeme.starts_with(text) : lexeme == text);
     }
+    /// Returns true if this node accepts positions of the given weight.
     bool takes(int weight) const { return !weights || weights >> weight & 1; }
 };
 
-/// By which PostgreSQL orders the lexemes of queries, before their texts.
+/// Returns the checksum that PostgreSQL compares before the text when ordering the lexemes of tsquery values.
 std::int32_t order_of_lexeme(std::string_view text);
 
 inline constexpr int kMostQueryLevels = 5000;
 
-/// A tsquery. It is stored in PostgreSQL's binary wire form.
+/// A decoded tsquery. Values are stored in PostgreSQL's binary wire format.
 struct TsQuery {
-    std::vector<QueryNode> nodes;  // in postfix order; none: it matches nothing
-    /// While it is built: the positions of stop words before and behind it.
+    std::vector<QueryNode> nodes;  // in postfix order; an empty query matches nothing
+    /// Used while building a query: the phrase distance taken up by removed stop words at its start and end.
     int gap_before = 0, gap_behind = 0;
 
-    /// What an operand that was read stands for.
+    /// A callback for parse() that converts each operand into the subquery that replaces it.
     using Operand = std::function<Result<TsQuery>(QueryNode)>;
     static Result<TsQuery> parse(std::string_view text, const Operand& operand = {});
     static Result<TsQuery> decode(std::string_view bytes);
-    /// 54000 or 54001: it is too large.
+    /// Appends the storage format to `out`. Fails with 54000 if a lexeme is too long, 54001 if nesting is too deep, or
+    /// 22023 if a phrase distance is too large.
     Status encode(std::string& out) const;
     void print(std::string& out) const;
     void encode_key(std::string& out) const;
 
-    /// An empty operand is left out, and keeps its place in a phrase.
+    /// Replaces this query by `*this op right`. An empty operand is dropped, but still counts toward phrase distances.
     void join(Op op, TsQuery right, int distance = 1);
     void negate();
-    /// Each text once, in their order.
+    /// Returns one node per distinct lexeme, sorted by text.
     std::vector<const QueryNode*> lexemes() const;
 };
 

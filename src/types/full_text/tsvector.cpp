@@ -6,7 +6,8 @@
 namespace aerolith::fts {
 namespace {
 
-/// What PostgreSQL's texts and positions take, by which it limits and orders values.
+/// Returns the size of the lexemes and positions in PostgreSQL's format, which determines its size limit and sort
+/// order.
 std::size_t postgres_bytes(const TsVector& vector) {
     std::size_t bytes = 0;
     for (const Lexeme& lexeme : vector.lexemes) {

@@ -12,32 +12,35 @@ namespace aerolith::fts {
 inline constexpr int kLastPosition = 16383;
 
 struct Position {
-    int at = 0;      // from 1
+    int at = 0;  // word position, starting at 1
     int weight = 0;  // 3 for A to 0 for D
 
     static constexpr int kWeightShift = 14;
-    /// As it is stored.
+    /// Decodes the stored 16-bit form, which has the weight in its top two bits.
     static Position of(int both) { return {both & kLastPosition, both >> kWeightShift}; }
 };
 
 struct Lexeme {
     std::string text;
-    boost::container::small_vector<Position, 2> positions;  // ascending; perhaps none
+    boost::container::small_vector<Position, 2> positions;  // ascending; may be empty
 };
 
-/// A tsvector: lexemes by their bytes. It is stored in PostgreSQL's binary wire form.
+/// A decoded tsvector. Once normalized, its lexemes are sorted bytewise. Values are stored in PostgreSQL's binary wire
+/// format.
 struct TsVector {
     std::vector<Lexeme> lexemes;
 
     static Result<TsVector> parse(std::string_view text);
     static Result<TsVector> decode(std::string_view bytes);
-    /// Sorts, and makes one of equal lexemes and positions.
+    /// Sorts the lexemes and positions and merges duplicates, keeping at most `most_positions` positions per lexeme.
     void normalise(std::size_t most_positions = 256);
-    /// Normalises. 54000: it is too long.
+    /// Normalizes the vector and appends its storage format to `out`. Fails with 54000 if the vector or a lexeme is too
+    /// long.
     Status encode(std::string& out);
     void print(std::string& out) const;
     void encode_key(std::string& out) const;
 
+    /// Returns the lexemes that equal `text` or, if `is_prefix`, start with it. REQUIRES: the vector is normalized.
     std::span<const Lexeme> find(std::string_view text, bool is_prefix) const;
 };
 

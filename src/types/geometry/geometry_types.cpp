@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// How a shape is written, and goes over the wire: as its numbers.
+/// Prints shapes in PostgreSQL's text format.
 class ShapePrinter {
   public:
     ShapePrinter(const FormatSettings& settings, std::string& out)
@@ -91,7 +91,7 @@ struct ShapeType {
         ShapePrinter(settings, out).print(load_shape<Shape>(value.as<std::string_view>()));
     }
 
-    /// A path says whether it is closed; it and a polygon say how many points follow.
+    /// Sends a path's closed flag, the point count of a path or polygon, and then the coordinates.
     static void send(Datum value, std::string& out) {
         std::string_view stored = value.as<std::string_view>();
         out += stored.substr(0, kMark);
@@ -125,7 +125,7 @@ struct ShapeType {
         return Datum();
     }
 
-    /// Shapes have no order, and no equality that could be hashed.
+    /// Shapes have no ordering and no hashable equality.
     template <auto read, const std::string_view& name>
     static void describe(TypeInfo& type) {
         type.physical = Physical::kBytes;

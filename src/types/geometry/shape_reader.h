@@ -4,7 +4,8 @@
 
 namespace aerolith {
 
-/// Reads shapes as PostgreSQL takes them: brackets around all, around each point, or none.
+/// Parses the text format of the geometric types. As in PostgreSQL, the brackets around the whole shape and around each
+/// point are optional. `type` is the type name used in error messages.
 class ShapeReader {
   public:
     ShapeReader(std::string_view text, std::string_view type)
@@ -23,17 +24,17 @@ class ShapeReader {
         bool is_open = false;
         std::vector<Point> points;
     };
-    /// `brackets`: [ ] may stand around all, and then it is open.
+    /// Reads `count` points. If `brackets` is true, the list may be enclosed in [ ], which marks it as open.
     Result<Points> points(std::size_t count, bool brackets);
     Result<Point> pair();
     Result<double> number();
-    /// Of all points that the text could have; 0 when the numbers are odd.
+    /// Returns the number of points in the input, judging by its commas, or 0 if the number of coordinates is odd.
     std::size_t count_points() const;
 
     void skip_spaces();
     bool at(char c) const { return rest_.starts_with(c); }
     bool skip(char c);
-    /// Whether another parenthesis follows the one that the rest begins with.
+    /// Returns true if the parenthesis at the start of the unread input is followed by another one.
     bool is_doubled() const;
     Error refused() const;
     Status finish();

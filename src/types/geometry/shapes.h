@@ -10,7 +10,7 @@
 
 namespace aerolith {
 
-/// Differences up to this are none, as PostgreSQL's geometric operators have it.
+/// Coordinates that differ by at most this much are treated as equal, as in PostgreSQL's geometric operators.
 inline constexpr double kGeometryTolerance = 1e-6;
 
 inline bool are_close(double a, double b) {
@@ -24,17 +24,17 @@ inline bool are_close(Point a, Point b) {
     return are_close(a.x, b.x) && are_close(a.y, b.y);
 }
 
-// Every shape is stored as its numbers, 8 bytes each, little endian; a path has a byte before them
-// that says whether it is closed.
+// Shapes are stored as a sequence of 8-byte little-endian doubles. A path has an additional leading byte that is
+// nonzero if the path is closed.
 struct LineSegment {
     Point from, to;
 };
 struct Box {
     Point high, low;
-    /// Of any two corners that lie across.
+    /// Returns the box with the opposite corners `a` and `b`.
     static Box of(Point a, Point b);
 };
-/// ax + by + c = 0
+/// The line ax + by + c = 0.
 struct Line {
     double a = 0, b = 0, c = 0;
     static Line through(Point from, Point to);

@@ -18,7 +18,7 @@ struct IntegerType {
         return Datum::of(TRY(receive_integer<T>(wire)));
     }
     static void send(Datum value, std::string& out) { append_big(out, value.as<T>()); }
-    /// Equal numbers of different widths hash alike.
+    /// Equal integers of different widths have the same hash.
     static std::uint64_t hash(Datum value) {
         return hash_integer(static_cast<std::uint64_t>(static_cast<std::int64_t>(value.as<T>())));
     }

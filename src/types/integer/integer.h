@@ -21,7 +21,8 @@ constexpr std::string_view integer_type_name() {
         return "bigint";
 }
 
-/// PostgreSQL's int2in, int4in, int8in: spaces around, an optional sign, decimal digits.
+/// Parses a decimal integer with an optional sign and surrounding whitespace, like PostgreSQL's int2in(), int4in() and
+/// int8in(). Fails with 22P02 on invalid syntax and with 22003 on overflow.
 template <class T>
 Result<T> parse_integer(std::string_view text) {
     std::string_view digits = trim_spaces(text);
@@ -46,7 +47,7 @@ void print_integer(T value, std::string& out) {
     out.append(digits, std::to_chars(digits, digits + sizeof digits, value).ptr);
 }
 
-/// 22003 "integer out of range"
+/// Returns error 22003, such as "integer out of range", for the integer type T.
 template <class T>
 Error integer_out_of_range() {
     return error(SqlState::kNumericValueOutOfRange, "{} out of range", integer_type_name<T>());

@@ -8,8 +8,8 @@
 namespace aerolith {
 namespace {
 
-/// Reads without recursion, and words its errors as PostgreSQL does. Without a tape it only checks
-/// the syntax. Functions that return false have set `error_`.
+/// A non-recursive JSON parser with PostgreSQL's error messages. If `tape` is nullptr, it only checks the syntax. A
+/// member function that fails sets `error_` and returns false.
 class JsonReader {
   public:
     JsonReader(std::string_view text, JsonNumbers numbers, JsonTape* tape)
@@ -70,7 +70,7 @@ class JsonReader {
         open_.pop_back();
         ++at_;
     }
-    /// Up to the value of the next element or member.
+    /// Starts the next array element or object member, consuming a member's key and colon.
     bool begin_part(std::string_view expectation) {
         ++open_.back().count;
         if (open_.back().closer == ']') return true;
@@ -89,7 +89,7 @@ class JsonReader {
         node.kind = kind;
         tape_->text_bytes += text.size();
     }
-    /// The first byte of the next token; 0 at the end.
+    /// Skips whitespace and returns the first byte of the next token, or 0 at the end of the input.
     [[gnu::always_inline]] char peek() {
         for (; at_ < end_; ++at_)
             if (*at_ != ' ' && *at_ != '\t' && *at_ != '\n' && *at_ != '\r') return *at_;
@@ -152,7 +152,7 @@ class JsonReader {
         return true;
     }
 
-    /// The next quote, backslash or control character, eight bytes at a time.
+    /// Returns a pointer to the next quote, backslash or control character. Scans eight bytes at a time.
     const char* plain_end(const char* at) const {
         constexpr std::uint64_t kOnes = 0x0101010101010101;
         for (; end_ - at >= 8; at += 8) {
@@ -265,7 +265,7 @@ class JsonReader {
         error_ = std::move(error);
         return false;
     }
-    /// The end of what was read.
+    /// Returns the error context, which quotes the last part of the input that was read.
     std::string place() const {
         constexpr std::size_t kShown = 49;
         const std::string_view read(begin_, at_), line = read.substr(read.rfind('\n') + 1);

@@ -22,7 +22,7 @@ void grow_tree(const JsonTape& tape, std::uint32_t at, JsonTree& tree) {
     }
 }
 
-/// Writes jsonb into memory that has room for it; each function returns where it has ended.
+/// Encodes a tape as jsonb into a buffer that must be large enough. Each function returns the end of its output.
 class TapeEncoder {
   public:
     explicit TapeEncoder(const JsonTape& tape) : nodes_(tape.nodes.data()) {}
@@ -67,7 +67,7 @@ class TapeEncoder {
         keys_.resize(first);
         return out;
     }
-    /// In jsonb's order; of equal ones the last.
+    /// Appends the object's keys to `keys_` in jsonb order. Of duplicate keys, only the last is kept.
     [[gnu::noinline]] void push_keys(std::uint32_t object) {
         const auto first = static_cast<std::ptrdiff_t>(keys_.size());
         for (std::uint32_t at = object + 1; at < nodes_[object].end; at = nodes_[at + 1].end)
@@ -86,7 +86,7 @@ class TapeEncoder {
     }
 
     const JsonTape::Node* nodes_;
-    boost::container::small_vector<std::uint32_t, 64> keys_;  // of the objects that are open
+    boost::container::small_vector<std::uint32_t, 64> keys_;  // keys of the objects being encoded
 };
 
 }  // namespace
@@ -102,7 +102,7 @@ Result<JsonTree> parse_json(std::string_view text) {
 Status parse_jsonb(std::string_view text, std::string& out) {
     JsonTape tape;
     TRY(read_json_tape(text, JsonNumbers::kAsNumeric, tape));
-    constexpr std::size_t kMostPerNode = 9;  // its end, kind and count
+    constexpr std::size_t kMostPerNode = 9;  // end offset, kind and count
     const std::size_t start = out.size(), most = tape.text_bytes + tape.nodes.size() * kMostPerNode;
     if (most > INT32_MAX) return Error(SqlState::kProgramLimitExceeded, "jsonb value is too large");
     out.resize(start + most);

@@ -11,12 +11,13 @@ namespace aerolith {
 
 enum class JsonKind : std::uint8_t { kNull, kFalse, kTrue, kNumber, kString, kArray, kObject };
 
-/// Of nesting: what works on values recurses, on a stack of 4 MB.
+/// The maximum nesting depth of a JSON value. Functions that process JSON are recursive and run on 4 MB stacks.
 inline constexpr int kMostJsonLevels = 8000;
 
 struct JsonMember;
 
-/// A JSON document taken apart, for building and changing one. Numbers are numeric's text.
+/// A JSON document as a mutable tree, for building and modifying documents. Numbers are held in the text format of
+/// numeric.
 struct JsonTree {
     JsonKind kind = JsonKind::kNull;
     std::string text;                 // of numbers and strings
@@ -32,7 +33,7 @@ struct JsonTree {
     bool is_scalar() const { return kind < JsonKind::kArray; }
 };
 
-/// A pair of its own: std::pair cannot be made of a type that is not complete yet.
+/// An object member. std::pair cannot be used, because JsonTree is still incomplete where `members` is declared.
 struct JsonMember {
     JsonMember(std::string key, JsonTree value) : first(std::move(key)), second(std::move(value)) {}
     std::string first;
@@ -58,12 +59,12 @@ inline JsonTree JsonTree::object() {
     return {JsonKind::kObject};
 }
 
-/// Numbers come in numeric's form, escapes are decoded.
+/// Parses `text` into a tree, normalizing numbers to the text format of numeric and decoding string escapes.
 Result<JsonTree> parse_json(std::string_view text);
-/// Only its syntax, as type json asks.
+/// Checks only the syntax of `text`, as the json type requires. Fails with 22P02 if it is invalid.
 Status check_json(std::string_view text);
 
-/// As a JSON string with quotes.
+/// Appends `text` to `out` as a quoted and escaped JSON string.
 void append_json_string(std::string_view text, std::string& out);
 
 }  // namespace aerolith

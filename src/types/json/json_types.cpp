@@ -35,7 +35,7 @@ struct JsonbType {
         print_jsonb(view(value), out);
     }
     static int compare(Datum left, Datum right) { return compare_jsonb(view(left), view(right)); }
-    /// Over the key form, in which equal numbers look alike.
+    /// Hashes the key encoding, in which equal numbers have the same bytes.
     static std::uint64_t hash(Datum value) {
         std::string key;
         encode_key(value, key);

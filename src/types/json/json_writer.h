@@ -8,10 +8,11 @@
 
 namespace aerolith {
 
-/// Writes JSON on one line, and knows where the commas go.
+/// Builds single-line JSON text, inserting commas automatically.
 class JsonWriter {
   public:
-    /// `bracket`: { or [. `name`: of the member that it is, if it is in an object.
+    /// Starts an object or array; `bracket` is '{' or '['. `name` is its key in the enclosing object, or empty if there
+    /// is no enclosing object.
     JsonWriter& open(char bracket, std::string_view name = {}) {
         begin_value(name);
         text_ += bracket;

@@ -74,7 +74,7 @@ void print_scalar(JsonbView value, std::string& out) {
     }
 }
 
-/// `indent` below 0: on one line.
+/// Prints `value` at nesting depth `indent`, or on a single line if `indent` is negative.
 void print_level(JsonbView value, int indent, std::string& out) {
     if (value.is_scalar()) return print_scalar(value, out);
     bool object = value.is_object(), pretty = indent >= 0;
@@ -241,8 +241,8 @@ std::optional<std::string> jsonb_as_text(JsonbView value) {
 }
 
 int compare_jsonb(JsonbView left, JsonbView right) {
-    // At the top a scalar stands as an array of one: an empty array is below it, a longer one
-    // above.
+    // As in PostgreSQL, a top-level scalar compares like a one-element array: after the empty array and before all
+    // other arrays.
     auto as_array = [](JsonbView value) { return !value.is_object(); };
     if (as_array(left) && as_array(right) && left.is_scalar() != right.is_scalar()) {
         std::size_t left_size = left.is_scalar() ? 1 : left.size(),

@@ -7,13 +7,15 @@
 
 namespace aerolith {
 
-/// How jsonpath values are read and printed. The language has a grammar and regular expressions,
-/// which lie above the types: `functions` brings it with the registry.
+/// The input and output functions of jsonpath. They need a grammar and regular expressions, which are in layers above
+/// `types`, so the `functions` layer registers them when it builds its function registry.
 struct JsonPathLanguage {
-    /// A path's text as a value's bytes.
+    /// Parses the text of a path and appends its storage format to `bytes`.
     Status (*read)(std::string_view text, std::string& bytes);
     void (*print)(std::string_view bytes, std::string& out);
 };
+/// Registers the jsonpath implementation. Must be called before any jsonpath value is parsed or printed. Keeps the
+/// pointer.
 void bring_json_path_language(const JsonPathLanguage* language);
 
 }  // namespace aerolith

@@ -6,7 +6,7 @@ namespace {
 
 constexpr int kDecimals = 2, kGroup = 3;
 
-/// Reads signs, the currency's and the number's, in the places where they may stand.
+/// Parses money input, accepting the currency symbol and the sign in all positions that PostgreSQL allows.
 class MoneyReader {
   public:
     explicit MoneyReader(std::string_view text) : text_(text), rest_(text) {}
@@ -44,7 +44,7 @@ class MoneyReader {
     }
     bool at_digit() const { return !rest_.empty() && rest_[0] >= '0' && rest_[0] <= '9'; }
 
-    /// Below zero there is room for one more.
+    /// Accumulates the negated value, so that INT64_MIN can be represented.
     bool add_digit(int digit) {
         return !__builtin_mul_overflow(minus_cents_, std::int64_t{10}, &minus_cents_) &&
                !__builtin_sub_overflow(minus_cents_, std::int64_t{digit}, &minus_cents_);
@@ -95,7 +95,7 @@ void print_money(Datum value, const FormatSettings&, std::string& out) {
 
 }  // namespace
 
-/// Cents in an integer, written as in the locale C.
+/// money is a 64-bit count of cents, formatted as in the C locale.
 void describe_money(TypeInfo& type) {
     describe_int8(type);
     type.parse = parse_money;

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t kMac = 6, kMac8 = 8;
 
-/// The ways to write one, as scanf reads them; a character behind it is one too many.
+/// The accepted formats as scanf patterns. The final %1s detects trailing garbage.
 constexpr const char* kMacForms[] = {
     "%x:%x:%x:%x:%x:%x%1s",   "%x-%x-%x-%x-%x-%x%1s",    "%2x%2x%2x:%2x%2x%2x%1s",
     "%2x%2x%2x-%2x%2x%2x%1s", "%2x%2x.%2x%2x.%2x%2x%1s", "%2x%2x-%2x%2x-%2x%2x%1s",
@@ -46,7 +46,8 @@ int hex_value(char c) {
     return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
 }
 
-/// Pairs of digits with the same mark, or none, between them; six pairs get ff:fe in their middle.
+/// Parses pairs of hex digits with an optional, consistent separator. A 6-byte address gets ff:fe inserted in the
+/// middle.
 Result<Datum> parse_mac8(std::string_view text, std::int32_t, const FormatSettings&,
                          std::string& bytes) {
     std::string_view rest = trim_spaces(text);

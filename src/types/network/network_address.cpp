@@ -12,7 +12,7 @@
 namespace aerolith {
 namespace {
 
-/// -1 when it is no number up to `limit`.
+/// Consumes a decimal number. Returns -1 if there is none or it exceeds `limit`.
 int read_number(std::string_view& text, int limit) {
     int value = 0;
     std::size_t digits = 0;
@@ -48,7 +48,7 @@ bool read_octets(std::string_view text, NetworkAddress& address, std::size_t& oc
     }
 }
 
-/// Of the times before CIDR, by the first byte, but no less than were written.
+/// Returns the classful prefix length implied by the first byte, widened to cover all octets that were written.
 int bits_by_class(std::uint8_t first, std::size_t octets) {
     constexpr std::uint8_t kB = 128, kC = 192, kMulticast = 224, kReserved = 240;
     int bits = first >= kReserved    ? 32

@@ -26,7 +26,7 @@ void print_network_datum(Datum value, const FormatSettings&, std::string& out) {
         fmt::format_to(std::back_inserter(out), "/{}", address.bits);
 }
 
-/// Family, bits, whether it is a cidr, size, address.
+/// Wire format: address family, prefix length, cidr flag, address size, address.
 template <bool is_cidr>
 void send_network_datum(Datum value, std::string& out) {
     const NetworkAddress address = address_of(value);
@@ -70,7 +70,7 @@ std::uint64_t hash_network_datum(Datum value) {
     return hash_bytes(value.as<std::string_view>());
 }
 
-/// The network first, then how large it is, then the host.
+/// Key order: address size, network, prefix length, full address.
 void encode_network_key(Datum value, std::string& out) {
     const NetworkAddress address = address_of(value);
     auto append = [&](const NetworkAddress& part) {

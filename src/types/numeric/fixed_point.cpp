@@ -18,15 +18,15 @@ Numeric from_fixed(const Fixed& fixed, int scale) {
     return round_numeric(Numeric::of(fixed.value, fixed.digits), scale);
 }
 
-/// e^x by halving the argument until the series converges fast, then squaring back; in binary,
-/// where cutting is a shift.
+/// Halves the argument until the Taylor series converges quickly, then squares the result repeatedly. Works in binary
+/// fixed point, where truncation is a shift.
 Fixed exp_fixed(const Fixed& x) {
     int halvings = 8 + static_cast<int>(std::sqrt(x.digits));
     BigInteger magnitude = abs(x.value);
     BigInteger whole = magnitude / big_power_of_ten(x.digits);
     int extra_bits = whole.is_zero() ? 0 : static_cast<int>(msb(whole)) + 1;
     halvings += extra_bits;
-    // Each squaring doubles the relative error; results above one need digits in front too.
+    // Each squaring doubles the relative error. Results above one also need guard digits for their integer part.
     int guard =
         halvings / 3 + 10 +
         (x.value > 0 ? static_cast<int>(static_cast<double>(whole) / kNaturalLogOfTen) + 1 : 0);
@@ -56,7 +56,7 @@ Fixed exp_fixed(const Fixed& x) {
 
 namespace {
 
-/// ln of a positive number by Newton steps on exp, from a double's estimate.
+/// Computes ln(x) for positive x by Newton-type iteration on exp(), starting from a double-precision estimate.
 Fixed ln_fixed(const Fixed& x) {
     int length = digit_count(Numeric::of(x.value, 0));
     double mantissa = numeric_to_double(Numeric::of(x.value, length));  // in [0.1, 1)
@@ -75,7 +75,7 @@ Fixed ln_fixed(const Fixed& x) {
     return y;
 }
 
-/// ln(10), kept with the most digits asked for so far.
+/// Returns ln(10), cached per thread at the highest precision requested so far.
 [[gnu::noinline]] const Fixed& ln_of_ten(int digits) {
     thread_local Fixed known{0, 0};
     if (known.digits < digits) known = ln_fixed(to_fixed(Numeric::of(10), digits));
@@ -90,7 +90,7 @@ Fixed ln_with_digits(const Numeric& value, int digits) {
     int exponent = digit_count(value) - value.scale;  // value is below 10^exponent
     if (std::abs(exponent) <= kNearPoint)
         return ln_fixed(to_fixed(value, digits + std::max(0, -exponent)));
-    // Digits beyond the first ones do not show in the logarithm of a number far from the point.
+    // For very large or small values only the leading digits matter: use ln(mantissa) + exponent * ln(10).
     digits += 10;
     Numeric mantissa = value;
     mantissa.scale = digit_count(value);

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// A fixed-point number: value * 10^digits, with guard digits chosen by the caller.
+/// A fixed-point number equal to `value` / 10^digits. The caller chooses `digits` to include guard digits.
 struct Fixed {
     BigInteger value;
     int digits;
@@ -13,8 +13,9 @@ struct Fixed {
 Fixed to_fixed(const Numeric& number, int digits);
 Numeric from_fixed(const Fixed& fixed, int scale);
 
+/// Returns e^x with more fractional digits than `x` has.
 Fixed exp_fixed(const Fixed& x);
-/// Right to `digits` behind the point. REQUIRES: value is above zero.
+/// Returns the natural logarithm of `value`, accurate to `digits` fractional digits. REQUIRES: value > 0.
 Fixed ln_with_digits(const Numeric& value, int digits);
 
 }  // namespace aerolith

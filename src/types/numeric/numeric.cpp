@@ -53,7 +53,7 @@ int small_digit_count(UInt128 value) {
     return count;
 }
 
-/// Drops `digits` decimal digits of the magnitude, rounding half up or cutting.
+/// Drops the last `digits` decimal digits of the magnitude, either rounding half up or truncating.
 BigInteger drop_digits(const BigInteger& magnitude, int digits, bool round) {
     const BigInteger& divisor = big_power_of_ten(digits);
     if (!round) return magnitude / divisor;
@@ -98,7 +98,8 @@ Numeric change_scale(const Numeric& value, int scale, bool round) {
     return result;
 }
 
-/// With zeros in front up to `width`. Long ones half by half: str() divides all of it for every 18 digits.
+/// Appends the digits of `value`, zero-padded to `width`. Long numbers are split recursively, because str() divides the
+/// whole number once for every 18 digits.
 void append_big_digits(const BigInteger& value, int width, std::string& out) {
     constexpr std::size_t kShortBits = 1024;
     if (value.is_zero() || msb(value) < kShortBits) {
@@ -200,7 +201,7 @@ UInt128 power_of_ten(int exponent) {
 }
 
 [[gnu::noinline]] const BigInteger& big_power_of_ten(int exponent) {
-    // Twice the digits that a numeric can have; more would be a fault in a calculation of precision.
+    // Twice the number of digits that a numeric can have. A larger exponent indicates a bug in a precision calculation.
     constexpr int kMost = 2 * (kNumericMaxWeightDigits + kNumericMaxScale);
     ASSERT(exponent >= 0 && exponent <= kMost);
     struct Power {
@@ -214,7 +215,7 @@ UInt128 power_of_ten(int exponent) {
             return value;
         }
     };
-    // All small ones, and of the large ones, which have up to 120 kB, those asked for last.
+    // Cache all small powers, but only the most recently computed large ones, which take up to 120 kB each.
     thread_local std::array<Power, 1024> small;
     thread_local std::array<Power, 16> large;
     thread_local std::size_t next = 0;
@@ -268,7 +269,7 @@ Status check_numeric_range(const Numeric& value) {
 
 namespace {
 
-/// "-123.45" of at most 38 digits: what data mostly looks like. Empty for everything else.
+/// Fast path for the common form "-123.45" with at most 38 digits. Returns nullopt for any other input.
 std::optional<Numeric> parse_plain_numeric(std::string_view text) {
     Numeric value;
     std::size_t at = text.starts_with('-');
@@ -409,7 +410,7 @@ Numeric trim_numeric(Numeric value) {
     }
     if (value.is_big && value.scale > 0) {
         BigInteger magnitude = value.big;
-        // Their number bit by bit: each division goes through all of the magnitude.
+        // Remove zeros in power-of-two batches, because each division processes the whole magnitude.
         for (int zeros = std::bit_floor(static_cast<unsigned>(value.scale)); zeros > 0;
              zeros /= 2) {
             if (zeros > value.scale) continue;

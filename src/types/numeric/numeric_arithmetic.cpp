@@ -5,7 +5,7 @@ namespace {
 
 constexpr int kMinSignificantDigits = 16, kMaxDisplayScale = 1000;
 
-/// Sum of finite values with the fast path of 128 bits.
+/// Adds finite values, with a fast path for magnitudes that fit in 128 bits.
 Numeric add_finite(const Numeric& left, const Numeric& right) {
     int scale = std::max(left.scale, right.scale);
     if (!left.is_big && !right.is_big && scale - left.scale <= 38 && scale - right.scale <= 38) {

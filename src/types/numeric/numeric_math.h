@@ -4,15 +4,16 @@
 
 namespace aerolith {
 
-// Arithmetic with PostgreSQL's scales of results and its treatment of NaN and the infinities.
+// Numeric arithmetic that follows PostgreSQL's rules for result scales, NaN and infinities.
 Result<Numeric> add_numerics(const Numeric& left, const Numeric& right);
 Result<Numeric> subtract_numerics(const Numeric& left, const Numeric& right);
 Result<Numeric> multiply_numerics(const Numeric& left, const Numeric& right);
 Result<Numeric> divide_numerics(const Numeric& left, const Numeric& right);
-/// Quotient without digits behind the point, cut.
+/// Returns the quotient truncated toward zero to an integer. Fails with 22012 on division by zero.
 Result<Numeric> divide_integral(const Numeric& left, const Numeric& right);
 Result<Numeric> modulo_numerics(const Numeric& left, const Numeric& right);
-/// Rounded to `scale` digits. REQUIRES: finite operands, right not zero.
+/// Returns the quotient rounded to `scale` fractional digits. REQUIRES: both operands are finite and `right` is not
+/// zero.
 Numeric divide_to_scale(const Numeric& left, const Numeric& right, int scale);
 
 Numeric negate_numeric(Numeric value);
@@ -20,7 +21,7 @@ Numeric ceil_numeric(const Numeric& value);
 Numeric floor_numeric(const Numeric& value);
 
 Result<Numeric> sqrt_numeric(const Numeric& value);
-/// REQUIRES: finite and not negative.
+/// Returns the square root with `scale` fractional digits. REQUIRES: `value` is finite and not negative.
 Numeric sqrt_to_scale(const Numeric& value, int scale);
 Result<Numeric> exp_numeric(const Numeric& value);
 Result<Numeric> ln_numeric(const Numeric& value);

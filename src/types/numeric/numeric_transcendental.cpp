@@ -8,7 +8,7 @@ namespace {
 
 constexpr int kSignificantDigits = 16, kDisplayScaleLimit = 1000;
 constexpr double kLn10 = 2.302585092994045684;
-/// PostgreSQL gives up on exponents of e from here on, and takes e^-x for zero.
+/// For arguments of this magnitude or more, PostgreSQL reports an overflow for e^x and returns zero for e^-x.
 constexpr double kExponentLimit = 6000;
 
 int bounded_scale(int scale, int operand_scale) {
@@ -22,7 +22,7 @@ double estimate_ln(const Numeric& value) {
     return std::log(numeric_to_double(mantissa)) + (length - value.scale) * kLn10;
 }
 
-/// log10 of the magnitude, also where that is beyond a double. REQUIRES: not zero.
+/// Estimates log10 of the magnitude, even if the value exceeds the range of a double. REQUIRES: `value` is not zero.
 double estimate_log10(const Numeric& value) {
     const int length = digit_count(value);
     Numeric mantissa = value;
@@ -31,10 +31,11 @@ double estimate_log10(const Numeric& value) {
     return std::log10(numeric_to_double(mantissa)) + (length - value.scale);
 }
 
-/// ln(base) * exponent; infinite where that is beyond a double, whose factors need not be.
-/// REQUIRES: base is positive, exponent not zero.
+/// Estimates ln(base) * exponent. Returns infinity only if the product exceeds the range of a double; the factors may
+/// exceed it.
+/// REQUIRES: `base` is positive and `exponent` is not zero.
 double estimate_ln_of_power(const Numeric& base, const Numeric& exponent) {
-    constexpr double kNear = -8;  // ln(1 + x) is x to as many digits
+    constexpr double kNear = -8;  // for |x| < 10^kNear, approximate ln(1 + x) by x
     const Numeric away = add_numerics(base, Numeric::of(-1)).value();
     if (away.is_zero()) return 0;
     double log10_of_ln = estimate_log10(away);
@@ -48,7 +49,7 @@ double estimate_ln_of_power(const Numeric& base, const Numeric& exponent) {
     return negative == exponent.negative ? magnitude : -magnitude;
 }
 
-/// PostgreSQL's estimate of where the first digit of ln(value) stands.
+/// Returns PostgreSQL's estimate of the decimal position of the first digit of ln(value).
 int ln_weight(const Numeric& value) {
     static const Numeric kLow = parse_numeric("0.9").value(), kHigh = parse_numeric("1.1").value();
     if (compare_numerics(value, kLow) >= 0 && compare_numerics(value, kHigh) <= 0) {
@@ -60,8 +61,8 @@ int ln_weight(const Numeric& value) {
     return static_cast<int>(std::log10(std::abs(estimate_ln(value))));
 }
 
-/// PostgreSQL cuts its estimate of a power's decimal logarithm to a whole number. Near one it matters
-/// how rough that is.
+/// PostgreSQL truncates its estimate of log10(result) to an integer. When the estimate is close to an integer, its
+/// rounding error affects the result scale, so recompute it with PostgreSQL's precision.
 double estimate_log10_of_power(const Numeric& base, const Numeric& exponent, double ln_result) {
     constexpr double kLog10OfE = 0.434294481903252, kNear = 1e-6;
     const double log10_result = ln_result / kLn10;
@@ -92,7 +93,7 @@ int power_scale(double log10_result, const Numeric& base, const Numeric& exponen
     return bounded_scale(scale, std::max(base.scale, exponent.scale));
 }
 
-/// A positive number as mantissa * 10^exponent, cut to so many digits.
+/// A positive number mantissa * 10^exponent. cut() truncates the mantissa to about `digits` digits.
 struct Floating {
     BigInteger mantissa;
     std::int64_t exponent = 0;
@@ -107,7 +108,7 @@ struct Floating {
     }
 };
 
-/// The magnitude of base^count, right to about `digits` digits. REQUIRES: base is not zero.
+/// Returns |base|^count, accurate to about `digits` significant digits. REQUIRES: `base` is not zero.
 Numeric power_by_squaring(const Numeric& base, std::uint64_t count, int digits) {
     Floating square{base.magnitude(), -std::int64_t{base.scale}}, result{1, 0};
     while (square.mantissa % 10 == 0) {
@@ -274,7 +275,7 @@ Result<Numeric> power_numeric(const Numeric& base, const Numeric& exponent) {
         return zero;
     }
     const int scale = power_scale(log10_result, base, exponent);
-    // The exponent multiplies what the logarithm lacks.
+    // The exponent magnifies the error of the logarithm, so add digits for it.
     const int digits =
         scale + 20 +
         static_cast<int>(std::max(log10_result, 0.0) + std::max(estimate_log10(exponent), 0.0));

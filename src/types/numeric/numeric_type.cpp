@@ -7,7 +7,8 @@
 namespace aerolith {
 namespace {
 
-/// Of [-]digits[.digits] that fit a word and the modifier without being rounded, as most do.
+/// Fast path for input of the form [-]digits[.digits]. Returns nullopt unless the value fits in 64 bits and satisfies
+/// `typmod` without rounding.
 std::optional<SmallNumeric> parse_small_numeric(std::string_view text, std::int32_t typmod) {
     constexpr int kMostDigits = 18;
     const bool is_negative = text.starts_with('-');
@@ -92,8 +93,8 @@ struct NumericType {
         }
         return (numbers[0] << 16 | (scale & 0x7FF)) + 4;
     }
-    /// `class byte, exponent u16, base-100 digits + 1, end 00`; negatives inverted, zero 80, -inf
-    /// 10, inf F0, NaN F8.
+    /// Key format: `class byte, exponent (u16), base-100 digits + 1, terminator 00`, with all bytes inverted for
+    /// negative numbers. Special values are one byte: -Infinity 10, zero 80, Infinity F0, NaN F8.
     static void encode_key(Datum datum, std::string& out) {
         Numeric value = of(datum);
         if (value.nan)

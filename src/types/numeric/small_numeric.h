@@ -8,19 +8,20 @@
 
 namespace aerolith {
 
-/// PostgreSQL's numeric as bytes: `flags u8 | dscale u16 little endian | unscaled magnitude, little
-/// endian, no high zero bytes`. flags: 1 negative, 2 NaN, 4 infinity. Value = magnitude /
-/// 10^dscale; the magnitude is an integer of any size, so values below 2^128 unscaled take the fast
-/// path of plain integers.
+/// The storage format of numeric is `flags (u8) | dscale (u16) | magnitude`, little endian, where the magnitude is an
+/// integer of any length without leading zero bytes. The value is magnitude / 10^dscale. The flags are 1 (negative), 2
+/// (NaN) and 4 (infinity). Magnitudes below 2^128 are processed as native integers.
 namespace numeric_flags {
 inline constexpr std::uint8_t kNegative = 1, kNan = 2, kInfinity = 4;
 }
 
-inline constexpr int kNumericMaxScale = 16383;          // digits behind the point PostgreSQL stores
-inline constexpr int kNumericMaxWeightDigits = 131072;  // and before it
+// PostgreSQL's limit on digits after the decimal point
+inline constexpr int kNumericMaxScale = 16383;
+// PostgreSQL's limit on digits before the decimal point
+inline constexpr int kNumericMaxWeightDigits = 131072;
 
-/// A finite numeric whose digits fit a machine word, as most do: value / 10^scale. Whatever does not
-/// fit is nothing here, and left to Numeric.
+/// A finite numeric, value / 10^scale, whose digits fit in a 64-bit integer. This is the fast path for most values.
+/// Operations return nullopt if a value does not fit, and the caller then falls back to Numeric.
 struct SmallNumeric {
     static constexpr std::size_t kHeadBytes = 3, kMostBytes = kHeadBytes + sizeof(std::int64_t);
     static constexpr int kMostPrintedScale = 20, kMostTextBytes = kMostPrintedScale + 3;
@@ -32,7 +33,7 @@ struct SmallNumeric {
         const std::size_t size = bytes.size();
         const auto flags = static_cast<std::uint8_t>(bytes[0]);
         if (size >= kMostBytes || flags > numeric_flags::kNegative) return std::nullopt;
-        // The magnitude is what the last word has behind the head.
+        // Load the last word of the value and shift out the header bytes.
         std::uint64_t magnitude = 0;
         if (size >= 8)
             magnitude = load_little<std::uint64_t>(bytes.end() - 8) >> (kMostBytes - size) * 8;
@@ -41,7 +42,7 @@ struct SmallNumeric {
         const auto whole = static_cast<std::int64_t>(magnitude);
         return SmallNumeric{flags ? -whole : whole, load_little<std::uint16_t>(bytes.data() + 1)};
     }
-    /// `out` has room for kMostBytes.
+    /// Writes the storage format to `out`, which must have space for kMostBytes bytes, and returns the encoded bytes.
     std::string_view encode(char* out) const {
         const auto bits = static_cast<std::uint64_t>(value),
                    magnitude = value < 0 ? 0 - bits : bits;
@@ -50,7 +51,8 @@ struct SmallNumeric {
         store_little(out + kHeadBytes, magnitude);
         return {out, kHeadBytes + (static_cast<std::size_t>(std::bit_width(magnitude)) + 7) / 8};
     }
-    /// `room` has kMostTextBytes. REQUIRES: the scale is at most kMostPrintedScale.
+    /// Formats the value in `room`, which must have space for kMostTextBytes bytes, and returns the text.
+    /// REQUIRES: scale <= kMostPrintedScale.
     std::string_view print(char* room) const {
         char *const end = room + kMostTextBytes, *at = end;
         auto rest = static_cast<std::uint64_t>(value < 0 ? -value : value);
@@ -68,7 +70,7 @@ inline int magnitude_bits(std::int64_t value) {
     return static_cast<int>(std::bit_width(value < 0 ? 0 - bits : bits));
 }
 
-/// Gives both the greater scale; false: one does not fit then.
+/// Rescales both values to the greater of their scales. Returns false on overflow, leaving the values unspecified.
 inline bool align_scales(SmallNumeric& left, SmallNumeric& right) {
     SmallNumeric& coarse = left.scale < right.scale ? left : right;
     for (const int scale = std::max(left.scale, right.scale); coarse.scale < scale; ++coarse.scale)

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// As SmallNumeric, of up to 127 bits: all that has 38 digits.
+/// Like SmallNumeric, but with a magnitude of up to 127 bits, which covers all values of up to 38 digits.
 struct WideNumeric {
     using Magnitude = unsigned __int128;
     static constexpr std::size_t kHeadBytes = SmallNumeric::kHeadBytes,
@@ -21,7 +21,7 @@ struct WideNumeric {
         }
         const auto flags = static_cast<std::uint8_t>(bytes[0]);
         if (size > kMostBytes || flags > numeric_flags::kNegative) return std::nullopt;
-        // The last word overlaps the first.
+        // The two 8-byte loads may overlap; the overlapping bits are identical.
         const Magnitude last = load_little<std::uint64_t>(bytes.end() - 8);
         const auto whole =
             static_cast<__int128>(last << (size - SmallNumeric::kMostBytes) * 8 |
@@ -29,7 +29,7 @@ struct WideNumeric {
         if (whole < 0) return std::nullopt;
         return WideNumeric{flags ? -whole : whole, load_little<std::uint16_t>(bytes.data() + 1)};
     }
-    /// `out` has room for kMostBytes.
+    /// Writes the storage format to `out`, which must have space for kMostBytes bytes, and returns the encoded bytes.
     std::string_view encode(char* out) const {
         const Magnitude bits = magnitude();
         out[0] = value < 0 ? numeric_flags::kNegative : 0;

@@ -5,8 +5,8 @@
 namespace aerolith {
 namespace {
 
-/// Beside the settings and not a field of them: copies of settings must not outlive their session's
-/// catalog.
+/// This is a side table rather than a field of FormatSettings, so that a copy of the settings cannot keep a pointer to
+/// the catalog of a session that has ended.
 struct AttachedNames {
     std::shared_mutex mutex;
     std::unordered_map<const FormatSettings*, ObjectNames*> by_settings;

@@ -9,19 +9,20 @@
 
 namespace aerolith {
 
-/// Names of what regclass, regtype and their kin stand for. Declared here so that those types can
-/// read and print names; implemented by the session, which attaches it to its format settings as
-/// long as it lives. Without one the types are plain numbers.
+/// Translates between object names and OIDs for the input and output of the OID alias types (regclass, regtype, etc.).
+/// A session implements this interface and attaches it to its FormatSettings for the session's lifetime. Without an
+/// attached implementation, these types are read and printed as numbers.
 class ObjectNames {
   public:
     virtual ~ObjectNames() = default;
-    /// Empty: there is no such object.
+    /// Returns the name of `object` for the alias type `type`, or an empty string if there is no such object.
     virtual std::string name_of(Oid type, Oid object) = 0;
+    /// Returns the OID of the object that `name` denotes for the alias type `type`.
     virtual Result<Oid> find(Oid type, std::string_view name) = 0;
 
     static void attach(const FormatSettings& settings, ObjectNames& names);
     static void detach(const FormatSettings& settings);
-    /// Null: none attached.
+    /// Returns the implementation attached to `settings`, or nullptr if there is none.
     static ObjectNames* of(const FormatSettings& settings);
 };
 

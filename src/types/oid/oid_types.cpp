@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// strtoul's habits: a minus sign wraps around.
+/// Parses an unsigned 32-bit integer. As with strtoul(), negative input wraps around.
 Result<std::uint32_t> parse_unsigned(std::string_view text, std::string_view type_name) {
     std::string_view digits = trim_spaces(text);
     bool negative = digits.starts_with('-');
@@ -39,7 +39,7 @@ bool is_number(std::string_view text) {
 
 constexpr Oid kRegoperator = 2204;
 
-/// An OID alias type reads and prints names where a session gives them.
+/// Parses an OID alias type. Accepts a name if the session has attached an ObjectNames.
 template <Oid type>
 Result<Datum> parse_registered(std::string_view text, std::int32_t, const FormatSettings& settings,
                                std::string&) {
@@ -60,7 +60,7 @@ void print_oid(Datum value, const FormatSettings&, std::string& out) {
 template <Oid type>
 void print_registered(Datum value, const FormatSettings& settings, std::string& out) {
     if (unsigned_of(value) == 0) {
-        // A minus is the name of operators.
+        // Operator types print 0, because "-" is a valid operator name.
         out += type == type_oid::kRegoper || type == kRegoperator ? '0' : '-';
         return;
     }
@@ -132,7 +132,7 @@ void print_lsn(Datum value, const FormatSettings&, std::string& out) {
     fmt::format_to(std::back_inserter(out), "{:X}/{:X}", lsn >> 32, lsn & 0xFFFFFFFF);
 }
 
-/// The line of a far place; nothing where the text is none.
+/// Parses the line number of an extended tid (see row_place.h). Returns false, appending nothing, if it is not one.
 bool parse_far_place(std::string_view line, std::string& bytes) {
     if (line.size() < 4 || line.size() % 3 != 1 || line[0] != '1') return false;
     std::string far;
@@ -203,7 +203,7 @@ void describe_oid(TypeInfo& type) {
     type.encode_key = send_oid;
 }
 
-/// Gives a type the functions made for its OID.
+/// Installs the input and output functions instantiated for the type's OID.
 template <Oid... types>
 static void describe_registered_as(TypeInfo& type) {
     auto describe = [&]<Oid registered>() {

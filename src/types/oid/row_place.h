@@ -8,11 +8,11 @@
 
 namespace aerolith {
 
-// Bytes of a tid, in their order:
-//   near   block (u32 big endian, below FFFFFFFF), line (u16 big endian)
-//   far    FF FF FF FF, then whatever tells rows apart
-// A far one prints as PostgreSQL's block 4294967295 and a line of its own: 1 and three digits for
-// each byte.
+// The two storage formats of a tid. Both sort bytewise:
+// - standard: block (u32 big endian, below FFFFFFFF), line (u16 big endian)
+// - extended (is_far_place()): FF FF FF FF, then any bytes that identify the row
+// An extended tid is printed with block 4294967295 and a line number made of the digit 1 followed by three decimal
+// digits for each byte.
 
 inline constexpr std::uint64_t kFirstFarPlace = 0xFFFFFFFFull << 16;
 inline constexpr std::string_view kFarPlace = "\xFF\xFF\xFF\xFF";

@@ -6,15 +6,15 @@
 
 namespace aerolith {
 
-/// Row types as a transaction has changed them. For its statements (StatementUse) find_type() gives
-/// these in place of the published ones.
+/// The row types that a transaction has changed but not yet committed. While one of its statements runs (see
+/// StatementUse), find_type() returns these instead of the published types.
 struct DraftTypes {
     std::map<Oid, const TypeInfo*> by_oid;
 
     bool operator<(const DraftTypes& other) const { return by_oid < other.by_oid; }
 };
 
-/// Completes a type as publish_type() does, without making it known.
+/// Finishes initializing a type as publish_type() does, but without registering it.
 std::unique_ptr<const TypeInfo> draft_type(std::unique_ptr<TypeInfo> type);
 
 }  // namespace aerolith

@@ -10,45 +10,48 @@ namespace aerolith {
 
 struct Collation;
 
-/// Types that somebody has made, in the form of the built-in ones: to be given to publish_type().
+/// The TypeInfo of a user-defined type, which owns its name strings. Register it with publish_type().
 struct OwnType : TypeInfo {
-    /// `type_name`: as pg_type has it.
+    /// `type_name` is the unquoted name, as in pg_type.typname.
     OwnType(Oid own_oid, std::string type_name, Oid array_oid);
 
     const std::string own_name, quoted_name;
 };
 
-/// The pseudo type of functions that take any enum.
+/// The OID of the pseudo-type anyenum.
 inline constexpr Oid kAnyEnum = 3500;
 
+/// An enum label and the integer that represents it. `place` increases in the enum's sort order.
 struct EnumLabelPlace {
     std::string name;
     std::int64_t place = 0;
 };
-/// A value is its label's place: kInt64, in the order of the labels.
+/// Creates an enum type whose array type is `array`. A value is stored as its label's `place` (kInt64).
+/// REQUIRES: `labels` is sorted by `place`.
 std::unique_ptr<TypeInfo> make_enum_type(Oid oid, std::string name, Oid array,
                                          std::vector<EnumLabelPlace> labels);
-/// Labels in their order; empty: the type is no enum.
+/// Returns an enum's labels in sort order, or an empty vector if `type` is not an enum.
 std::vector<EnumLabelPlace> enum_labels(const TypeInfo& type);
 
 struct RowTypeField {
     std::string name;
     Type type;
-    const Collation* collation = nullptr;  ///< null is the default
+    const Collation* collation = nullptr;  ///< nullptr means the default collation
     bool operator==(const RowTypeField&) const = default;
 };
-/// Values are records (types/record), whose fields have these names and types.
+/// Creates a composite type. Its values are records (see types/record) with the given field names and types.
 std::unique_ptr<TypeInfo> make_row_type(Oid oid, std::string name, Oid array,
                                         std::vector<RowTypeField> fields);
-/// Returns no fields for another type. The result lives as long as `type`.
+/// Returns the fields of a composite type, or an empty vector for any other type. The result lives as long as `type`.
 const std::vector<RowTypeField>& row_type_fields(const TypeInfo& type);
 
-/// Values are those of `base`; who converts to it checks them.
+/// Creates a domain with the same representation as `base`. The type does not check the domain's constraints; code that
+/// converts a value to the domain must do so.
 std::unique_ptr<TypeInfo> make_domain_type(Oid oid, std::string name, Oid array, Type base);
-/// What a domain is made of, through domains of domains; another type itself.
+/// Returns the base type of a domain, resolving nested domains. Returns any other type unchanged.
 Type base_type(Type type);
 
-/// The built-in type whose values are stored as this one's.
+/// Returns a built-in type that has the same storage representation as `type`.
 Type storage_type(Type type);
 
 std::unique_ptr<TypeInfo> make_array_type(Oid oid, const TypeInfo& element);

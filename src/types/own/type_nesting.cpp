@@ -8,7 +8,7 @@ namespace aerolith {
 
 bool is_made_of(Oid type, Oid part) {
     if (type < kFirstCatalogType) return type == part;
-    // Each once: two transactions may each have made half of a circle.
+    // Visit each type only once, because two concurrent transactions may together have created a cycle.
     std::set<Oid> seen;
     for (std::vector<Oid> open{type}; !open.empty();) {
         const Oid oid = open.back();

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// Whether values of `type` are of `part`, or have such as fields or elements, at any depth.
+/// Returns true if `type` is `part` or contains it at any depth, as a field, array element or domain base type.
 bool is_made_of(Oid type, Oid part);
 
 }  // namespace aerolith

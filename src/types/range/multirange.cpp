@@ -63,7 +63,7 @@ Multirange common_ranges(const Multirange& a, const Multirange& b) {
 }
 
 Multirange subtract_ranges(const Multirange& from, const Multirange& what) {
-    // All that does not lie in `what`: before the first, between them, behind the last.
+    // Intersect with the complement of `what`: the gaps before, between and after its ranges.
     std::vector<Range> outside;
     Range gap{.facts = from.facts, .is_empty = false};
     auto turned = [](RangeBound bound) {

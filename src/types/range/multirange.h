@@ -4,22 +4,23 @@
 
 namespace aerolith {
 
-/// Ranges in their order, none empty, none touching another. Stored as
-/// `type u32 | for each, u32 size and the range`.
+/// A decoded multirange: a sorted list of non-empty ranges that neither overlap nor are adjacent. The storage format is
+/// `type (u32) | for each range: size (u32) and the range`.
 struct Multirange {
     const RangeFacts* facts = nullptr;
     std::vector<Range> ranges;
 };
 
 Multirange load_multirange(std::string_view stored);
-/// Of a value that is one range, or several.
+/// Decodes a stored range or multirange value as a Multirange.
 Multirange ranges_of(std::string_view stored);
 void store_multirange(const Multirange& ranges, std::string& out);
 
-/// Sorts ranges, and joins those that overlap or touch.
+/// Builds a multirange by dropping empty ranges, sorting the rest and merging those that overlap or are adjacent.
 Multirange make_multirange(const RangeFacts& facts, std::vector<Range> ranges);
-/// What lies in one of them and not in the other.
+/// Returns the set difference `from` - `what`.
 Multirange subtract_ranges(const Multirange& from, const Multirange& what);
+/// Returns the intersection of `a` and `b`.
 Multirange common_ranges(const Multirange& a, const Multirange& b);
 
 }  // namespace aerolith

@@ -35,7 +35,7 @@ void store_value(const TypeInfo& element, Datum value, std::string& out) {
     });
 }
 
-/// The next whole number or day.
+/// Advances `value` to the next integer or date.
 template <class T>
 Status step_up(Datum& value, std::string_view type) {
     T next = 0;
@@ -45,7 +45,7 @@ Status step_up(Datum& value, std::string_view type) {
     return {};
 }
 
-/// Days, too, are whole but for the infinite ones, which stay as they are.
+/// Dates are stepped as 32-bit integers. Infinite dates never get here (see is_whole()).
 Status step_up(const TypeInfo& element, Datum& value) {
     return element.oid == type_oid::kInt8 ? step_up<std::int64_t>(value, "bigint")
                                           : step_up<std::int32_t>(value, "integer");
@@ -175,7 +175,7 @@ bool do_bounds_touch(const Range& of, RangeBound upper, RangeBound lower) {
     const int order = of.element().compare(upper.value, lower.value);
     if (order == 0) return upper.is_inclusive != lower.is_inclusive;
     if (order > 0) return false;
-    // What lies between is a range itself, empty where no whole number is left.
+    // Build the range between the two bounds. It is empty if no discrete value lies in it.
     upper = {.is_lower = true,
              .is_infinite = false,
              .is_inclusive = !upper.is_inclusive,

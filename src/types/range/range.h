@@ -10,7 +10,7 @@
 
 namespace aerolith {
 
-/// One end of a range. A value points into the bytes that the range was read from.
+/// The lower or upper bound of a range. A variable-length `value` points into the bytes that the range was read from.
 struct RangeBound {
     bool is_lower = true;
     bool is_infinite = true;
@@ -18,8 +18,8 @@ struct RangeBound {
     Datum value;
 };
 
-/// Stored as `type u32 | flags u8 | for each end that is finite, u32 size and its value`; flags are
-/// those of the wire. Values of fixed width have their memory bytes.
+/// A decoded range. The storage format is `type (u32) | flags (u8) | for each finite bound: size (u32) and value`. The
+/// flags are those of the wire format. Fixed-width values use their in-memory representation.
 struct Range {
     const RangeFacts* facts = nullptr;
     bool is_empty = true;
@@ -33,29 +33,33 @@ inline constexpr std::uint8_t kEmpty = 1, kLowerInclusive = 2, kUpperInclusive =
                               kLowerInfinite = 8, kUpperInfinite = 16;
 }
 std::uint8_t flags_of(const Range& range);
-/// The ends as flags have them, without values.
+/// Returns a range that is empty, inclusive and infinite as specified by `flags`. The bound values are not set.
 Range range_of_flags(const RangeFacts& facts, std::uint8_t flags);
 
 Range load_range(std::string_view stored);
 void store_range(const Range& range, std::string& out);
 
-/// Below, at or above: where the values are equal, an end that excludes its value lies inwards.
+/// Compares two bounds, returning <0, 0 or >0. If the values are equal, an exclusive lower bound sorts just after the
+/// value and an exclusive upper bound just before it.
 int compare_bounds(const TypeInfo& element, const RangeBound& a, const RangeBound& b);
 int compare_ranges(const Range& a, const Range& b);
 
-/// In the one form that each set of values has: whole numbers and days as [ ). 22000 when the ends
-/// are the wrong way round.
+/// Builds a range in canonical form, which is [lower, upper) for integers and dates. Fails with 22000 if `lower` is
+/// greater than `upper`.
 Result<Range> make_range(const RangeFacts& facts, RangeBound lower, RangeBound upper);
 
 bool contains_range(const Range& outer, const Range& inner);
 bool do_ranges_overlap(const Range& a, const Range& b);
-/// Whether nothing lies between an upper and a lower end, which do not overlap.
+/// Returns true if the bounds `upper` and `lower` are adjacent: they do not overlap and no value lies between them.
+/// `of` supplies the range type.
 bool do_bounds_touch(const Range& of, RangeBound upper, RangeBound lower);
 bool are_ranges_adjacent(const Range& a, const Range& b);
-/// Wherever it begins first, wherever it ends last.
+/// Returns the smallest range that contains both `a` and `b`.
 Range range_around(const Range& a, const Range& b);
+/// Returns the intersection of `a` and `b`.
 Range common_range(const Range& a, const Range& b);
 
+/// Parses a range literal. Variable-length bound values are stored in `memory`, which must outlive the result.
 Result<Range> parse_range(std::string_view text, const RangeFacts& facts,
                           const FormatSettings& settings, std::string& memory);
 void print_range(const Range& range, const FormatSettings& settings, std::string& out);

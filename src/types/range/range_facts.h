@@ -4,16 +4,16 @@
 
 namespace aerolith {
 
-/// A range type, what it is of, and the type of several ranges: pg_range.
+/// The OIDs of a range type, its element type and its multirange type, as in pg_range.
 struct RangeFacts {
     Oid range, element, multirange;
 };
 
-/// Any of them, as an argument; which of them all such arguments of a call have.
+/// The OIDs of the polymorphic range pseudo-types. All such arguments of one call resolve to the same range type.
 inline constexpr Oid kAnyRange = 3831, kAnyMultirange = 4537;
 inline constexpr Oid kAnyCompatibleRange = 5080, kAnyCompatibleMultirange = 4538;
 
-/// By the range's or the multirange's OID; null for all other types.
+/// Returns the entry for a range or multirange type, or nullptr for any other type.
 const RangeFacts* find_range_facts(Oid type);
 
 }  // namespace aerolith

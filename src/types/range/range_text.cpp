@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// The two ends of a range as text.
+/// Splits a range literal into its flags and the text of its two bounds.
 class RangeReader {
   public:
     explicit RangeReader(std::string_view text) : text_(text), rest_(text) {}
@@ -57,7 +57,7 @@ class RangeReader {
         return c;
     }
 
-    /// True when there is none: the end is infinite.
+    /// Reads one bound into `value`. Returns true if the bound is omitted, which means infinite.
     Result<bool> read_end(std::string& value) {
         if (at(",)]")) return true;
         bool is_quoted = false;
@@ -102,7 +102,7 @@ void append_end(std::string_view text, std::string& out) {
     out += '"';
 }
 
-/// Values of bytes are kept in `memory`, the first before the second, for as long as the range is used.
+/// Builds the range, first copying variable-length bound values into `memory`, which must outlive it.
 Result<Range> make_of_values(Range range, std::array<std::string, 2>& values, std::string& memory) {
     const std::size_t first = memory.size();
     memory += values[0];

@@ -22,7 +22,7 @@ std::uint64_t hash_range(const Range& range) {
     return hash;
 }
 
-/// An end as compare_bounds orders it: what it excludes lies inwards.
+/// Encodes a bound so that memcmp() order matches compare_bounds(), including for exclusive bounds.
 void encode_bound_key(const TypeInfo& element, const RangeBound& bound, std::string& out) {
     constexpr char kFirst = 0, kFinite = 1, kLast = 2;
     if (bound.is_infinite) {
@@ -77,7 +77,7 @@ Error malformed_ranges(std::string_view text, std::string_view why) {
         .detail(std::string(why));
 }
 
-/// The texts of the ranges within braces.
+/// Splits a multirange literal into the text of its ranges.
 Result<std::vector<std::string_view>> split_ranges(std::string_view text) {
     std::string_view rest = trim_spaces(text);
     auto skip_spaces = [&] {
@@ -124,7 +124,7 @@ template <Oid oid>
 struct MultirangeType {
     static const RangeFacts& facts() { return *find_range_facts(oid); }
 
-    /// Each range has bytes of its own, which stay where they are.
+    /// Stores the multirange made of the encoded ranges in `stored`. The decoded ranges point into those strings.
     static void store(const std::vector<std::string>& stored, std::string& bytes) {
         std::vector<Range> ranges;
         ranges.reserve(stored.size());
@@ -195,7 +195,7 @@ struct MultirangeType {
             hash = hash_integer(hash) ^ hash_range(range);
         return hash;
     }
-    /// Each range begins with a 1, the end is a 0.
+    /// The key of each range starts with 01, and 00 terminates the list.
     static void encode_key(Datum value, std::string& out) {
         for (const Range& range : ranges_in(value).ranges) encode_range_key(range, out);
         out += '\0';

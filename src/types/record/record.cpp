@@ -87,7 +87,8 @@ Result<Datum> parse_record(std::string_view, std::int32_t, const FormatSettings&
                  "input of anonymous composite types is not implemented");
 }
 
-/// record_in: fields between commas, in parentheses; nothing between two of them is NULL.
+/// Splits a record literal like PostgreSQL's record_in(): comma-separated fields in parentheses, where an empty field
+/// is NULL.
 class RowReader {
   public:
     explicit RowReader(std::string_view text) : text_(text) {}
@@ -261,7 +262,7 @@ std::vector<RecordField> read_record(std::string_view bytes, Oid type) {
 
 Status check_field_type(const RecordField& field, Oid expected, std::size_t position) {
     if (field.is_null || field.type == expected) return {};
-    // Types whose values have the same form are interchangeable.
+    // Types with the same storage format are interchangeable.
     const auto form = [](Oid type) {
         const TypeInfo& info = type_info(base_type({type}).oid);
         if (info.kind == 'c') return type_oid::kRecord;
@@ -300,7 +301,7 @@ void RecordBuilder::add(std::string_view name, const Vector& from, std::size_t r
 
 namespace {
 
-/// Numbers as unsigned ones, as PostgreSQL has it.
+/// Compares the binary representations. Like PostgreSQL, treats fixed-width numbers as unsigned integers.
 int compare_images(Physical physical, Datum left, Datum right) {
     return dispatch_physical(physical, [&]<class T>() {
         const T a = left.as<T>(), b = right.as<T>();

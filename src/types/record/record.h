@@ -10,8 +10,8 @@
 
 namespace aerolith {
 
-/// A row value: its fields with their names and types, readable without a catalog. Bytes: the
-/// number of fields, then for each its type, name and value.
+/// One field of a record (row value). Records are self-describing, so they can be read without the catalog: the storage
+/// format is the field count, followed by each field's type, name and value.
 struct RecordField {
     std::string_view name;
     Oid type = kInvalidOid;
@@ -19,16 +19,16 @@ struct RecordField {
     Datum value;
 };
 
-/// The names are those that the fields had when the value was made.
+/// Decodes a record. The fields point into `bytes` and have the names that they had when the value was created.
 std::vector<RecordField> read_record(std::string_view bytes);
-/// If `type` is a composite type or a domain over one, the fields have the type's present names.
+/// Decodes a record. If `type` is a composite type or a domain over one, the fields get that type's current names.
 std::vector<RecordField> read_record(std::string_view bytes, Oid type);
 
-/// Fails with 42804 unless the field is NULL or has the type `expected`. A value can outlive a change of
-/// its row type, so a reader that takes the field's type from the catalog must call this. `position`
-/// counts from 0.
+/// Fails with 42804 unless the field is NULL or has the type `expected`. A value can outlive a change of its row type,
+/// so code that takes the field's type from the catalog must call this. `position` is the zero-based field number.
 Status check_field_type(const RecordField& field, Oid expected, std::size_t position);
 
+/// Builds a record in storage format. The caller must call add() exactly `fields` times.
 class RecordBuilder {
   public:
     explicit RecordBuilder(std::size_t fields);
@@ -39,10 +39,11 @@ class RecordBuilder {
     std::string bytes_;
 };
 
-/// kImages: values are equal only if they are written alike, as 1.0 and 1.00 are not; any type has
-/// such an order.
+/// How compare_records() compares fields. kValues uses each type's ordering. kImages compares the stored bytes, so 1.0
+/// differs from 1.00, and works for every type.
 enum class RecordComparison : std::uint8_t { kValues, kImages };
-/// Column by column, NULLs last and equal to each other. Fails when types or counts differ.
+/// Compares two records field by field, returning <0, 0 or >0. NULLs sort last and equal each other. Fails with 42804
+/// if the field types or counts differ, and with 42883 if a type has no ordering.
 Result<int> compare_records(std::string_view left, std::string_view right,
                             RecordComparison by = RecordComparison::kValues);
 

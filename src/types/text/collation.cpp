@@ -30,7 +30,7 @@ std::vector<Collation> list_collations() {
     return all;
 }
 
-/// Null: ICU cannot make it.
+/// Returns the cached collator, or nullptr if ICU cannot create it.
 const icu::Collator* collator_of(const Collation& collation) {
     static std::mutex mutex;
     static auto* made = new std::map<std::string, std::unique_ptr<icu::Collator>>;

@@ -9,28 +9,30 @@
 
 namespace aerolith {
 
-/// An order of texts. All are deterministic: texts are equal only if their bytes are.
+/// A collation. All collations are deterministic: two strings are equal only if their bytes are equal.
 struct Collation {
-    Oid oid = kInvalidOid;  // not stored anywhere: another ICU numbers them otherwise
+    Oid oid = kInvalidOid;  // never stored, because it depends on the ICU version
     std::string name;
-    std::string locale;   // ICU's; empty: the order of the bytes
+    std::string locale;  // ICU locale; empty for bytewise order
     char provider = 'c';  // pg_collation.collprovider
 };
 
-/// "default", "C" and its kin; "de-AT-x-icu" for each locale of ICU; and "de_AT" and "de_AT.utf8" for
-/// those with a country, which ICU orders too.
+/// Returns all collations: the bytewise ones ("default", "C", "POSIX", "ucs_basic", "C.utf8"), one like "de-AT-x-icu"
+/// for each ICU locale, and "de_AT" and "de_AT.utf8" for each locale with a country. These last also use ICU.
 std::span<const Collation> all_collations();
-/// Null: there is none.
+/// Returns the collation with this name, or nullptr if there is none.
 const Collation* find_collation(std::string_view name);
 
-/// Appends letters whose order as bytes is that of the texts in the collation. Thread-safe.
-/// REQUIRES: it has a locale.
+/// Appends a sort key for `text`, encoded as ASCII letters. The bytewise order of the keys is the collation's order of
+/// the strings. Thread-safe.
+/// REQUIRES: the collation has a locale.
 Status append_sort_key(const Collation& collation, std::string_view text, std::string& out);
 
-/// The same with ICU's own bytes, of which only the last is zero.
+/// Like append_sort_key(), but appends ICU's raw sort key, which ends in its only zero byte.
 Status append_binary_sort_key(const Collation& collation, std::string_view text, std::string& out);
 
-/// Returns a text that changes when ICU computes other sort keys; empty if ICU has no such collator.
+/// Returns the ICU collator's version, which changes whenever its sort keys change. Returns an empty string if ICU has
+/// no such collator.
 /// REQUIRES: the collation has a locale.
 std::string collation_version(const Collation& collation);
 

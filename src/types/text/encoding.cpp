@@ -57,7 +57,8 @@ std::size_t character_length(CharacterLengths lengths, std::string_view bytes) {
     return 1;
 }
 
-/// Letters and digits cannot follow the first byte of a longer character, but for some sets.
+/// Returns true if `byte` is a valid trailing byte of a multibyte character. Only some encodings allow ASCII bytes
+/// there.
 bool may_follow(unsigned char byte, const Encoding& encoding) {
     if (encoding.lengths == CharacterLengths::kGb18030) return byte >= '0' && byte != 0x7F;
     if (encoding.lengths == CharacterLengths::kShiftJis || encoding.converter.starts_with("CP9") ||

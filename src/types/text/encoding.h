@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-/// How many bytes a character has, by its first ones.
+/// The rule by which an encoding determines a character's byte length from its leading bytes.
 enum class CharacterLengths : std::uint8_t {
     kSingle,
     kDouble,
@@ -18,8 +18,8 @@ enum class CharacterLengths : std::uint8_t {
     kGb18030
 };
 
-/// A character set that clients and bytea may have; texts inside are UTF-8. Two are not converted:
-/// UTF8, and SQL_ASCII, whose bytes are taken for UTF-8.
+/// A character encoding for client connections and conversions to and from bytea. The server always stores text as
+/// UTF-8. UTF8 and SQL_ASCII need no conversion; SQL_ASCII bytes are treated as UTF-8.
 struct Encoding {
     std::int32_t number;
     std::string_view name;
@@ -32,17 +32,20 @@ struct Encoding {
     bool is_convertible() const { return is_utf8() || !converter.empty(); }
 };
 
-/// In any case, without regard to punctuation; null when there is none.
+/// Looks up an encoding by name or alias, ignoring case and punctuation. Returns nullptr if there is none.
 const Encoding* find_encoding(std::string_view name);
 const Encoding* find_encoding(std::int32_t number);
 
-/// "default conversion function ... does not exist"
+/// Returns error 42883: "default conversion function for encoding ... does not exist".
 Error no_conversion(const Encoding& encoding);
 
-/// Both append, and need an encoding that is convertible.
+/// Converts `bytes` from `encoding` to UTF-8 and appends the result to `out`. Fails with 22021 on an invalid byte
+/// sequence and with 22P05 on an untranslatable character. REQUIRES: encoding.is_convertible().
 Status decode_text(const Encoding& encoding, std::string_view bytes, std::string& out);
+/// Converts UTF-8 `text` to `encoding` and appends the result to `out`. Fails with 22P05 on an untranslatable
+/// character. REQUIRES: encoding.is_convertible().
 Status encode_text(const Encoding& encoding, std::string_view text, std::string& out);
-/// The bytes at the end that only begin a character.
+/// Returns the number of bytes at the end of `bytes` that form an incomplete character.
 std::size_t incomplete_at_end(const Encoding& encoding, std::string_view bytes);
 
 }  // namespace aerolith

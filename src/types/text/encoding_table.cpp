@@ -14,10 +14,10 @@ namespace {
 
 constexpr char32_t kFirst = 0x80;
 constexpr char32_t kFirstSurrogate = 0xD800, kLastSurrogate = 0xDFFF;
-/// No set of these has characters beyond the second supplementary plane, but GB18030 all of them.
+/// Only GB18030, which covers all of Unicode, has characters beyond the second supplementary plane.
 constexpr char32_t kEnd = 0x30000;
 
-/// One character at a time, so that nothing is composed with what came before.
+/// Converts one character at a time with iconv, so that it is never combined with preceding characters.
 class Converter {
   public:
     Converter(const std::string& to, const std::string& from)
@@ -28,7 +28,7 @@ class Converter {
     Converter(const Converter&) = delete;
     Converter& operator=(const Converter&) = delete;
 
-    /// Empty when there is no such character there.
+    /// Returns an empty string if the target encoding lacks the character.
     std::string_view convert(std::string_view character) {
         iconv(handle_, nullptr, nullptr, nullptr, nullptr);
         char* in = const_cast<char*>(character.data());

@@ -10,14 +10,15 @@
 
 namespace aerolith {
 
-/// The characters of an encoding beyond ASCII, both ways; only those that come back as they were.
+/// A two-way mapping between an encoding's non-ASCII characters and Unicode. Contains only characters that round-trip
+/// through iconv.
 class EncodingTable {
   public:
     explicit EncodingTable(const Encoding& encoding);
 
-    /// 0 when there is none.
+    /// Returns the code point of an encoded character, or 0 if it has no mapping.
     char32_t decode(std::string_view character) const;
-    /// Appends; false when there is none.
+    /// Appends the encoding of `code` to `out`. Returns false if it has no mapping.
     bool encode(char32_t code, std::string& out) const;
 
   private:
@@ -25,7 +26,7 @@ class EncodingTable {
     std::vector<std::pair<char32_t, std::uint32_t>> by_code_;
 };
 
-/// Made at its first use and kept. REQUIRES: the encoding has a converter.
+/// Returns the table for `encoding`, building it on first use. Thread-safe. REQUIRES: the encoding has a converter.
 const EncodingTable& encoding_table(const Encoding& encoding);
 
 }  // namespace aerolith

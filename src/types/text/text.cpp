@@ -58,7 +58,7 @@ Result<Datum> receive_name(std::string_view wire, std::int32_t, std::string& byt
     return Datum();
 }
 
-/// "char" is one byte; zero is the empty text, and bytes above 127 read and print as \ooo.
+/// "char" is a single byte. Zero is the empty string, and bytes above 127 are read and printed as \ooo.
 Result<Datum> parse_char(std::string_view text, std::int32_t, const FormatSettings&,
                          std::string& bytes) {
     auto octal = [&](std::size_t at) { return text[at] >= '0' && text[at] <= '7'; };

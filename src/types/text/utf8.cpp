@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-/// Length of a valid character at the front, 0 when it is not one.
+/// Returns the byte length of the first character, or 0 if it is invalid.
 std::size_t valid_length(std::string_view text) {
     auto byte = [&](std::size_t at) { return static_cast<unsigned char>(text[at]); };
     unsigned char first = byte(0);

@@ -6,12 +6,11 @@
 namespace aerolith {
 namespace {
 
-// PostgreSQL's modifier of both types is the length in characters plus the size of a varlena
-// header.
+// As in PostgreSQL, the typmod of varchar and bpchar is the length in characters plus the size of a varlena header.
 constexpr std::int32_t kHeader = 4;
 constexpr std::int32_t kLengthLimit = 10485760;
 
-/// The part of `text` that fits. Without `is_explicit` only spaces may be lost.
+/// Truncates `text` to the length in `typmod`. Unless `is_explicit`, fails if anything but spaces would be removed.
 Result<std::string_view> fit(std::string_view text, std::int32_t typmod, bool is_explicit,
                              std::string_view type_name) {
     if (typmod < kHeader) return text;

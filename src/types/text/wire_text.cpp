@@ -11,7 +11,7 @@ struct Conversion {
     std::string& out;
 };
 
-/// Copies `count` bytes; false when there are fewer.
+/// Moves `count` bytes from `wire` to `out`. Returns false if `wire` is too short.
 bool copy(std::string_view& wire, std::size_t count, std::string& out) {
     if (wire.size() < count) return false;
     out += wire.substr(0, count);
@@ -19,7 +19,8 @@ bool copy(std::string_view& wire, std::size_t count, std::string& out) {
     return true;
 }
 
-/// Length and bytes of a value within another. False at the end.
+/// Converts one length-prefixed array element or record field. Returns false at the end of the input or if it is
+/// malformed.
 Result<bool> convert_field(const Conversion& to, const TypeInfo* type, std::string_view& wire) {
     if (wire.size() < sizeof(std::int32_t)) return false;
     const auto size = load_big<std::int32_t>(wire.data());

@@ -8,11 +8,11 @@
 
 namespace aerolith {
 
-/// encode_text for what goes to a client, decode_text for what comes from one.
+/// An encoding conversion: encode_text() for data sent to a client, or decode_text() for data received from one.
 using TextConversion = Status (*)(const Encoding&, std::string_view, std::string&);
 
-/// Appends a value in its binary wire form with the texts in it converted, also those of arrays and
-/// records. What is not well formed is copied: who reads it says so.
+/// Appends the binary wire value `wire` to `out`, converting the encoding of all text in it, including array elements
+/// and record fields. Malformed input is copied unchanged, so that the type's receive function reports the error.
 Status convert_wire_value(TextConversion convert, const Encoding& encoding, const TypeInfo& type,
                           std::string_view wire, std::string& out);
 

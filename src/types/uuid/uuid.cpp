@@ -42,7 +42,7 @@ std::uint64_t hash_uuid_datum(Datum value) {
 
 }  // namespace
 
-/// 32 hexadecimal digits, hyphens allowed after each four, braces around allowed.
+/// Accepts 32 hexadecimal digits, with an optional hyphen after each group of four and optional enclosing braces.
 Result<Uuid> parse_uuid(std::string_view text) {
     std::string_view rest = text;
     bool braces = rest.starts_with('{');

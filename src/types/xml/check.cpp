@@ -11,8 +11,8 @@
 namespace aerolith {
 namespace {
 
-/// Reads piece by piece and builds no tree: what it takes does not grow with the text, and the
-/// statement can be cancelled.
+/// Checks well-formedness with libxml2's streaming parser. It builds no tree, so memory use does not grow with the
+/// input, and the statement can be canceled between reads.
 class XmlChecker {
   public:
     explicit XmlChecker(std::string_view text) : text_(text) {
@@ -56,7 +56,7 @@ class XmlChecker {
         }
     };
 
-    /// What a document's beginning would have set.
+    /// Initializes the parser state that parsing the start of a document would normally set.
     void start_content() {
         const auto word = [&](const char* text) {
             return xmlDictLookup(parser_->dict, BAD_CAST text, -1);
@@ -68,7 +68,7 @@ class XmlChecker {
         parser_->str_xml_ns = word("http://www.w3.org/XML/1998/namespace");
     }
 
-    /// Called by C: an exception waits until that has returned.
+    /// Called from C code, so an exception is saved and rethrown after libxml2 has returned.
     static int read_more(void* context, char* out, int size) {
         auto& self = *static_cast<XmlChecker*>(context);
         try {
@@ -88,7 +88,7 @@ class XmlChecker {
         return std::move(problems_);
     }
 
-    /// Namespaces and the like are no matter of being well-formed.
+    /// Records only parser errors. Namespace errors and warnings do not affect well-formedness.
     static void note_error(void* context, xmlErrorPtr error) {
         auto* parser = static_cast<xmlParserCtxtPtr>(context);
         if (error->level < XML_ERR_ERROR || error->domain != XML_FROM_PARSER) return;
@@ -103,7 +103,7 @@ class XmlChecker {
             input->consumed + static_cast<std::size_t>(input->cur - input->base);
         show_place(std::min(read, text_.size()));
     }
-    /// The line, and below it a mark.
+    /// Appends the offending line, and below it a caret at position `at`.
     void show_place(std::size_t at) {
         constexpr std::size_t kWidth = 80;
         std::size_t start = at;
@@ -123,7 +123,7 @@ class XmlChecker {
     std::unique_ptr<xmlParserCtxt, Release> parser_;
 };
 
-/// Behind comments, instructions and white space.
+/// Returns true if a DOCTYPE follows any leading comments, processing instructions and whitespace.
 bool has_document_type(std::string_view text) {
     for (;;) {
         const std::size_t start = text.find_first_not_of(" \t\r\n");

@@ -13,7 +13,7 @@ class DeclarationReader {
     Result<XmlDeclaration> read() {
         XmlDeclaration found;
         constexpr std::string_view kStart = "<?xml";
-        // Others, as <?xml-stylesheet ...?>, are instructions of the content.
+        // Similar prefixes, such as <?xml-stylesheet ...?>, are processing instructions that belong to the content.
         if (!text_.starts_with(kStart) || text_.size() == kStart.size() ||
             !is_space(text_[kStart.size()]))
             return found;

@@ -17,7 +17,7 @@ void print(Datum value, const FormatSettings&, std::string& out) {
     print_xml(value.as<std::string_view>(), out);
 }
 
-/// Binary values are in the encoding that they declare.
+/// Binary input uses the encoding named in its XML declaration.
 Result<Datum> receive(std::string_view wire, std::int32_t, std::string& bytes) {
     const XmlDeclaration declaration = TRY(read_xml_declaration(wire));
     std::string text;

@@ -31,7 +31,7 @@ std::string system_user_name(std::uint32_t user_id) {
     return entry.pw_name;
 }
 
-/// The owner of the data directory is the superuser; everybody else is the role of his own name.
+/// The owner of the data directory may log in as postgres. Any user may log in as the role with the same name.
 Status prove_peer(const Peer& peer, const WireShared& shared, std::string_view user) {
     std::uint32_t user_id = peer.address().user_id;
     if (user_id == shared.options.owner_user_id && user == "postgres") return {};

@@ -7,7 +7,8 @@
 
 namespace aerolith {
 
-/// Finds the rule for the connection and makes the client prove who he is. Errors are PostgreSQL's.
+/// Finds the pg_hba.conf rule for the connection and authenticates the client with its method. Fails with the same
+/// errors as PostgreSQL.
 Status authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked);
 
 }  // namespace aerolith

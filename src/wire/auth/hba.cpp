@@ -48,23 +48,7 @@ const HbaRule* HbaRules::find(const HbaRequest& request) const {
 }
 
 std::string_view HbaRules::default_text() {
-    return R"(# Who may connect, from where, and how he proves who he is. The first line that matches decides;
-# a connection that none matches is refused. Read again on SIGHUP.
-#
-# TYPE     local (Unix socket), host (TCP), hostssl (TCP under TLS), hostnossl (TCP in the clear)
-# METHOD   peer           the operating-system user of the client; the owner of the data directory may be postgres
-#          scram-sha-256  a password, proven without being sent
-#          password       a password in the clear: only with hostssl
-#          cert           a certificate of --client-ca whose common name is the role: only with hostssl
-#          ldap           a password in the clear, which a directory checks (docs/operations/access.md)
-#          trust          no proof at all
-#          reject         refused
-#
-# TYPE  DATABASE  USER  ADDRESS        METHOD
-local   all       all                  peer
-host    all       all   127.0.0.1/32   scram-sha-256
-host    all       all   ::1/128        scram-sha-256
-)";
+    return "# Client authentication rules. The first line that matches a connection decides its method.\n" "# A connection that matches no line is rejected. The file is reloaded on SIGHUP.\n" "#\n" "# TYPE     local (Unix socket), host (TCP), hostssl (TLS only), hostnossl (no TLS)\n" "# METHOD   peer           the client's OS user name (data directory owner: also postgres)\n" "#          scram-sha-256  a password, verified without being sent\n" "#          password       a cleartext password; use only with hostssl\n" "#          cert           a certificate from --client-ca with the role as CN; hostssl only\n" "#          ldap           a cleartext password, checked by LDAP (docs/operations/access.md)\n" "#          trust          no authentication\n" "#          reject         reject the connection\n" "#\n" "# TYPE  DATABASE  USER  ADDRESS        METHOD\n" "local   all       all                  peer\n" "host    all       all   127.0.0.1/32   scram-sha-256\n" "host    all       all   ::1/128        scram-sha-256\n";
 }
 
 }  // namespace aerolith

@@ -10,6 +10,7 @@
 
 namespace aerolith {
 
+/// The authentication methods of pg_hba.conf.
 enum class HbaMethod : std::uint8_t {
     kTrust,
     kReject,
@@ -20,14 +21,15 @@ enum class HbaMethod : std::uint8_t {
     kLdap,
     kMd5  ///< SCRAM, unless the role has an MD5 hash
 };
-/// What a client has to show besides: any certificate of the authority, or one with its role for a common name.
+/// The client certificate that a rule requires in addition to its method: none, any that the CA has signed (verify-ca),
+/// or one whose common name is also the role name (verify-full).
 enum class ClientCertificate : std::uint8_t { kNone, kAny, kOfUser };
 
-/// A connection to be judged.
+/// The properties of a connection attempt that rules are matched against.
 struct HbaRequest {
     bool is_local = false;
     bool is_encrypted = false;
-    std::string_view address;  // 4 or 16 bytes
+    std::string_view address;  // IP address, 4 or 16 bytes
     std::string_view database;
     std::string_view user;
 };
@@ -35,7 +37,7 @@ struct HbaRequest {
 /// One line of pg_hba.conf.
 struct HbaRule {
     enum class Kind : std::uint8_t { kLocal, kHost, kHostSsl, kHostNoSsl };
-    /// A name, or a word with a meaning when it was not quoted.
+    /// A database or role name, or a keyword such as `all` if it is not quoted.
     struct Word {
         std::string text;
         bool quoted = false;
@@ -51,26 +53,27 @@ struct HbaRule {
     HbaMethod method = HbaMethod::kReject;
     ClientCertificate certificate = ClientCertificate::kNone;
     LdapOptions ldap;
-    std::vector<std::string> options;  // as they are written
+    std::vector<std::string> options;  // "name=value", for pg_hba_file_rules
     int line = 0;
 
     bool matches(const HbaRequest& request) const;
 };
 
-/// Nothing: a line without a rule.
+/// Parses one line of pg_hba.conf. Returns `nullopt` for a blank or comment line. Fails with F0000 if it is invalid.
 Result<std::optional<HbaRule>> parse_hba_line(std::string_view line);
 
-/// Who may connect from where and how he proves it: the first rule that matches decides.
+/// The parsed rules of pg_hba.conf. The first rule that matches a connection decides how it is authenticated.
 class HbaRules {
   public:
-    /// Text in pg_hba.conf's syntax. Errors name the line.
+    /// Parses the contents of pg_hba.conf. Fails with F0000 if there are no rules or a line is invalid. The error's
+    /// context has the line number.
     static Result<HbaRules> parse(std::string_view text,
                                   std::string_view file_name = "pg_hba.conf");
-    /// What a new data directory gets: the owner through the Unix socket, passwords on the
-    /// loopback.
+    /// Returns the pg_hba.conf for a new data directory: peer authentication on the Unix socket, and SCRAM on the
+    /// loopback addresses.
     static std::string_view default_text();
 
-    /// nullptr: no rule, which refuses.
+    /// Returns the first matching rule, or nullptr if there is none and the connection must be rejected.
     const HbaRule* find(const HbaRequest& request) const;
     const std::vector<HbaRule>& rules() const { return rules_; }
 

@@ -7,7 +7,8 @@
 
 namespace aerolith {
 
-/// The rules of the file as it is now, whether or not the server has read it since.
+/// Returns the rows of pg_hba_file_rules from the current contents of `file`, which the server may not have reloaded
+/// yet. An invalid line yields a row with `error` set.
 Result<std::vector<AccessRule>> list_access_rules(const std::string& file);
 
 }  // namespace aerolith

@@ -97,7 +97,7 @@ std::string mask_of_bits(std::size_t bytes, int bits) {
     return mask;
 }
 
-/// Takes the address, and a mask in a field of its own when there is one. Returns the fields taken.
+/// Parses the address, and the netmask if it is a separate field. Returns the number of fields consumed.
 Result<std::size_t> parse_address(HbaRule& rule, const std::vector<Field>& fields) {
     if (fields.size() < 4) return invalid("end-of-line before IP address specification");
     const Word& word = fields[3].front();
@@ -167,7 +167,7 @@ Result<HbaRule> parse_rule(const std::vector<Field>& fields) {
         for (const Word& word : names) {
             if (!word.quoted && (word.text[0] == '+' || word.text[0] == '@')) {
                 return invalid(fmt::format(
-                    "\"{}\": groups and files of names are not supported yet", word.text));
+                    "invalid name \"{}\": +role and @file are not supported in pg_hba.conf yet", word.text));
             }
         }
     }

@@ -124,10 +124,10 @@ Status LdapOptions::check() const {
 
 Status check_ldap_password(const LdapOptions& options, const std::string& user,
                            const std::string& password) {
-    // A bind without a password is an anonymous one, and succeeds.
+    // A bind with an empty password is an anonymous bind, which would succeed.
     if (password.empty())
         return Error(SqlState::kInvalidPassword, "empty password returned by client");
-    // They have a meaning in filters or in names.
+    // These characters are special in LDAP filters or distinguished names.
     if (user.find_first_of("*()\\/,+\"<>;=") != user.npos)
         return Error(SqlState::kInvalidAuthorizationSpecification,
                      "invalid character in user name for LDAP authentication");

@@ -7,20 +7,20 @@
 
 namespace aerolith {
 
-/// The options of pg_hba.conf that begin with "ldap" (PostgreSQL 15 manual, 21.10), all but ldapurl.
+/// The LDAP options of a pg_hba.conf rule (PostgreSQL 15 manual, section 21.10). ldapurl is not supported.
 struct LdapOptions {
     std::string server, port, scheme, tls;
-    std::string prefix, suffix;  // of the user's name
-    std::string base_dn, bind_dn, bind_password, search_attribute, search_filter;  // to find it
+    std::string prefix, suffix;  // for simple bind mode
+    std::string base_dn, bind_dn, bind_password, search_attribute, search_filter;  // search+bind
 
-    /// False: there is none of the name.
+    /// Sets the option `name`, such as "ldapserver". Returns false if there is no such option.
     bool set(std::string_view name, std::string value);
-    /// F0000: they do not go together.
+    /// Fails with F0000 if an option is invalid, a required one is missing, or two conflict.
     Status check() const;
 };
 
-/// Binds as the user. The error is for the log, not for the client. Blocks its thread, for some seconds a server
-/// at most.
+/// Checks `password` by binding to the LDAP server as `user`. The error is meant for the server log and must not be
+/// sent to the client. Blocks the calling thread; each connection attempt and operation times out after 10 seconds.
 Status check_ldap_password(const LdapOptions& options, const std::string& user,
                            const std::string& password);
 

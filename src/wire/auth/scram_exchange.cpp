@@ -14,7 +14,7 @@ constexpr std::string_view kPlusMechanism = "SCRAM-SHA-256-PLUS";
 enum AuthenticationCode : std::int32_t { kSasl = 10, kSaslContinue = 11, kSaslFinal = 12 };
 
 Error peer_gone() {
-    return Error(SqlState::kConnectionFailure, "client left during authentication");
+    return Error(SqlState::kConnectionFailure, "client disconnected during authentication");
 }
 
 void offer(Peer& peer) {
@@ -35,7 +35,7 @@ struct InitialResponse {
     std::string data;
 };
 
-/// A client may leave the data out and be asked for it once more.
+/// If the client omits the initial response, it is requested with an empty challenge.
 Result<InitialResponse> read_initial(Peer& peer) {
     std::string response = TRY(next_response(peer));
     MessageReader body(response);

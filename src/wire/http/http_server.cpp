@@ -20,7 +20,7 @@ using Tcp = boost::asio::ip::tcp;
 constexpr std::chrono::seconds kHttpPatience{10};
 constexpr long kMostHttpConnections = 64;
 
-/// "localhost:9433", "127.0.0.1", "[::1]:9433"; HTTP/1.0 has none.
+/// Accepts Host values such as "localhost:9433", "127.0.0.1" and "[::1]:9433". HTTP/1.0 requests may have none.
 bool names_this_machine(std::string_view host) {
     if (host.empty()) return true;
     host =
@@ -79,7 +79,7 @@ class BeastServer final : public HttpServer {
 
     void accept() {
         acceptor_.async_accept([this](boost::system::error_code failure, Tcp::socket socket) {
-            if (failure) {  // as when there are no descriptors left
+            if (failure) {  // e.g. out of file descriptors
                 pause_.expires_after(std::chrono::milliseconds(100));
                 return pause_.async_wait([this](boost::system::error_code) { accept(); });
             }
@@ -100,9 +100,9 @@ class BeastServer final : public HttpServer {
     void route(const ExchangePtr& exchange) {
         const auto& request = exchange->request;
         if (is_local_ && !names_this_machine(request[http::field::host]))
-            return write(exchange, {403, "ask for localhost\n"});
+            return write(exchange, {403, "forbidden: the Host header must be localhost or a loopback address\n"});
         if (request.method() != http::verb::get && request.method() != http::verb::head)
-            return write(exchange, {405, "only GET and HEAD\n"});
+            return write(exchange, {405, "method not allowed: only GET and HEAD are supported\n"});
         const std::string_view target = request.target();
         const auto found =
             std::ranges::find(routes_, target.substr(0, target.find('?')), &HttpRoute::path);
@@ -144,7 +144,7 @@ class BeastServer final : public HttpServer {
 
     const std::vector<HttpRoute> routes_;
     const std::shared_ptr<const void> places_ =
-        std::make_shared<char>();  // each connection has one
+        std::make_shared<char>();  // use_count() tracks the open connections
     bool is_local_ = true;
     boost::asio::io_context loop_{1};
     Tcp::acceptor acceptor_{loop_};
@@ -161,7 +161,7 @@ Result<std::unique_ptr<HttpServer>> HttpServer::start(const std::string& address
     if (const boost::system::error_code failure = server->listen(address, port))
         return error(SqlState::kIoError, "could not listen for HTTP on {} port {}: {}", address,
                      port, failure.message())
-            .hint("Choose another with --http-port, or 0 for none.");
+            .hint("Choose another port with --http-port, or pass --http-port 0 to disable HTTP.");
     return std::unique_ptr<HttpServer>(std::move(server));
 }
 

@@ -15,27 +15,26 @@ struct HttpAnswer {
     std::string_view content_type = "text/plain; charset=utf-8";
 };
 
-/// From the header "Authorization: Basic" (RFC 7617); empty if the request has none.
+/// The credentials from an "Authorization: Basic" header (RFC 7617). Both are empty if the request has none.
 struct HttpLogin {
     std::string user, password;
 };
 
 struct HttpRoute {
     std::string_view path;
-    /// Status 401 asks the client for a login.
+    /// The request handler. Returning status 401 asks the client for Basic authentication.
     std::function<HttpAnswer(const HttpLogin&)> answer;
-    /// It may take seconds: such ones run one after the other on a thread of their own.
+    /// Set if the handler may block for seconds. Such handlers run one at a time on a separate thread.
     bool waits = false;
 };
 
-/// Answers GET and HEAD for a few fixed paths, one request a connection, without TLS.
-/// On a loopback address only under the names of this machine, so that no foreign page gets at
-/// it by having its own name resolve there.
+/// A minimal HTTP server for GET and HEAD on a few fixed paths, with one request per connection and no TLS. On a
+/// loopback address it accepts only Host headers that name this machine, which prevents DNS rebinding attacks.
 class HttpServer {
   public:
     static Result<std::unique_ptr<HttpServer>> start(const std::string& address, int port,
                                                      std::vector<HttpRoute> routes);
-    /// No route runs any more when it returns.
+    /// Stops the server. No handler is running when the destructor returns.
     virtual ~HttpServer() = default;
 };
 

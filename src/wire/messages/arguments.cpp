@@ -6,13 +6,13 @@
 namespace aerolith {
 namespace {
 
-/// A value in another encoding than UTF-8 is decoded when its type is known.
+/// A value in an encoding other than UTF-8 is converted later, when its type is known.
 Result<Session::ParameterValue> read_argument(MessageReader& body, ValueFormat format,
                                               const Encoding& encoding) {
     std::int32_t length = TRY(body.int32());
     Session::ParameterValue value{.format = format};
     if (length == -1) return value;
-    // A negative length wraps to more than any message holds.
+    // A negative length wraps around to a size that no message can hold.
     value.bytes = TRY(body.bytes(static_cast<std::uint32_t>(length)));
     if (format == ValueFormat::kText && encoding.is_utf8()) TRY(check_utf8(*value.bytes));
     return value;

@@ -8,10 +8,12 @@
 
 namespace aerolith {
 
-/// What Bind and FunctionCall have in common: format codes, and values by their length.
+/// Reads one format code of a Bind or FunctionCall message. Fails with 22023 unless it is 0 (text) or 1 (binary).
 Result<ValueFormat> read_format(MessageReader& body);
+/// Reads a 16-bit count followed by that many format codes.
 Result<std::vector<ValueFormat>> read_formats(MessageReader& body);
-/// `formats`: as in row_encoder.h.
+/// Reads `count` length-prefixed parameter values. `formats` is empty (all text), has one entry for all values, or has
+/// one entry per value.
 Result<std::vector<Session::ParameterValue>> read_arguments(MessageReader& body, std::size_t count,
                                                             const std::vector<ValueFormat>& formats,
                                                             const Encoding& encoding);

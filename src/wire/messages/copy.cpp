@@ -5,7 +5,7 @@ namespace aerolith {
 
 namespace {
 
-/// What is left of a stream whose COPY has failed. During a COPY the client reads these itself.
+/// Discards the rest of the stream of a failed COPY. During a COPY, ConnectionClient reads these messages itself.
 Status ignore_rest_of_stream(Conversation&, MessageReader&) {
     return {};
 }

@@ -18,7 +18,7 @@ extern const MessageKind kQueryMessage;
 extern const MessageKind kSyncMessage;
 extern const MessageKind kTerminateMessage;
 
-/// nullptr: no message has this type.
+/// Returns the frontend message with this type byte, or nullptr if there is none.
 const MessageKind* find_message(char type);
 
 }  // namespace aerolith

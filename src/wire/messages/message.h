@@ -10,20 +10,20 @@ namespace aerolith {
 
 class Conversation;
 
+/// Selects the maximum length of a message: kMaxSmallFrame or kMaxLargeFrame.
 enum class MessageSize : std::uint8_t { kSmall, kLarge };
 
-/// What an error in the message leads to: straight to ReadyForQuery, or past everything up to the
-/// next Sync.
+/// What happens after a message fails: ReadyForQuery is sent immediately, or messages are skipped until the next Sync.
 enum class AfterError : std::uint8_t { kReadyForQuery, kSkipToSync };
 
-/// One message a client may send once it is in a session. One file each beside this one, one line
-/// each in list.h.
+/// Describes one type of frontend message that is valid in a session. Each is defined in a file in this directory and
+/// listed in list.h.
 struct MessageKind {
     char type;
     std::string_view name;
     MessageSize size = MessageSize::kSmall;
     AfterError after_error = AfterError::kReadyForQuery;
-    /// Acts although an earlier message failed and Sync has not come.
+    /// Whether the message is handled even while messages are being skipped until Sync.
     bool ends_skipping = false;
     Status (*handle)(Conversation& conversation, MessageReader& body);
 };

@@ -9,7 +9,7 @@ Status handle_query(Conversation& conversation, MessageReader& body) {
     std::string_view sql = TRY(body.text());
     TRY(body.finish());
     conversation.set_statement_text(sql);
-    // The unnamed statement and portal end where a simple query begins.
+    // A simple query destroys the unnamed statement and portal.
     conversation.session().close_statement("");
     conversation.session().close_portal("");
     TRY(conversation.session().simple_query(sql, conversation.client()));

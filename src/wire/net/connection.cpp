@@ -8,7 +8,7 @@ namespace aerolith {
 
 namespace {
 
-/// Messages a fiber handles before others of its thread get a turn.
+/// The number of messages that a fiber handles before it yields to the other fibers of its thread.
 constexpr int kMessagesPerTurn = 64;
 
 Error idle_timeout_error(TransactionStatus status) {
@@ -167,8 +167,7 @@ void Connection::finish() {
         if (!wait_until_sent(nullptr, Deadline::after(std::chrono::seconds(5)))) break;
     }
     transport_.finish_writing();
-    // Closing with unread input would reset the connection, and the peer might lose what we said
-    // last.
+    // Closing with unread input would reset the connection, and the peer might lose our last message.
     for (int i = 0; i < 16 && transport_.read(thread_.scratch()).status == IoStatus::kDone; ++i)
         continue;
     close_hard();
@@ -184,7 +183,7 @@ void Connection::on_token() {
     }
 }
 
-/// A running fiber delivers before it says that it is ready for the next query.
+/// A running fiber delivers notifications itself, before it sends ReadyForQuery.
 void Connection::on_notification() {
     if (conversation_ && !finished_ && !fiber_running_) start_fiber();
 }

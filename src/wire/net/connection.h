@@ -14,11 +14,11 @@
 
 namespace aerolith {
 
-/// One client's socket, from accept to close.
+/// One client connection, from accept to close.
 ///
-/// Threading: lives on its io thread. Its fiber runs while there are messages to handle and may
-/// visit other threads inside a statement; current_, output_ and the conversation are the fiber's
-/// then, the rest stays the io thread's.
+/// Threading: a connection belongs to one I/O thread. Its fiber runs while there are messages to handle, and may move
+/// to other threads during a statement. The fiber then owns `current_`, `output_` and the conversation. All other
+/// members are accessed only on the I/O thread.
 class Connection final : public Channel,
                          public Peer,
                          public std::enable_shared_from_this<Connection> {
@@ -27,12 +27,12 @@ class Connection final : public Channel,
     ~Connection() override;
 
     void start();
-    /// The server stops: a connection without a session closes at once (sessions are ended through
-    /// their tokens).
+    /// Closes the connection if it has no session yet. Used at shutdown, where sessions are ended through their cancel
+    /// tokens instead, and for login timeouts.
     void abandon_unless_session();
+    /// Closes the socket immediately, without sending pending output.
     void close_hard();
-    /// Closes the connection of the thread that has waited longest without logging in. Returns false
-    /// if there is none.
+    /// Closes the oldest connection of `thread` that has not logged in yet. Returns false if there is none.
     static bool evict_oldest_login(IoThread& thread);
 
     // Channel, on the fiber.
@@ -102,14 +102,14 @@ class Connection final : public Channel,
     FrameStage stage_ = FrameStage::kStartUp;
     const std::int64_t accepted_nanos_;
 
-    std::vector<char> incoming_;  // read, not yet the fiber's
-    std::string sending_;         // handed over, not yet all in the socket
+    std::vector<char> incoming_;  // received, not yet passed to the fiber
+    std::string sending_;  // queued, not yet fully written to the socket
     std::size_t sent_ = 0;
     bool reading_ = false;
     bool read_paused_ = false;
     bool writing_ = false;
     bool send_scheduled_ = false;
-    bool closed_ = false;  // nothing more comes in
+    bool closed_ = false;  // no more input will arrive
     bool finished_ = false;
     bool said_goodbye_ = false;
     bool idle_expired_ = false;

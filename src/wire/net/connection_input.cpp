@@ -10,9 +10,9 @@ namespace aerolith {
 
 namespace {
 
-/// Larger buffers go back when the connection turns idle.
+/// Buffers larger than this are freed when the connection becomes idle.
 constexpr std::size_t kIdleBuffer = 2048;
-/// What a client says last (Terminate). A stream that ends after it was ended on purpose.
+/// The Terminate message. A stream that ends after it was closed deliberately.
 constexpr std::string_view kGoodbye("X\0\0\0\4", 5);
 
 }  // namespace
@@ -34,14 +34,15 @@ void Connection::on_readable() {
     take_input();
 }
 
-/// The fiber comes last: when it returns, the loop may be another thread's. To wait again is a call
-/// of the system, which the answer need not stand behind.
+/// Runs the fiber last, because another thread may have taken over the event loop when it returns. Waiting for input
+/// again needs a system call, so it is deferred until after the response.
 void Connection::take_input() {
     boost::asio::post(thread_.io(), [self = shared_from_this()] { self->await_input(); });
     dispatch_input();
 }
 
-/// Who has the thread to itself is soon to send more, which is had earlier from the socket than by way of the loop.
+/// A client that has the thread to itself will probably send more soon, and polling its socket has lower latency than
+/// the event loop.
 void Connection::await_input() {
     const bool is_expected =
         is_enabled(FastPath::kDirectRead) && thread_.has_one_client() && !fiber_running_ && !reading_ && !closed_ && incoming_.empty();
@@ -54,14 +55,13 @@ void Connection::await_input() {
     take_input();
 }
 
-/// What came may lie in the TLS session rather than in the socket, so reading goes on without
-/// waiting.
+/// Reads without waiting for the socket, because received data may be buffered in the TLS session.
 void Connection::resume_reading() {
     read_paused_ = false;
     boost::asio::post(thread_.io(), [self = shared_from_this()] { self->on_readable(); });
 }
 
-/// True when it stopped because the fiber has to catch up.
+/// Returns true if it stopped because the input buffer is full.
 bool Connection::read_available() {
     std::span<char> scratch = thread_.scratch();
     while (incoming_.size() < kInputLimit) {
@@ -92,7 +92,7 @@ void Connection::dispatch_input() {
     if (complete || closed_ || !size.ok()) start_fiber();
 }
 
-/// The client has gone while its statement runs: nobody waits for it any more.
+/// Cancels the running statement, because the client that would receive its result has disconnected.
 void Connection::notice_closed() {
     if (session_ && !said_goodbye_) session_->cancel_token().cancel(CancelReason::kAdministrator);
     if (output_event_) output_event_->set();
@@ -112,7 +112,7 @@ bool Connection::merge_incoming() {
     return true;
 }
 
-/// Of what is the fiber's already, wherever it runs.
+/// Uses only input that the fiber already owns, so it is safe on any thread.
 Result<std::optional<Frame>> Connection::take_frame() {
     auto size = TRY(frame_size(current_input(), stage_));
     if (!size || *size > current_input().size()) return std::optional<Frame>();
@@ -133,7 +133,7 @@ std::optional<char> Connection::next_type() {
     return input.empty() ? std::nullopt : std::optional(input.front());
 }
 
-/// What it notes of the socket has to stay true.
+/// Runs under vital(), because the recorded state of the socket must stay consistent.
 Result<std::optional<Frame>> Connection::wait_frame(CancelToken* token) {
     return vital([&] { return wait_for_input(token); });
 }
@@ -148,7 +148,7 @@ Result<std::optional<Frame>> Connection::wait_for_input(CancelToken* token) {
         }
         if (closed_) return std::optional<Frame>();
         TRY(send(token));
-        // It may have parked, and input come meanwhile.
+        // send() may have parked the fiber, and input may have arrived meanwhile.
         if (!incoming_.empty() || closed_) continue;
         Event arrived;
         input_event_ = &arrived;

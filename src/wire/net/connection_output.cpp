@@ -55,15 +55,14 @@ void Connection::arm_write() {
             self->writing_ = false;
             if (failure) return;
             self->write_some();
-            // A handshake may have waited for room to write.
+            // A TLS handshake may have been waiting for the socket to become writable.
             if (self->transport_.tls()) self->on_readable();
         });
 }
 
 void Connection::send_soon() {
     hand_over();
-    // With more input at hand the answer goes out when the fiber parks or ends, whichever comes
-    // first.
+    // If more input is buffered, the response is written when the fiber parks or ends, whichever comes first.
     if (send_scheduled_ || !has_buffered_input()) return;
     send_scheduled_ = true;
     thread_.post([self = shared_from_this()] {
@@ -72,7 +71,7 @@ void Connection::send_soon() {
     });
 }
 
-/// What it notes of the socket has to stay true.
+/// Runs under vital(), because the recorded state of the socket must stay consistent.
 Status Connection::send(CancelToken* token) {
     return vital([&] { return hand_over_and_wait(token); });
 }
@@ -91,7 +90,7 @@ Status Connection::hand_over_and_wait(CancelToken* token) {
     return {};
 }
 
-/// False: cancelled, timed out, or the session is being ended.
+/// Returns false on cancellation or timeout, or if the session is being terminated.
 bool Connection::wait_until_sent(CancelToken* token, Deadline deadline) {
     write_some();
     if (unsent() == 0) return true;

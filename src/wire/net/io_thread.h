@@ -10,17 +10,17 @@ namespace aerolith {
 
 class Connection;
 
-/// A thread that serves clients, with what its connections share.
+/// An event loop thread that serves client connections, with the state that those connections share.
 class IoThread final : public IoExecutor {
   public:
     IoThread(int number, std::chrono::microseconds poll)
         : IoExecutor(fmt::format("io-{}", number), poll), scratch_(new char[kScratchBytes]) {}
     ~IoThread() override { stop(); }
 
-    /// Where reads land before they are copied to their connection.
+    /// Returns the buffer that sockets are read into before the data is copied to its connection.
     std::span<char> scratch() { return {scratch_.get(), kScratchBytes}; }
     std::unordered_set<Connection*>& connections() { return connections_; }
-    /// By the loop, for each turn that a connection takes.
+    /// Records that `connection` is being served, for has_one_client(). Called on the event loop.
     void note_turn(const Connection& connection) {
         const bool is_same = std::exchange(last_served_, &connection) == &connection;
         turns_in_a_row_.store(is_same ? turns_in_a_row_.load(std::memory_order_relaxed) + 1 : 0,
@@ -32,7 +32,7 @@ class IoThread final : public IoExecutor {
 
   private:
     static constexpr std::size_t kScratchBytes = 64 * 1024;
-    /// More than those of a short transaction.
+    /// More consecutive turns than a short transaction takes.
     static constexpr std::uint64_t kTurnsOfOneClient = 16;
 
     std::unique_ptr<char[]> scratch_;

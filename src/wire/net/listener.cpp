@@ -97,7 +97,8 @@ class SocketListener final : public Listener {
     int lock_file = -1;
 
   private:
-    /// Out of descriptors, most likely: connections that end will give some back.
+    /// Retries after a failed accept. The likely cause is a lack of file descriptors, which closing connections will
+    /// free.
     void start_later() {
         retry_.expires_after(std::chrono::milliseconds(100));
         retry_.async_wait([this](const error_code& failure) {
@@ -121,16 +122,16 @@ Error could_not_bind(const std::string& address, int port, const error_code& rea
                           port, reason.message());
     if (reason == asio::error::address_in_use) {
         return std::move(failure).hint(fmt::format(
-            "Another server runs on port {}. Stop it, or choose another port with --port.", port));
+            "Another process is using port {}. Stop it, or choose another port with --port.", port));
     }
     if (reason == asio::error::access_denied) {
         return std::move(failure).hint(
-            "Ports below 1024 need privileges: choose another with --port.");
+            "Ports below 1024 require privileges. Choose another port with --port.");
     }
     return failure;
 }
 
-/// The lock lives as long as its file is open, so what a crashed server left behind stops nobody.
+/// The lock is held only while the file is open, so a file left behind by a crashed server does not block a restart.
 Result<int> lock_socket(const std::string& path) {
     std::string lock_path = path + ".lock";
     int file = open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
@@ -139,10 +140,9 @@ Result<int> lock_socket(const std::string& path) {
                          error_code(errno, asio::error::get_system_category()));
     if (flock(file, LOCK_EX | LOCK_NB) != 0) {
         close(file);
-        return error(SqlState::kObjectInUse, "another server uses the socket \"{}\"", path)
+        return error(SqlState::kObjectInUse, "socket \"{}\" is in use by another server", path)
             .hint(
-                "Stop it, or choose another port with --port or another directory with "
-                "--socket-dir.");
+                "Stop the other server, or choose another port with --port or another directory with --socket-dir.");
     }
     std::string content = fmt::format("{}\n", getpid());
     if (ftruncate(file, 0) != 0 || write(file, content.data(), content.size()) < 0) {
@@ -163,9 +163,9 @@ Result<std::unique_ptr<Listener>> listen_tcp(Listener::Threads& threads, const s
                                                   : address;
     auto ip = asio::ip::make_address(number, failure);
     if (failure) {
-        return error(SqlState::kInvalidParameterValue, "\"{}\" is not an address to listen on",
+        return error(SqlState::kInvalidParameterValue, "invalid listen address \"{}\"",
                      address)
-            .hint("Give IP addresses separated by commas, localhost, or * for all.");
+            .hint("Specify comma-separated IP addresses, localhost, or * for all addresses.");
     }
     auto listener = std::make_unique<SocketListener<asio::ip::tcp>>(threads, std::move(accepted));
     asio::ip::tcp::endpoint endpoint(ip, static_cast<std::uint16_t>(port));
@@ -198,7 +198,7 @@ Result<std::unique_ptr<Listener>> listen_unix(Listener::Threads& threads, const 
     if (!failure) listener->acceptor.bind(Local::endpoint(path), failure);
     if (!failure) listener->acceptor.listen(kBacklog, failure);
     if (failure) return could_not("listen on socket", path, failure);
-    // Whoever may connect is decided by the rules, as on TCP.
+    // Access is controlled by pg_hba.conf, as for TCP.
     chmod(path.c_str(), 0777);
     return std::unique_ptr<Listener>(std::move(listener));
 }

@@ -14,8 +14,8 @@
 
 namespace aerolith {
 
-/// Accepts connections on one address and hands each to `accepted` on the io thread it was given
-/// to. Lives on the first io thread; made before that runs.
+/// Accepts connections on one address, assigns them to the I/O threads round-robin, and calls `accepted` on the
+/// assigned thread. A listener runs on the first I/O thread and must be created before that thread starts.
 class Listener {
   public:
     using Accepted = std::function<void(IoThread&, Transport::Socket, PeerAddress)>;
@@ -24,14 +24,15 @@ class Listener {
     virtual ~Listener() = default;
     virtual void start() = 0;
     virtual void close() = 0;
-    /// 0 for a Unix socket.
+    /// Returns the TCP port, or 0 for a Unix socket.
     virtual int port() const = 0;
 };
 
+/// Binds a TCP listener. `address` is an IP address, "localhost", or "*" for all IPv4 addresses.
 Result<std::unique_ptr<Listener>> listen_tcp(Listener::Threads& threads, const std::string& address,
                                              int port, Listener::Accepted accepted);
-/// Makes .s.PGSQL.<port> in the directory, and a lock file beside it; both vanish with the
-/// listener.
+/// Creates the Unix socket at `path` (DIRECTORY/.s.PGSQL.PORT) and a lock file next to it. Both are removed when the
+/// listener is destroyed. Fails with 55006 if another server holds the lock.
 Result<std::unique_ptr<Listener>> listen_unix(Listener::Threads& threads, const std::string& path,
                                               Listener::Accepted accepted);
 

@@ -24,7 +24,7 @@ Transport::Transport(Socket socket)
     boost::system::error_code ignored;
     socket_.non_blocking(true, ignored);
     int on = 1;
-    // Fail on Unix sockets, which need neither.
+    // These calls fail on Unix sockets, which need neither option.
     setsockopt(descriptor_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
     setsockopt(descriptor_, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
 }

@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-/// A connected, non-blocking stream socket, in the clear or under TLS.
+/// A connected, non-blocking stream socket, with or without TLS.
 class Transport {
   public:
     using Socket = boost::asio::generic::stream_protocol::socket;
@@ -19,9 +19,9 @@ class Transport {
     IoResult read(std::span<char> into);
     IoResult write(std::string_view bytes);
     void start_tls(std::shared_ptr<TlsContext> context);
-    /// nullptr in the clear.
+    /// Returns the TLS session, or nullptr if the connection is not encrypted.
     const TlsSession* tls() const { return tls_.get(); }
-    /// No more is written; what was written still arrives.
+    /// Shuts down the sending side. Data that was already written is still delivered.
     void finish_writing();
     void close();
     Socket& socket() { return socket_; }

@@ -27,8 +27,8 @@ Result<Diagnostic> encode(Diagnostic diagnostic, const Encoding& encoding) {
     return diagnostic;
 }
 
-/// Some errors drivers know by the function of PostgreSQL that raises them: they prepare the
-/// statement anew then.
+/// Drivers recognize some errors by the name of the PostgreSQL function that raises them, and then prepare the
+/// statement again.
 std::string_view routine_of(const Diagnostic& diagnostic) {
     const std::string_view message = diagnostic.message;
     if (message == "cached plan must not change result type") return "RevalidateCachedQuery";

@@ -8,12 +8,13 @@
 
 namespace aerolith {
 
-/// ErrorResponse, or NoticeResponse for severities below ERROR. `statement` is the text the
-/// position counts in. What the client's encoding has no characters for is answered by saying so.
+/// Appends an ErrorResponse, or a NoticeResponse for severities below ERROR. `statement` is the text to which the error
+/// position refers. If the diagnostic cannot be converted to the client's encoding, the conversion error is sent
+/// instead.
 void append_diagnostic(std::string& out, const Diagnostic& diagnostic, const Encoding& encoding,
                        std::string_view statement = {});
 
-/// The 1-based character a byte offset falls on.
+/// Converts a byte offset in UTF-8 `text` to a 1-based character position.
 int character_position(std::string_view text, int byte_offset);
 
 }  // namespace aerolith

@@ -19,7 +19,7 @@ Result<std::optional<std::size_t>> start_up_size(std::string_view input) {
     if (input.size() < 4) return std::optional<std::size_t>();
     auto length = load_big<std::uint32_t>(input.data());
     if (length < 8 || length > kMaxUnauthenticatedFrame) {
-        // Whoever sends this speaks another protocol, or hangs up at once.
+        // The sender speaks another protocol or will hang up at once, so the error is only logged.
         return Error(SqlState::kProtocolViolation, "invalid length of startup packet")
             .severity(Severity::kLog);
     }

@@ -10,8 +10,7 @@
 
 namespace aerolith {
 
-/// Reads the fields of one message's body. Fails with 08P01 as PostgreSQL does, never reads past
-/// the end.
+/// Reads the fields of a message body. Never reads past the end: a truncated field fails with 08P01, as in PostgreSQL.
 class MessageReader {
   public:
     explicit MessageReader(std::string_view body, const Encoding* encoding = nullptr)
@@ -21,17 +20,17 @@ class MessageReader {
     Result<std::int16_t> int16();
     Result<std::int32_t> int32();
     Result<std::string_view> bytes(std::size_t count);
-    /// Zero-terminated, in the client's encoding; 22021 where it is not. As UTF-8, and there as long
-    /// as the reader.
+    /// Reads a NUL-terminated string in the client's encoding and returns it as UTF-8. The result is valid as long as
+    /// the reader and the body. Fails with 22021 if the string is not valid in that encoding.
     Result<std::string_view> text();
-    /// Nothing may be left.
+    /// Fails with 08P01 if any bytes remain unread.
     Status finish() const;
     std::size_t left() const { return rest_.size(); }
     bool at_end() const { return rest_.empty(); }
 
   private:
     std::string_view rest_;
-    const Encoding* encoding_;  // null: UTF-8
+    const Encoding* encoding_;  // nullptr means UTF-8
     std::forward_list<std::string> decoded_;
 };
 

@@ -8,13 +8,13 @@
 
 namespace aerolith {
 
-/// Appends one message to an output buffer; its length is filled in when the writer goes out of
-/// scope. An exception in the middle of a message takes its beginning back.
+/// Appends one backend message to an output buffer. The destructor fills in the length or, if an exception is
+/// propagating, removes the partial message.
 class MessageWriter {
   public:
     MessageWriter(std::string& out, char type) : out_(out) {
         length_at_ = out_.size() + 1;
-        out_.append(5, '\0');  // at once: all of it, or nothing
+        out_.append(5, '\0');  // one append, so the header is never partial
         out_[length_at_ - 1] = type;
     }
     ~MessageWriter() {
@@ -44,7 +44,8 @@ class MessageWriter {
         out_.append(value);
         return *this;
     }
-    /// Zero-terminated: a zero in it would end it for the client, and garble the rest.
+    /// Appends a NUL-terminated string. `value` is cut at an embedded NUL, which would otherwise corrupt the rest of
+    /// the message.
     MessageWriter& text(std::string_view value) {
         out_.append(value.substr(0, value.find('\0')));
         out_.push_back('\0');

@@ -65,7 +65,7 @@ auto choose_append(Oid type, ValueFormat format) {
     }
 }
 
-/// The value that was appended last, from its length on, in the client's encoding.
+/// Converts the last appended value, whose length field is at `length_at`, to the client's encoding.
 Status encode_value(const Column& column, const Encoding& encoding, std::size_t length_at,
                     std::string& out) {
     const std::size_t begin = length_at + sizeof(std::int32_t);

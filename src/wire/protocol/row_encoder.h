@@ -11,20 +11,21 @@
 
 namespace aerolith {
 
-/// Writes the rows of one chunk as DataRow messages, straight from its columns.
+/// Encodes the rows of one chunk as DataRow messages, directly from its column vectors.
 class RowEncoder {
   public:
-    /// `formats`: none (all text), one for all, or one per column.
+    /// `formats` is empty (all text), has one entry for all columns, or has one entry per column.
     RowEncoder(const Chunk& rows, std::span<const ValueFormat> formats,
                const FormatSettings& settings, const Encoding& encoding);
-    /// Fails, with nothing appended, where the encoding has no character for one of the row.
+    /// Appends one row as a DataRow message. Fails, appending nothing, if a value cannot be converted to the client's
+    /// encoding.
     Status append_row(std::size_t row, std::string& out) const;
 
     struct Column {
         VectorView view;
         const TypeInfo* type;
         const FormatSettings* settings;
-        /// Appends length and bytes of a value that is not NULL.
+        /// Appends the length and the bytes of a non-NULL value.
         void (*append)(const Column& column, std::size_t at, std::string& out);
         ValueFormat format;
     };
@@ -39,12 +40,13 @@ class RowEncoder {
     std::vector<Column> columns_;
 };
 
-/// Writes a value as a FunctionCallResponse message.
+/// Appends `result` as a FunctionCallResponse message. On failure nothing is appended.
 Status append_function_result(const Value& result, ValueFormat format,
                               const FormatSettings& settings, const Encoding& encoding,
                               std::string& out);
 
-/// The format of one column out of the short forms the protocol allows.
+/// Returns the format of one column. As in the protocol, `formats` is empty (all text), has one entry for all columns,
+/// or has one entry per column.
 inline ValueFormat format_of_column(std::span<const ValueFormat> formats, std::size_t column) {
     if (formats.empty()) return ValueFormat::kText;
     return formats.size() == 1 ? formats[0] : formats[column];

@@ -16,7 +16,7 @@ std::u32string characters_of(std::string_view text) {
     return characters;
 }
 
-/// Letters, dots and brackets with letters; nothing: it is more of a regular expression.
+/// Parses a condition of letters, dots and bracket lists. Returns `nullopt` if it needs a regular expression.
 std::optional<std::vector<Affix::Characters>> plain_condition(std::string_view text) {
     if (text.find_first_of("*+?{}()|\\$-") != text.npos) return std::nullopt;
     std::vector<Affix::Characters> condition;
@@ -32,7 +32,7 @@ std::optional<std::vector<Affix::Characters>> plain_condition(std::string_view t
     return condition;
 }
 
-/// Takes it from the front.
+/// Consumes a number from the front of `text`.
 std::optional<long> take_flag_number(std::string_view& text) {
     long number = 0;
     const auto [end, failure] = std::from_chars(text.begin(), text.end(), number);
@@ -40,7 +40,7 @@ std::optional<long> take_flag_number(std::string_view& text) {
     return failure == std::errc() ? std::optional(number) : std::nullopt;
 }
 
-/// Of Ispell's line "flag *A:", what stands between the word and the colon.
+/// For an Ispell line such as "flag *A:", returns the text between "flag" and the colon.
 std::optional<std::string_view> ispell_flag(std::string_view line) {
     if (!equals_ignoring_case(line.substr(0, 4), "flag")) return std::nullopt;
     const std::string_view rest = trim_spaces(line.substr(4));
@@ -65,7 +65,7 @@ bool is_of_hunspell(std::string_view line) {
                                [&](const char* word) { return line.starts_with(word); });
 }
 
-/// Up to a comment; none for a line that begins with a space.
+/// Returns the fields before any comment, or none if the line begins with a space.
 std::vector<std::string_view> hunspell_fields(std::string_view line) {
     if (line.empty() || is_space(line[0])) return {};
     std::vector<std::string_view> fields = fields_of(line);
@@ -170,7 +170,7 @@ Status AffixFile::read_setting(std::span<const std::string_view> fields) {
     return {};
 }
 
-/// "SFX flag combines count" heads rules, which are "SFX flag strip add[/flags] condition".
+/// A header line "SFX flag combines count" is followed by rules of the form "SFX flag strip add[/flags] condition".
 Status AffixFile::read_hunspell(std::span<const std::string_view> lines) {
     for (std::string_view line : lines)
         if (const auto fields = hunspell_fields(line); !fields.empty()) TRY(read_setting(fields));

@@ -7,7 +7,7 @@
 
 namespace aerolith::fts {
 
-/// What the flags of a word or an affix say of compounds.
+/// Bit flags for where a word or an affix may appear in a compound word.
 enum CompoundUse : unsigned {
     kOnlyInCompounds = 1,
     kAtBeginning = 2,
@@ -18,13 +18,15 @@ enum CompoundUse : unsigned {
     kForbiddenInCompounds = 32,
 };
 
-/// A word with the flag becomes another: `strip` goes at one end, and `add` takes its place.
+/// A prefix or suffix rule. It applies to words that have `flag`, and replaces `strip` at one end of the word with
+/// `add`.
 struct Affix {
     bool is_suffix = false;
-    bool combines = false;  ///< with one at the other end
-    unsigned use = 0;       ///< CompoundUse
+    bool combines = false;  ///< may be combined with an affix at the other end
+    unsigned use = 0;  ///< CompoundUse bits
     std::string flag, strip, add;
-    /// What that end of the word has to be: characters, or else a pattern.
+    /// One character of a condition. The condition on the affected end of the word is either `ends_in` or, if it needs
+    /// a regular expression, `pattern`.
     struct Characters {
         std::u32string listed;
         bool are_excluded = false;
@@ -32,18 +34,22 @@ struct Affix {
     std::vector<Characters> ends_in;
     std::shared_ptr<const Regex> pattern;
 
+    /// Returns whether `word` satisfies the rule's condition.
     Result<bool> fits(std::string_view word, EvalContext& context) const;
 };
 
-/// An affix file of Ispell or of Hunspell, as far as PostgreSQL reads them (its manual, 12.6.5).
-/// Errors are F0000.
+/// An Ispell or Hunspell affix file, limited to the features that PostgreSQL supports (PostgreSQL manual, section
+/// 12.6.5). Syntax errors fail with F0000.
 class AffixFile {
   public:
     static Result<AffixFile> read(std::span<const std::string_view> lines);
 
-    /// Flags as they stand behind a word of the dictionary; the number of an alias becomes its own.
+    /// Resolves the flags that follow a dictionary word. If the file defines aliases (AF), `flags` is an alias number
+    /// and its flags are returned. Otherwise `flags` is returned unchanged.
     Result<std::string_view> resolve_alias(std::string_view flags) const;
+    /// Splits a string of flags according to the file's FLAG setting.
     Result<std::set<std::string>> split_flags(std::string_view flags) const;
+    /// Returns the CompoundUse bits that `flags` imply.
     unsigned use_of(const std::set<std::string>& flags) const;
     bool has_compounds() const { return !uses_.empty(); }
 

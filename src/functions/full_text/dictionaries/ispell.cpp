@@ -1,4 +1,4 @@
-// The words of a spelling dictionary that a form may be of, and the parts of compounds.
+// The Ispell dictionary template: reduces an inflected form to its base words, and splits compound words.
 #include <deque>
 
 #include "functions/full_text/dictionaries/lexicon.h"
@@ -9,12 +9,12 @@ namespace {
 
 constexpr std::size_t kMostVariants = 1024;
 
-/// The ways in which a word falls into parts: those that PostgreSQL finds, in its order, for a dump
-/// has to find here what it found there. Each takes the shortest word that fits as its next part,
-/// and leaves the search for a longer one, and for one with a joint, to another.
+/// Enumerates the ways to split a compound word. It must find the same splits as PostgreSQL in the same order, so that
+/// searches on restored dumps give the same results. Each branch takes the shortest fitting word as its next part, and
+/// forks other branches to look for longer words and for words with a linking affix.
 class CompoundSplitter {
   public:
-    /// All but the last are words of the lexicon.
+    /// All parts but the last are words of the lexicon.
     using Parts = std::vector<std::string>;
 
     CompoundSplitter(const Lexicon& lexicon, std::string_view word, EvalContext& context)
@@ -28,8 +28,8 @@ class CompoundSplitter {
   private:
     struct Way {
         Parts& parts;
-        std::size_t start;         // of the part at hand
-        std::size_t shortest_end;  // that it may have
+        std::size_t start;  // start of the current part
+        std::size_t shortest_end;  // minimum end offset of the current part
         std::vector<bool> has_joint_before;
     };
 
@@ -55,7 +55,7 @@ class CompoundSplitter {
         return {};
     }
 
-    /// `is_here`: the joint has to begin at `at`, else anywhere from there on.
+    /// If `is_here` is set, the linking affix must begin at `at`. Otherwise it may begin anywhere from `at` on.
     Status try_joints(Way& way, std::size_t at, bool is_here) {
         const std::string_view rest = word_.substr(at);
         for (const Affix* joint : lexicon_.joints()) {
@@ -86,7 +86,7 @@ class CompoundSplitter {
 struct IspellDictionary final : Dictionary {
     Result<std::optional<Stems>> lexize(std::string_view form,
                                         EvalContext& context) const override {
-        // The search goes one level deeper with each part.
+        // Bounds the recursion, which goes one level deeper with each part.
         constexpr std::size_t kLongestCompound = 256;
         const std::string lower = in_lower_case(form);
         Stems stems;

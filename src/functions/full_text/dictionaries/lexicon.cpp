@@ -14,7 +14,7 @@ bool may_stand(const Affix& affix, unsigned place) {
     return is_outside || (affix.use & place);
 }
 
-/// From the end of the word inward.
+/// Returns the characters of the affix, ordered from the edge of the word inward.
 std::string inward(const Affix& affix) {
     return affix.is_suffix ? std::string(affix.add.rbegin(), affix.add.rend()) : affix.add;
 }
@@ -45,7 +45,7 @@ Status Lexicon::add_words(std::span<const std::string_view> lines) {
         std::set<std::string> flags = TRY(file_.split_flags(written));
         unsigned use = file_.use_of(flags);
         if ((use & kOnlyInCompounds) && !(use & kAnywhereInCompounds)) use |= kAnywhereInCompounds;
-        // One that is there twice can do what either can.
+        // Merge duplicate entries: the word is allowed wherever either entry is.
         if (!words_.empty() && words_.back().text == text) {
             const Word& before = words_.back();
             flags.insert(before.flags->begin(), before.flags->end());
@@ -68,7 +68,7 @@ void Lexicon::add_affixes() {
     std::ranges::sort(joints_, {}, [](const Affix* affix) {
         return std::pair(affix->is_suffix, inward(*affix));
     });
-    // Of "s" and "ings" the first says where a part may end.
+    // Given "s" and "ings", the shorter affix suffices to find where a part may end.
     const Affix* kept = nullptr;
     std::erase_if(joints_, [&](const Affix* affix) {
         if (kept && kept->is_suffix == affix->is_suffix && affix->add.ends_with(kept->add))

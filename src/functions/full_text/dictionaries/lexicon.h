@@ -6,23 +6,24 @@
 
 namespace aerolith::fts {
 
-/// The words of a spelling dictionary, and the forms that affixes make of them. Immutable.
+/// The word list of an Ispell dictionary, with the affix rules that derive inflected forms from it. Immutable.
 class Lexicon {
   public:
-    /// Lines are "word/flags".
+    /// Builds a lexicon from an affix file and from dictionary lines of the form "word/flags".
     static Result<std::unique_ptr<const Lexicon>> read(AffixFile file,
                                                        std::span<const std::string_view> lines);
 
-    /// The words that a form may be of. `place`: where it stands in a compound (CompoundUse); 0:
-    /// alone.
+    /// Returns the base words from which `form` can be derived. `place` is its position in a compound word (a
+    /// CompoundUse bit), or 0 if it stands alone.
     Result<std::vector<std::string>> words_of(std::string_view form, unsigned place,
                                               EvalContext& context) const;
 
     bool has_compounds() const { return file_.has_compounds(); }
-    /// Whether it is a word that may stand there.
+    /// Returns whether `word` is in the lexicon and may appear at `place` in a compound word.
     bool is_part(std::string_view word, unsigned place) const;
+    /// Returns whether `text` is a proper prefix of a word in the lexicon.
     bool begins_longer_word(std::string_view text) const;
-    /// Affixes that may stand between the parts of a compound.
+    /// Returns the linking affixes, which may appear between the parts of a compound word.
     const std::vector<const Affix*>& joints() const { return joints_; }
 
   private:
@@ -37,9 +38,10 @@ class Lexicon {
     Status add_words(std::span<const std::string_view> lines);
     void add_affixes();
     const Word* find(std::string_view text) const;
-    /// An empty flag: whichever it has.
+    /// Returns whether the word exists, may appear at `place` and has `flag`. An empty `flag` matches any word.
     bool has(std::string_view text, const std::string& flag, unsigned place) const;
-    /// Calls `each(affix, word)` for those at one end that the form may have, the shortest first.
+    /// Calls `each(affix, base_word)` for every suffix (if `at_end`) or prefix that can be removed from `form`,
+    /// shortest first.
     Status strip(std::string_view form, bool at_end, unsigned place, EvalContext& context,
                  const std::function<Status(const Affix&, const std::string&)>& each) const;
 

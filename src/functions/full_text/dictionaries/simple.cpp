@@ -1,4 +1,4 @@
-// Words in lower case, but for stop words.
+// The simple dictionary template: converts words to lower case and drops stop words.
 #include "functions/full_text/dictionaries/templates.h"
 
 namespace aerolith::fts {

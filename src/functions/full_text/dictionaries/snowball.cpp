@@ -1,4 +1,4 @@
-// The stemmers of libstemmer.
+// The Snowball dictionary template, based on libstemmer.
 #include <libstemmer.h>
 
 #include <map>
@@ -8,7 +8,7 @@
 namespace aerolith::fts {
 namespace {
 
-/// This thread's; null: there is no such language.
+/// Returns the calling thread's stemmer, or nullptr if the language is unknown.
 [[gnu::noinline]] sb_stemmer* stemmer_of(const std::string& language) {
     using Stemmer = std::unique_ptr<sb_stemmer, decltype(&sb_stemmer_delete)>;
     thread_local std::map<std::string, Stemmer> stemmers;

@@ -9,21 +9,21 @@ namespace aerolith::fts {
 
 struct DictionaryOption {
     std::string name, value;
-    bool is_number = false;  ///< as it was written
+    bool is_number = false;  ///< the value was written as a numeric literal
 };
 
 struct DictionaryFile {
-    std::string name;  ///< "english.stop"
+    std::string name;  ///< e.g. "english.stop"
     std::string content;
 };
 
-/// All that a dictionary is made of. Its files are read when it is defined: every node then has
-/// the same, whatever becomes of them.
+/// The complete definition of a dictionary. It includes the contents of its files, which are read when the dictionary
+/// is defined, so all nodes agree even if the files change later.
 struct DictionarySource {
-    Oid kind = kInvalidOid;  ///< its template
+    Oid kind = kInvalidOid;  ///< OID of the template
     std::vector<DictionaryOption> options;
     std::vector<DictionaryFile> files;
-    Oid inner = kInvalidOid;  ///< the dictionary that it asks
+    Oid inner = kInvalidOid;  ///< OID of the subdictionary, if any
 };
 
 }  // namespace aerolith::fts

@@ -1,4 +1,4 @@
-// One word for another. A line is "word synonym"; a * behind the synonym makes it a prefix.
+// The synonym dictionary template. Each line is "word synonym". A trailing * makes the synonym a prefix.
 #include <unordered_map>
 
 #include "functions/full_text/dictionaries/templates.h"

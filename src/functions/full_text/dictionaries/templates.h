@@ -8,51 +8,57 @@
 
 namespace aerolith::fts {
 
+/// An option that a dictionary template accepts.
 struct TemplateOption {
-    std::string_view name;  ///< "DictFile"
+    std::string_view name;  ///< e.g. "DictFile"
     bool is_required = false;
-    /// Of one that names a file: "dict", and what messages call that.
+    /// For an option that names a file: the file's extension (e.g. "dict"), and the term for the file in error
+    /// messages.
     std::string_view extension = {}, file_kind = {};
 };
 
-/// What a template gets. REQUIRES: the options have been checked, and their files are there.
+/// The input from which a template builds a dictionary.
+/// REQUIRES: the options have passed Template::check(), and `source` contains their files.
 struct DictionaryParts {
     const DictionarySource& source;
     DictionaryPtr inner;
     EvalContext& context;
 
-    /// By its name in lower case; null: it was not given.
+    /// Returns the option with the given lower-case name, or nullptr if it was not specified.
     const DictionaryOption* option(std::string_view name) const;
+    /// Returns the value of a Boolean option, or `otherwise` if it was not specified. Fails with 42601 if the value is
+    /// not a Boolean.
     Result<bool> truth(std::string_view name, bool otherwise) const;
-    /// Of the file with this extension, without their ends; none if there is no such file.
+    /// Returns the lines, without newlines, of the file with this extension. Returns no lines if there is no such file.
     std::vector<std::string_view> lines(std::string_view extension) const;
     std::unordered_set<std::string> stop_words() const;
 };
 
-/// A kind of dictionary: a row of pg_ts_template.
+/// A text search template: a row of pg_ts_template.
 struct Template {
     std::string_view name;
-    Oid oid, init, lexize;    ///< the last two: of PostgreSQL's functions
-    std::string_view called;  ///< in messages
+    Oid oid, init, lexize;  ///< `init` and `lexize` are the OIDs of PostgreSQL's support functions.
+    std::string_view called;  ///< name in error messages
     std::span<const TemplateOption> options;
     Result<DictionaryPtr> (*make)(const DictionaryParts& parts);
-    std::string_view extension = {};  ///< that a database needs for it
+    std::string_view extension = {};  ///< The extension that provides the template, if any.
 
-    /// Null: it has none of this name.
+    /// Returns the option with this name, or nullptr if there is none.
     const TemplateOption* find_option(std::string_view lower_name) const;
-    /// 22023: one is unknown, missing or there twice.
+    /// Fails with 22023 if an option is unknown, missing or repeated.
     Status check(std::span<const DictionaryOption> given) const;
 };
 
-// One for each file; templates.cpp lists them.
+// Each template is defined in its own file and listed in templates.cpp.
 extern const Template kSimpleTemplate, kSynonymTemplate, kIspellTemplate, kThesaurusTemplate,
     kSnowballTemplate, kUnaccentTemplate;
 
 std::span<const Template* const> templates();
+/// Builds a dictionary with the template that `parts.source` names. Fails with 42704 if there is no such template.
 Result<DictionaryPtr> make_dictionary(const DictionaryParts& parts);
 
 std::string in_lower_case(std::string_view text);
-/// What stands between white space.
+/// Splits `line` at white space.
 std::vector<std::string_view> fields_of(std::string_view line);
 
 }  // namespace aerolith::fts

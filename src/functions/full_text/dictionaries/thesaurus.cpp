@@ -1,5 +1,6 @@
-// Phrases for phrases. A line is "sample words : words in their place", all as another dictionary
-// reads them; ? stands for any stop word, and a * before a word keeps it as it is.
+// The thesaurus dictionary template, which replaces phrases. Each line is "sample words : substitute words", and both
+// sides are normalized by the subdictionary. ? matches any stop word, and a leading * exempts a substitute word from
+// normalization.
 #include <set>
 #include <unordered_map>
 
@@ -10,7 +11,8 @@
 namespace aerolith::fts {
 namespace {
 
-/// The variants of a word, each as its lexemes with spaces behind them; of a stop word "".
+/// The variants of a word. Each is a string of its lexemes, each followed by a space. A stop word has the single
+/// variant "".
 using Readings = std::set<std::string>;
 
 Readings readings_of(const Stems& stems) {
@@ -59,7 +61,7 @@ class Thesaurus final : public Dictionary {
         return lexize_phrase(word, none, taken, context);
     }
 
-    /// The longest rule that fits, and of those the last.
+    /// Applies the longest matching rule. Among equally long rules, the last one wins.
     Result<std::optional<Stems>> lexize_phrase(std::string_view word, FollowingWords& following,
                                                std::size_t& taken,
                                                EvalContext& context) const override {
@@ -77,7 +79,7 @@ class Thesaurus final : public Dictionary {
             });
             const auto next = open.empty() ? FollowingWords::Next::kEnd : following.next(word);
             if (next == FollowingWords::Next::kEnd) return best;
-            // PostgreSQL forgets the shorter phrase that it has found, then.
+            // In this case PostgreSQL discards any shorter phrase that has already matched.
             if (next == FollowingWords::Next::kOfAnotherDictionary) return std::optional<Stems>();
         }
     }
@@ -88,7 +90,7 @@ class Thesaurus final : public Dictionary {
         Stems substitute;
     };
 
-    /// To the rules that have such a word at this place.
+    /// Reduces `open` to the rules whose sample has `word` at index `at`.
     void narrow(std::set<std::size_t>& open, std::size_t at, const Readings& word) const {
         stop_point();
         for (const std::string& reading : word)

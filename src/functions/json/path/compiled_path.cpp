@@ -72,7 +72,7 @@ struct Cached {
 
 }  // namespace
 
-// Not inlined: between two calls a fiber may change its thread, and with it the cache.
+// Not inlined: a fiber may move to another thread between two calls, so the address of the cache must not be reused.
 [[gnu::noinline]] Result<std::shared_ptr<const CompiledPath>> CompiledPath::of(
     std::string_view bytes) {
     thread_local std::list<Cached> cache;

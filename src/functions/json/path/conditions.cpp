@@ -130,8 +130,8 @@ PathOutcome PathEvaluator::operand(std::uint32_t number, const PathItem& item, b
     return outcome;
 }
 
-/// True when the test is for some item on the left with some on the right; like_regex has none there.
-/// Errors make it unknown: in strict mode always, in lax mode when no pair is found.
+/// Returns true if the test holds for some pair of a left and a right item (like_regex has no right operand). An error
+/// makes the result unknown: always in strict mode, and in lax mode only if no pair matches.
 [[gnu::noinline]] PathTruth PathEvaluator::any_pair(const PathStep& step, const PathItem& item) {
     bool outer = std::exchange(reports_errors_, false);
     PathSequence lefts, rights;

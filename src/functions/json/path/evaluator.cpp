@@ -44,7 +44,7 @@ Result<PathOutcome> PathEvaluator::query(JsonbView document, PathSequence& found
 
 Result<PathOutcome> PathEvaluator::exists(JsonbView document) {
     if (path_.lax) return run(document, nullptr);
-    // An error anywhere counts, so nothing is left out.
+    // In strict mode an error anywhere affects the result, so all items must be evaluated.
     PathSequence found;
     PathOutcome outcome = TRY(run(document, &found));
     return is_bad(outcome) ? outcome : found.empty() ? kNothing : kFound;
@@ -203,7 +203,7 @@ PathOutcome PathEvaluator::walk_lax(std::uint32_t number, JsonbView item, PathSe
     return kFound;
 }
 
-/// Goes on with each element of an array or member of an object.
+/// Evaluates step `number` on each element of an array or each member of an object.
 PathOutcome PathEvaluator::walk_elements(std::uint32_t number, JsonbView container,
                                          PathSequence* found, bool unwrap) {
     PathOutcome result = kNothing;

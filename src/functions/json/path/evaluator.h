@@ -12,50 +12,55 @@
 
 namespace aerolith {
 
-/// How following a path ended.
+/// The outcome of evaluating a path or one of its steps.
 enum class PathOutcome : std::uint8_t {
     kFound,
     kNothing,
-    kError,   // something in the document did not fit, and nobody wants to hear what
-    kFailed,  // for everybody to hear
+    kError,  // the document does not match the path; error suppressed
+    kFailed,  // an error that must be reported to the client
 };
+/// The three-valued result of a predicate. kBroken means that an error must be reported.
 enum class PathTruth : std::uint8_t { kFalse, kTrue, kUnknown, kBroken };
 
 struct PathOptions {
-    bool silent = false;
-    bool with_zones = false;
-    std::optional<std::string_view> variables;            // a jsonb object
-    std::optional<std::span<const PathVariable>> passed;  // or one by one
+    bool silent = false;  ///< suppress errors caused by the document
+    bool with_zones = false;  ///< allow conversions that need a time zone
+    std::optional<std::string_view> variables;  // variables as a jsonb object
+    std::optional<std::span<const PathVariable>> passed;  // variables from PASSING
 };
 
-/// Follows one path through documents, by the standard's rules as PostgreSQL reads them. In lax
-/// mode arrays are unwrapped and wrapped as steps need it, and what is missing is nothing; in
+/// Evaluates one SQL/JSON path against documents, following PostgreSQL's interpretation of the SQL standard. In lax
+/// mode, arrays are unwrapped and scalars wrapped as each step requires, and a missing element yields no item. In
 /// strict mode it is an error.
 class PathEvaluator {
   public:
     PathEvaluator(EvalContext& context, const CompiledPath& path, const PathOptions& options);
 
-    /// All items; they live until the next document is asked, and as long as theirs does.
+    /// Stores all matching items in `found`. They remain valid until the next document is evaluated, and only as long
+    /// as `document` does.
     Result<PathOutcome> query(JsonbView document, PathSequence& found);
-    /// Whether there is any.
+    /// Returns kFound if the path yields at least one item.
     Result<PathOutcome> exists(JsonbView document);
 
-    // For the methods (methods.cpp).
+    // The following are used by the item methods in methods.cpp.
     EvalContext& context() { return context_; }
     bool lax() const { return path_.lax; }
-    /// What dates and times become zoned ones by; null: they must not.
+    /// Returns the settings whose time zone converts dates and times to types with a time zone, or nullptr if such
+    /// conversions are not allowed.
     const FormatSettings* zones() const {
         return options_.with_zones ? &context_.format() : nullptr;
     }
-    /// The error, or kError where it is not wanted.
+    /// Records `error` and returns kFailed, or returns kError if errors are currently suppressed.
     PathOutcome complain(Error error);
-    /// Whether what does not fit the path's shape is as if it were not there.
+    /// Returns true if structural errors, such as a missing key, currently yield no item instead of an error.
     bool ignores_structure() const { return ignores_structure_; }
+    /// Records an error that cannot be suppressed and returns kFailed.
     PathOutcome fail(Error error);
-    /// Goes on behind a step with what it made; without `found` only whether there is something.
+    /// Evaluates the steps after `step` on `item`. If `found` is null, only tests whether there is a result.
     PathOutcome go_on(const PathStep& step, const PathItem& item, PathSequence* found) {
         return walk(step.next, item, found, path_.lax);
     }
+    /// Like go_on(), for a new JSON scalar of the given kind and text.
     PathOutcome go_on_with_text(const PathStep& step, JsonKind kind, std::string_view text,
                                 PathSequence* found);
     const PathStep& step(std::uint32_t number) const { return path_.steps[number]; }
@@ -69,7 +74,7 @@ class PathEvaluator {
 
     Result<PathOutcome> run(JsonbView document, PathSequence* found);
     PathOutcome walk(std::uint32_t number, const PathItem& start, PathSequence* found, bool unwrap);
-    /// As walk() in lax mode, and faster for what most paths are: keys, [*] and filters of tests.
+    /// Like walk() in lax mode, but faster for the most common steps: keys, [*] and simple filters.
     PathOutcome walk_lax(std::uint32_t number, JsonbView item, PathSequence* found);
     PathOutcome walk_elements(std::uint32_t number, JsonbView array, PathSequence* found,
                               bool unwrap);
@@ -82,11 +87,11 @@ class PathEvaluator {
     PathOutcome binary(const PathStep& step, const PathItem& item, PathSequence* found);
     PathOutcome unary(const PathStep& step, const PathItem& item, PathSequence* found);
 
-    /// The items of an operand; arrays among them unwrapped in lax mode if `unwrap`.
+    /// Evaluates an operand into `items`. In lax mode, arrays among them are unwrapped if `unwrap` is true.
     PathOutcome operand(std::uint32_t number, const PathItem& item, bool unwrap,
                         PathSequence& items);
-    /// The one item of a plain step, which most operands are. Empty: it is not as simple as that,
-    /// and walk() has to say.
+    /// Fast path that returns the single item of a plain step (see PathStep::is_plain). Returns an empty view if the
+    /// caller must use walk() instead.
     std::string_view plain_item(const PathStep& first, std::string_view current) {
         if (!first.is_plain) return {};
         if (!first.literal.empty()) return first.literal;
@@ -95,13 +100,13 @@ class PathEvaluator {
             item = member(JsonbView(item), at);
         return item;
     }
-    /// What a step that is a key finds; empty: nothing.
+    /// Returns the member of `value` named by the step at index `key`, or an empty view if there is none.
     [[gnu::flatten]] std::string_view member(JsonbView value, std::uint32_t key) {
         std::uint32_t& place = last_places_[key % last_places_.size()];
         if (!value.is_object() || !find_key_place(value, path_.steps[key].text, place)) return {};
         return value.member(place).bytes();
     }
-    /// As condition(), with the item as the current one.
+    /// Like condition(), with `item` as the current item (@).
     PathTruth filter(std::uint32_t number, JsonbView item);
     PathTruth test(const PathStep& step, const PathItem& left, const PathItem& right);
     PathTruth condition(std::uint32_t number, const PathItem& item);
@@ -129,11 +134,11 @@ class PathEvaluator {
     bool reports_errors_;
     bool ignores_structure_;
     unsigned steps_ = 0;
-    std::array<std::uint32_t, 32> last_places_{};  // by step
+    std::array<std::uint32_t, 32> last_places_{};  // key position hints, by step
     std::optional<Error> error_;
-    Arena made_{1024};  // what was computed on the way
+    Arena made_{1024};  // holds computed items
 
-    /// Where the ids of .keyvalue() count from: a container, and which one it is.
+    /// The base object for .keyvalue() ids: the container that offsets are relative to, and its id.
     struct Base {
         JsonbView container;
         std::int64_t id;

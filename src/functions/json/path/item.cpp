@@ -11,8 +11,7 @@ constexpr std::int64_t utc_of_day(const PathMoment& moment) {
     return moment.value - moment.zone * kMicrosPerSecond;
 }
 
-/// Types in the order in which one becomes another: a date a timestamp, that one with a zone; a time
-/// one with a zone.
+/// Ranks types in the order of implicit promotion: date, timestamp, timestamptz; and time, timetz.
 int rank(Oid type) {
     switch (type) {
         case type_oid::kDate:
@@ -68,7 +67,7 @@ Result<std::optional<int>> compare_moments(const PathMoment& left, const PathMom
         int order = order_of(utc_of_day(left), utc_of_day(right));
         return std::optional(order ? order : order_of(right.zone, left.zone));
     }
-    // There are later dates than timestamps.
+    // The range of date extends beyond that of timestamp.
     if (left.type == type_oid::kDate && left.value >= kTimestampEnd / kMicrosPerDay)
         return std::optional(1);
     if (right.type == type_oid::kTimestamp)

@@ -12,15 +12,15 @@
 
 namespace aerolith {
 
-/// A date or time that a path has made of a string.
+/// A date/time value that a path method such as .datetime() has parsed from a string.
 struct PathMoment {
     Oid type = kInvalidOid;
-    std::int64_t value = 0;  // days of a date, else microseconds: of a zoned time local, of a zoned
-                             // timestamp UTC
-    std::int32_t zone = 0;   // of zoned ones, seconds east of UTC
+    // Days for a date, otherwise microseconds: local time for timetz, UTC for timestamptz.
+    std::int64_t value = 0;
+    std::int32_t zone = 0;  // seconds east of UTC, for timetz and timestamptz
 };
 
-/// An item of the sequences that paths yield: a JSON value somewhere in memory, or a date or time.
+/// An item of a path's result sequence: a non-owning view of a jsonb value, or a date/time value.
 struct PathItem {
     std::string_view bytes;
     PathMoment moment;
@@ -35,29 +35,29 @@ struct PathItem {
 
 using PathSequence = boost::container::small_vector<PathItem, 2>;
 
-/// A value that a path may call by its name.
+/// A named value that a path can reference as $name.
 struct PathVariable {
     std::string_view name;
     PathItem item;
 };
 
-/// "timestamp without time zone", "number" ...
+/// Returns the result of .type() for `item`, such as "number" or "timestamp without time zone".
 std::string_view path_type_name(const PathItem& item);
-/// As JSON has it: a date or time as its text in ISO 8601.
+/// Appends `item` as jsonb. A date/time becomes an ISO 8601 string.
 void append_item(const PathItem& item, std::string& out);
 std::string moment_text(const PathMoment& moment);
-/// All of them as a JSON array.
+/// Appends `items` as a jsonb array.
 void append_items(const PathSequence& items, std::string& out);
 
-/// pg_type's name of a date's or time's type.
+/// Returns the pg_type name of a date/time type.
 std::string_view moment_type_name(Oid type);
 
-// `zones`: the session's, where a date or time without a zone may become one with it. Null: that is
-// an error.
+// In the functions below, `zones` provides the session's time zone for converting a value without a time zone to one
+// with it. If `zones` is null, such a conversion fails with 0A000.
 
-/// A date or timestamp as a zoned timestamp, a time as a zoned time.
+/// Converts a date or timestamp to timestamptz, or a time to timetz. `type` is the target type.
 Result<PathMoment> zoned(const PathMoment& moment, Oid type, const FormatSettings* zones);
-/// Empty where one is a time of day and the other is not.
+/// Returns the three-way order of two date/time values, or nullopt if only one of them is a time of day.
 Result<std::optional<int>> compare_moments(const PathMoment& left, const PathMoment& right,
                                            const FormatSettings* zones);
 

@@ -5,9 +5,9 @@ namespace aerolith {
 
 namespace {
 
-/// PostgreSQL's ids of objects are their places in its own binary form of a document: containers and
-/// numbers begin at multiples of four bytes, a container with a word and one more for each of its
-/// parts, then what it has.
+/// PostgreSQL derives the .keyvalue() id of an object from its offset in PostgreSQL's own jsonb format, so this file
+/// computes those offsets. Containers and numbers are aligned to four bytes. A container has a header word, one word
+/// per key or value, and then its data.
 constexpr std::size_t kWord = 4;
 
 std::size_t aligned(std::size_t at) {
@@ -46,7 +46,7 @@ JsonbView part(JsonbView container, std::size_t at) {
     return container.is_object() ? container.member(at) : container.item(at);
 }
 
-/// Where a value that could begin at `at` ends.
+/// Returns the end offset of `value` if the next free offset is `at`.
 std::size_t end_of(JsonbView value, std::size_t at) {
     if (value.kind() == JsonKind::kString) return at + value.text().size();
     if (value.kind() == JsonKind::kNumber) return aligned(at) + numeric_size(value);
@@ -56,7 +56,7 @@ std::size_t end_of(JsonbView value, std::size_t at) {
     return at;
 }
 
-/// The place of `wanted`, which lies somewhere in `container`.
+/// Returns the offset of `wanted`, which is nested somewhere in `container`.
 std::int64_t place_in(JsonbView container, JsonbView wanted) {
     std::size_t begin = 0;
     const char* target = wanted.bytes().data();

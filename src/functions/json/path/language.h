@@ -9,16 +9,16 @@
 
 namespace aerolith {
 
-/// A jsonpath value as bytes, little endian:
+/// Decodes a stored jsonpath value. The format is little-endian:
 ///   `lax u8 | root u32 | nodes`, and a node as
 ///   `kind u8 | next u32 | left u32 | right u32 | size u32 | text`.
-/// Nodes count from 1, as in JsonPathTree. Numbers are numeric's text.
+/// Nodes are numbered from 1, as in JsonPathTree. Numbers are stored in the text form of numeric.
 JsonPathTree decode_json_path(std::string_view bytes);
 
-/// What like_regex says beside its pattern.
+/// Converts the flags of like_regex to RegexOptions. Fails with 0A000 for the "x" flag unless "q" is also set.
 Result<RegexOptions> regex_options(std::uint32_t flags);
 
-/// The registry brings it to the type.
+/// The input and output functions of the jsonpath type. The Registry installs them when it is built.
 extern const JsonPathLanguage kJsonPathLanguage;
 
 }  // namespace aerolith

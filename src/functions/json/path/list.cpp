@@ -23,7 +23,7 @@ Status follow_path(EvalContext& context, std::span<const Vector> arguments, std:
     std::string bytes;
     std::shared_ptr<const CompiledPath> constant;
     std::optional<SoughtValue> sought;
-    // Of the operators only: the functions check their variables.
+    // The fast path is only for the operators, because the functions must validate their variables.
     if (arguments.size() == 2 && arguments[1].is_constant() && !arguments[1].is_null(0)) {
         using enum SoughtValue::Form;
         constant = TRY(CompiledPath::of(arguments[1].at(0).as<Bytes>()));
@@ -73,33 +73,33 @@ constexpr FunctionSpec kJsonPathFunctions[] = {
              follow_path<Wanted::kExists>),
     internal(4011, "jsonb_path_match_opr(jsonb, jsonpath) -> boolean", follow_path<Wanted::kMatch>),
     function(4005, "jsonb_path_exists(jsonb, jsonpath, jsonb = {}, boolean = false) -> boolean",
-             follow_path<Wanted::kExists>, "Whether a path finds anything.",
+             follow_path<Wanted::kExists>, "Tests whether a JSON path returns any item.",
              {"SELECT jsonb_path_exists('{\"a\": [1, 5]}', '$.a[*] ? (@ > 4)')", "t"}),
     by_format(function(
         1177, "jsonb_path_exists_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> boolean",
         follow_path<Wanted::kExists, true>,
-        "The same, where times without a zone are the session's.")),
+        "Like jsonb_path_exists, but allows date/time comparisons that need the session's time zone.")),
     function(4009, "jsonb_path_match(jsonb, jsonpath, jsonb = {}, boolean = false) -> boolean",
-             follow_path<Wanted::kMatch>, "What a path that is a condition says.",
+             follow_path<Wanted::kMatch>, "Result of a JSON path predicate for a JSON value.",
              {"SELECT jsonb_path_match('{\"a\": [1, 5]}', 'exists($.a[*] ? (@ > 4))')", "t"}),
     by_format(function(
         2030, "jsonb_path_match_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> boolean",
         follow_path<Wanted::kMatch, true>,
-        "The same, where times without a zone are the session's.")),
+        "Like jsonb_path_match, but allows date/time comparisons that need the session's time zone.")),
     function(4007, "jsonb_path_query_array(jsonb, jsonpath, jsonb = {}, boolean = false) -> jsonb",
-             follow_path<Wanted::kArray>, "All that a path finds, in an array.",
+             follow_path<Wanted::kArray>, "All items returned by a JSON path, as a JSON array.",
              {"SELECT jsonb_path_query_array('{\"a\": [1, 5, 7]}', '$.a[*] ? (@ > 4)')", "[5, 7]"}),
     by_format(function(
         1180, "jsonb_path_query_array_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> jsonb",
         follow_path<Wanted::kArray, true>,
-        "The same, where times without a zone are the session's.")),
+        "Like jsonb_path_query_array, but allows date/time comparisons that need the session's time zone.")),
     function(4008, "jsonb_path_query_first(jsonb, jsonpath, jsonb = {}, boolean = false) -> jsonb",
-             follow_path<Wanted::kFirst>, "The first that a path finds.",
+             follow_path<Wanted::kFirst>, "First item returned by a JSON path, or null if there is none.",
              {"SELECT jsonb_path_query_first('{\"a\": [1, 5, 7]}', '$.a[*] ? (@ > 4)')", "5"}),
     by_format(function(
         2023, "jsonb_path_query_first_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> jsonb",
         follow_path<Wanted::kFirst, true>,
-        "The same, where times without a zone are the session's.")),
+        "Like jsonb_path_query_first, but allows date/time comparisons that need the session's time zone.")),
 };
 
 }  // namespace

@@ -42,7 +42,7 @@ PathOutcome size(Path& path, const PathStep& step, const PathItem& item, PathSeq
                                 std::to_string(is_array ? item.json().size() : 1), found);
 }
 
-/// What a string or a number says as a value of a type.
+/// Parses the text of a JSON string or number with the input function of `type`.
 Result<Value> read_as(Oid type, std::string_view text, std::int32_t typmod = -1) {
     const TypeInfo& info = type_info(type);
     std::string bytes;

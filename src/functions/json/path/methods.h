@@ -10,16 +10,17 @@ class PathEvaluator;
 enum class PathOutcome : std::uint8_t;
 struct PathStep;
 
-/// What .name() does with an item.
+/// A jsonpath item method, such as .abs() or .size().
 struct PathMethod {
     std::string_view name;
-    /// In lax mode it is about the elements of an array, not the array.
+    /// If true, lax mode applies the method to each element of an array instead of to the array.
     bool unwraps;
     PathOutcome (*apply)(PathEvaluator& path, const PathStep& step, const PathItem& item,
                          PathSequence* found);
 };
 
-/// REQUIRES: the parser knows the name, too.
+/// Returns the method called `name`.
+/// REQUIRES: the method exists, which holds for every name that the jsonpath parser accepts.
 const PathMethod& path_method(std::string_view name);
 
 }  // namespace aerolith

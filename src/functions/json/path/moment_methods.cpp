@@ -12,11 +12,11 @@ namespace {
 
 using Path = PathEvaluator;
 
-/// What a template says a text has; that decides the type.
+/// A parsed .datetime() template. The kinds of fields that it contains determine the result type.
 struct MomentTemplate {
     std::vector<TemplatePart> parts;
     bool is_dated = false, is_timed = false, is_zoned = false;
-    int digits = -1;  // of a second's fraction
+    int digits = -1;  // fractional digits of the seconds
 };
 
 Result<MomentTemplate> parse_template(std::string_view text) {
@@ -91,9 +91,9 @@ Result<PathMoment> read_moment(std::string_view text, const MomentTemplate& form
     return PathMoment{type, moment, offset};
 }
 
-/// ISO 8601's forms, the standard's and with a T between date and time, in the order they are tried.
+/// Returns the ISO 8601 templates, with a space or a "T" between date and time, in the order in which they are tried.
 const std::vector<MomentTemplate>& iso_templates() {
-    // Templates refer to their texts.
+    // Static, because the parsed templates point into these strings.
     static std::vector<std::string> texts{"yyyy-mm-dd"};
     static const std::vector<MomentTemplate> templates = [] {
         constexpr std::string_view kTimes[] = {"HH24:MI:SS.US", "HH24:MI:SS"};
@@ -120,7 +120,7 @@ std::optional<PathMoment> read_iso(std::string_view text) {
     return std::nullopt;
 }
 
-/// The methods that came after PostgreSQL 15 also take a zone's abbreviation: 12:00:00Z.
+/// The methods added after PostgreSQL 15 also accept a time zone abbreviation, as in 12:00:00Z.
 std::optional<PathMoment> read_with_abbreviation(std::string_view text) {
     const std::size_t end = text.find_last_of("0123456789 ") + 1;
     std::string name(text.substr(end));
@@ -157,7 +157,7 @@ PathOutcome datetime(Path& path, const PathStep& step, const PathItem& item, Pat
         auto moment = read_iso(text);
         return moment ? path.go_on(step, *moment, found) : not_recognized(path, step, text);
     }
-    // A template that is wrong is so for every document.
+    // An invalid template fails for every document, so the error is never suppressed.
     Result<MomentTemplate> format = parse_template(path.step(step.left).text);
     if (!format.ok()) return path.fail(format.take_error());
     Result<PathMoment> moment = read_moment(text, *format);
@@ -172,7 +172,7 @@ Error needs_zones(const PathMoment& moment, Oid target) {
         .hint("Use *_tz() function for time zone support.");
 }
 
-/// Empty where a value has nothing of what the type needs.
+/// Converts `moment` to `target`. Returns nullopt if the value lacks the fields that `target` needs.
 Result<std::optional<PathMoment>> convert(const PathMoment& moment, Oid target,
                                           const FormatSettings* zones) {
     using Maybe = std::optional<PathMoment>;

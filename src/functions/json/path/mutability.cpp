@@ -6,7 +6,7 @@ namespace aerolith {
 namespace {
 
 struct ZoneUse {
-    /// What a part of a path yields.
+    /// The kind of items that a subexpression yields.
     enum class Items { kJson, kLocal, kZoned, kLocalOrZoned };
     using Kind = JsonPathKind;
 
@@ -47,7 +47,7 @@ struct ZoneUse {
         const std::string& format = path.nodes[method.left].text;
         for (std::string_view field : {"TZ", "tz", "OF", "of"}) {
             if (format.find(field) == format.npos) continue;
-            // Between quotes the letters would mean nothing.
+            // If the template has quotes, the letters may be literal text.
             return format.find('"') == format.npos ? Items::kZoned : Items::kLocalOrZoned;
         }
         return Items::kLocal;

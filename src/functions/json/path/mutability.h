@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// Whether what a path finds may depend on the session's time zone: it converts dates and times, or
-/// compares ones with a zone to ones without. `variables`: their types by name.
+/// Returns true if the result of `path` may depend on the session's time zone, because the path converts date/time
+/// values or compares values with and without a time zone. `variables` maps variable names to their types.
 bool depends_on_zone(const JsonPathTree& path, const std::map<std::string, Oid>& variables);
 
 }  // namespace aerolith

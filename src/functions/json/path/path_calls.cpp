@@ -5,7 +5,8 @@
 namespace aerolith {
 namespace {
 
-/// Dates and times keep their types.
+/// Returns a PASSING value of a date/time type as a PathMoment, so that it keeps its type. Returns nullopt for other
+/// values.
 std::optional<PathMoment> passed_moment(const Vector& values, std::size_t row) {
     if (values.is_null(row)) return std::nullopt;
     const Datum datum = values.at(row);

@@ -6,19 +6,20 @@
 
 namespace aerolith {
 
-/// The path of a call over a batch of rows, with its variables. What is the same in all rows is
-/// prepared once. The vectors outlive it.
+/// Provides the PathEvaluator for each row of a batch, with the row's path and variables. If they are constant, the
+/// evaluator is prepared only once. The argument vectors must outlive this object.
 class PathCalls {
   public:
-    /// Of functions and operators. `arguments`: document and path, then variables and `silent`, which
-    /// operators lack.
+    /// For the jsonb_path_* functions and the operators. `arguments` are the document and the path, followed, for
+    /// functions only, by the variables and `silent`.
     PathCalls(EvalContext& context, std::span<const Vector> arguments, bool with_zones);
-    /// Of SQL/JSON, where PASSING has the variables.
+    /// For the SQL/JSON query functions, whose variables come from the PASSING clause.
     PathCalls(EvalContext& context, const Vector& path, std::span<const std::string> names,
               std::span<const Vector> values, bool silent);
     PathCalls(const PathCalls&) = delete;
 
-    /// REQUIRES: but for what is passed, nothing is NULL in the row.
+    /// Returns the evaluator for `row`, which is valid until the next call.
+    /// REQUIRES: no argument is NULL in `row`, except for PASSING values.
     Result<PathEvaluator*> of_row(std::size_t row) {
         if (!is_constant_ || !evaluator_) TRY(prepare(row));
         return &*evaluator_;
@@ -40,8 +41,10 @@ class PathCalls {
     std::optional<PathEvaluator> evaluator_;
 };
 
+/// Returns true if `bytes` points into the memory of `document`.
 bool is_part_of(std::string_view bytes, JsonbView document);
-/// An item as jsonb in `out`, which keeps `document` alive: its parts are not copied.
+/// Returns `item` as jsonb for storing in `out`. An item that points into `document` is not copied, so `out` must keep
+/// `document` alive.
 std::string_view keep_item(const PathItem& item, JsonbView document, Vector& out);
 
 }  // namespace aerolith

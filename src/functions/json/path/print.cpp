@@ -42,7 +42,7 @@ std::string_view operator_text(Kind kind) {
     }
 }
 
-/// How tightly an operator binds; what is none binds most.
+/// Returns the precedence of an operator. Anything that is not an operator binds most tightly.
 int priority(Kind kind) {
     switch (kind) {
         case Kind::kOr:
@@ -76,7 +76,7 @@ class Printer {
   public:
     Printer(const JsonPathTree& tree, std::string& out) : tree_(tree), out_(out) {}
 
-    /// `enclose`: what has operators stands in parentheses.
+    /// If `enclose` is true, operator expressions are printed in parentheses.
     void print(std::uint32_t number, bool enclose) {
         for (bool behind = false; number; number = tree_.nodes[number].next) {
             one(tree_.nodes[number], behind, behind || enclose);

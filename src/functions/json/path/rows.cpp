@@ -4,17 +4,17 @@
 #include "functions/json/path/path_calls.h"
 #include "functions/json/query_options.h"
 
-// What paths find, as rows: jsonb_path_query and JSON_TABLE.
+// Set-returning JSON path functions: jsonb_path_query and JSON_TABLE.
 namespace aerolith {
 namespace {
 
-/// Goes through the documents of a batch, which are the first argument.
+/// Iterates over the documents of a batch, which are the first argument.
 class DocumentRows : public BatchSetSource {
   protected:
     DocumentRows(std::vector<Vector> arguments, std::size_t count)
         : arguments_(std::move(arguments)), count_(count) {}
 
-    /// The next call in which none of the first `strict` arguments is NULL.
+    /// Advances to the next call in which none of the first `strict` arguments is NULL. Returns false at the end.
     bool next_call(std::size_t strict) {
         while (next_ < count_) {
             call_ = next_++;
@@ -65,11 +65,10 @@ class PathRows final : public DocumentRows {
     std::size_t at_ = 0;
 };
 
-/// The rows that JSON_TABLE's columns are asked of. An item has the rows of its nested paths, one
-/// path after the other, or one row where these find nothing.
-///   arguments: document, JsonQueryOptions, what is passed, then each path and its parent's number
-///   columns:   for each path its item and the item's number, NULL in rows of other paths; then
-///              what is passed
+/// Produces the rows from which the columns of JSON_TABLE are computed. Each item yields the rows of its nested paths,
+/// one path after another, or a single row if they match nothing.
+/// Arguments: the document, JsonQueryOptions, the PASSING values, then each path and its parent's index.
+/// Columns: for each path, its item and the item's ordinal (NULL in rows of other paths), then the PASSING values.
 class JsonTableRows final : public DocumentRows {
   public:
     JsonTableRows(EvalContext& context, std::vector<Vector> arguments, std::size_t count)
@@ -108,7 +107,7 @@ class JsonTableRows final : public DocumentRows {
         std::optional<PathCalls> path;
         std::vector<Level*> nested;
         PathSequence found;
-        std::size_t taken = 0;  // of `found`; the last one is the item
+        std::size_t taken = 0;  // items consumed from `found`; the last is current
         bool has_item = false;
         std::string moment;  // the item as JSON, if it is a date or time
     };
@@ -166,8 +165,8 @@ std::unique_ptr<BatchSetSource> open_rows(EvalContext& context, std::vector<Vect
     return std::make_unique<Rows>(context, std::move(arguments), count);
 }
 
-/// Views with JSON_TABLE were once stored as calls of this: document, path, variables, and whether
-/// errors are told.
+/// Supports views stored by older versions, in which JSON_TABLE is a call with these arguments: document, path,
+/// variables, and whether to report errors.
 std::unique_ptr<BatchSetSource> open_stored_rows(EvalContext& context,
                                                  std::vector<Vector> arguments, std::size_t count) {
     arguments[3] =
@@ -178,23 +177,23 @@ std::unique_ptr<BatchSetSource> open_stored_rows(EvalContext& context,
 constexpr SetFunctionSpec kJsonPathSetFunctions[] = {
     {.oid = 4006,
      .signature = "jsonb_path_query(jsonb, jsonpath, jsonb = {}, boolean = false) -> setof jsonb",
-     .summary = "All that a path finds, one row each.",
+     .summary = "Returns one row for each item that a JSON path returns.",
      .open_batch = open_rows<PathRows<false>>},
     {.oid = 1179,
      .signature =
          "jsonb_path_query_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> setof jsonb",
-     .summary = "The same, where times without a zone are the session's.",
+     .summary = "Like jsonb_path_query, but allows date/time comparisons that need the session's time zone.",
      .volatility = Volatility::kStable,
      .open_batch = open_rows<PathRows<true>>},
     {.oid = json_function::kTable,
      .signature = "aerolith.json_table(internal) -> setof record",
-     .summary = "The rows of JSON_TABLE.",
+     .summary = "Produces the rows of JSON_TABLE; for internal use.",
      .volatility = Volatility::kStable,
      .nulls = Nulls::kCalled,
      .open_batch = open_rows<JsonTableRows>},
     {.oid = 15222,
      .signature = "aerolith.json_table_rows(jsonb, jsonpath, jsonb, boolean) -> setof jsonb",
-     .summary = "The rows of one path of JSON_TABLE.",
+     .summary = "Produces the rows of one JSON_TABLE path in views stored by older versions; for internal use.",
      .volatility = Volatility::kStable,
      .open_batch = open_stored_rows},
 };

@@ -8,16 +8,18 @@
 
 namespace aerolith {
 
-/// A lax path that only asks for a string or number behind some keys, as those that an index answers
-/// mostly do: `$.a[*] ? (@.b == 1)`, or `$.a[*].b == 1`. Each of its steps unwraps one array, so
-/// arrays count for nothing unless one lies right in another. Several times as fast as PathEvaluator.
+/// Fast path for a lax jsonpath that only tests whether a chain of keys leads to a given string or number, such as
+/// `$.a[*] ? (@.b == 1)` or `$.a[*].b == 1`. Most indexable paths have this form. Each lax step unwraps one array
+/// level, so arrays can be searched transparently unless they are directly nested. Several times faster than
+/// PathEvaluator.
 class SoughtValue {
   public:
     enum class Form : std::uint8_t { kFilter, kCondition };
-    /// kUnsure: of arrays in arrays, and of values of another kind. PathEvaluator has to say.
+    /// kUnsure is returned for nested arrays and for values of another JSON type. The caller must then use
+    /// PathEvaluator.
     enum class Answer : std::uint8_t { kAbsent, kThere, kUnsure };
 
-    /// Nothing: it is another kind of path. The path outlives it.
+    /// Returns nullopt if `path` does not have the required form. `path` must outlive the result.
     static std::optional<SoughtValue> of(const CompiledPath& path, Form form);
 
     Answer look_in(JsonbView document) { return look_in(document, keys_.data()); }
@@ -29,7 +31,8 @@ class SoughtValue {
     };
     static constexpr std::size_t kMostKeys = 8;
 
-    /// Gives the first step that is neither a key nor [*], or one key too many; 0: there is none.
+    /// Collects the key steps starting at `step`. Returns the first step that is neither a key nor [*], or that exceeds
+    /// kMostKeys; returns 0 at the end of the path.
     std::uint32_t take_keys(const CompiledPath& path, std::uint32_t step);
     Answer look_in(JsonbView item, Key* key);
     Answer compare(JsonbView item) const;

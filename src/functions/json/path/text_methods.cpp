@@ -9,7 +9,7 @@ namespace {
 
 using Path = PathEvaluator;
 
-/// .lower() and its kin are the SQL functions of the same names, by their OIDs.
+/// Implements a string method, such as .lower(), by calling the SQL function with the OID `function`.
 PathOutcome call(Path& path, const PathStep& step, const PathItem& item, PathSequence* found,
                  Oid function, std::span<const Value> more = {}) {
     std::vector<Vector> arguments{Vector::constant(Value::text(item.json().text()))};

@@ -1,4 +1,4 @@
-// Whether a document is a schema: who validates relies on it.
+// Checks that a JSON Schema is well formed. Validation assumes that this check has passed.
 #include <set>
 
 #include "common/stop_point.h"
@@ -20,11 +20,11 @@ class SchemaCheck {
             open_.pop_back();
             if (is_truth(schema)) continue;
             if (!schema.is_object())
-                return invalid("{} is neither an object nor true or false", schema);
+                return invalid("a schema must be an object or a boolean, not {}", schema);
             for (std::size_t at = 0; at < schema.size(); ++at)
                 if (const SchemaKeyword* keyword = find_schema_keyword(schema.key(at));
                     keyword && !TRY(takes(*keyword, schema.member(at))))
-                    return invalid("\"{}\" cannot be {}", keyword->name, schema.member(at));
+                    return invalid("keyword \"{}\" does not accept the value {}", keyword->name, schema.member(at));
         }
         return {};
     }
@@ -109,10 +109,10 @@ class SchemaCheck {
     Result<bool> takes_reference(std::string_view reference) {
         if (!reference.starts_with('#'))
             return not_supported("a JSON schema that refers to another document")
-                .hint("Put that one under \"$defs\", and refer to it as \"#/$defs/name\".");
+                .hint("Copy the referenced schema into \"$defs\" and refer to it as \"#/$defs/name\".");
         if (!followed_.insert(reference).second) return true;
         const std::optional<JsonbView> target = resolve_schema_reference(root_, reference);
-        if (!target) return invalid("it has nothing at \"{}\"", reference);
+        if (!target) return invalid("reference \"{}\" cannot be resolved", reference);
         return look_at(*target);
     }
 

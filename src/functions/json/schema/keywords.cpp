@@ -1,4 +1,4 @@
-// What each keyword of JSON Schema asks. A new one is a function and a line in the list.
+// Implements the JSON Schema keywords. To add one, write its function and add an entry to kKeywords.
 #include <ranges>
 
 #include "common/stop_point.h"
@@ -12,7 +12,8 @@ namespace {
 
 using Use = const KeywordUse&;
 
-/// Whether `holds(i)` for all below the count.
+/// Returns true if `holds(i)` is true for every i below `count`. Continues after a failure only while more violations
+/// are wanted.
 Result<bool> all_hold(Use use, std::size_t count, const auto& holds) {
     bool all = true;
     for (std::size_t i = 0; i < count && (all || use.run.wants_more()); ++i) all &= TRY(holds(i));
@@ -54,7 +55,7 @@ Result<bool> constant(Use use) {
 Result<bool> enumeration(Use use) {
     for (std::size_t i = 0; i < use.value.size(); ++i)
         if (compare_jsonb(use.value.item(i), use.instance.value) == 0) return true;
-    return use.run.refuse(use.instance, "{} is none of {}", use.instance.value, use.value);
+    return use.run.refuse(use.instance, "{} is not one of {}", use.instance.value, use.value);
 }
 
 Result<bool> reference(Use use) {
@@ -87,9 +88,9 @@ Result<bool> condition(Use use) {
     return branch ? use.run.apply(*branch, use.instance) : true;
 }
 
-// --- Numbers, texts and sizes
+// --- Numbers, strings and sizes
 
-/// `side`: on which the number has to be, 1 above and -1 below.
+/// `side` is 1 if the number must be above the bound and -1 if it must be below.
 template <int side, bool may_be_equal>
 Result<bool> bound(Use use) {
     const int order = compare_json_numbers(use.instance.value, use.value) * side;
@@ -106,7 +107,7 @@ Result<bool> multiple_of(Use use) {
         return one.magnitude() * big_power_of_ten(scale - one.scale);
     };
     return scaled(number) % scaled(factor) == 0 ||
-           use.run.refuse(use.instance, "{} is no multiple of {}", use.instance.value, use.value);
+           use.run.refuse(use.instance, "{} is not a multiple of {}", use.instance.value, use.value);
 }
 
 template <bool is_least>
@@ -239,7 +240,7 @@ Result<bool> property_names(Use use) {
 using Takes = SchemaKeyword::Takes;
 using enum JsonKind;
 
-/// By name.
+/// Sorted by name.
 constexpr SchemaKeyword kKeywords[] = {
     {"$defs", Takes::kSchemasByName},
     {"$dynamicRef", Takes::kRefused},

@@ -36,10 +36,10 @@ Status schema_errors(EvalContext& context, std::string_view schema, std::string_
 
 constexpr FunctionSpec kJsonSchemaFunctions[] = {
     function(kMatchesSchemaFunction, "jsonb_matches_schema(jsonb, jsonb) -> boolean",
-             each_matches_schema, "Whether a document is as a JSON Schema asks.",
+             each_matches_schema, "Tests whether a document (the second argument) is valid against a JSON Schema (the first).",
              {R"(SELECT jsonb_matches_schema('{"required": ["a"]}', '{"a": 1}'))", "t"}),
     function(15421, "jsonb_schema_errors(jsonb, jsonb) -> text[]", vectorise<schema_errors>,
-             "Where and why a document is not as a JSON Schema asks.",
+             "Lists up to 100 violations of a JSON Schema by a document, each with its path and reason.",
              {R"(SELECT (jsonb_schema_errors('{"items": {"minimum": 0}}', '[3, -1]'))[1])",
               "$[1]: -1 is less than 0"}),
 };

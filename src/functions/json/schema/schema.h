@@ -3,21 +3,22 @@
 #include "functions/eval_context.h"
 #include "types/json/jsonb.h"
 
-/// JSON Schema, drafts 6 to 2020-12 (json-schema.org), read straight from jsonb. Numbers are exact,
-/// patterns are PostgreSQL's regular expressions, and `format` is a remark.
+/// JSON Schema validation (drafts 6 to 2020-12, json-schema.org) directly on jsonb. Numbers are compared exactly,
+/// patterns are PostgreSQL regular expressions, and `format` is only an annotation.
 namespace aerolith {
 
 inline constexpr Oid kMatchesSchemaFunction = 15420;
 
-/// 22023: it is no schema. 0A000: it refers to another document, or has unevaluatedProperties,
-/// unevaluatedItems or $dynamicRef.
+/// Checks that `schema` is a valid JSON Schema. Fails with 22023 if it is not, and with 0A000 if it refers to another
+/// document or uses unevaluatedProperties, unevaluatedItems, $dynamicRef or $recursiveRef.
 Status check_json_schema(JsonbView schema);
 
-/// What is wrong with a document, at most `most` things: "$.items[2].price: -1 is less than 0".
-/// REQUIRES: the schema has been checked.
+/// Returns up to `most` violations of `schema` by `document`, such as "$.items[2].price: -1 is less than 0".
+/// REQUIRES: check_json_schema() has succeeded.
 Result<std::vector<std::string>> json_schema_violations(JsonbView schema, JsonbView document,
                                                         std::size_t most, EvalContext& context);
-/// Whether nothing is.
+/// Returns true if `document` is valid against `schema`.
+/// REQUIRES: check_json_schema() has succeeded.
 Result<bool> matches_json_schema(JsonbView schema, JsonbView document, EvalContext& context);
 
 }  // namespace aerolith

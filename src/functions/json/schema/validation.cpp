@@ -20,7 +20,7 @@ fmt::format_context::iterator fmt::formatter<aerolith::JsonbView>::format(
 namespace aerolith {
 namespace {
 
-/// Of a reference: %25, and then ~0 and ~1.
+/// Decodes one segment of a reference: percent-encoding, and the JSON Pointer escapes ~0 and ~1.
 std::string unescaped_step(std::string_view step) {
     std::string text;
     for (std::size_t at = 0; at < step.size(); ++at) {

@@ -6,33 +6,34 @@
 
 namespace aerolith {
 
-/// The part of a document that is being looked at, and the way to it.
+/// The value being validated, with its location in the document.
 struct SchemaInstance {
     JsonbView value;
     const SchemaInstance* parent = nullptr;
-    std::string_view key = {};  ///< in the parent, or
-    std::size_t index = 0;
+    std::string_view key = {};  ///< the key, if the parent is an object
+    std::size_t index = 0;  ///< the index, if the parent is an array
 
     SchemaInstance member(std::size_t at) const { return {value.member(at), this, value.key(at)}; }
     SchemaInstance item(std::size_t at) const { return {value.item(at), this, {}, at}; }
-    /// As a jsonpath.
+    /// Returns the location as a jsonpath, such as $.items[2].
     std::string path() const;
 };
 
-/// One run of a schema over a document.
+/// The state of validating one document against a schema.
 class SchemaValidation {
   public:
-    /// `most`: of the violations, how many are to be put into words.
+    /// `most` is the maximum number of violations to record as messages.
     SchemaValidation(JsonbView root, std::size_t most, EvalContext& context)
         : context(context), root_(root), most_(most) {}
 
-    /// Whether it holds; what does not is noted.
+    /// Returns true if `instance` is valid against `schema`, and records any violations.
     Result<bool> apply(JsonbView schema, const SchemaInstance& instance);
-    /// The same without a note.
+    /// Like apply(), but records no violations.
     Result<bool> holds(JsonbView schema, const SchemaInstance& instance);
+    /// Like apply(), for the subschema that `reference` (a $ref value) points to.
     Result<bool> follow(std::string_view reference, const SchemaInstance& instance);
 
-    /// False.
+    /// Records a violation if more are wanted. Always returns false.
     template <class... Parts>
     bool refuse(const SchemaInstance& instance, fmt::format_string<Parts...> what,
                 Parts&&... parts) {
@@ -41,7 +42,7 @@ class SchemaValidation {
                                  fmt::format(what, std::forward<Parts>(parts)...));
         return false;
     }
-    /// Whether it is worth going on behind a violation.
+    /// Returns true if validation should continue after a violation, to collect more messages.
     bool wants_more() const { return violations.size() < most_; }
 
     EvalContext& context;
@@ -53,13 +54,14 @@ class SchemaValidation {
     std::size_t depth_ = 0;
 };
 
-/// What a keyword is given: its value, and the schema that it stands in.
+/// The arguments of a keyword's check: the keyword's value, the schema that contains it, and the instance to validate.
 struct KeywordUse {
     SchemaValidation& run;
     JsonbView value, schema;
     const SchemaInstance& instance;
 };
 
+/// Defines a JSON Schema keyword: the kind of value that it takes, and its check.
 struct SchemaKeyword {
     enum class Takes : std::uint8_t {
         kAnything,
@@ -82,20 +84,21 @@ struct SchemaKeyword {
     };
     std::string_view name;
     Takes takes;
-    /// Of which values it says something; nothing: of all.
+    /// The JSON type of the instances that the keyword constrains; nullopt means all types.
     std::optional<JsonKind> of = {};
-    /// Null: another keyword looks at it, or none.
+    /// Checks an instance. Null if the keyword has no effect or is evaluated by another keyword.
     Result<bool> (*holds)(const KeywordUse& use) = nullptr;
 };
-/// Null: it means nothing.
+/// Returns the keyword called `name`, or nullptr if it is unknown and therefore ignored.
 const SchemaKeyword* find_schema_keyword(std::string_view name);
 
-/// "#", "#/$defs/a" (RFC 6901) or "#anchor"; nothing: the schema has no such part.
+/// Resolves "#", a JSON Pointer such as "#/$defs/a" (RFC 6901), or "#anchor" within `root`. Returns nullopt if the
+/// target does not exist.
 std::optional<JsonbView> resolve_schema_reference(JsonbView root, std::string_view reference);
 
 }  // namespace aerolith
 
-/// Cut short, for messages.
+/// Formats a jsonb value for messages, truncated to 80 characters.
 template <>
 struct fmt::formatter<aerolith::JsonbView> : fmt::formatter<std::string_view> {
     fmt::format_context::iterator format(aerolith::JsonbView value, fmt::format_context& out) const;

@@ -33,7 +33,7 @@ Status check_no_inner_aggregates(const std::vector<ExprPtr>& arguments) {
         .at(inner->location);
 }
 
-/// The innermost query, from `scope` outwards, that one of the columns is of; null: none.
+/// Returns the innermost scope, starting at `scope`, that owns one of `columns`, or null.
 const Scope* innermost_owner(const std::set<ColumnId>& columns, const Scope& scope) {
     for (const Scope* query = &scope; query; query = query->parent) {
         for (ColumnId id : columns) {
@@ -43,7 +43,7 @@ const Scope* innermost_owner(const std::set<ColumnId>& columns, const Scope& sco
     return nullptr;
 }
 
-/// An aggregate of `query` must not take another one of it as an argument.
+/// Fails if `arguments` include the result of another aggregate of the same `query`.
 Status check_nesting(const Scope& query, const std::set<ColumnId>& arguments) {
     for (const AggregateItem& item : query.inner_aggregates) {
         if (!arguments.contains(item.column.id)) continue;
@@ -53,7 +53,8 @@ Status check_nesting(const Scope& query, const std::set<ColumnId>& arguments) {
     return {};
 }
 
-/// An aggregate called at `place`, or what stands for one that belongs to a query around.
+/// Returns `aggregate` if it belongs to `scope`. Otherwise moves it to the outer query that owns it and returns a
+/// reference to its result.
 Result<ExprPtr> place_aggregate(BindContext& context, ExprPtr aggregate, const Scope& scope,
                                 ExprPlace place) {
     std::set<ColumnId> columns;

@@ -11,8 +11,7 @@
 namespace aerolith {
 namespace {
 
-/// "x integer = 1" of a signature's parameter list: what stands behind the `=` of parameter
-/// `position`.
+/// Returns the default value of parameter `position` in a built-in signature, for example "1" for "x integer = 1".
 std::string_view default_text(std::string_view signature, std::size_t position) {
     std::size_t open = signature.find('('), close = signature.rfind(')');
     std::string_view list = signature.substr(open + 1, close - open - 1);
@@ -106,7 +105,7 @@ Status order_named_arguments(BindContext& context, const ast::FunctionCall& call
         }
     }
     if (positional == arguments.size()) return {};
-    // Whether the names are one function's; then the arguments stand where it has them.
+    // Returns whether the call matches the parameter `names`, and if so reorders the arguments.
     auto order_as =
         [&](const std::vector<std::string_view>& names, const Signature& function,
             const std::function<Result<ExprPtr>(std::size_t)>& default_of) -> Result<bool> {
@@ -192,7 +191,7 @@ Result<std::vector<ExprPtr>> convert_arguments(BindContext& context, ResolvedCal
     for (std::size_t i = 0; i < arguments.size(); ++i) {
         ExprPtr argument = std::move(arguments[i]);
         Oid wanted = resolved.argument_types[i];
-        // pg_typeof('a') is to say that it is unknown.
+        // Keep the literal untyped: pg_typeof('a') must return unknown.
         const bool stays = wanted == type_oid::kAny && argument->is_constant() && resolved.scalar &&
                            resolved.scalar->signature.variadic_element == kInvalidOid;
         argument = stays ? std::move(argument)

@@ -63,8 +63,8 @@ std::string types_of(const std::vector<ExprPtr>& arguments) {
     return types;
 }
 
-/// field(row) is row.field, and type(value) a cast, where no function of that name takes the
-/// argument. Null: it is neither, and the argument is still there.
+/// Binds field(row) as row.field, or type(value) as a cast, if no function of that name accepts the argument. Returns
+/// null and leaves `arguments` intact if neither applies.
 Result<ExprPtr> bind_field_or_cast(BindContext& context, const ast::FunctionCall& call,
                                    std::vector<ExprPtr>& arguments) {
     const std::string_view name = call.name.base();
@@ -89,7 +89,7 @@ Result<ExprPtr> bind_field_or_cast(BindContext& context, const ast::FunctionCall
     return ExprPtr{};
 }
 
-/// Of a scalar or set-returning function. `known_routines`: see inline_call.
+/// Builds the call of a scalar or set-returning function. For `known_routines`, see inline_call().
 Result<ExprPtr> make_call(BindContext& context, const ast::FunctionCall& call,
                           ResolvedCall& resolved, std::vector<ExprPtr> arguments,
                           std::size_t known_routines) {
@@ -151,7 +151,7 @@ Result<ResolvedCall> resolve_call(BindContext& context, const ast::ObjectName& n
 Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& call,
                               const Scope& scope, ExprPlace place) {
     if (call.name.parts.size() > 2)
-        return not_supported("a function name of three parts", call.location);
+        return not_supported("a database-qualified function name", call.location);
     std::string_view name = call.name.base();
     if (name == "aerolith_assign_part" && context.environment.variables &&
         call.arguments.size() == 2 && call.arguments[0].value->kind == ast::ExprKind::kIndirection)
@@ -181,7 +181,7 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
             .at(call.location);
     Let let;
     if (name == "overlaps" && arguments.size() == 4) {
-        // A length instead of an end.
+        // Convert (start, interval) to (start, end).
         for (std::size_t i : {std::size_t{1}, std::size_t{3}}) {
             if (arguments[i]->type.oid != type_oid::kInterval) continue;
             if (!context.recorder.is_on())

@@ -3,22 +3,24 @@
 #include "planner/bind/bound_statement.h"
 #include "planner/bind/expr_place.h"
 
-/// Calls of functions and procedures: finds what is called, and hands aggregates and window
-/// functions on.
+/// Binds function and procedure calls. Aggregates and window functions are delegated to aggregates.h and windows.h.
 namespace aerolith {
 
 class BindContext;
 class Scope;
 struct ResolvedCall;
 
-/// Built-in functions, and those of the catalog that the search path finds. `is_syntax`: the parser
-/// chose the name, so it may be that of an internal function.
+/// Resolves a call among the built-in functions and the user-defined functions on the search path, and records the
+/// privileges it needs. `is_syntax` means that the parser generated the name, which may then refer to an internal
+/// function; otherwise that fails with 42501.
 Result<ResolvedCall> resolve_call(BindContext& context, const ast::ObjectName& name,
                                   std::span<const ExprPtr> arguments, bool variadic_call,
                                   int location, bool is_syntax = false);
 Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& call,
                               const Scope& scope, ExprPlace place);
+/// Binds a CALL statement. Fails with 42809 if the routine is not a procedure.
 Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call);
+/// Returns a call of the built-in scalar function pg_catalog.`name` with the already bound `arguments`.
 Result<ExprPtr> call_builtin(BindContext& context, std::string_view name,
                              std::vector<ExprPtr> arguments, int location);
 

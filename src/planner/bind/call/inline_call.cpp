@@ -18,7 +18,7 @@ bool is_plain(Oid oid) {
     return type && (type->kind == 'b' || type->kind == 'e') && oid != type_oid::kUnknown;
 }
 
-/// SELECT expression, and nothing more; null: something else.
+/// Returns the expression if `statement` is `SELECT expression` with no other clause; otherwise null.
 const ast::Expr* only_expression(const ast::Statement& statement) {
     const auto* select = statement.try_as<ast::SelectStatement>();
     const bool is_more =
@@ -104,7 +104,7 @@ ExprPtr inline_call(BindContext& context, const Routine& routine, std::size_t kn
         bind_table_expression(body, *syntax, nullptr, {}, ExprPlace::kParameterValue);
     if (bound.ok())
         bound = body.coercer.coerce(std::move(*bound), {function.result}, CastContext::kAssignment);
-    // What is wrong with it is said when it is called.
+    // An error in the body is reported when the function is called.
     if (!bound.ok()) return nullptr;
     ExprPtr value = std::move(*bound);
     if (static_cast<char>(volatility_of(*value)) > function.volatility) return nullptr;
@@ -145,7 +145,7 @@ LogicalPtr inline_set_call(BindContext& context, const SetFunctionItem& call, in
     const std::shared_ptr<const ast::Statement> statement = only_statement(function);
     const auto* select = statement ? statement->try_as<ast::SelectStatement>() : nullptr;
     if (!select || select->into) return nullptr;
-    // The call reports the errors of the body, and converts columns and collations.
+    // Fall back to a real call, which reports errors in the body and converts column types and collations.
     Result<SelectOutput> body = bind_body(context, function, *select);
     if (!body.ok() || context.uses.has_collations() || !is_repeatable(*body->plan) ||
         !std::ranges::equal(body->columns, call.columns, [](const auto& has, const auto& needs) {

@@ -6,13 +6,13 @@ namespace aerolith {
 
 class BindContext;
 
-/// A call of a function that is nothing but an expression, as that expression over the arguments;
-/// null: it has to be called. `known_routines`: see StatementUses::note_inlined.
+/// Inlines a SQL function whose body is a single expression: returns that expression with `arguments` substituted, or
+/// null if the function cannot be inlined. For `known_routines`, see StatementUses::note_inlined().
 ExprPtr inline_call(BindContext& context, const Routine& routine, std::size_t known_routines,
                     const std::vector<ExprPtr>& arguments, int location);
 
-/// Returns the query of a set-returning SQL function as a plan with the columns of `call`, so that
-/// conditions, orders and limits reach its tables. Returns null if the function has to be called.
+/// Inlines a set-returning SQL function: returns its query as a plan that outputs the columns of `call`, so that
+/// filters, sort orders and limits can be pushed down to its tables. Returns null if the function cannot be inlined.
 LogicalPtr inline_set_call(BindContext& context, const SetFunctionItem& call, int location);
 
 }  // namespace aerolith

@@ -39,8 +39,8 @@ bool reads_columns(const Expr& expr) {
     return !columns.empty();
 }
 
-/// RANGE offset PRECEDING / FOLLOWING as a comparison: the row's key moved by the offset against
-/// the others' keys.
+/// Binds RANGE offset PRECEDING or FOLLOWING as a comparison between the current row's key, shifted by the offset, and
+/// the keys of other rows.
 Status bind_range_bound(BindContext& context, WindowFrameBound& bound,
                         const WindowSpecification& window, const Scope& scope,
                         const ast::Expr& syntax) {
@@ -83,7 +83,7 @@ Status bind_range_bound(BindContext& context, WindowFrameBound& bound,
             .at(syntax.location);
     }
     bound.offset = TRY(context.coercer.coerce(std::move(offset), {wanted}, CastContext::kImplicit));
-    // Numbers wide enough that no sum overflows.
+    // Widen the operands so that the sum cannot overflow.
     ExprPtr key = order.expr->clone(), moved = bound.offset->clone();
     if (integer) {
         key = TRY(

@@ -4,7 +4,7 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// Calls with OVER, their windows and frames, and the operators that compute them.
+/// Binds window function calls, window definitions and frames, and plans the window operators.
 namespace aerolith {
 
 class BindContext;
@@ -15,10 +15,11 @@ struct SelectLevel;
 Result<ExprPtr> bind_window_call(BindContext& context, const ast::FunctionCall& call,
                                  ResolvedCall& resolved, std::vector<ExprPtr> arguments,
                                  const Scope& scope, ExprPlace place);
-/// Named windows must be right even when nobody uses them.
+/// Validates all windows of the WINDOW clause, including unused ones.
 Status check_named_windows(BindContext& context, const ast::SelectStatement& select,
                            const Scope& scope);
-/// Calls over the same window share an operator; those with the longest sort order come first.
+/// Adds window operators on top of `level.plan` and replaces the window calls in the targets with their results. Calls
+/// over the same window share an operator; operators with more sort keys are evaluated first.
 void plan_windows(BindContext& context, SelectLevel& level);
 
 }  // namespace aerolith

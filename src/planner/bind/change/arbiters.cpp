@@ -7,8 +7,8 @@
 namespace aerolith {
 namespace {
 
-/// Unique indexes over exactly the columns and expressions named; a partial one when its predicate
-/// is given, too.
+/// Selects the unique indexes on exactly the listed columns and expressions. A partial index qualifies only if the
+/// conflict target repeats its predicate.
 Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, LogicalInsert& insert) {
     const RelationDescriptor& table = *insert.table;
     std::set<std::int16_t> wanted;
@@ -115,10 +115,8 @@ Status bind_arbiters(BindContext& context, const ast::OnConflict& syntax, Logica
     for (const ConstraintDescriptor& constraint : table.constraints)
         if (!constraint.operators.empty() &&
             (insert.conflict.arbiters.empty() || insert.conflict.arbiters[0] == constraint.index))
-            return not_supported(
-                       "ON CONFLICT for an exclusion constraint with other operators than =")
-                .hint("Name the columns of a unique key.");
-    // Whether there is a conflict tells what is in these columns.
+            return not_supported("ON CONFLICT with an exclusion constraint that uses operators other than =").hint("Specify the columns of a unique constraint as the conflict target.");
+    // A conflict reveals the values of the key columns, so they require the SELECT privilege.
     for (Oid arbiter : insert.conflict.arbiters)
         for (const IndexColumn& column : table.find_index(arbiter)->columns)
             if (column.number > 0) context.uses.access(table.oid).selected.insert(column.number);

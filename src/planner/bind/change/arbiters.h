@@ -3,7 +3,7 @@
 #include "parser/ast/dml.h"
 #include "planner/logical/operators.h"
 
-/// The unique indexes that decide whether ON CONFLICT has a conflict.
+/// Selects the arbiter indexes of ON CONFLICT: the unique indexes in which conflicts are detected.
 namespace aerolith {
 
 class BindContext;
@@ -13,6 +13,7 @@ const ConstraintDescriptor* find_arbiter_constraint(BindContext& context,
                                                     const ast::OnConflict& syntax,
                                                     const RelationDescriptor& table);
 
+/// Fills `insert.conflict.arbiters` from the conflict target. Fails with 42P10 if no unique index matches it.
 Status bind_arbiters(BindContext& context, const ast::OnConflict& syntax, LogicalInsert& insert);
 
 }  // namespace aerolith

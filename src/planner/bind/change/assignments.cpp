@@ -10,7 +10,7 @@
 namespace aerolith {
 namespace {
 
-/// The column as it was: what is changed stands first, whatever the statement.
+/// Returns the old value of `column`. The target table is always first in `scope`.
 ExprPtr current_value(const ColumnDescriptor& column, const Scope& scope) {
     const auto& columns = scope.tables.front().columns;
     const auto found = std::ranges::find(columns, column.name, &ScopeColumn::unaliased_name);
@@ -18,7 +18,7 @@ ExprPtr current_value(const ColumnDescriptor& column, const Scope& scope) {
     return make_column(found->id, found->type);
 }
 
-/// One column of SET (a, b) = (SELECT ...).
+/// Binds one column of SET (a, b) = (SELECT ...).
 Result<ExprPtr> bind_query_field(BindContext& context, const ast::MultiAssign& multi,
                                  const ast::SubLink& link, const ColumnDescriptor& column,
                                  const Scope& scope) {
@@ -58,7 +58,7 @@ Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
                                                        const Scope& scope) {
     std::vector<AssignmentTarget> bound;
     std::set<std::int16_t> partly;  // columns of which only elements are written
-    /// What other assignments have already made of the column, else as it was.
+    /// Returns the result of earlier partial assignments to the column, or else its old value.
     const auto take_current = [&](const ColumnDescriptor& column) {
         const auto before = std::ranges::find(bound, column.number, &AssignmentTarget::number);
         if (before == bound.end()) return current_value(column, scope);
@@ -94,8 +94,7 @@ Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
                     .at(multi->source->location);
             }
             if (link && !steps.empty())
-                return not_supported("assignment of a query's column to this part of another",
-                                     assignment.target.location);
+                return not_supported("multiple-column assignment from a subquery to an array element or subfield", assignment.target.location);
             if (link) {
                 bound.push_back({column->number,
                                  TRY(bind_query_field(context, *multi, *link, *column, scope))});

@@ -3,12 +3,14 @@
 #include "parser/ast/dml.h"
 #include "planner/logical/operators.h"
 
-/// SET of UPDATE, ON CONFLICT and MERGE.
+/// Binds the SET clause of UPDATE, ON CONFLICT DO UPDATE and MERGE.
 namespace aerolith {
 
 class BindContext;
 class Scope;
 
+/// Returns the new value of each assigned column, coerced to the column's type. The target table must be the first
+/// table in `scope`.
 Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
                                                        ast::List<ast::Assignment> assignments,
                                                        const RelationDescriptor& table,

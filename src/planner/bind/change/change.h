@@ -6,7 +6,7 @@ namespace aerolith {
 
 class BindContext;
 
-/// INSERT, UPDATE, DELETE or MERGE, with its WITH clause and with what its rules add.
+/// Binds INSERT, UPDATE, DELETE or MERGE, including its WITH clause and the actions of rewrite rules.
 Result<BoundStatement> bind_change(BindContext& context, const ast::Statement& statement);
 
 }  // namespace aerolith

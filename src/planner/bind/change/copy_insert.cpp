@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// COPY ... WHERE: over the rows as they would be stored, defaults included.
+/// Adds the filter of COPY ... WHERE. It sees the rows as they would be stored, including defaults.
 Status keep_copied(BindContext& context, const ast::Expr& where, LogicalInsert& insert) {
     auto rows = std::make_unique<LogicalProject>();
     std::vector<ScanColumn> columns;
@@ -43,8 +43,7 @@ Result<LogicalPtr> bind_copy_insert(BindContext& context, const RelationPtr& tab
     context.uses.use_table(table, TableAccess::kWrite);
     context.uses.access(table->oid).needed |= privilege::kInsert;
     context.uses.access(table->oid).inserted.insert(columns.begin(), columns.end());
-    // The child is a row source of its own, filled by the COPY stream; it stands as VALUES without
-    // rows.
+    // An empty VALUES node is the placeholder for the rows of the COPY stream.
     auto source = std::make_unique<LogicalValues>();
     for (std::int16_t number : columns)
         source->columns.push_back(

@@ -2,12 +2,14 @@
 
 #include "planner/bind/bound_statement.h"
 
-/// COPY FROM is an INSERT of the rows of its stream.
+/// Binds COPY FROM as an INSERT whose source is the COPY stream.
 namespace aerolith {
 
 class BindContext;
 
-/// `inputs`: the columns that the stream is to fill. `where` may be null.
+/// Builds the INSERT plan for `columns` of `table`. Sets `inputs` to the plan columns that the stream must fill, and
+/// `uses` to the tables that the plan accesses. `where` may be null. Fails with 0A000 if row-level security applies to
+/// the table.
 Result<LogicalPtr> bind_copy_insert(BindContext& context, const RelationPtr& table,
                                     const std::vector<std::int16_t>& columns,
                                     std::vector<OutputColumn>& inputs, std::vector<TableUse>& uses,

@@ -23,14 +23,14 @@ RowMark& mark_of(LogicalModify& change) {
                                                : static_cast<LogicalDelete&>(change).mark;
 }
 
-/// What is changed stands leftmost.
+/// Returns the scan of the target table, which is always the leftmost leaf.
 LogicalScan& scan_of(LogicalOp& change) {
     LogicalOp* op = &change;
     while (op->kind != LogicalKind::kScan) op = &op->child();
     return static_cast<LogicalScan&>(*op);
 }
 
-/// Whether an UPDATE of a partitioned table may give a row of `members` another partition.
+/// Returns whether an UPDATE of a partitioned table can move a row of `members` to another partition.
 bool may_move_rows(const LogicalModify& change, const std::vector<RelationPtr>& members,
                    const Catalog& catalog) {
     const auto is_given = [&](const IndexColumn& key, const RelationDescriptor& of) {
@@ -64,7 +64,7 @@ void keep_triggers(LogicalModify& change, const auto& is_kept) {
     change.table = mark_of(change).table = std::move(table);
 }
 
-/// Whether what the change reads beside its target could be something else for each member.
+/// Returns whether the other inputs of `change` could yield different results for each member table.
 bool reads_volatile(const LogicalOp& change) {
     bool found = false;
     for (const LogicalOp* op = &change; op->kind != LogicalKind::kScan; op = &op->child()) {
@@ -84,12 +84,11 @@ Status check_supported(const ast::Statement& statement, const LogicalModify& cha
     const ast::Expr* where = change.kind == LogicalKind::kUpdate
                                  ? statement.as<ast::UpdateStatement>().where
                                  : statement.as<ast::DeleteStatement>().where;
-    constexpr const char* kHint = "With ONLY the statement changes the rows of the table itself.";
+    constexpr const char* kHint = "Use ONLY to modify just the rows of the parent table.";
     if (where && where->kind == ast::ExprKind::kCurrentOf)
         return not_supported("WHERE CURRENT OF on a table with children").hint(kHint);
     if (reads_volatile(change))
-        return not_supported("a volatile or locking subquery in a change of a table with children")
-            .hint("Put it into a WITH query, which is run once.");
+        return not_supported("a volatile or locking subquery in UPDATE or DELETE of a table with children").hint("Move the subquery into a WITH query, which is evaluated only once.");
     return {};
 }
 
@@ -120,7 +119,7 @@ std::vector<RelationPtr> FamilyBinder::scanned_members(const RelationDescriptor&
     const PartitionChoice* choice = context_.environment.partitions;
     if (defers(parent)) return {};
     if (!choice || !choice->scanned.contains(parent.oid)) return descendants(parent);
-    // The order is that of descendants(): by generation, and then by OID.
+    // Use the same order as descendants(): by depth, then by OID.
     const std::set<Oid>& chosen = choice->scanned.at(parent.oid);
     std::vector<RelationPtr> tables;
     const auto add_children = [&](Oid table) {
@@ -189,7 +188,7 @@ Status FamilyBinder::add_arm(const RelationPtr& member, const ScopeTable& parent
         column.number = read.number;
         add(make_column(read.id, read.type));
     }
-    // To the marks of the others its rows are like those that an outer join has not found.
+    // The row marks of the other members get a NULL key, as for the unmatched side of an outer join.
     for (RowMark& mark : parent.family->marks) {
         const Type key{type_oid::kBytea};
         if (mark.table == member) mark.columns = columns;
@@ -301,7 +300,7 @@ Result<BoundStatement> FamilyBinder::bind_change(const ast::Statement& statement
         for (const ResultField& field : part.fields) columns.push_back(field.id);
         return static_cast<LogicalModify&>(*all->children.emplace_back(std::move(part.plan)));
     };
-    // Of statements only the parent's triggers hear: before all rows, and behind them.
+    // Only the parent's statement-level triggers fire: BEFORE triggers ahead of all rows, AFTER triggers at the end.
     keep_triggers(add(bound), std::not_fn(follows_statements));
     for (const RelationPtr& child : children) {
         BoundStatement part = TRY(bind_for_target(statement));

@@ -4,27 +4,27 @@
 
 namespace aerolith {
 
-/// What names a table with children is about their rows, too: the members of the family are read,
-/// or changed, one after the other under a UNION ALL. Names, privileges and policies are the
-/// parent's.
+/// Expands a table with inheritance children or partitions. The member tables are read or modified one after another
+/// under a UNION ALL. Column names, privileges and row-level security policies are those of the parent.
 class FamilyBinder {
   public:
     explicit FamilyBinder(BindContext& context) : context_(context) {}
 
-    /// Adds the table to the scope, as scan_table() does.
+    /// Returns a plan that reads `parent` and its descendants, and adds `parent` to `scope` as scan_table() does.
     Result<LogicalPtr> scan(const RelationPtr& parent, std::string_view alias, Scope& scope,
                             bool is_target = false);
-    /// The same for MERGE, whose rows say which member they are of.
+    /// Like scan(), for the target of MERGE. Each row also identifies the member table that it comes from.
     Result<LogicalPtr> scan_target(const RelationPtr& parent, const ast::RelationRef& ref,
                                    Scope& scope);
+    /// Adds a member to `merge` for each descendant of the target that scan_target() bound.
     Status add_members(LogicalMerge& merge, const ScopeTable& target);
-    /// Of INSERT or MERGE: if the table is partitioned, gives it the route of new rows.
+    /// Sets up partition routing for the new rows of an INSERT or MERGE. Does nothing if the table is not partitioned.
     Status route_rows(LogicalModify& change);
-    /// UPDATE or DELETE, of a table with children or without.
+    /// Binds an UPDATE or DELETE, whether or not the table has children.
     Result<BoundStatement> bind_change(const ast::Statement& statement);
 
   private:
-    /// Those that have rows, without the temporary tables of other sessions.
+    /// Returns the descendants that store rows, excluding temporary tables of other sessions.
     std::vector<RelationPtr> descendants(const RelationDescriptor& parent) const;
     /// Returns whether this is the first pass of a PartitionChoice, and the table is worth pruning.
     bool defers(const RelationDescriptor& table) const;
@@ -33,25 +33,27 @@ class FamilyBinder {
     /// Adds the member's rows as the next arm of `all`.
     Status add_arm(const RelationPtr& member, const ScopeTable& parent, LogicalSetOperation& all);
     Result<BoundStatement> bind_for_target(const ast::Statement& statement);
-    /// Columns of the parent become those of the child, whose others are added.
+    /// Translates `columns` from the parent's layout to that of `child`, adding the child's extra columns.
     void move_columns(std::vector<ScanColumn>& columns, const RelationDescriptor& child);
     Status move_scan(LogicalScan& scan, const RelationPtr& child);
     Status note_bound(LogicalScan& scan);
-    /// Gives a change the row, checks and foreign keys of a table in the family of `of`.
+    /// Sets the row, checks and foreign keys of `member` for the descendant `table`. `of` is the ancestor's row.
     Status describe_member(LogicalModify& member, const RelationPtr& table,
                            const std::vector<ScanColumn>& of);
     Result<std::shared_ptr<const Route>> route_from(const RelationPtr& table,
                                                     std::vector<ScanColumn> row,
                                                     const ConflictClause& conflict);
-    /// `conflict`: with the arbiters of the route's table.
+    /// Builds the routes to the partitions of `route.table`. `conflict` has that table's arbiter indexes.
     Status extend(Route& route, const std::vector<ScanColumn>& row, const ConflictClause& conflict);
-    /// What the parts of the statement have as their `root`.
+    /// Returns the value of LogicalModify::root for the per-table operators: the target table if it has triggers with
+    /// transition tables, otherwise null.
     static RelationPtr root_of(const LogicalModify& change);
-    /// A change that was bound for the parent becomes one of the child.
+    /// Retargets `change`, which was bound for the parent, to `child`.
     Status move_change(LogicalModify& change, const RelationPtr& child);
 
     BindContext& context_;
-    const std::set<Oid>* routed_ = nullptr;  // the partitions of the route that is built; null: all
+    // Partitions to include in the route being built; null for all
+    const std::set<Oid>* routed_ = nullptr;
 };
 
 }  // namespace aerolith

@@ -1,4 +1,4 @@
-// Changes whose rows find their table while they run: those that are routed to a partition, and MERGE.
+// Statements whose target table is chosen per row at execution time: partition routing and MERGE.
 #include "catalog/partitions.h"
 #include "planner/bind/change/family_binder.h"
 #include "planner/bind/change/row_checks.h"
@@ -31,7 +31,7 @@ Status FamilyBinder::extend(Route& route, const std::vector<ScanColumn>& row,
         auto insert = std::make_shared<LogicalInsert>();
         insert->conflict.arbiters = conflict.arbiters;
         TRY(describe_member(*insert, route.table, row));
-        // Only a trigger or DO UPDATE can make a row that was routed here belong elsewhere.
+        // Only a trigger or DO UPDATE can make a routed row violate the partition constraint.
         if (table.triggers.empty() && conflict.action != ConflictClause::Action::kUpdate)
             std::erase_if(insert->checks, [](const RowCheck& check) {
                 return check.kind == RowCheck::Kind::kPartition;
@@ -114,8 +114,7 @@ Status FamilyBinder::add_members(LogicalMerge& merge, const ScopeTable& target) 
         member->root = merge.root;
         TRY(describe_member(*member, mark.table, merge.row));
         if (member->row.size() > merge.row.size())
-            return not_supported("MERGE into a table whose children have columns of their own")
-                .hint("MERGE INTO ONLY changes the rows of the table itself.");
+            return not_supported("MERGE into a table whose children have additional columns").hint("Use MERGE INTO ONLY to modify just the rows of the parent table.");
         merge.members.push_back(std::move(member));
     }
     return {};

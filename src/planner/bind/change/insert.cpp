@@ -17,7 +17,7 @@
 namespace aerolith {
 namespace {
 
-/// For the column at that place of the statement's list, or the part of it that is named there.
+/// Coerces `value` to the target at position `at` of the column list, which may be an array element or subfield.
 Result<ExprPtr> assign_to_target(BindContext& context, ExprPtr value,
                                  const ColumnDescriptor& target,
                                  ast::List<ast::AssignmentTarget> named, std::size_t at) {
@@ -54,8 +54,8 @@ Status check_width(std::size_t width, int location, std::size_t columns,
     return {};
 }
 
-/// The rows to insert and, for each target column, its value over them (null: DEFAULT for every
-/// row).
+/// Returns the plan that produces the rows to insert. Appends to `values` an expression over those rows for each target
+/// column that gets a value.
 Result<LogicalPtr> insert_source(BindContext& context, const ast::InsertStatement& statement,
                                  const RelationDescriptor& table,
                                  const std::vector<std::int16_t>& columns,
@@ -78,7 +78,7 @@ Result<LogicalPtr> insert_source(BindContext& context, const ast::InsertStatemen
                 make_column(column.id, column.type,
                             i < source.targets.size() ? source.targets[i].location : -1);
             if (column.type.oid == type_oid::kUnknown) {
-                // A literal in the select list takes the target's type where it stands.
+                // Coerce an untyped literal of the select list in place to the target's type.
                 LogicalOp* top = output.plan.get();
                 while (top->kind != LogicalKind::kProject && !top->children.empty())
                     top = top->children.front().get();
@@ -169,7 +169,7 @@ Result<std::vector<std::int16_t>> insert_columns(BindContext& context,
         const ColumnDescriptor* column = context.symbols.find_column(table, target.column);
         if (!column) return undefined_target_column(table, target.column, target.location);
         const auto before = std::ranges::find(numbers, column->number);
-        // Parts of one column may be given one by one.
+        // A column may be repeated if each occurrence assigns an element or subfield.
         const bool may_repeat =
             before != numbers.end() && !target.steps.empty() &&
             !columns[static_cast<std::size_t>(before - numbers.begin())].steps.empty();
@@ -200,7 +200,7 @@ Result<std::vector<ColumnDescriptor>> insert_targets(BindContext& context,
 Result<std::vector<ExprPtr>> bind_inserted_row(BindContext& context, ast::ExprList written,
                                                const InsertedColumns& to, const Scope& scope,
                                                ExprPlace place) {
-    // Beside each other: what is written for a column, and its value if that is row.*.
+    // Parallel vectors: the syntax for each column, and its bound value if it came from expanding row.*.
     std::vector<const ast::Expr*> row;
     std::vector<ExprPtr> fields;
     for (const ast::Expr* expr : written) {

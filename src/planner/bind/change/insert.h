@@ -4,27 +4,31 @@
 #include "planner/bind/bound_statement.h"
 #include "planner/bind/expr_place.h"
 
-/// INSERT, and its rows of values, which MERGE has too.
+/// Binds INSERT. The functions for target columns and VALUES rows are shared with MERGE.
 namespace aerolith {
 
 class BindContext;
 class Scope;
 
+/// The target column list of an INSERT.
 struct InsertedColumns {
-    /// With the type of the part that is given, where it is one.
+    /// The target columns. For an array element or subfield, the type is that of the element or field.
     std::vector<ColumnDescriptor> targets;
-    ast::List<ast::AssignmentTarget> named;  // as written, if they are
+    ast::List<ast::AssignmentTarget> named;  // the column list as written; empty if omitted
     ast::Overriding overriding;
 };
 
+/// Returns the column numbers for the target list `columns`, or those of all live columns if it is empty. Fails with
+/// 42703 for an unknown column and with 42701 for a duplicate.
 Result<std::vector<std::int16_t>> insert_columns(BindContext& context,
                                                  const RelationDescriptor& table,
                                                  ast::List<ast::AssignmentTarget> columns);
+/// Returns the value of InsertedColumns::targets for the columns `numbers`.
 Result<std::vector<ColumnDescriptor>> insert_targets(BindContext& context,
                                                      const RelationDescriptor& table,
                                                      const std::vector<std::int16_t>& numbers,
                                                      ast::List<ast::AssignmentTarget> named);
-/// One row of VALUES, for the table's columns of these numbers.
+/// Binds one row of VALUES and coerces each value to its target column in `to`.
 Result<std::vector<ExprPtr>> bind_inserted_row(BindContext& context, ast::ExprList written,
                                                const InsertedColumns& to, const Scope& scope,
                                                ExprPlace place);

@@ -29,13 +29,13 @@ Status check_reachable(ast::List<ast::MergeWhen> clauses) {
     return {};
 }
 
-/// A join without an alias has no name, whatever its tables are called.
+/// Returns whether the source is named `name`. A join without an alias has no name.
 bool goes_by(const ast::TableRef& source, const Scope& scope, std::string_view name) {
     const bool has_name = source.kind != ast::TableRefKind::kJoin || !source.alias.name.empty();
     return has_name && scope.tables.back().alias == name;
 }
 
-/// The names of both, for what is said of rows that match.
+/// Returns a scope with both the target and the source, for the join condition and WHEN MATCHED clauses.
 const Scope& scope_of_both(BindContext& context, const Scope& target, const Scope& source) {
     Scope& both = context.new_scope();
     for (const Scope* side : {&target, &source}) {
@@ -74,7 +74,7 @@ Result<std::vector<AssignmentTarget>> bind_merge_insert(BindContext& context,
     if (!when.values.empty()) {
         for (const ast::AssignmentTarget& target : when.columns)
             if (!target.steps.empty())
-                return not_supported("assignment to a part of a column in MERGE", target.location);
+                return not_supported("assignment to an array element or subfield in MERGE ... INSERT", target.location);
         given = TRY(bind_inserted_row(context, when.values,
                                       {TRY(insert_targets(context, table, numbers, when.columns)),
                                        when.columns, when.overriding},

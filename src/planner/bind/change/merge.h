@@ -3,7 +3,7 @@
 #include "parser/ast/merge.h"
 #include "planner/bind/bound_statement.h"
 
-/// MERGE: a join of source and target, and what is done to each of its rows.
+/// Binds MERGE as a join of the source and the target, plus the actions to apply to each joined row.
 namespace aerolith {
 
 class BindContext;

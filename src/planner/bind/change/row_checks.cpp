@@ -65,7 +65,7 @@ Status bind_checks(BindContext& context, LogicalModify& modify) {
     }
     // PostgreSQL checks constraints in the order of their names.
     std::ranges::sort(modify.checks.begin() + of_views, modify.checks.end(), {}, &RowCheck::name);
-    if (modify.table->partition_key) return {};  // its route checks that
+    if (modify.table->partition_key) return {};  // partition routing checks the bound
     if (ExprPtr within = TRY(bind_partition_condition(context, *modify.table, modify.row)))
         modify.checks.push_back({RowCheck::Kind::kPartition, {}, std::move(within)});
     return {};

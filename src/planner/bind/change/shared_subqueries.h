@@ -9,9 +9,8 @@ namespace aerolith {
 
 class BindContext;
 
-/// A change of a table with children is bound once for each table. This class turns its volatile or
-/// locking subqueries and FROM items into WITH queries, so that all tables see the result of one
-/// evaluation.
+/// An UPDATE or DELETE of a table with children is bound once per table. This class turns its volatile or locking
+/// subqueries and FROM items into WITH queries, so that all tables see the result of a single evaluation.
 class SharedSubqueries {
   public:
     explicit SharedSubqueries(BindContext& context) : context_(context) {}

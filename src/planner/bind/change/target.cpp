@@ -92,7 +92,7 @@ Status complete_change(BindContext& context, LogicalModify& change, const ScopeT
     }
     if (change.kind == LogicalKind::kUpdate) {
         auto& update = static_cast<LogicalUpdate&>(change);
-        // Who changes a key takes the stronger lock, as in PostgreSQL.
+        // As in PostgreSQL, updating a key column takes the stronger row lock.
         const bool changes_key = std::ranges::any_of(change.given, [&](std::int16_t column) {
             return is_key_column(*change.table, column);
         });

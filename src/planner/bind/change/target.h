@@ -3,23 +3,26 @@
 #include "parser/ast/dml.h"
 #include "planner/bind/bound_statement.h"
 
-/// The table that INSERT, UPDATE, DELETE and MERGE change, and what it adds to the statement.
+/// Resolves the target table of INSERT, UPDATE, DELETE and MERGE, and adds its constraints and policies to the
+/// statement.
 namespace aerolith {
 
 class BindContext;
 class Scope;
 struct ScopeTable;
 
-/// `event`: one of TriggerDescriptor's.
+/// Looks up the target relation and records it as written. `event` is one of the event bits of TriggerDescriptor. Fails
+/// for system tables (42501), and for materialized views and sequences (42809).
 Result<RelationPtr> find_target(BindContext& context, const ast::RelationName& name,
                                 std::uint8_t event = 0);
-/// Its columns under new ids.
+/// Returns the live columns of `table` with newly allocated column ids.
 std::vector<ScanColumn> row_columns(BindContext& context, const RelationDescriptor& table);
 Status bind_returning(BindContext& context, ast::List<ast::Target> targets, LogicalModify& modify,
                       Scope& scope, BoundStatement& bound);
-/// The columns that it writes need their privileges.
+/// Records the columns that `change` writes, for the INSERT and UPDATE privilege checks.
 void note_written(BindContext& context, const LogicalModify& change);
-/// Of a change whose clauses are bound: what its table adds to them. `target`: null of INSERT.
+/// Completes a statement whose clauses are already bound by adding arbiter indexes, row locks, constraints and
+/// row-level security policies. `target` is null for INSERT.
 Status complete_change(BindContext& context, LogicalModify& change, const ScopeTable* target,
                        const ast::OnConflict* conflict, bool reads_target);
 

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// 42703: INSERT or UPDATE names a column the table does not have.
+/// Returns the error (42703) for an INSERT or UPDATE target column that does not exist.
 inline Error undefined_target_column(const RelationDescriptor& table, std::string_view name,
                                      int location) {
     return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
@@ -14,7 +14,7 @@ inline Error undefined_target_column(const RelationDescriptor& table, std::strin
         .at(location);
 }
 
-/// DEFAULT in the place of a value.
+/// Returns whether `expr` is the keyword DEFAULT.
 inline bool is_default(const ast::Expr& expr) {
     return expr.is<ast::SetToDefault>();
 }

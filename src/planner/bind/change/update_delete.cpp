@@ -13,7 +13,7 @@
 namespace aerolith {
 namespace {
 
-/// FROM of UPDATE and USING of DELETE: the target stands there, but LATERAL must not read it.
+/// Binds FROM of UPDATE or USING of DELETE. The target is in scope, but LATERAL must not reference it.
 Result<LogicalPtr> bind_from_beside_target(BindContext& context,
                                            ast::List<const ast::TableRef*> from, Scope& scope) {
     scope.tables.front().unreachable = true;
@@ -22,7 +22,7 @@ Result<LogicalPtr> bind_from_beside_target(BindContext& context,
     return plan;
 }
 
-/// The rows of a plan for which WHERE holds.
+/// Adds a filter for the WHERE clause on top of `plan`.
 Result<LogicalPtr> keep_where(BindContext& context, const ast::Expr& where, LogicalPtr plan,
                               const Scope& scope) {
     ExprPtr condition = TRY(context.coercer.coerce_to_boolean(
@@ -55,7 +55,7 @@ Result<BoundStatement> bind_update(BindContext& context, const ast::UpdateStatem
     update->assignments = TRY(bind_assignments(context, statement.assignments, table, scope));
     for (const AssignmentTarget& target : update->assignments)
         update->given.push_back(target.number);
-    // RETURNING and checks see the new row under ids of its own; columns of FROM stay as they are.
+    // RETURNING and constraints see the new row under new column ids. Columns of FROM keep their ids.
     update->row = row_columns(context, table);
 
     for (const ScanColumn& column : update->row)

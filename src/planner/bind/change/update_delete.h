@@ -3,7 +3,7 @@
 #include "parser/ast/dml.h"
 #include "planner/bind/bound_statement.h"
 
-/// UPDATE and DELETE of the one table that they name; FamilyBinder adds its children.
+/// Binds UPDATE and DELETE for the named table only. FamilyBinder adds its children.
 namespace aerolith {
 
 class BindContext;

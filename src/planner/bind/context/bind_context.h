@@ -19,8 +19,8 @@ namespace aerolith {
 
 class RuleBinder;
 
-/// What lasts as long as the binding of one statement. Each part keeps its own state; the functions
-/// that bind expressions, queries and changes have none. Making one allocates nothing.
+/// Holds all state for binding one statement, split among its components. The functions that bind expressions, queries
+/// and data-modifying statements are stateless. Construction does not allocate memory.
 class BindContext {
   public:
     BindContext(BindEnvironment& environment, ParameterTypes& parameters);
@@ -32,12 +32,12 @@ class BindContext {
     }
     ColumnId next_column() const { return next_column_; }
     void reserve_columns(ColumnId first) { next_column_ = std::max(next_column_, first); }
-    /// It is kept to the end of the binding: other scopes point to it.
+    /// Creates a scope. The context owns it until binding ends, because other scopes point to it.
     Scope& new_scope(const Scope* parent = nullptr);
 
     /// Notes that the statement reads the columns in `expr`, for privileges and dependencies.
     void note_columns(const Expr& expr);
-    /// From now on trees keep the form they were written in, for printing. They cannot be executed.
+    /// Makes trees bound from now on keep their written form, for deparsing. Such trees cannot be executed.
     void keep_written_form();
 
     BindEnvironment& environment;
@@ -51,25 +51,26 @@ class BindContext {
     FormRecorder recorder;
     CommonTables ctes;
     RowSecurity policies;
-    /// Set only while SQL is bound that the server wrote without any text of a user.
+    /// Permits calls of internal functions. Set only while binding server-generated SQL that contains no user-supplied
+    /// text.
     bool names_internal_functions = false;
-    RuleBinder* rules = nullptr;  // of the change that is being bound
+    RuleBinder* rules = nullptr;  // for the data-modifying statement being bound
 
-    /// What the outermost query has to tell the statement: see BoundStatement.
+    /// State passed between the statement and its outermost query. See the fields of the same names in BoundStatement.
     struct TopQuery {
         const ast::SelectStatement* of_cursor = nullptr;
         std::vector<Oid> positioned;
-        const ast::SelectStatement* in_past = nullptr;  // the one that may set `as_of`
+        const ast::SelectStatement* in_past = nullptr;  // the query that may set `as_of`
         ExprPtr as_of;
     } top;
 
   private:
-    ColumnId next_column_ = 1;  // 0 names no column
+    ColumnId next_column_ = 1;  // 0 is not a valid column id
     std::vector<std::unique_ptr<Scope>> scopes_;
 };
 
-/// While it lives, a stored tree is bound: names are replayed from its symbol table, and the
-/// variables of the running function are replaced by `arguments`.
+/// Scope guard for binding a stored tree. Names are resolved from the tree's symbol table, and `arguments` replaces the
+/// variables of the running function.
 class InsideTree {
   public:
     InsideTree(BindContext& context, const BoundTree& tree, Variables* arguments = nullptr)
@@ -81,7 +82,7 @@ class InsideTree {
     ScopedValue<Variables*> variables_;
 };
 
-/// While it lives, a view, rule or policy is expanded, which cannot see the statement's WITH queries.
+/// Scope guard for expanding a view, rule or policy. Hides the statement's WITH queries from the definition.
 class InsideDefinition {
   public:
     explicit InsideDefinition(BindContext& context)

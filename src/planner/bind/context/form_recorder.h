@@ -12,8 +12,8 @@ namespace aerolith {
 class Scope;
 struct SelectLevel;
 
-/// Keeps the form that queries were written in, for printing (deparse/query_record.h). Off, as it
-/// is for whatever is to be executed, it keeps nothing.
+/// Records the written form of queries for deparsing (deparse/query_record.h). The recorder is off, and records
+/// nothing, when binding for execution.
 class FormRecorder {
   public:
     void start() { state_.is_on = true; }
@@ -22,13 +22,14 @@ class FormRecorder {
         bool is_on = false;
         QueryRecord* current = nullptr;
     };
-    /// Inside a view, of which only the name is printed.
+    /// Suspends recording until the returned guard is destroyed. Used inside a view, since only its name is printed.
     [[nodiscard]] ScopedValue<State> pause() { return {state_, {}}; }
 
-    /// What is bound while it lives belongs to this query.
+    /// Scope guard that attributes everything bound during its lifetime to one query.
     class Query {
       public:
         Query(FormRecorder& recorder, const ast::SelectStatement& select);
+        /// Completes the record and attaches it to `output`.
         void close(SelectOutput& output);
 
       private:
@@ -36,17 +37,18 @@ class FormRecorder {
         std::shared_ptr<QueryRecord> record_;
         ScopedValue<QueryRecord*> current_;
     };
-    /// Of the query that is being bound; null: there is none, or nothing is recorded.
+    /// Returns the record of the query being bound, or null if there is none or recording is off.
     QueryRecord* current() const { return state_.current; }
-    /// The query that was closed last.
+    /// Returns the record of the most recently closed query.
     const std::shared_ptr<const QueryRecord>& last() const { return last_; }
 
-    /// The table that was added to the scope last. `query`: of a subquery.
+    /// Records the table most recently added to `scope`. `query` is the record of the subquery, if `ref` is one.
     void record_table(const ast::TableRef& ref, const Scope& scope,
                       std::shared_ptr<const QueryRecord> query = nullptr);
+    /// Records the targets, grouping and ordering of `level`.
     /// REQUIRES: grouping has not yet replaced aggregates and grouped expressions by columns.
     void record_level(const SelectLevel& level);
-    /// An expression that prints as `text`, when it is bound to be printed.
+    /// Wraps `expr` so that it is deparsed as `text`. Returns `expr` unchanged if recording is off.
     ExprPtr verbatim(ExprPtr expr, std::string_view text) const;
 
   private:
@@ -54,7 +56,7 @@ class FormRecorder {
     std::shared_ptr<const QueryRecord> last_;
 };
 
-/// operand COLLATE collation, to be printed.
+/// Returns a node that is deparsed as `operand COLLATE collation`.
 ExprPtr record_collation(ExprPtr operand, std::string_view collation);
 
 }  // namespace aerolith

@@ -119,7 +119,7 @@ Result<RelationPtr> NameLookup::look_up_relation(const ast::RelationName& name,
         .at(name.location);
 }
 
-/// One that somebody has made, or a table's row type; null: there is none.
+/// Returns the user-defined type or table row type called `name`, or null.
 const TypeInfo* NameLookup::find_own_type(const ast::ObjectName& name) const {
     const Catalog& catalog = environment_.catalog;
     auto in_schema = [&](Oid schema) -> const TypeInfo* {

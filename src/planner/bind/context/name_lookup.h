@@ -14,8 +14,8 @@ class Symbols;
 struct TypeInfo;
 struct VirtualTable;
 
-/// Finds the relations and types that names stand for, by their schemas or by the search path. In a
-/// stored tree, finds them by the symbol table instead.
+/// Resolves relation and type names through their schema or the search path. Inside a stored tree, resolves them
+/// through the tree's symbol table instead.
 class NameLookup {
   public:
     NameLookup(const BindEnvironment& environment, StatementUses& uses, Symbols& symbols)
@@ -24,17 +24,19 @@ class NameLookup {
     /// Returns the schema that qualifies a name, or null if there is none. Fails with 42501 if the
     /// user wrote the name and lacks USAGE.
     Result<const SchemaDescriptor*> find_schema(std::string_view name, int location) const;
-    /// The same check for a name that may be unqualified.
+    /// Performs the USAGE check of find_schema() if `name` is qualified.
     Status use_schema_of(const ast::ObjectName& name) const;
 
+    /// Looks up a stored relation. If it does not exist, returns null if `missing_ok` and otherwise fails with 42P01.
     Result<RelationPtr> find_relation(const ast::RelationName& name, bool missing_ok = false) const;
-    /// What a name in FROM stands for. Exactly one member is set.
+    /// The relation or system table that a name in FROM refers to. Exactly one member is set.
     struct Source {
         RelationPtr relation;
         const VirtualTable* system = nullptr;
     };
     Result<Source> find_source(const ast::RelationName& name) const;
-    /// `is_used` is false if a stored tree need not depend on the type.
+    /// Resolves a type name and its modifiers. Pass `is_used` = false if a stored tree should not record a dependency
+    /// on the type.
     Result<Type> bind_type_name(const ast::TypeName& name, bool is_used = true) const;
     std::string schema_name(const RelationDescriptor& relation) const;
 

@@ -17,17 +17,20 @@ struct RowField {
 
 class StatementUses;
 
-/// Which fields a row has: its type says so, or, of a record, what it was made of.
+/// Determines the fields of a row value: from its composite type, or, for an anonymous record, from the expression that
+/// produced it.
 class RowTypes {
   public:
     RowTypes(const Catalog& catalog, StatementUses& uses) : catalog_(catalog), uses_(uses) {}
 
-    /// Of a composite type, or the row type of a table; none: it is no such type.
+    /// Returns the fields of a user-defined composite type or table row type, or an empty list for any other type.
     std::vector<RowField> fields_of_type(Oid type) const;
+    /// Returns whether the base type of `type` has fields; see fields_of_type().
     bool has_columns(Oid type) const;
-    /// Of a record whose columns are known: a function's, or a column that was made of one.
+    /// Returns the fields of a composite or record expression, such as a function call, a ROW(...) or a column derived
+    /// from one. Returns an empty list if they are unknown.
     std::vector<RowField> fields_of_row(const Expr& record) const;
-    /// So that (x).field works of the column x that the target becomes.
+    /// Records the fields of a record-typed select list item, so that (x).field works on its output column x.
     void remember_fields(const ProjectItem& target);
 
   private:

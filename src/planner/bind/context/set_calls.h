@@ -8,8 +8,8 @@
 
 namespace aerolith {
 
-/// Counts the calls of set-returning functions in the query that is being bound. A construct in
-/// which none may stand takes a copy before it binds its operands.
+/// Counts the set-returning function calls in the query being bound. A construct that forbids them copies this object
+/// before binding its operands and compares afterwards.
 class SetCalls {
   public:
     void note(int location) {
@@ -19,9 +19,9 @@ class SetCalls {
     bool any_since(const SetCalls& before) const { return count_ > before.count_; }
     int last_location() const { return last_; }
 
-    /// Those bound since `before` stand where none may.
+    /// Fails with 0A000, naming `construct`, if a set-returning function was bound since the copy `before` was taken.
     Status refuse_since(const SetCalls& before, std::string_view construct) const;
-    /// The same where a boolean is wanted.
+    /// Like refuse_since(), for a boolean argument of `construct`. Fails with 42804.
     Status refuse_truths_since(const SetCalls& before, std::string_view construct) const;
 
   private:
@@ -29,9 +29,10 @@ class SetCalls {
     int last_ = -1;
 };
 
-/// `callee`: "aggregate" or "window".
+/// Fails with 0A000 if `arguments` contain a set-returning function call. `callee` is "aggregate" or "window", for the
+/// message.
 Status refuse_set_calls_in(std::span<const ExprPtr> arguments, std::string_view callee);
-/// 42804: one of the rows compared at `location` has a call in it that returns a set.
+/// Returns the error (42804) for a set-returning function in the row comparison at `location`.
 Error set_in_row_comparison(int location);
 
 }  // namespace aerolith

@@ -105,7 +105,7 @@ void StatementUses::note_inlined(const Routine& routine, std::size_t known,
     for (const RoutinePtr& called : body.routines_) {
         if (std::ranges::find(routines_, called) == routines_.end()) routines_.push_back(called);
     }
-    // If this was its first call, nothing is left that calls it.
+    // If the inlined call was the routine's first use, the plan no longer references it.
     if (known < routines_.size() && routines_[known].get() == &routine)
         routines_.erase(routines_.begin() + static_cast<std::ptrdiff_t>(known));
 }

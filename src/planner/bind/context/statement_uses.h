@@ -9,7 +9,8 @@
 
 namespace aerolith {
 
-/// What a statement uses, and in whose name: tables to lock, privileges to check, functions to keep.
+/// Collects the objects that a statement uses: the tables to lock, the privileges to check for each role, and the
+/// functions to keep alive.
 class StatementUses {
   public:
     enum class Calls : std::uint8_t { kChecked, kDeferred, kNotMade };
@@ -17,47 +18,52 @@ class StatementUses {
     explicit StatementUses(const BindEnvironment& environment)
         : environment_(environment), purpose_(environment.purpose) {}
 
-    /// Whose rights count for what is bound now.
+    /// Returns the role whose privileges apply to the relations currently being bound.
     Oid reader() const { return check_as_ != kInvalidOid ? check_as_ : environment_.role; }
-    /// Those of another role count, inside a view or a rule; invalid: the current user's again.
+    /// Applies the privileges of `role` until the returned guard is destroyed, as needed inside a view or rule.
+    /// kInvalidOid selects the current user.
     [[nodiscard]] ScopedValue<Oid> read_as(Oid role) { return {check_as_, role}; }
-    /// For who passes from one view to the next: the reader is as before when the result is gone.
+    /// Returns a guard that restores the current reader(). Use it with pass_to() when descending through nested views.
     [[nodiscard]] ScopedValue<Oid> keep_reader() { return ScopedValue(check_as_); }
     void pass_to(Oid role) { check_as_ = role; }
 
     void use_table(const RelationPtr& table, TableAccess access);
-    /// What the reader does with it. The reference is good until the next call.
+    /// Returns the entry for the privileges that reader() needs on `relation`, creating it if necessary. The reference
+    /// is valid until the next call.
     RelationAccess& access(Oid relation) { return access_as(relation, check_as_); }
     const std::vector<TableUse>& tables() const { return tables_; }
-    /// In the order they are named.
+    /// Returns the entries in order of first reference.
     const std::vector<RelationAccess>& accesses() const { return accesses_; }
 
+    /// Records that plan column `id` is column `attribute` of `table`.
     void remember_source(ColumnId id, Oid table, std::int16_t attribute) {
         sources_[id] = {table, attribute, check_as_};
     }
-    /// `to` is `from` under another id.
+    /// Records that column `to` comes from the same table column as `from`.
     void copy_source(ColumnId from, ColumnId to);
     std::vector<ResultField> fields_of(const std::vector<OutputColumn>& columns) const;
-    /// The columns in `expr` are read.
+    /// Records that the statement reads the table columns in `expr`, which requires the SELECT privilege.
     void note_columns(const Expr& expr);
     /// Returns whether note_columns() has seen one of the columns.
     bool reads_any(const std::vector<ScanColumn>& columns) const;
-    /// For expressions of the table's own: nobody needs a privilege for what they read.
+    /// Disables note_columns() until the returned guard is destroyed. Used for a table's own expressions, such as
+    /// constraints, which need no column privileges.
     [[nodiscard]] ScopedValue<bool> pause_notes() { return {notes_columns_, false}; }
 
-    /// Notes a call of a function of any kind. Fails with 42501 unless the current user may execute
-    /// it or the check is deferred.
+    /// Records a call of a function of any kind. Fails with 42501 if the current user lacks EXECUTE, unless the check
+    /// is deferred.
     Status use_function(Oid function);
     Status use_routine(const Routine& routine);
-    /// Notes that a name was qualified by the schema. Fails with 42501 without USAGE.
+    /// Records that a name was qualified with `schema`. Fails with 42501 if the current user lacks USAGE.
     Status use_schema(Oid schema);
-    /// Leaves EXECUTE to check_access(), which the result of a whole statement has to pass.
+    /// Defers EXECUTE checks to check_access(), which every complete statement must pass before it runs.
     [[nodiscard]] ScopedValue<Calls> defer_checks() { return {calls_, Calls::kDeferred}; }
-    /// For expressions that are only compared with others and never evaluated.
+    /// Skips EXECUTE checks, for expressions that are only compared with others and never evaluated.
     [[nodiscard]] ScopedValue<Calls> without_calls() { return {calls_, Calls::kNotMade}; }
-    /// Stores a missing EXECUTE privilege in `denial` instead of failing the statement. The executor
-    /// must raise it instead of evaluating the expressions that are bound meanwhile.
+    /// The error for a missing EXECUTE privilege, or null.
     using Denial = std::shared_ptr<const Error>;
+    /// While the returned guard lives, stores a missing EXECUTE privilege in `denial` instead of failing the statement.
+    /// The executor must raise that error instead of evaluating the expressions bound during this time.
     [[nodiscard]] ScopedValue<Denial*> deny_at_evaluation(Denial& denial) {
         return {denial_, &denial};
     }
@@ -65,14 +71,15 @@ class StatementUses {
     /// See BindPurpose::kDescribe.
     void describe_only() { purpose_ = BindPurpose::kDescribe; }
     bool is_executable() const { return purpose_ == BindPurpose::kExecute; }
-    /// Returns whether the policies of the table are left out; see BindEnvironment::constrained_tables.
+    /// Returns whether the row-level security policies of `table` are bypassed. See
+    /// BindEnvironment::constrained_tables.
     bool is_constrained(const RelationDescriptor& table) const;
-    /// A call of `routine` was replaced by its body, which `body` has bound. `known`: how many
-    /// routines there were before the call was resolved.
+    /// Records that a call of `routine` was inlined, and merges in the uses of its `body`. `known` is the size of
+    /// routines() before the call was resolved.
     void note_inlined(const Routine& routine, std::size_t known, const StatementUses& body);
     const std::vector<RoutinePtr>& routines() const { return routines_; }
 
-    /// Somewhere in what was bound: see collations.h.
+    /// Returns whether anything bound so far has a non-default collation, so that Collations::apply() must run.
     bool has_collations() const { return has_collations_; }
     void note_collation() { has_collations_ = true; }
     void note_collations_of(const RelationDescriptor& table);

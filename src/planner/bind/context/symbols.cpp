@@ -177,7 +177,7 @@ std::string_view Symbols::field_name(Oid type, std::string_view name) {
     const RowOwner owner = is_active() ? owner_of(type) : RowOwner();
     if (owner.oid == kInvalidOid) return name;
     if (const ColumnDescriptor* field = find_in(owner, name)) return field->name;
-    // The symbol must not find a field that has been given this name since.
+    // Do not match a field that was given this name after the tree was created.
     return is_replaying() ? std::string_view() : name;
 }
 

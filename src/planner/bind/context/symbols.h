@@ -12,10 +12,10 @@
 
 namespace aerolith {
 
-/// The binder's access to the symbol table of a stored tree (catalog/bound_tree.h). While a
-/// definition is created, every resolution is recorded. While a stored tree is bound, resolutions
-/// are replayed, and a name that has no entry can only find a built-in object. In an ordinary
-/// statement the class is inactive, and its methods return the catalog's present state.
+/// Records and replays the symbol table of a stored tree (catalog/bound_tree.h), such as a view or a CHECK constraint.
+/// While a definition is created, every name resolution is recorded. When the stored tree is bound later, the
+/// resolutions are replayed, and a name without an entry can only resolve to a built-in object. In an ordinary
+/// statement the class is inactive, and its methods return the current state of the catalog.
 class Symbols {
   public:
     explicit Symbols(const Catalog& catalog) : catalog_(catalog) {}
@@ -26,13 +26,13 @@ class Symbols {
     };
     [[nodiscard]] ScopedValue<State> record(BoundTree& tree) { return {state_, {&tree, &tree}}; }
     [[nodiscard]] ScopedValue<State> replay(const BoundTree& tree) { return {state_, {&tree}}; }
-    /// For SQL that the server itself supplies.
+    /// Restricts name resolution to built-in objects, for SQL that the server supplies.
     [[nodiscard]] ScopedValue<State> built_ins_only();
     bool is_active() const { return state_.tree != nullptr; }
     bool is_recording() const { return state_.recorded != nullptr; }
     bool is_replaying() const { return is_active() && !is_recording(); }
 
-    /// The values are stored: never change them.
+    /// These values are persisted and must never change.
     enum class Kind : char {
         kRelation = 'r',
         kType = 't',
@@ -45,48 +45,50 @@ class Symbols {
     /// Returns an empty string while inactive, so that ordinary statements allocate nothing.
     std::string key(Kind kind, std::span<const std::string_view> name,
                     std::span<const Oid> types = {}) const;
-    /// Returns the recorded object, or kInvalidOid if there is none or nothing is replayed.
+    /// Returns the object recorded for `key`, or kInvalidOid if there is none or no tree is being replayed.
     Oid find(const std::string& key) const;
-    /// These do nothing unless recording.
+    /// Records that `key` resolved to `object`. Like all note*() methods, does nothing unless recording.
     void note(const std::string& key, Oid object);
+    /// Records a dependency of the tree on an object or column.
     void note_use(ObjectUse use);
     void note_collation(const std::string& name);
     /// Records a dependency on each column in `expr` that name_columns() has seen.
     void note_columns(const Expr& expr);
 
-    /// Returns the value that the literal had as this type, or nullopt if none was recorded. Fails
-    /// with 42804 if the type is composite and one of its fields has another type now.
+    /// Returns the value recorded for `literal` as `type`, or nullopt if there is none. Fails with 42804 if the type is
+    /// composite and the type of one of its fields has since changed.
     Result<std::optional<Value>> find_constant(std::string_view literal, Type type) const;
     void note_constant(std::string_view literal, Type type, const Value& value);
 
-    /// Returns the built-in cast, or the user-defined one that existed when the tree was bound.
+    /// Returns the built-in cast, or the user-defined cast that existed when the tree was created; nullopt if there is
+    /// neither.
     std::optional<CastSpec> find_cast(Oid source, Oid target);
 
-    /// Returns the name by which the tree knows the relation's schema.
+    /// Returns the name that the relation's schema had when the tree was created.
     std::string schema_name(const RelationDescriptor& relation);
-    /// Returns the name by which the tree knows its own table.
+    /// Returns the name that the tree's own table had when the tree was created.
     std::string_view own_table_name(const RelationDescriptor& table) const;
 
-    /// Gives the columns of `table` from position `first` on the names that they have in the tree,
-    /// and hides those that were added later. `present` lists these columns of `owner`, in order.
+    /// Renames the columns of `table`, starting at position `first`, to the names that they had when the tree was
+    /// created, and hides those added later. `present` lists the corresponding current columns of `owner`, in order.
     void name_columns(ScopeTable& table, Oid owner, std::span<const BoundColumn> present,
                       std::size_t first = 0);
-    /// The same for the fields of a composite type or table row type.
+    /// Like name_columns(), for the fields of a composite type or table row type.
     void name_fields(ScopeTable& table, Oid type, std::size_t first);
 
     /// Returns the column that the tree calls `name`, or null. Records a dependency on it.
     const ColumnDescriptor* find_column(const RelationDescriptor& table, std::string_view name);
-    /// Returns the present name of the field that the tree calls `name`. Records a dependency on it.
+    /// Returns the current name of the field that the tree calls `name`, and records a dependency on it.
     std::string_view field_name(Oid type, std::string_view name);
-    /// Returns, for each present field of the type, its name in the tree; an empty name for a field
-    /// that was added later. Records a dependency on all of them. Returns no names while inactive.
+    /// Returns, for each current field of `type`, its name in the tree, or an empty name if it was added later. Records
+    /// a dependency on every field. Returns an empty list while inactive.
     std::vector<std::string> field_names(Oid type);
-    /// Returns, for each present field of the type, its position when the tree was bound, or -1.
-    /// Returns no positions unless the tree is replayed and knows the type.
+    /// Returns, for each current field of `type`, its position when the tree was created, or -1 if it was added later.
+    /// Returns an empty list unless a tree that uses the type is being replayed.
     std::vector<std::ptrdiff_t> field_positions(Oid type);
 
   private:
-    /// The relation or composite type behind a row type.
+    /// The relation or composite type that defines a row type.
     struct RowOwner {
         Oid oid = kInvalidOid;
         std::span<const ColumnDescriptor> columns;
@@ -100,7 +102,7 @@ class Symbols {
 
     const Catalog& catalog_;
     State state_;
-    std::map<ColumnId, ObjectUse> sources_;  // while recording
+    std::map<ColumnId, ObjectUse> sources_;  // filled only while recording
 };
 
 /// Returns the numbers and names of the columns that are not dropped.

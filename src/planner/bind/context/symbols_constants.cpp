@@ -50,7 +50,8 @@ void Symbols::note_rows_in(Oid type) {
         if (!field.dropped) note_rows_in(field.type.oid);
 }
 
-/// Fields may have been added, dropped or renamed since a composite constant was read.
+/// Adapts a composite constant to the current definition of its type, whose fields may have been added, dropped or
+/// renamed.
 Result<Value> Symbols::with_present_fields(Value value) const {
     if (value.is_null() || value.type().oid < kFirstUserOid || !is_replaying() ||
         state_.tree->rows.empty())

@@ -35,7 +35,7 @@ Result<ExprPtr> bind_array(BindContext& context, const ast::ArrayExpr& array, co
         nested = nested || (type.element != kInvalidOid && type.name.starts_with('_'));
     }
     if (nested) {
-        // Inner arrays are dimensions of one array, whose type they all have.
+        // Nested arrays add a dimension, so the result has the same array type as they do.
         Oid type = TRY(context.coercer.common_type(all, "ARRAY"));
         for (ExprPtr& element : elements)
             element = TRY(context.coercer.coerce_to_common(std::move(element), type, "ARRAY"));
@@ -72,7 +72,7 @@ Result<ExprPtr> json_subscripts(BindContext& context, ast::List<ast::Indirection
     for (const ast::IndirectionStep& step : steps) {
         if (step.kind == ast::IndirectionStep::Kind::kField ||
             step.kind == ast::IndirectionStep::Kind::kStar)
-            return not_supported("assignment to a member of jsonb by a dot", step.location);
+            return not_supported("assignment to a jsonb member using dot notation", step.location);
         if (step.kind == ast::IndirectionStep::Kind::kSlice) {
             const ast::Expr* bound = step.upper ? step.upper : step.lower;
             return error(SqlState::kDatatypeMismatch, "jsonb subscript does not support slices")

@@ -4,20 +4,20 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// ARRAY[...], and the subscripts of arrays, jsonb, names and shapes.
+/// Binds ARRAY[...] and subscripts of arrays, jsonb, `name` and geometric types.
 namespace aerolith {
 
 class BindContext;
 class Scope;
 
-/// `wanted`: the elements' type, where a cast says it; else invalid.
+/// Binds an array constructor. `wanted` is the element type given by an enclosing cast, or kInvalidOid to infer it.
 Result<ExprPtr> bind_array(BindContext& context, const ast::ArrayExpr& array, const Scope& scope,
                            ExprPlace place, Oid wanted);
-/// Subscripts of a jsonb as an array of texts. They are a path: other than for `->`, a scalar has no
-/// elements.
+/// Converts jsonb subscripts to a text[] path. Path semantics differ from `->` in that a scalar has no elements.
 Result<ExprPtr> json_subscripts(BindContext& context, ast::List<ast::IndirectionStep> steps,
                                 const Scope& scope, ExprPlace place);
-/// What a subscript gives of a shape of fixed size, a number or a point; of other types invalid.
+/// Returns the type of a subscript of a fixed-size geometric type: float8 for point and line, point for lseg and box.
+/// Returns kInvalidOid for other types.
 Oid shape_part_type(Oid type);
 Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
                                 ast::List<ast::IndirectionStep> steps, const Scope& scope,

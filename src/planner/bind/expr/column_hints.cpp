@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t kFarthest = 3;
 
-/// Levenshtein distance, or more than `limit` when it is.
+/// Returns the Levenshtein distance, or any value above `limit` if the distance exceeds it.
 std::size_t edit_distance(std::string_view from, std::string_view to, std::size_t limit) {
     if (from.size() > to.size() + limit || to.size() > from.size() + limit) return limit + 1;
     std::vector<std::size_t> row(to.size() + 1);
@@ -70,7 +70,7 @@ std::string column_hint(std::string_view alias, std::string_view name, const Sco
     return {};
 }
 
-/// The arms of a chain of set operations, from the left; chains are deep there.
+/// Returns the branches of a chain of set operations from left to right. Iterates because the chain is left-deep.
 std::vector<const ast::SelectStatement*> arms_of(const ast::SelectStatement& select) {
     std::vector<const ast::SelectStatement*> arms;
     const ast::SelectStatement* at = &select;

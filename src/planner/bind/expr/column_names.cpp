@@ -10,8 +10,7 @@
 namespace aerolith {
 namespace {
 
-/// A weak name gives way to a better one further in: SELECT CASE WHEN a THEN b ELSE c::text END is
-/// called c.
+/// A strong name in a subexpression overrides a weak one: SELECT CASE WHEN a THEN b ELSE c::text END is named c.
 struct Name {
     enum class Strength : std::uint8_t { kNone, kWeak, kStrong } strength = Strength::kNone;
     std::string text = "?column?";

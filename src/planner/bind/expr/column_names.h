@@ -8,9 +8,9 @@ namespace aerolith {
 
 struct Expr;
 
-/// The name of a result column that was given none: of the column or function it comes from, else
-/// of the type it was cast to, else "?column?".
-/// A scalar subquery is named after its column, which is known from `bound` if the subquery has `*`.
+/// Returns the default name of a result column without an alias: the name of the column or function it comes from, else
+/// the type it is cast to, else "?column?". A scalar subquery is named after its output column; pass the bound
+/// expression as `bound` so that this also works if the subquery selects `*`.
 std::string column_name_of(const ast::Expr& expr, const Expr* bound = nullptr);
 
 }  // namespace aerolith

@@ -10,7 +10,7 @@
 namespace aerolith {
 namespace {
 
-/// t.f for f(t).
+/// Binds the attribute notation t.f as the call f(t).
 Result<ExprPtr> bind_computed_column(BindContext& context, const ast::ColumnRef& ref,
                                      const Scope& scope) {
     const RoutineScope routines{context.environment.catalog, context.environment.search_path};
@@ -49,7 +49,7 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
         }
         Scope::FoundTable table = TRY(scope.find_table("", column, ref.location));
         if (table.table) {
-            // A table's name is its row; a function in FROM with one column is that column.
+            // A table name is a whole-row reference, except that a single-column function in FROM yields that column.
             if (table.table->of_function && table.table->columns.size() == 1 &&
                 table.table->dropped.empty()) {
                 const ScopeColumn& only = table.table->columns.front();
@@ -124,7 +124,7 @@ ExprPtr composite_argument(BindContext& context, ast::List<std::string_view> nam
     return variable_value(**found, location, true);
 }
 
-/// A column, or else argument.field.
+/// Binds `ref` as a column, or failing that as a field of a composite function argument.
 Result<ExprPtr> bind_column_or_field(BindContext& context, const ast::ColumnRef& ref,
                                      const Scope& scope) {
     Result<ExprPtr> column = bind_query_column(context, ref, scope);
@@ -182,7 +182,7 @@ Result<ExprPtr> bind_system_column(BindContext& context, const ScopeTable& table
                                    const SystemColumn& column, int location) {
     if (!table.system) {
         if (column.number == kPlaceColumn)
-            return not_supported("ctid of what is not a table of one's own", location);
+            return not_supported("ctid of a relation that is not a user table", location);
         const auto value = column.number == kTableOidColumn
                                ? static_cast<std::int32_t>(table.source)
                            : column.number == kWriterColumn ? 1

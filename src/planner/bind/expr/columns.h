@@ -5,8 +5,8 @@
 #include "planner/bind/variables.h"
 #include "planner/logical/operators.h"
 
-/// What a name in an expression stands for: a column, a system column, a table's row, or a
-/// variable of the function that the SQL is of.
+/// Resolves names in expressions to columns, system columns, whole-row references or variables of the enclosing
+/// function.
 namespace aerolith {
 
 class BindContext;
@@ -15,18 +15,21 @@ struct ScopeTable;
 
 Result<ExprPtr> bind_column_ref(BindContext& context, const ast::ColumnRef& ref,
                                 const Scope& scope);
-/// The same in a WHEN condition of MERGE.
+/// Like bind_column_ref(), for a WHEN condition of MERGE, which rejects system columns other than tableoid (42P10).
 Result<ExprPtr> bind_merge_column(BindContext& context, const ast::ColumnRef& ref,
                                   const Scope& scope);
-/// Read only where it is named. Rows of system tables are from when the database was made, as
-/// PostgreSQL's first transaction says.
+/// Binds a system column, adding it to the table's scan on first reference. For system tables the values are constants:
+/// xmin is 1, as for rows written by PostgreSQL's bootstrap transaction, and ctid is not supported.
 Result<ExprPtr> bind_system_column(BindContext& context, const ScopeTable& table,
                                    const SystemColumn& column, int location);
+/// Expands `*` or `alias.*` and appends one item per column to `items`.
 Status expand_star(BindContext& context, const ast::ColumnRef& ref, const Scope& scope,
                    std::vector<ProjectItem>& items);
-/// The record that `name.*` stands for where no table is called so; null: none.
+/// Returns the row that `name.*` expands to if `name` is a record variable or a composite argument; otherwise null.
 Result<ExprPtr> bind_record_variable(BindContext& context, ast::List<std::string_view> name,
                                      int location);
+/// Returns the parameter that holds `variable`, or a row of parameters for a record. If `is_value` is true, an absent
+/// record evaluates to NULL rather than to a row of NULLs.
 ExprPtr variable_value(const Variables::Variable& variable, int location, bool is_value);
 
 }  // namespace aerolith

@@ -109,7 +109,7 @@ Result<ExprPtr> bind_case(BindContext& context, const ast::CaseExpr& expr, const
     else
         results.push_back(make_constant(Value::null({type_oid::kUnknown})));
     TRY(context.set_calls.refuse_since(calls, "CASE"));
-    // PostgreSQL looks at ELSE first.
+    // PostgreSQL considers the ELSE branch first when choosing the result type.
     std::vector<const Expr*> order{results.back().get()};
     for (std::size_t i = 0; i + 1 < results.size(); ++i) order.push_back(results[i].get());
     Oid type = TRY(context.coercer.common_type(order, "CASE"));

@@ -4,12 +4,14 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// Expressions: the switch over their kinds, and the kinds that need no file of their own.
+/// Entry point for binding expressions. Dispatches on the node kind and implements the simple kinds.
 namespace aerolith {
 
 class BindContext;
 class Scope;
 
+/// Resolves the names and types in `expr`. `place` determines which constructs are allowed. A literal or parameter in
+/// the result may still have type unknown.
 Result<ExprPtr> bind_expr(BindContext& context, const ast::Expr& expr, const Scope& scope,
                           ExprPlace place);
 

@@ -10,8 +10,8 @@ namespace aerolith {
 /// operands that share() returns must not be placed inside the body of another Let.
 class Let {
   public:
-    /// Returns an expression that may be cloned: `operand` itself if evaluating it twice is safe,
-    /// and otherwise a reference to its value.
+    /// Returns an expression that is safe to clone: `operand` itself if it can be evaluated twice, and otherwise a
+    /// reference to its value.
     ExprPtr share(ExprPtr operand);
     /// Returns `body`, preceded by the evaluation of the operands that were replaced.
     ExprPtr around(ExprPtr body) &&;

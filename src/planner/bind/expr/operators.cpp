@@ -13,7 +13,7 @@
 namespace aerolith {
 namespace {
 
-/// (a, b) < (c, d) as one operator between two rows.
+/// Builds (a, b) < (c, d) as a single operator between two rows, for deparsing.
 Result<ExprPtr> record_row_comparison(BindContext& context, std::string_view name,
                                       const ast::RowExpr& left, const ast::RowExpr& right,
                                       const Scope& scope, ExprPlace place) {
@@ -122,7 +122,7 @@ Result<ExprPtr> bind_distinct(BindContext& context, const ast::Operator& op, con
 Result<ExprPtr> bind_any_all(BindContext& context, ExprPtr scalar, ExprPtr array,
                              std::string_view name, bool all, int location) {
     if (array->type.oid == type_oid::kUnknown) {
-        // An untyped literal is an array of what the operator takes.
+        // An untyped literal becomes an array of the operator's right operand type.
         const Oid wanted = TRY(resolve_operator(name, scalar->type.oid, type_oid::kUnknown,
                                                 context.coercer, location, OperatorUse::kWritten))
                                .argument_types.back();
@@ -151,7 +151,7 @@ Result<ExprPtr> bind_any_all(BindContext& context, ExprPtr scalar, ExprPtr array
         TRY(context.coercer.coerce_argument(std::move(scalar), resolved.argument_types[0])));
     if (resolved.argument_types[1] != element) {
         Oid wanted = type_info(resolved.argument_types[1]).array;
-        if (wanted == kInvalidOid) return not_supported("this operator over arrays", location);
+        if (wanted == kInvalidOid) return not_supported("ANY/ALL with an operator whose right operand type has no array type", location);
         array = TRY(context.coercer.coerce(std::move(array), {wanted}, CastContext::kImplicit));
     }
     children.push_back(std::move(array));
@@ -287,7 +287,7 @@ Result<ExprPtr> bind_operator(BindContext& context, const ast::Operator& op, con
         if (!context.recorder.is_on()) left = let.share(std::move(left));
         ExprPtr equality = TRY(
             make_operator("=", std::move(left), std::move(right), context.coercer, op.location));
-        // The result is the first argument as the comparison sees it, so 'a' beside text is text.
+        // The result is the first argument after coercion for the comparison, so 'a' compared with text is text.
         ExprPtr first = equality->children.front()->clone();
         std::vector<ExprPtr> children;
         Type type = first->type;

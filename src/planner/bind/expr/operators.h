@@ -4,7 +4,7 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// Operators, and what is written with them: AND, IN, BETWEEN, ANY, IS DISTINCT FROM.
+/// Binds operators and the constructs built on them: AND, OR, NOT, IN, BETWEEN, ANY, ALL and IS DISTINCT FROM.
 namespace aerolith {
 
 class BindContext;
@@ -12,8 +12,9 @@ class Scope;
 
 Result<ExprPtr> bind_bool(BindContext& context, const ast::BoolExpr& expr, const Scope& scope,
                           ExprPlace place);
-/// Returns operand IN (...) if `name` is "=", and NOT IN if it is "<>". `constants` read no column,
-/// and become one array if they have a common type.
+/// Returns `operand IN (...)` if `name` is "=", or NOT IN if it is "<>". `constants` are the list elements that
+/// reference no column; they are combined into one array if they have a common type. `others` are the remaining
+/// elements.
 Result<ExprPtr> compare_with_list(BindContext& context, ExprPtr operand,
                                   std::vector<ExprPtr> constants, std::vector<ExprPtr> others,
                                   std::string_view name, int location);

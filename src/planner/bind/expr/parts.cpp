@@ -78,7 +78,7 @@ ExprPtr column_of_row(BindContext& context, const ast::ColumnRef& name, const Ex
     return bound.ok() ? std::move(*bound) : nullptr;
 }
 
-/// Of what is assigned to.
+/// Returns the type of a subscripted assignment target.
 Result<Type> subscripted_type(Type type, ast::List<ast::IndirectionStep> subscripts, int location) {
     if (const Oid part = shape_part_type(type.oid); part != kInvalidOid) {
         if (!has_slice(subscripts)) return Type{part};
@@ -91,7 +91,7 @@ Result<Type> subscripted_type(Type type, ast::List<ast::IndirectionStep> subscri
     return has_slice(subscripts) ? type : Type{info.element, type.typmod};
 }
 
-/// What a column of type jsonb becomes when a part of it is assigned.
+/// Returns the new jsonb value after assigning to the path `steps`.
 Result<ExprPtr> assign_json_part(BindContext& context, ExprPtr whole,
                                  ast::List<ast::IndirectionStep> steps, ExprPtr value,
                                  const PartTarget& target, const Scope& scope) {
@@ -105,7 +105,7 @@ Result<ExprPtr> assign_json_part(BindContext& context, ExprPtr whole,
     return call;
 }
 
-/// The row with all its fields, one of them changed.
+/// Returns a copy of the row with one field replaced.
 Result<ExprPtr> assign_field(BindContext& context, ExprPtr whole, Type type,
                              ast::List<ast::IndirectionStep> steps, ExprPtr value,
                              const PartTarget& target, const Scope& scope) {

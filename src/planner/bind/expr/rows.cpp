@@ -12,7 +12,7 @@
 namespace aerolith {
 namespace {
 
-/// A column of the table's key: NULL only where an outer join found no row.
+/// Returns the position of a primary key column, which is NULL only where an outer join found no match.
 std::optional<std::size_t> key_position(const ScopeTable& table) {
     const IndexDescriptor* key = table.relation ? table.relation->primary_key() : nullptr;
     if (!key || !table.scan) return {};
@@ -25,8 +25,8 @@ std::optional<std::size_t> key_position(const ScopeTable& table) {
     return {};
 }
 
-/// A column that is never NULL in a row of the table: the place of a stored one, else a mark that
-/// goes through the join with the row.
+/// Returns a column that is never NULL in a real row of `table`: the row key of a stored table, or otherwise a marker
+/// column added below the join.
 ExprPtr existence_of(BindContext& context, const ScopeTable& table) {
     if (table.scan) return make_column(row_key_of(context, *table.scan), {type_oid::kBytea});
     if (table.family)
@@ -84,7 +84,8 @@ ExprPtr whole_row(BindContext& context, const ScopeTable& table, int location, b
     std::vector<ExprPtr> fields;
     RowCall call;
     for (const ScopeColumn& column : table.columns) {
-        // A table's row value has all present columns; an expanded star has those that it had.
+        // A whole-row value has all current columns. An expanded star has only those that existed when the stored tree
+        // was created.
         const bool is_present_row = is_value && !table.of_join;
         if (column.is_added() && !is_present_row) continue;
         fields.push_back(column.reference(location));
@@ -207,7 +208,8 @@ Result<ExprPtr> select_field(BindContext& context, ExprPtr row, std::string_view
 
 Result<ExprPtr> bind_row_null_test(ExprPtr row, bool negated, int location) {
     std::vector<ExprPtr> parts;
-    // A field that is a row is NULL only as a whole, which a test of its own would not ask.
+    // A nested row counts as NULL only if the field itself is NULL. Splitting the test would wrongly recurse into its
+    // fields.
     if (std::ranges::any_of(row->children, [](const ExprPtr& field) {
             return field->type.oid == type_oid::kRecord ||
                    type_info(base_type(field->type).oid).kind == 'c';
@@ -255,7 +257,7 @@ Result<ExprPtr> compare_rows(BindContext& context, std::string_view name, std::v
             .hint("Row comparison operators must be associated with btree operator families.")
             .at(location);
     }
-    // Decided by the first pair that is not equal; a NULL before it leaves the whole unknown.
+    // The first unequal pair decides the result. A NULL in an earlier pair makes it NULL.
     std::vector<ExprPtr> steps;
     std::vector<Let> lets(left.size());
     for (std::size_t i = 0; i + 1 < left.size(); ++i) {
@@ -284,7 +286,7 @@ Result<ExprPtr> compare_rows(BindContext& context, std::string_view name, std::v
                                        location));
     }
     if (left.size() == 1 || !is_first_repeatable || name.starts_with('~')) return result;
-    // What the first pair says alone, in a form that an index serves.
+    // Add the condition implied by the first pair, which an index scan can use.
     std::vector<ExprPtr> both;
     both.push_back(TRY(compare(name.starts_with('<') ? "<=" : ">=", 0)));
     both.push_back(std::move(result));

@@ -13,10 +13,10 @@
 namespace aerolith {
 namespace {
 
-/// A query in an expression of the query that `scope` is of.
+/// Binds a subquery in an expression of the query that owns `scope`.
 Result<SelectOutput> bind_inner_select(BindContext& context, const ast::SelectStatement& query,
                                        const Scope& scope, ExprPlace place) {
-    // With the same columns it is the same expression.
+    // Reuse a repeated subquery with the same column ids, so that both compare as the same expression.
     const bool groups = place == ExprPlace::kGroupBy;
     for (Scope::Subquery& known : scope.subqueries) {
         const bool may_repeat = groups || place == ExprPlace::kOrderBy ||
@@ -35,7 +35,7 @@ Result<SelectOutput> bind_inner_select(BindContext& context, const ast::SelectSt
     return bound;
 }
 
-/// How errors call it; empty: it may have them.
+/// Returns the name of `place` for the error message, or an empty string if it allows subqueries.
 std::string_view place_without_subqueries(ExprPlace place) {
     switch (place) {
         case ExprPlace::kCheck:
@@ -73,7 +73,7 @@ Status check_subquery_place(ExprPlace place, int location) {
     return error(SqlState::kFeatureNotSupported, "cannot use subquery in {}", where).at(location);
 }
 
-/// What IN, ANY and ALL ask of each row of their query.
+/// Binds the comparison that IN, ANY or ALL applies to each row of the subquery.
 Result<ExprPtr> bind_quantified(BindContext& context, const ast::SubLink& link,
                                 const std::vector<OutputColumn>& columns, const Scope& scope,
                                 ExprPlace place) {
@@ -114,7 +114,7 @@ Result<ExprPtr> bind_quantified(BindContext& context, const ast::SubLink& link,
     return comparison;
 }
 
-/// (a, b) = (SELECT ...) as one operator, for printing.
+/// Builds (a, b) = (SELECT ...) as a single operator, for deparsing.
 Result<ExprPtr> record_comparison(BindContext& context, std::string_view name,
                                   std::vector<ExprPtr> fields, ExprPtr query,
                                   const std::vector<Type>& types) {
@@ -133,8 +133,8 @@ Result<ExprPtr> record_comparison(BindContext& context, std::string_view name,
     return comparison;
 }
 
-/// Removes the select list, ORDER BY and DISTINCT, which do not decide whether a query has a row. As in
-/// PostgreSQL, they stay below an OFFSET.
+/// Removes the select list, ORDER BY and DISTINCT, which do not affect whether the query returns a row. As in
+/// PostgreSQL, they are kept below an OFFSET.
 void simplify_for_exists(LogicalPtr& plan) {
     while (plan->kind == LogicalKind::kProject || plan->kind == LogicalKind::kSort ||
            plan->kind == LogicalKind::kDistinct)

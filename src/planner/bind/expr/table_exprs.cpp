@@ -17,7 +17,7 @@ ScopeTable& add_row_to_scope(BindContext& context, const std::vector<ScanColumn>
     entry.alias = alias;
     std::vector<BoundColumn> present;
     for (const ScanColumn& column : row) {
-        context.reserve_columns(column.id + 1);  // a subquery's are others
+        context.reserve_columns(column.id + 1);  // subqueries must get other ids
         if (column.number <= 0) continue;        // the row key and system columns of a scan
         entry.columns.push_back({column.name, column.id, column.type, scope.tables.size() - 1});
         if (context.symbols.is_active()) present.push_back({column.number, column.name});
@@ -55,7 +55,7 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
 
 Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax, const Scope& scope,
                                   Collations& collations, ExprPlace place) {
-    // What the catalog stores knows nothing of the function that runs the statement.
+    // Expressions stored in the catalog must not see the variables of the running function.
     const bool sees_variables =
         place == ExprPlace::kParameterValue || place == ExprPlace::kTransform;
     const ScopedValue variables(context.environment.variables,
@@ -90,7 +90,7 @@ Result<ExprPtr> bind_default(BindContext& context, const ColumnDescriptor& colum
     }
     if (column.generated) return make_constant(Value::null(column.type));
     StoredTree stored = column.default_value;
-    // A domain may have a default, and may refuse NULL.
+    // A domain may have its own default and may reject NULL.
     if (const TypePtr domain =
             stored ? nullptr : context.environment.catalog.types().find(column.type.oid))
         stored = domain->default_value;
@@ -115,7 +115,7 @@ Result<ExprPtr> assign_to_column(BindContext& context, ExprPtr value,
 Result<IndexExpressions> bind_index(BindContext& context, const RelationDescriptor& table,
                                     const IndexDescriptor& index,
                                     const std::vector<ScanColumn>& row) {
-    // Who reads or writes the table needs no privilege for what its index computes.
+    // Columns that index expressions read need no privileges.
     const auto unnoted = context.uses.pause_notes();
     IndexExpressions bound;
     bound.index = index.oid;

@@ -4,8 +4,8 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/operators.h"
 
-/// Expressions that stand in no query, but over one row of a table: defaults, checks, what
-/// indexes compute.
+/// Binds expressions that are evaluated over a single table row outside any query: defaults, CHECK constraints and
+/// index expressions.
 namespace aerolith {
 
 class BindContext;
@@ -13,12 +13,13 @@ class Collations;
 class Scope;
 struct ScopeTable;
 
-/// An expression that may name the columns of one table (CHECK, index expressions), or none
-/// (`row` empty).
+/// Binds an expression that may reference the columns `row` of one table, such as a CHECK constraint or an index
+/// expression. If `row` is empty, the expression cannot reference any column.
 Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syntax,
                                       const RelationDescriptor* table,
                                       const std::vector<ScanColumn>& row, ExprPlace place);
-/// The same over the rows in `scope`, whose collations `collations` has learned.
+/// Like bind_table_expression(), over the tables in `scope`. `collations` must already know their columns; see
+/// Collations::learn().
 Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax, const Scope& scope,
                                   Collations& collations, ExprPlace place);
 
@@ -27,16 +28,17 @@ Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax,
 ScopeTable& add_row_to_scope(BindContext& context, const std::vector<ScanColumn>& row, Oid owner,
                              std::string_view alias, bool is_unqualified, Scope& scope);
 
-/// The default of a column converted to its type: its DEFAULT, identity, or NULL.
+/// Returns the default value of `column`, coerced to the column's type: its DEFAULT expression, its next identity
+/// value, or NULL.
 Result<ExprPtr> bind_default(BindContext& context, const ColumnDescriptor& column);
-/// The value converted to the column's type.
+/// Coerces `value` to the type of `column`. Fails with 42804 if there is no assignment cast.
 Result<ExprPtr> assign_to_column(BindContext& context, ExprPtr value,
                                  const ColumnDescriptor& column);
-/// Expressions and predicate of an index over the columns `row`.
+/// Binds the key expressions and the predicate of `index` over the columns `row`.
 Result<IndexExpressions> bind_index(BindContext& context, const RelationDescriptor& table,
                                     const IndexDescriptor& index,
                                     const std::vector<ScanColumn>& row);
-/// So that the planner sees which conditions an index on an expression serves.
+/// Adds the bound expressions of the table's indexes to `scan`, so that the planner can match conditions against them.
 void bind_scan_indexes(BindContext& context, LogicalScan& scan);
 
 }  // namespace aerolith

@@ -46,7 +46,8 @@ Result<LogicalPtr> bind_subquery_ref(BindContext& context, const ast::SubqueryRe
     return std::move(output.plan);
 }
 
-/// TABLESAMPLE of the table that was added last. Both methods decide row by row: rows lie in no pages.
+/// Applies TABLESAMPLE to the most recently added table. Both methods sample individual rows, because storage has no
+/// heap pages.
 Result<LogicalPtr> bind_sample(BindContext& context, const ast::RelationRef& ref, LogicalPtr scan,
                                Scope& scope) {
     const ast::TableSample& sample = *ref.sample;
@@ -87,7 +88,8 @@ Result<LogicalPtr> bind_sample(BindContext& context, const ast::RelationRef& ref
     return filter;
 }
 
-/// In PostgreSQL these views are made of a function, which tools call; here it is the other way round.
+/// Maps a call of one of these functions to the equivalent view. PostgreSQL builds the views on the functions, which
+/// some tools call directly; here the views are primary.
 std::optional<ast::RelationRef> view_behind(const ast::TableRef& ref) {
     constexpr std::pair<std::string_view, std::string_view> kViews[] = {
         {"pg_show_all_settings", "pg_settings"},

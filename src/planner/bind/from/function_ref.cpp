@@ -25,7 +25,7 @@ const Routine* routine_of(const SetFunctionItem& item) {
                : nullptr;
 }
 
-/// The same function as one that yields a row of columns; null: there is none.
+/// Returns the set-returning form of `function`, which yields separate columns, or null if there is none.
 const SetFunction* as_rows(const ScalarFunction& function) {
     if (function.routine) return &function.routine->set;
     for (const SetFunction* rows : Registry::instance().sets(function.signature.name))
@@ -33,14 +33,14 @@ const SetFunction* as_rows(const ScalarFunction& function) {
     return nullptr;
 }
 
-/// The only OUT parameter's, whose name the column has; empty: none.
+/// Returns the name of the only OUT parameter, which names the result column; otherwise an empty string.
 std::string output_name(const Routine* routine) {
     if (!routine) return {};
     const std::vector<FunctionParameter> outputs = routine->descriptor.outputs();
     return outputs.size() == 1 ? outputs[0].name : std::string();
 }
 
-/// unnest(a, b, ...) is unnest(a), unnest(b), ... side by side.
+/// unnest(a, b, ...) is equivalent to ROWS FROM (unnest(a), unnest(b), ...).
 Result<std::vector<SetFunctionItem>> bind_many_unnest(BindContext& context,
                                                       const ast::FunctionCall& call, Scope& scope) {
     std::vector<SetFunctionItem> items;
@@ -59,7 +59,8 @@ Result<std::vector<SetFunctionItem>> bind_many_unnest(BindContext& context,
     return items;
 }
 
-/// AS t(a int, b text), which a function needs that says no more of its `result` than "record".
+/// Applies a column definition list, AS t(a int, b text), which is required if the function returns an anonymous
+/// record.
 Status define_columns(BindContext& context, SetFunctionItem& item, Oid result,
                       ast::List<ast::ColumnDefinitionItem> definitions, int location) {
     auto refuse = [&](std::string_view why) {
@@ -126,7 +127,7 @@ Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr
         ResolvedCall resolved =
             TRY(resolve_call(context, function->name, arguments, function->variadic, call.location,
                              function->sql_syntax));
-        // A row of several columns is read as one in FROM, also where there is only one.
+        // In FROM, a function that returns a single row is read as a set, so that its fields become columns.
         const Routine* routine = resolved.scalar ? resolved.scalar->routine : nullptr;
         if (!routine && resolved.set) routine = resolved.set->routine;
         if (const SetFunction* rows = resolved.scalar ? as_rows(*resolved.scalar) : nullptr;
@@ -134,7 +135,7 @@ Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr
                      (routine && context.row_types.has_columns(resolved.result))))
             item.function = rows;
         if (resolved.kind == CallKind::kSet) item.function = resolved.set;
-        // What is wrong with a procedure here is what is wrong with it in any expression.
+        // A procedure falls through to bind_expr(), which reports the usual error.
         if (item.function && !(routine && routine->is_procedure())) {
             item.arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
             resolved.set = item.function;
@@ -213,7 +214,8 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
         if (type_info(result).kind == 'c') entry.row_type = result;
     }
     std::vector<ProjectItem> columns;
-    bool has_rows = false;  // of one value each, whose fields are the columns
+    // True if the output needs a projection, e.g. to expand composite values
+    bool has_rows = false;
     auto row_type = row_types.begin();
     auto definitions = definition_lists.begin();
     for (SetFunctionItem& item : op->items) {
@@ -248,7 +250,7 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
                     with_collation(std::move(collated.expr), *declared[position].collation)};
                 has_rows = true;
             }
-            // A function of one column is named after its alias.
+            // The single column of a scalar function takes the name of the table alias.
             bool renamed =
                 one && item.columns.size() == 1 && !ref.alias.name.empty() && defined.empty() &&
                 output_name(routine_of(item)).empty() &&

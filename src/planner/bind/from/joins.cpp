@@ -10,7 +10,7 @@
 namespace aerolith {
 namespace {
 
-/// Where the two sides of a join stand among the visible columns of the scope.
+/// The positions of the two sides of a join in Scope::visible.
 struct JoinSides {
     std::size_t left_begin, right_begin, end;
 };
@@ -37,7 +37,7 @@ ScopeColumn aliased_column(BindContext& context, const Scope::Visible& column) {
             .value = is_plain ? nullptr : column.expr->clone()};
 }
 
-/// USING (...) AS alias: a table of the merged columns alone.
+/// Adds the table for USING (...) AS alias, which contains only the merged columns.
 Status add_using_alias(BindContext& context, const ast::JoinRef& ref,
                        const std::vector<Scope::Visible>& merged, Scope& scope) {
     ScopeTable entry;
@@ -50,7 +50,7 @@ Status add_using_alias(BindContext& context, const ast::JoinRef& ref,
     return {};
 }
 
-/// What a column of USING is above the join.
+/// Returns the value of a merged USING column in the join's output.
 Result<ExprPtr> merged_value(BindContext& context, JoinKind kind, ExprPtr left, ExprPtr right,
                              std::string_view name) {
     const Expr* both[] = {left.get(), right.get()};
@@ -75,7 +75,7 @@ Result<ExprPtr> merged_value(BindContext& context, JoinKind kind, ExprPtr left, 
                                      quoted_name(name));
 }
 
-/// USING and NATURAL: each pair of columns is compared, and then visible as one, before the others.
+/// Implements USING and NATURAL: compares each pair of columns, and makes it visible as one column ahead of the others.
 Status merge_columns(BindContext& context, const ast::JoinRef& ref, JoinSides sides,
                      LogicalJoin& join, Scope& scope) {
     std::vector<ast::Identifier> names(ref.using_columns.begin(), ref.using_columns.end());
@@ -137,7 +137,7 @@ Status merge_columns(BindContext& context, const ast::JoinRef& ref, JoinSides si
     return {};
 }
 
-/// ON sees the two sides of its join only.
+/// Binds the ON condition, which sees only the two sides of its join.
 Result<ExprPtr> bind_on(BindContext& context, const ast::JoinRef& ref, std::size_t left_tables,
                         std::size_t left_begin, const Scope& scope) {
     Scope sides(scope.parent);
@@ -153,7 +153,7 @@ Result<ExprPtr> bind_on(BindContext& context, const ast::JoinRef& ref, std::size
     return condition;
 }
 
-/// The alias takes the place of all tables in the join.
+/// Adds the alias of a join, which hides all tables inside the join.
 Status add_join_alias(BindContext& context, const ast::JoinRef& ref, std::size_t left_tables,
                       std::size_t left_begin, Scope& scope) {
     ScopeTable entry;
@@ -167,7 +167,7 @@ Status add_join_alias(BindContext& context, const ast::JoinRef& ref, std::size_t
         }
         position += !scope.visible[i].name.empty();
         entry.columns.push_back(aliased_column(context, scope.visible[i]));
-        // A tree that is bound for printing refers to the column by the alias's name for it.
+        // A tree bound for deparsing must refer to the column through the join's alias.
         if (context.recorder.is_on()) entry.columns.back().value = nullptr;
     }
     for (std::size_t i = left_tables; i < scope.tables.size(); ++i) scope.tables[i].visible = false;

@@ -37,7 +37,7 @@ LogicalPtr scan_virtual(BindContext& context, const VirtualTable& table, std::st
     return scan;
 }
 
-/// Appends the columns of a view or foreign table to the scope without looking inside, for printing.
+/// Appends the columns of a view or foreign table to the scope without expanding it, for deparsing.
 LogicalPtr scan_for_display(BindContext& context, const RelationDescriptor& relation,
                             std::string_view alias, Scope& scope) {
     auto rows = std::make_unique<LogicalValues>();
@@ -84,7 +84,7 @@ Result<LogicalPtr> scan_query(BindContext& context, const RelationDescriptor& vi
     return std::move(output.plan);
 }
 
-/// The same for a query that the server supplies, which sees only built-in objects.
+/// Like scan_query(), for a server-supplied query that sees only built-in objects.
 Result<LogicalPtr> scan_built_in_query(BindContext& context, const RelationDescriptor& view,
                                        std::string_view sql, std::string_view alias, Scope& scope) {
     const std::vector<RawStatement> parsed = TRY(Parser().parse(sql));
@@ -146,7 +146,7 @@ Result<LogicalPtr> scan_transition_table(BindContext& context, const Variables::
     return LogicalPtr(std::move(collated));
 }
 
-/// Appends the relation to the scope. `is_target`: the statement changes it.
+/// Appends the relation to the scope. `is_target` is true if the statement modifies it.
 Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relation,
                                  const ast::RelationRef& ref, std::string_view alias,
                                  bool is_target, Scope& scope) {
@@ -178,7 +178,7 @@ LogicalPtr scan_table(BindContext& context, const RelationPtr& table, std::strin
     auto scan = std::make_unique<LogicalScan>();
     scan->table = table;
     scan->alias = alias;
-    // Those of a partitioned table are not of its own rows.
+    // The statistics of a partitioned table describe its partitions, not its own (empty) storage.
     if (!table->partition_key)
         scan->statistics = context.environment.catalog.statistics(table->oid);
     if (!scan->statistics && context.environment.stored_bytes)
@@ -206,7 +206,7 @@ LogicalPtr scan_table(BindContext& context, const RelationPtr& table, std::strin
 Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRef& ref,
                                      Scope& scope, Oid target) {
     std::string_view alias = ref.alias.name.empty() ? ref.name.name : ref.alias.name;
-    // What is changed is a table, whatever WITH queries are called.
+    // The target of a data-modifying statement is never a WITH query.
     if (ref.name.schema.empty() && target == kInvalidOid) {
         if (CteBinding* binding = context.ctes.find(ref.name.name)) {
             LogicalPtr scan = TRY(context.ctes.scan(*binding, ref, scope));

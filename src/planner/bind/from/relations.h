@@ -4,25 +4,28 @@
 #include "parser/ast/table_ref.h"
 #include "planner/logical/expr.h"
 
-/// A name in FROM: a WITH query, a function's transition table, a system table, a view, a
+/// Binds a name in FROM, which may refer to a WITH query, a trigger's transition table, a system table, a view, a
 /// sequence or a table.
 namespace aerolith {
 
 class BindContext;
 class Scope;
 
-/// Appends the table to those of the scope; add_table() makes it visible.
+/// Returns a scan of `table` and appends it to `scope.tables`. Its columns become visible only with add_table() or
+/// name_last_table().
 LogicalPtr scan_table(BindContext& context, const RelationPtr& table, std::string_view alias,
                       Scope& scope);
-/// `target`: the name is of this relation, which is to be changed, not read.
+/// Binds `ref` and makes it visible in `scope`. If `ref` is the target of a data-modifying statement, `target` is its
+/// OID; views and children are then not expanded, and SELECT is not required.
 Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRef& ref,
                                      Scope& scope, Oid target = kInvalidOid);
+/// Fails with 55000 if the setting restrict_nonsystem_relation_kind forbids access to views.
 Status check_views_allowed(BindContext& context, const RelationDescriptor& view);
-/// Appends the view to the tables of the scope, like scan_table().
+/// Returns the plan of the view's query and appends the view to `scope.tables`, like scan_table().
 Result<LogicalPtr> scan_view(BindContext& context, const RelationPtr& view, std::string_view alias,
                              Scope& scope);
-/// Makes the table that was appended last visible, under the names that `ref` and the symbol table
-/// give it. `relation` is null for a system table.
+/// Makes the most recently appended table visible, under the names from `ref` and the symbol table. `relation` is null
+/// for a system table.
 Status name_last_table(BindContext& context, const RelationDescriptor* relation,
                        const ast::RelationRef& ref, Scope& scope);
 

@@ -27,7 +27,7 @@ bool is_true(const ExprPtr& condition) {
            condition->value().as<bool>();
 }
 
-/// Takes back the privileges that were required since `before` was copied.
+/// Removes the privilege requirements that were added since `before` was copied.
 void restore_accesses(const std::vector<RelationAccess>& before, StatementUses& uses) {
     for (std::size_t i = 0; i < uses.accesses().size(); ++i) {
         const Oid relation = uses.accesses()[i].relation, role = uses.accesses()[i].role;
@@ -54,8 +54,7 @@ Result<bool> RowSecurity::is_secured(const RelationDescriptor& table) const {
         "SECURITY.");
 }
 
-/// A policy's condition over a row of the table. Who runs the statement needs no right to the
-/// columns that it reads there.
+/// Binds a policy condition over `row`. The user needs no privileges on the table columns that it reads.
 Result<ExprPtr> RowSecurity::bind_policy(const BoundTree& tree, const RelationDescriptor& table,
                                          const std::vector<ScanColumn>& row) {
     const auto recursion = [&] {
@@ -77,8 +76,8 @@ Result<ExprPtr> RowSecurity::bind_policy(const BoundTree& tree, const RelationDe
     return condition;
 }
 
-/// What the policies for a command ask of a row, all of which has to hold: one of the permissive
-/// policies, and each restrictive one. `is_write`: WITH CHECK, where they say it, instead of USING.
+/// Returns the checks that a row must pass for `command`: the OR of the permissive policies, and each restrictive
+/// policy. If `is_write`, uses WITH CHECK where a policy has it, and otherwise USING.
 Result<std::vector<RowCheck>> RowSecurity::policy_checks(const RelationDescriptor& table,
                                                          char command,
                                                          const std::vector<ScanColumn>& row,
@@ -93,7 +92,7 @@ Result<std::vector<RowCheck>> RowSecurity::policy_checks(const RelationDescripto
     const std::vector<RelationAccess> before = context_.uses.accesses();
     for (const PolicyDescriptor* policy : policies.permissive)
         if (tree_of(*policy)) permitted.push_back(TRY(bind_policy(*tree_of(*policy), table, row)));
-    // As in PostgreSQL, USING (true) spares the privileges on what the other policies read.
+    // As in PostgreSQL, USING (true) removes the need for privileges on objects that other permissive policies read.
     if (permitted.size() > 1 && std::ranges::any_of(permitted, is_true)) {
         std::erase_if(permitted, std::not_fn(is_true));
         restore_accesses(before, context_.uses);
@@ -132,7 +131,7 @@ Status RowSecurity::secure_scan(LogicalPtr& scan, ScopeTable& table, bool is_tar
     barrier->children.push_back(std::move(scan));
     table.barrier = barrier.get();
     scan = std::move(barrier);
-    // Whether a change reads its target as well turns out later.
+    // Whether the statement also reads its target is known only later, in secure_change().
     return is_target ? Status() : hide_rows(table, 'r');
 }
 
@@ -160,7 +159,8 @@ Status RowSecurity::secure_change(LogicalModify& modify, const ScopeTable* targe
                            kDelete = TriggerDescriptor::kDelete;
     if (is_insert || is_merge) TRY(add('a', kInsert, CheckKind::kPolicy, true));
     if (is_insert && reads) TRY(add('r', kInsert, CheckKind::kPolicy, false));
-    // Rows that are found by a key or a join are not left out in silence, as an UPDATE's are.
+    // In ON CONFLICT DO UPDATE and MERGE, an existing row that fails a policy is an error. A plain UPDATE skips it
+    // silently.
     if (resolves || is_merge) TRY(add('w', kUpdate, CheckKind::kPolicyOfOldRow, false));
     if (resolves && reads) TRY(add('r', kUpdate, CheckKind::kPolicyOfOldRow, false));
     if (is_merge) TRY(add('d', kDelete, CheckKind::kPolicyOfOldRow, false));
@@ -171,7 +171,7 @@ Status RowSecurity::secure_change(LogicalModify& modify, const ScopeTable* targe
     if (!target) return {};
     if (reads) TRY(hide_rows(*target, 'r'));
     if (!is_merge) TRY(hide_rows(*target, modify.kind == LogicalKind::kUpdate ? 'w' : 'd'));
-    // First: the statement's own conditions must not see a newer version that is hidden.
+    // Policies go first, so that the statement's own conditions never see a newer row version that is hidden.
     std::vector<ExprPtr>& recheck = *recheck_of(modify);
     for (const ExprPtr& condition : target->barrier->conditions)
         recheck.insert(recheck.begin(), condition->clone());

@@ -8,21 +8,24 @@ namespace aerolith {
 
 class BindContext;
 
-/// Row-level security: which policies a statement has to keep (PostgreSQL's rowsecurity.c). Rows that
-/// it must not see are left out by a barrier above the scan; writing one that it must not write is an
-/// error.
+/// Applies row-level security policies to a statement, like PostgreSQL's rowsecurity.c. A barrier filter above the scan
+/// removes rows that the user may not see. Writing a row that violates a policy raises an error.
 class RowSecurity {
   public:
     explicit RowSecurity(BindContext& context) : context_(context) {}
 
-    /// Whether it decides which rows of the table the reader sees.
+    /// Returns whether policies on `table` apply to the effective role. Fails with 42501 if they would apply but
+    /// row_security is off.
     Result<bool> is_secured(const RelationDescriptor& table) const;
-    /// Puts a barrier above the scan of the table.
+    /// Puts a barrier filter above `scan`. Adds the SELECT policies to it unless `is_target`; for a target,
+    /// secure_change() adds the policies.
     Status secure_scan(LogicalPtr& scan, ScopeTable& table, bool is_target);
-    /// Adds the policies for `command` to the table's barrier, if it has one.
+    /// Adds the USING conditions of the policies for `command` (a pg_policy.polcmd value) to the table's barrier, if it
+    /// has one.
     Status hide_rows(const ScopeTable& table, char command);
-    /// Of a change whose other parts are bound. `target`: where its rows come from; null: INSERT.
-    /// `reads`: the statement reads the rows that it changes, so the SELECT policies apply too.
+    /// Adds policy checks to a data-modifying statement whose clauses are already bound. `target` is the scanned target
+    /// table, or null for INSERT. `reads` is true if the statement reads the rows that it modifies, so that the SELECT
+    /// policies also apply.
     Status secure_change(LogicalModify& modify, const ScopeTable* target, bool reads);
 
   private:

@@ -48,7 +48,7 @@ Result<ExprPtr> JsonBinder::bind_accessors(ExprPtr document,
 
 Result<ExprPtr> JsonBinder::bind_dotted(const ast::ColumnRef& name,
                                         ast::List<ast::IndirectionStep> steps, Error failure) {
-    // Of a table that is there, a misspelt column is no member of a document.
+    // If the table exists, the error is a misspelled column, not a JSON member access.
     if (name.star || (failure.state() != SqlState::kUndefinedTable &&
                       failure.state() != SqlState::kFeatureNotSupported))
         return failure;

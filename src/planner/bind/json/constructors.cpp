@@ -14,7 +14,7 @@ bool holds_json_text(Oid type) {
            type == type_oid::kUnknown;
 }
 
-/// Of those that read a JSON text.
+/// Checks the operand type of a construct that parses JSON text.
 Status check_json_operand(const ast::JsonCall& syntax, const Expr& call) {
     const Oid type = call.children[0]->type.oid;
     const int location = call.children[0]->location;
@@ -82,7 +82,7 @@ Result<ExprPtr> JsonBinder::bind(const ast::JsonCall& syntax) {
     return call;
 }
 
-/// Without RETURNING, objects and arrays are jsonb where they are given some.
+/// Coerces `call` to its RETURNING type. Without RETURNING, an object or array is jsonb if any argument is jsonb.
 Result<ExprPtr> JsonBinder::with_result(const ast::JsonCall& syntax, ExprPtr call) {
     const bool serializes = syntax.form == CallForm::kSerialize;
     const bool has_jsonb = std::ranges::any_of(
@@ -94,7 +94,7 @@ Result<ExprPtr> JsonBinder::with_result(const ast::JsonCall& syntax, ExprPtr cal
                      "cannot use type {} in RETURNING clause of JSON_SERIALIZE()",
                      format_type({type.oid}))
             .hint("Try returning a string type or bytea.");
-    // An aggregate of a query around is a column here.
+    // An aggregate that belongs to an outer query is a column reference here, whose type must not change.
     if (holds_json_text(type.oid) && call->kind != ExprKind::kColumn) call->type = base_type(type);
     return coercer_.coerce(std::move(call), type, CastContext::kAssignment, syntax.location);
 }

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// Binds one construct of SQL/JSON to calls of the functions that do what it says.
+/// Binds one SQL/JSON construct to calls of the functions that implement it.
 class JsonBinder {
   public:
     JsonBinder(BindContext& context, const Scope& scope, ExprPlace place)
@@ -15,20 +15,20 @@ class JsonBinder {
 
     Result<ExprPtr> bind(const ast::JsonCall& call);
     Result<ExprPtr> bind(const ast::JsonQuery& query);
-    /// Adds the table to `scope`.
+    /// Binds JSON_TABLE and adds it to `scope`.
     Result<LogicalPtr> bind(const ast::JsonTable& table, Scope& scope);
 
-    /// SQL:2023's (document).a.b[0]
+    /// Binds the SQL:2023 simplified accessor (document).a.b[0].
     Result<ExprPtr> bind_accessors(ExprPtr document, ast::List<ast::IndirectionStep> steps);
-    /// The same without parentheses. `failure`: why `name` is no column; it stands unless the name
-    /// begins with that of a document.
+    /// Binds a simplified accessor without parentheses, document.a.b. `failure` is the error from binding `name` as a
+    /// column; it is returned unless a prefix of `name` is a json or jsonb value.
     Result<ExprPtr> bind_dotted(const ast::ColumnRef& name, ast::List<ast::IndirectionStep> steps,
                                 Error failure);
 
     static bool is_json(Oid type) { return type == type_oid::kJson || type == type_oid::kJsonb; }
 
   private:
-    /// What a path is asked of.
+    /// The document and the PASSING variables that a path is evaluated against.
     struct Input {
         ExprPtr document;
         std::vector<std::string> names;

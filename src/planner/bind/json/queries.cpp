@@ -8,8 +8,8 @@
 #include "types/own/own_types.h"
 #include "types/type_info.h"
 
-// JSON_EXISTS, JSON_VALUE and JSON_QUERY become calls of the functions of schema aerolith that do
-// what they say; how errors and nothing are answered stands in one of the arguments.
+// JSON_EXISTS, JSON_VALUE and JSON_QUERY become calls of functions in schema aerolith. The ON EMPTY and ON ERROR
+// behaviors are encoded in one of the arguments.
 namespace aerolith {
 
 namespace {
@@ -78,14 +78,14 @@ Status check_behavior(const Form& form, const ast::JsonBehavior& behavior, std::
         .at(behavior.location);
 }
 
-/// Whether its text means the same in every session, and nothing has to be checked there.
+/// Returns whether the text form of `type` is independent of session settings and needs no domain checks.
 bool is_timeless(Oid type) {
     const TypeInfo& info = type_info(type);
     if (info.category == 'A' && info.kind != 'd') return is_timeless(info.element);
     return info.category != 'D' && info.category != 'T' && info.kind == 'b';
 }
 
-/// Whether indexes and generated columns may rely on it: see json_function::kStable.
+/// Returns whether the call is immutable, so that indexes and generated columns may use it. See json_function::kStable.
 bool is_immutable(const std::vector<ExprPtr>& arguments, const JsonQueryOptions& options,
                   Type result) {
     if (!is_timeless(result.oid) || !arguments[1]->is_constant()) return false;
@@ -97,7 +97,7 @@ bool is_immutable(const std::vector<ExprPtr>& arguments, const JsonQueryOptions&
            !depends_on_zone(decode_json_path(path.as<std::string_view>()), variables);
 }
 
-/// Empty: it may be a DEFAULT.
+/// Returns the error message if `value` is not allowed as a DEFAULT behavior; otherwise an empty string.
 std::string_view fault_of_default(const Expr& value) {
     if (value.kind == ExprKind::kColumn || contains_kind(value, ExprKind::kSubquery) ||
         contains_kind(value, ExprKind::kAggregate) || contains_kind(value, ExprKind::kWindow))
@@ -111,7 +111,7 @@ std::string_view fault_of_default(const Expr& value) {
 
 }  // namespace
 
-/// A jsonb, or a value of the result's base type: domains are checked when it is used.
+/// Returns a jsonb value or a value of the result's base type. Domain constraints are checked when the value is used.
 Result<ExprPtr> JsonBinder::bind_default(const ast::JsonBehavior& behavior, Type type) {
     ExprPtr value = TRY(bind_expr(*behavior.value));
     if (const std::string_view fault = fault_of_default(*value); !fault.empty())

@@ -4,8 +4,8 @@
 #include "planner/bind/from/from.h"
 #include "planner/bind/json/json_binder.h"
 
-// JSON_TABLE: one function yields the items of all its paths (functions/json/path/rows.cpp), and the
-// columns ask these by JSON_VALUE and its kin.
+// JSON_TABLE: a single set-returning function yields the items of all paths (functions/json/path/rows.cpp). Each column
+// applies JSON_VALUE, JSON_QUERY or JSON_EXISTS to those items.
 namespace aerolith {
 
 struct JsonBinder::Table {
@@ -29,7 +29,7 @@ Status JsonBinder::add_path(const ast::JsonTablePath& path, std::int32_t parent,
         }
         ExprPtr value = make_column(ordinal.id, ordinal.type);
         ast::JsonQuery query = *column;
-        query.returning.format = {};  // it has only chosen the function
+        query.returning.format = {};  // FORMAT JSON only selected the function
         if (query.path) value = TRY(bind_query(query, std::move(input)));
         table.columns.push_back(
             {context_.new_output(column->column, value->type), std::move(value)});

@@ -31,7 +31,7 @@ Status CommonTables::bind_with(const ast::WithClause& with, const Scope* outer,
         frame.bindings.push_back(binding.get());
         storage_.push_back(std::move(binding));
     }
-    // The queries of WITH RECURSIVE see each other wherever they stand; else only those before.
+    // With RECURSIVE, all queries of the clause see each other. Otherwise each sees only the preceding ones.
     if (with.recursive)
         known_.visible.insert(known_.visible.end(), frame.bindings.begin(), frame.bindings.end());
     known_.frames.push_back(&frame);
@@ -50,8 +50,7 @@ Status CommonTables::bind_with(const ast::WithClause& with, const Scope* outer,
     return status;
 }
 
-/// A query of WITH RECURSIVE that is named before its turn is bound there and then, in the
-/// surroundings of its clause.
+/// Binds a WITH RECURSIVE query on demand when it is referenced before its turn, in the context of its own clause.
 Status CommonTables::bind_pending_cte(CteBinding& binding, int location) {
     for (std::size_t i = known_.frames.size(); i-- > 0;) {
         WithFrame& frame = *known_.frames[i];
@@ -204,7 +203,7 @@ CteBinding* CommonTables::find(std::string_view name) const {
 Result<LogicalPtr> CommonTables::scan(CteBinding& binding, const ast::RelationRef& ref,
                                       Scope& scope) {
     if (std::ranges::count(std::span(known_.visible).first(known_.out_of_reach), &binding) > 0)
-        return not_supported("AS OF SYSTEM TIME of a WITH query from outside", ref.location);
+        return not_supported("referencing an outer WITH query from a query with AS OF SYSTEM TIME", ref.location);
     if (binding.state == CteBinding::State::kPending) TRY(bind_pending_cte(binding, ref.location));
     bool recursive = binding.state != CteBinding::State::kDone;
     if (recursive) TRY(check_recursive_reference(binding, ref.location));

@@ -13,10 +13,10 @@ namespace aerolith {
 class BindContext;
 class Scope;
 
-/// What a recursive reference must not stand in.
+/// The enclosing construct that forbids a recursive reference, or kAllowed if there is none.
 enum class RecursionContext : std::uint8_t { kAllowed, kSubquery, kOuterJoin, kIntersect, kExcept };
 
-/// One query of WITH.
+/// The binding state of one WITH query.
 struct CteBinding {
     std::string name;
     std::uint32_t id = 0;
@@ -30,20 +30,19 @@ struct CteBinding {
         kDone
     } state = State::kPending;
     std::size_t self_references = 0;
-    std::size_t added_columns = 0;  // by SEARCH and CYCLE
-    int query_depth = 0;            // of its WITH
+    std::size_t added_columns = 0;  // number of columns added by SEARCH and CYCLE
+    int query_depth = 0;  // nesting depth of its WITH clause
     const ast::CommonTableExpr* syntax = nullptr;
     std::shared_ptr<const QueryRecord> record;
 };
 
-/// The WITH queries of a statement: binds them, knows which of them a name may stand for, and where
-/// a recursive one may name itself.
+/// Binds the WITH queries (CTEs) of a statement, resolves references to them, and validates recursive references.
 class CommonTables {
-    /// The WITH clause being bound: where its queries stand and where their plans go.
+    /// A WITH clause being bound, with its outer scope and the list that receives its plans.
     struct WithFrame {
         const ast::WithClause& syntax;
         const Scope* outer;
-        std::size_t hidden;  // WITH queries known before this clause
+        std::size_t hidden;  // number of WITH queries visible before this clause
         std::vector<CteBinding*> bindings;
         std::vector<LogicalPtr>& definitions;
     };
@@ -51,17 +50,19 @@ class CommonTables {
   public:
     explicit CommonTables(BindContext& context) : context_(context) {}
 
-    /// The WITH of one query or change, whose names are known as long as this lives.
+    /// Scope guard for the WITH clause of one query or data-modifying statement. Its names are visible until it is
+    /// destroyed.
     class Clause {
       public:
         explicit Clause(CommonTables& ctes) : ctes_(ctes), hidden_(ctes.known_.visible.size()) {}
         Clause(const Clause&) = delete;
         ~Clause() { ctes_.known_.visible.resize(hidden_); }
 
-        /// `with` may be null.
+        /// Binds the queries of `with`. Does nothing if `with` is null.
         Status bind(const ast::WithClause* with, const Scope* outer) {
             return with ? ctes_.bind_with(*with, outer, definitions_) : Status();
         }
+        /// Returns `body` wrapped in the definitions of the clause's queries.
         LogicalPtr around(LogicalPtr body);
 
       private:
@@ -70,34 +71,38 @@ class CommonTables {
         std::vector<LogicalPtr> definitions_;
     };
 
-    /// Null: no WITH query is called so here.
+    /// Returns the innermost visible WITH query called `name`, or null.
     CteBinding* find(std::string_view name) const;
-    /// Adds it to the scope.
+    /// Returns a scan of the WITH query and appends it to `scope.tables`.
     Result<LogicalPtr> scan(CteBinding& binding, const ast::RelationRef& ref, Scope& scope);
     std::uint32_t new_id() { return next_id_++; }
-    /// Whether what is being bound is in a WITH query.
+    /// Returns whether the binder is currently inside a WITH query.
     bool is_inside() const { return !known_.frames.empty(); }
 
-    /// `with` may change data, unless it stands inside another.
+    /// Marks `with` as the top-level clause, the only one that may contain data-modifying statements. Does nothing if
+    /// one is already set or the binder is inside a WITH query.
     void offer_top(const ast::WithClause* with) {
         if (!top_with_ && !is_inside()) top_with_ = with;
     }
-    /// For the action of a rule, which is a statement of its own.
+    /// Clears the top-level clause until the returned guard is destroyed. Used for a rule action, which is a separate
+    /// statement.
     [[nodiscard]] ScopedValue<const ast::WithClause*> forget_top() { return {top_with_, nullptr}; }
     [[nodiscard]] ScopedValue<int> enter_query() { return {query_depth_, query_depth_ + 1}; }
-    /// kAllowed leaves in force what is around.
+    /// Forbids recursive references until the returned guard is destroyed. kAllowed keeps any enclosing restriction.
     [[nodiscard]] ScopedValue<RecursionContext> restrict_recursion(RecursionContext place) {
         return {recursion_, place == RecursionContext::kAllowed ? recursion_ : place};
     }
     struct Known {
         std::vector<CteBinding*> visible;  // innermost last
         std::vector<WithFrame*> frames;    // WITH clauses whose queries are being bound
-        std::size_t out_of_reach = 0;      // the first so many of `visible`
+        std::size_t out_of_reach = 0;  // number of leading `visible` entries that must not be used
     };
-    /// Those that are known now keep their names, and who uses one is refused.
+    /// Until the returned guard is destroyed, makes references to the currently visible WITH queries fail instead of
+    /// resolving. Used inside AS OF SYSTEM TIME.
     [[nodiscard]] ScopedValue<std::size_t> put_out_of_reach() {
         return {known_.out_of_reach, known_.visible.size()};
     }
+    /// Hides all WITH queries until the returned guard is destroyed.
     [[nodiscard]] ScopedValue<Known> hide() { return {known_, {}}; }
 
   private:

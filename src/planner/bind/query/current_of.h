@@ -3,14 +3,15 @@
 #include "parser/ast/select.h"
 #include "planner/logical/expr.h"
 
-/// WHERE CURRENT OF c is WHERE ctid = <that of the row which c is on>.
+/// Implements WHERE CURRENT OF c as WHERE ctid = <ctid of the current row of c>.
 namespace aerolith {
 
 class BindContext;
 class Scope;
 struct SelectLevel;
 
-/// Of the tables that the query locks, or of its only one.
+/// Appends ctid columns to a cursor's query: one for each table that it locks, or for its only table. Does nothing if
+/// the query uses DISTINCT, grouping or window functions.
 void add_row_places(BindContext& context, const ast::SelectStatement& select, SelectLevel& level);
 Result<ExprPtr> bind_current_of(BindContext& context, const ast::CurrentOf& current,
                                 const Scope& scope);

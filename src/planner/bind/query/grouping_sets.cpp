@@ -57,7 +57,7 @@ void rename_columns(ExprPtr& expr, const Renaming& names) {
     });
 }
 
-/// Columns of the input that the groups and aggregates read.
+/// Returns the input columns that the grouping keys and aggregates read.
 std::vector<OutputColumn> columns_read(const std::vector<ProjectItem>& groups,
                                        const std::vector<AggregateItem>& aggregates,
                                        const LogicalOp& input, const Scope& scope) {

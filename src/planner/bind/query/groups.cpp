@@ -11,7 +11,7 @@
 namespace aerolith {
 namespace {
 
-/// GROUPING(...) becomes a column of the grouping; zero when there is one set only.
+/// Replaces GROUPING(...) with an output column of the aggregation, or with 0 if there are no grouping sets.
 Status replace_grouping(BindContext& context, ExprPtr& expr, SelectLevel& level) {
     SelectLevel::Grouping grouping;
     for (const ExprPtr& argument : expr->children) {
@@ -65,7 +65,8 @@ bool is_grouped(const std::vector<ProjectItem>& groups, ColumnId id) {
     return false;
 }
 
-/// Whether the groups contain the table's primary key, which then determines all its columns.
+/// Returns whether the grouping keys include the table's primary key, on which all its columns are functionally
+/// dependent.
 bool key_is_grouped(const ScopeTable& table, const std::function<bool(ColumnId)>& is_group) {
     const IndexDescriptor* key = table.relation ? table.relation->primary_key() : nullptr;
     if (!key || !key->unique) return false;
@@ -79,7 +80,7 @@ bool key_is_grouped(const ScopeTable& table, const std::function<bool(ColumnId)>
     return true;
 }
 
-/// The same whatever the row and the parameters.
+/// Returns whether `expr` has the same value for all rows and parameter values.
 bool is_fixed(const Expr& expr) {
     bool fixed = volatility_of(expr) == Volatility::kImmutable;
     walk(expr, [&](const Expr& node) {
@@ -114,7 +115,7 @@ Status check_direct_arguments(BindContext& context, const Expr& aggregate, Selec
 }
 
 Status replace_grouped(BindContext& context, ExprPtr& expr, SelectLevel& level) {
-    // A constant is itself where a set leaves out the key that it equals.
+    // A constant keeps its value even in a grouping set that omits an equal key.
     const bool stays = level.has_grouping_sets && is_fixed(*expr);
     for (const ProjectItem& group : level.groups) {
         if (stays || !same_expr(*group.expr, *expr)) continue;
@@ -190,7 +191,8 @@ Status replace_grouped(BindContext& context, ExprPtr& expr, SelectLevel& level) 
     return {};
 }
 
-/// Items of the select list that are keys themselves: of grouping sets, or with a subquery.
+/// Replaces select list items that are themselves grouping keys. Needed with grouping sets and for keys that contain a
+/// subquery.
 void replace_grouped_targets(SelectLevel& level) {
     for (std::size_t i = 0; i < level.group_targets.size(); ++i) {
         if (level.group_targets[i] == SIZE_MAX) continue;
@@ -232,7 +234,7 @@ Result<std::size_t> bind_group_expr(BindContext& context, const ast::Expr& synta
         expr = level.targets[target].expr->clone();
     } else if (const auto* ref = syntax.try_as<ast::ColumnRef>();
                ref && ref->parts.size() == 1 && !ref->star) {
-        // An input column wins over an output name.
+        // An input column takes precedence over an output column name.
         Scope::Found found = TRY(level.scope.find_column(ref->parts[0], syntax.location));
         if (found.expr && found.levels_up == 0) expr = std::move(found.expr);
         if (expr) context.note_columns(*expr);
@@ -263,7 +265,7 @@ Result<std::size_t> bind_group_expr(BindContext& context, const ast::Expr& synta
     for (std::size_t i = 0; i < level.visible_targets && target == SIZE_MAX; ++i) {
         if (same_expr(*level.targets[i].expr, *expr)) target = i;
     }
-    // Nothing else tells that an EXISTS is the copy of another.
+    // A key with a subquery keeps its target index, because same_expr() cannot tell that two EXISTS are copies.
     if (!level.has_grouping_sets && !contains_kind(*expr, ExprKind::kSubquery)) target = SIZE_MAX;
     bool is_first = true;
     for (std::size_t i = 0; i < level.groups.size(); ++i) {
@@ -272,7 +274,7 @@ Result<std::size_t> bind_group_expr(BindContext& context, const ast::Expr& synta
         is_first = false;
     }
     level.group_targets.push_back(target);
-    // A grouped column keeps its id, so that references to it stay as they are, in subqueries too.
+    // A grouped column keeps its id, so references to it, including those in subqueries, need no rewriting.
     const bool is_own = expr->kind == ExprKind::kColumn && level.scope.owns(expr->column());
     OutputColumn column = is_own && is_first ? OutputColumn{expr->column(), "", expr->type}
                                              : context.new_output("", expr->type);

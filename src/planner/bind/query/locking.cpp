@@ -13,7 +13,7 @@ std::string_view clause_name(const ast::LockingClause& clause) {
     return kNames[static_cast<int>(clause.strength)];
 }
 
-/// Why the rows of a table in FROM cannot be locked; empty: they can, or those below it.
+/// Returns the kind of FROM item, for the error message, if it cannot be locked; otherwise an empty string.
 std::string_view form_without_rows(const ScopeTable& table) {
     if (table.of_join) return "a join";
     if (table.of_function) return "a function";
@@ -43,7 +43,7 @@ Status lock_table(BindContext& context, const ast::LockingClause& clause, Scope&
             lock.marks.push_back(std::move(mark));
             continue;
         }
-        // Several clauses on one table: the strongest lock, the least patient wait.
+        // With several clauses on one table, use the strongest lock and the strictest wait policy.
         other->strength = std::max(other->strength, mark.strength);
         other->wait = std::max(other->wait, mark.wait);
     }

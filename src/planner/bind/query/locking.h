@@ -3,7 +3,8 @@
 #include "parser/ast/select.h"
 #include "planner/logical/operators.h"
 
-/// FOR UPDATE and its kin, and the marks by which locks and changes find stored rows.
+/// Binds FOR UPDATE and the other locking clauses, and builds the row marks through which locks and writes locate
+/// stored rows.
 namespace aerolith {
 
 class BindContext;
@@ -11,17 +12,21 @@ class Scope;
 struct ScopeTable;
 struct SelectLevel;
 
-/// The locks that a query asks for of the rows of a subquery or view in its FROM.
+/// Returns the locking clauses of `scope` that apply to the FROM item `alias`, with their OF lists removed so that they
+/// can be pushed into a subquery or view.
 std::vector<ast::LockingClause> locks_on(std::string_view alias, const Scope& scope);
-/// 0A000: the query has this clause, so its rows cannot be locked.
+/// Returns the error (0A000) for a locking clause in a query that also has `clause`.
 Error not_lockable(const ast::LockingClause& locking, std::string_view clause);
-/// Only of rows that come out as they went in can be said which to lock.
+/// Fails with 0A000 if the query locks rows but its output rows do not correspond to table rows, as with DISTINCT,
+/// grouping, window functions or set-returning functions.
 Status check_locking(const ast::SelectStatement& select, const SelectLevel& level);
+/// Adds an operator on top of `plan` that locks rows as `scope.locking` specifies.
 Status bind_locking(BindContext& context, Scope& scope, LogicalPtr& plan);
+/// Returns a row mark for `entry` and makes its scan read the row key. REQUIRES: `entry.scan` is set.
 RowMark mark_target(BindContext& context, const ScopeTable& entry, RowLockStrength strength);
-/// With the system columns that were named since the mark was made.
+/// Refreshes the columns of `mark`, to include system columns referenced since it was created.
 void complete_mark(RowMark& mark, const ScopeTable& table);
-/// The scan reads it from now on.
+/// Returns the row key column of `scan`, adding it if necessary.
 ColumnId row_key_of(BindContext& context, LogicalScan& scan);
 
 }  // namespace aerolith

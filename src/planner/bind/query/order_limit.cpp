@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// ORDER BY 2: the position, or 0 when the expression is not an integer constant.
+/// Returns the 1-based position in ORDER BY 2, or 0 if `expr` is not a constant.
 Result<std::size_t> ordinal_of(const ast::Expr& expr, std::size_t count, std::string_view clause) {
     const auto* constant = expr.try_as<ast::Constant>();
     if (!constant) return std::size_t{0};

@@ -9,10 +9,11 @@ namespace aerolith {
 namespace {
 
 Error past_is_out_of_place(const ast::SelectStatement& select) {
-    return not_supported("AS OF SYSTEM TIME in this place", select.as_of->location);
+    return not_supported("AS OF SYSTEM TIME in this context", select.as_of->location);
 }
 
-/// Gives the same answers later, when the function that has opened a cursor may be gone.
+/// Caches variable lookups so that they can be repeated later, when the function that opened the cursor may have
+/// returned.
 class RememberedVariables final : public Variables {
   public:
     explicit RememberedVariables(Variables& source)

@@ -3,15 +3,15 @@
 #include "parser/ast/select.h"
 #include "planner/bind/query/select_output.h"
 
-/// Queries with AS OF SYSTEM TIME.
+/// Binds queries with AS OF SYSTEM TIME.
 namespace aerolith {
 
 class BindContext;
 
-/// One inside a statement that reads the present. It sees neither the columns nor the WITH queries
-/// around it.
+/// Binds a historical query nested in a statement that reads at another timestamp. It cannot reference outer columns or
+/// outer WITH queries.
 Result<SelectOutput> bind_past_query(BindContext& context, const ast::SelectStatement& select);
-/// The clause itself.
+/// Binds the timestamp expression into `context.top.as_of`. Fails with 0A000 unless `select` is `context.top.in_past`.
 Status bind_as_of(BindContext& context, const ast::SelectStatement& select);
 
 }  // namespace aerolith

@@ -19,7 +19,7 @@
 namespace aerolith {
 namespace {
 
-/// DISTINCT ON sorts by all its keys, so that rows alike in them come together.
+/// Appends the missing DISTINCT ON keys to `order`, so that rows with equal keys are adjacent.
 void add_missing_keys(const std::vector<ExprPtr>& keys, std::vector<SortKey>& order) {
     for (const ExprPtr& key : keys) {
         bool found = false;
@@ -27,7 +27,7 @@ void add_missing_keys(const std::vector<ExprPtr>& keys, std::vector<SortKey>& or
         if (!found) order.push_back({key->clone(), false, false});
     }
 }
-/// However GROUP BY has named them: by their text, their label or their number.
+/// Marks the subqueries that are grouping keys, whether GROUP BY named them by text, alias or position.
 void note_grouped_subqueries(const std::vector<ProjectItem>& groups, const Scope& scope) {
     for (const ProjectItem& group : groups) {
         walk(*group.expr, [&](const Expr& node) {
@@ -40,7 +40,7 @@ void note_grouped_subqueries(const std::vector<ProjectItem>& groups, const Scope
     }
 }
 
-/// In the order in which PostgreSQL finds their faults.
+/// Binds the clauses in the order in which PostgreSQL reports their errors.
 Status bind_clauses(BindContext& context, const ast::SelectStatement& select, SelectLevel& level,
                     bool resolve_unknown) {
     level.plan = TRY(bind_from(context, select.from, level.scope));
@@ -100,8 +100,8 @@ std::vector<OutputColumn> visible_columns(BindContext& context, const SelectLeve
     return columns;
 }
 
-/// Rows are locked in the order they are returned, and only those returned: so they are sorted and
-/// counted before the select list is computed.
+/// Rows must be locked in output order, and only if they are returned. So sorting, locking and LIMIT run before the
+/// select list is computed.
 Status plan_locked_rows(BindContext& context, const ast::SelectStatement& select,
                         SelectLevel& level) {
     for (SortKey& key : level.order) {
@@ -120,7 +120,7 @@ Status plan_locked_rows(BindContext& context, const ast::SelectStatement& select
     return {};
 }
 
-/// Computes the select list, and the hidden targets with it.
+/// Computes the select list, including hidden targets.
 Status plan_targets(BindContext& context, const ast::SelectStatement& select, SelectLevel& level) {
     plan_set_functions(context, level);
     if (select.distinct && select.distinct_on.empty()) {
@@ -135,7 +135,7 @@ Status plan_targets(BindContext& context, const ast::SelectStatement& select, Se
     return {};
 }
 
-/// With its ORDER BY, whose first keys must be those of DISTINCT ON, in any order.
+/// Plans DISTINCT ON with its ORDER BY, whose leading keys must be the DISTINCT ON keys in any order.
 Status plan_distinct_on(SelectLevel& level) {
     for (std::size_t i = 0; i < std::min(level.order.size(), level.distinct_on.size()); ++i) {
         const auto is_same = [&](const ExprPtr& key) {

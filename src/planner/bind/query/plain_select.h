@@ -4,14 +4,14 @@
 #include "planner/bind/expr_place.h"
 #include "planner/bind/query/select_output.h"
 
-/// SELECT ... FROM: binds its clauses into a SelectLevel, then stacks the operators for them.
+/// Binds SELECT ... FROM: collects its clauses in a SelectLevel, then builds the operators.
 namespace aerolith {
 
 class BindContext;
 class Scope;
 
-/// Binds a select list or RETURNING, with its stars expanded. Without `resolve_unknown`, literals
-/// keep the type unknown.
+/// Binds a select list or RETURNING list, expanding `*`. If `resolve_unknown` is false, untyped literals keep the type
+/// unknown instead of becoming text.
 Result<std::vector<ProjectItem>> bind_target_list(BindContext& context,
                                                   ast::List<ast::Target> targets,
                                                   const Scope& scope, ExprPlace place,

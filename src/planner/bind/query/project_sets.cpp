@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// Calls without a call among their arguments.
+/// Collects the set-returning calls that have no such call in their arguments.
 void collect_innermost(ExprPtr& expr, std::vector<ExprPtr*>& out) {
     const std::size_t before = out.size();
     auto enter = [&](ExprPtr& inner) { collect_innermost(inner, out); };
@@ -22,7 +22,7 @@ void collect_innermost(ExprPtr& expr, std::vector<ExprPtr*>& out) {
     if (expr->kind == ExprKind::kSetFunction && out.size() == before) out.push_back(&expr);
 }
 
-/// What a call stands for in an expression: its column, or its columns as a row.
+/// Returns the expression that replaces a call: its output column, or a row of its output columns.
 ExprPtr set_function_value(BindContext& context, SetFunctionItem& function, const Expr& call) {
     const auto& columns = function.function->spec->columns;
     if (columns.size() <= 1) {
@@ -55,7 +55,7 @@ void plan_set_calls(BindContext& context, std::span<ExprPtr* const> exprs,
         if (calls.empty()) return;
         for (ExprPtr* expr : readers) collect_innermost(*expr, others);
         auto functions = std::make_unique<LogicalSetFunction>(LogicalKind::kProjectSet);
-        std::vector<std::pair<ExprPtr, ExprPtr>> values;  // a call, what it stands for
+        std::vector<std::pair<ExprPtr, ExprPtr>> values;  // each call and its replacement
         auto known = [&](const Expr& call) {
             return std::ranges::find_if(
                 values, [&](const auto& value) { return same_expr(*value.first, call); });

@@ -2,23 +2,25 @@
 
 #include "planner/logical/operators.h"
 
-/// Set-returning functions in a select list, in keys and in windows: the operators that run them,
-/// side by side, below what reads their values.
+/// Plans set-returning functions in the select list, grouping keys and windows. A ProjectSet operator runs them in
+/// lockstep below the operator that uses their results.
 namespace aerolith {
 
 class BindContext;
 struct SelectLevel;
 
-/// Runs the calls in `exprs` over the rows of `plan`, those that others take as arguments first.
-/// Equal calls are one, in `readers` too.
+/// Adds operators on top of `plan` that evaluate the set-returning calls in `exprs`, innermost first, and replaces each
+/// call with its result. Equal calls are evaluated once and are also replaced in `readers`.
 void plan_set_calls(BindContext& context, std::span<ExprPtr* const> exprs,
                     std::span<ExprPtr* const> readers, LogicalPtr& plan);
-/// The rows that a row of VALUES stands for.
+/// Returns a plan for a single row of VALUES that contains set-returning calls.
 LogicalPtr plan_set_row(BindContext& context, LogicalValues& values);
-/// Rows are multiplied after DISTINCT ON has chosen among them, unless it or ORDER BY reads a set.
-/// Returns the targets that are to follow it, if any; the level keeps what they read.
+/// Moves set-returning calls after DISTINCT ON, unless it or ORDER BY uses their results. Returns the targets to
+/// evaluate afterwards, or an empty list; `level.targets` keeps their inputs.
 std::vector<ProjectItem> postpone_set_calls(BindContext& context, SelectLevel& level);
+/// Adds a projection of `targets` on top of `plan`, evaluating their set-returning calls first.
 void project_sets(BindContext& context, std::vector<ProjectItem> targets, LogicalPtr& plan);
+/// Applies plan_set_calls() to the targets of `level`.
 void plan_set_functions(BindContext& context, SelectLevel& level);
 
 }  // namespace aerolith

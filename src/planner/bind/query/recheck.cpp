@@ -3,7 +3,7 @@
 namespace aerolith {
 namespace {
 
-/// From the scans up, as they were asked the first time.
+/// Collects conditions from the scans upward, in their original evaluation order.
 void collect(const LogicalOp& op, std::vector<ExprPtr>& out) {
     auto take = [&] { for_each_expr(op, [&](const Expr& expr) { out.push_back(expr.clone()); }); };
     switch (op.kind) {

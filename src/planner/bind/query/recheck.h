@@ -4,9 +4,9 @@
 
 namespace aerolith {
 
-/// What the rows of a plan had to meet to come out of it, for another look at a row of which a newer
-/// version came in between (PostgreSQL's EvalPlanQual). Rows of a subquery stay what they were, and
-/// so do those that an outer join may miss.
+/// Returns the filter and join conditions of `plan`, to re-evaluate when a row was concurrently updated (PostgreSQL's
+/// EvalPlanQual). Conditions inside subqueries and on the nullable side of an outer join are not included; those rows
+/// keep their earlier values.
 std::vector<ExprPtr> conditions_to_recheck(const LogicalOp& plan);
 
 }  // namespace aerolith

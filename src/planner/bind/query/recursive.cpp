@@ -18,7 +18,7 @@ int target_location(const ast::SelectStatement& select, std::size_t column) {
     return -1;
 }
 
-/// Clauses that would have to see all rounds before the first is done.
+/// Rejects clauses that need the rows of all iterations before they can produce any.
 Status refuse_clauses(const ast::SelectStatement& select) {
     auto refuse = [](std::string_view clause, int location) -> Status {
         return error(SqlState::kFeatureNotSupported, "{} in a recursive query is not implemented",
@@ -46,8 +46,8 @@ Result<SelectOutput> bind_recursive_union(BindContext& context, const ast::Selec
     binding.state = CteBinding::State::kRecursiveTerm;
     SelectOutput right = TRY(extras.bind_next(*select.right, outer));
     if (binding.self_references == 0) {
-        // Types of both arms count here: bind them again as a plain UNION, without its WITH, which
-        // stays.
+        // The query is not recursive, so both branches determine the column types. Bind it again as a plain UNION; its
+        // WITH clause is already bound.
         binding.state = CteBinding::State::kInitialTerm;
         return bind_select_body(context, select, outer, true);
     }

@@ -3,16 +3,16 @@
 #include "parser/ast/select.h"
 #include "planner/bind/query/select_output.h"
 
-/// WITH RECURSIVE: the first arm of the UNION gives the columns and the first rows, the second
-/// reads those of the round before.
+/// Binds WITH RECURSIVE. The non-recursive term defines the columns and the initial rows; the recursive term reads the
+/// rows of the previous iteration.
 namespace aerolith {
 
 class BindContext;
 class Scope;
 struct CteBinding;
 
-/// Whether a query calls itself shows when its first arm has been bound and the second names it; a
-/// query that does not is bound as any other.
+/// Binds one query of a WITH RECURSIVE clause. Whether it is recursive is known only after its second term is bound; if
+/// it does not reference itself, it is bound as an ordinary query.
 Result<SelectOutput> bind_recursive_query(BindContext& context, const ast::SelectStatement& select,
                                           const Scope* outer, CteBinding& binding);
 

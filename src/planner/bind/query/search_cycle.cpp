@@ -11,7 +11,7 @@
 namespace aerolith {
 namespace {
 
-/// What the query is called where it stands in FROM; empty: it does not.
+/// Returns the alias under which `ref` references the WITH query, or an empty string if it does not.
 std::string_view alias_of(std::string_view query, const ast::TableRef& ref) {
     if (const auto* join = ref.try_as<ast::JoinRef>()) {
         const std::string_view left = alias_of(query, *join->left);
@@ -102,7 +102,7 @@ ExprPtr SearchCycle::row_of(ast::List<ast::Identifier> names,
         const auto named = std::ranges::find(binding_.columns, name.name, &OutputColumn::name);
         const OutputColumn& column =
             columns[static_cast<std::size_t>(named - binding_.columns.begin())];
-        // The UNION converts the column itself later, or says why it cannot.
+        // If this coercion fails, the UNION later converts the column or reports the error.
         Result<ExprPtr> field = context_.coercer.coerce(make_column(column.id, column.type),
                                                         named->type, CastContext::kImplicit);
         fields.push_back(field.ok() ? std::move(*field) : make_column(column.id, column.type));
@@ -113,7 +113,7 @@ ExprPtr SearchCycle::row_of(ast::List<ast::Identifier> names,
     return row;
 }
 
-/// An expression over key, before, marked and unmarked.
+/// Binds `sql`, an expression that may use the names key, before, marked and unmarked.
 Result<ExprPtr> SearchCycle::compute(std::string_view sql, ExprPtr key,
                                      const OutputColumn* before) {
     Scope scope;
@@ -197,7 +197,7 @@ Result<SelectOutput> SearchCycle::bind_next(const ast::SelectStatement& term, co
     std::string_view alias;
     for (const ast::TableRef* ref : term.from)
         if (alias.empty()) alias = alias_of(binding_.name, *ref);
-    // It hands on what the round before has had; in what is only to be printed nobody looks.
+    // Pass through the added columns of the previous iteration. This is unnecessary when binding only for deparsing.
     const bool hands_on = !alias.empty() && !context_.recorder.is_on();
     std::vector<std::array<std::string_view, 2>> names;
     names.reserve(added_.size());

@@ -4,9 +4,8 @@
 
 namespace aerolith {
 
-/// The columns that SEARCH and CYCLE add to a recursive query (PostgreSQL 15 manual, 7.8.2.1 and
-/// 7.8.2.2): its place in the order of the search, whether it closes a cycle, and the way to it. Does
-/// nothing to a query without these clauses.
+/// Adds the columns of SEARCH and CYCLE to a recursive query (PostgreSQL 15 manual, 7.8.2.1 and 7.8.2.2): the search
+/// sequence, the cycle mark and the cycle path. Leaves a query without these clauses unchanged.
 class SearchCycle {
   public:
     SearchCycle(BindContext& context, CteBinding& binding)
@@ -15,9 +14,10 @@ class SearchCycle {
           search_(binding.syntax->search),
           cycle_(binding.syntax->cycle) {}
 
-    /// Adds them to the first term and to the binding. REQUIRES: that has its other columns.
+    /// Adds the columns to the non-recursive term `first` and to the binding.
+    /// REQUIRES: the binding already has its other columns.
     Status extend_first(const ast::SelectStatement& query, SelectOutput& first);
-    /// The recursive term, with them.
+    /// Binds the recursive term and adds the columns to it.
     Result<SelectOutput> bind_next(const ast::SelectStatement& term, const Scope* outer);
 
   private:
@@ -26,7 +26,8 @@ class SearchCycle {
     ExprPtr row_of(ast::List<ast::Identifier> names, const std::vector<OutputColumn>& columns,
                    ExprPtr depth = nullptr) const;
     Result<ExprPtr> compute(std::string_view sql, ExprPtr key, const OutputColumn* before);
-    /// `before`: those of the round before; empty in the first.
+    /// Appends the columns to `term`. `before` holds the added columns of the previous iteration, and is empty for the
+    /// non-recursive term.
     Status extend(SelectOutput& term, std::span<const OutputColumn> before);
 
     BindContext& context_;

@@ -4,31 +4,31 @@
 
 namespace aerolith {
 
-/// What one SELECT collects while its clauses are bound, before its operators are stacked.
+/// The bound clauses of one SELECT, collected before its operators are built.
 struct SelectLevel {
     explicit SelectLevel(Scope& scope) : scope(scope) {}
 
     Scope& scope;
     LogicalPtr plan;
     std::vector<ProjectItem> targets;
-    std::size_t visible_targets = 0;  // the rest serve ORDER BY and DISTINCT ON only
+    std::size_t visible_targets = 0;  // later targets are only for ORDER BY and DISTINCT ON
     ExprPtr having;
     std::vector<SortKey> order;
     std::vector<ExprPtr> distinct_on;
     std::vector<ProjectItem> groups;
-    /// Of GROUPING SETS, by group: the item of the select list that it is, SIZE_MAX for none. Equal
-    /// items are keys of their own there, as one may be NULL where the other is not.
+    /// For each entry of `groups`, the index of the select list item that it is, or SIZE_MAX. With grouping sets, equal
+    /// items are separate keys, because one can be NULL where the other is not.
     std::vector<std::size_t> group_targets;
     bool has_grouping_sets = false;
-    std::vector<std::vector<std::size_t>>
-        grouping_sets;  // positions in `groups`; none without GROUPING SETS and kin
+    /// Indexes into `groups`. Empty without GROUPING SETS, ROLLUP or CUBE.
+    std::vector<std::vector<std::size_t>> grouping_sets;
     struct Grouping {
         OutputColumn column;
         std::vector<std::size_t> groups;
     };
     std::vector<Grouping> groupings;  // GROUPING(...) calls
     bool has_group_by = false;
-    int first_aggregate = -1;  // where one is called; -1: nowhere
+    int first_aggregate = -1;  // location of the first aggregate call; -1 if none
     std::vector<AggregateItem> aggregates;
 
     /// Calls `visit(ExprPtr&)` for every expression computed after grouping.
@@ -40,6 +40,7 @@ struct SelectLevel {
     }
 };
 
+/// Makes `op` the new root of `plan`, with the old root as its last child.
 inline void put_on_top(LogicalPtr op, LogicalPtr& plan) {
     op->children.push_back(std::move(plan));
     plan = std::move(op);

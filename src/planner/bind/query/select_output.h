@@ -7,11 +7,11 @@
 
 namespace aerolith {
 
-/// A bound query.
+/// The plan and output columns of a bound query.
 struct SelectOutput {
     LogicalPtr plan;
     std::vector<OutputColumn> columns;
-    std::shared_ptr<const QueryRecord> record;  // see FormRecorder
+    std::shared_ptr<const QueryRecord> record;  // set only for deparsing; see FormRecorder
 };
 
 }  // namespace aerolith

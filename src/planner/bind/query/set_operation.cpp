@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-/// The plan with some columns converted; a Project only where it is needed.
+/// A branch with its columns coerced. The plan has an extra projection only if one is needed.
 struct ConvertedInput {
     LogicalPtr plan;
     std::vector<ColumnId> columns;
@@ -19,7 +19,7 @@ struct ConvertedInput {
 
 Result<SelectOutput> bind_set_operation(BindContext& context, const ast::SelectStatement& select,
                                         const Scope* outer) {
-    // Chains of thousands of UNIONs are deep on the left: walk them in a loop.
+    // A chain of thousands of UNIONs is left-deep, so iterate instead of recursing.
     std::vector<const ast::SelectStatement*> chain;
     const ast::SelectStatement* leftmost = &select;
     auto bare = [](const ast::SelectStatement& s) {
@@ -30,7 +30,7 @@ Result<SelectOutput> bind_set_operation(BindContext& context, const ast::SelectS
         chain.push_back(leftmost);
         leftmost = leftmost->left;
     }
-    // INTERSECT and EXCEPT would have to know all rounds of a recursion.
+    // INTERSECT and EXCEPT would need the rows of all iterations of a recursive query.
     auto bind_arm = [&](const ast::SelectStatement& arm, ast::SetOperation op, bool is_right,
                         bool all) {
         RecursionContext place = RecursionContext::kAllowed;
@@ -65,7 +65,7 @@ Status convert_unknown_column(BindContext& context, SelectOutput& side, std::siz
     while (top->kind != LogicalKind::kProject && !top->children.empty())
         top = top->children.back().get();
     if (top->kind != LogicalKind::kProject)
-        return not_supported("an untyped literal in this place");
+        return not_supported("an untyped literal in this branch of a set operation");
     for (ProjectItem& item : static_cast<LogicalProject&>(*top).items) {
         if (item.column.id != column.id) continue;
         item.expr = TRY(context.coercer.coerce_to_common(std::move(item.expr), type, construct));

@@ -6,12 +6,13 @@
 
 namespace aerolith {
 
-/// The direction and the place of NULLs that an ORDER BY item asks for, over its bound expression.
+/// Returns a sort key on `expr` with the direction and NULLS ordering of `item`. Fails with 42809 or 0A000
+/// if USING names another operator than < or >.
 Result<SortKey> make_sort_key(const ast::SortItem& item, ExprPtr expr);
 
-/// 42883 at `location` when values of the expression's type have no order.
+/// Fails with 42883 at `location` if the type of `expr` has no ordering operator.
 Status check_ordered_type(const Expr& expr, int location);
-/// The same where they cannot be told apart either: DISTINCT, UNION, GROUP BY.
+/// Fails with 42883 at `location` if `type` has no equality operator, which DISTINCT, UNION and GROUP BY need.
 Status check_comparable_type(Oid type, int location);
 
 }  // namespace aerolith

@@ -36,7 +36,7 @@ Result<StoredTree> define_tree(BoundTree tree, const Root& root, const RelationD
         const auto recording = context.symbols.record(tree);
         TRY((*pass)(context, tree));
     }
-    // A definition needs USAGE on the types that it names; a query does not.
+    // Unlike a query, a definition needs USAGE on the types that it names.
     const Authority authority(environment.catalog, environment.database_oid);
     for (const ObjectUse& use : tree.uses)
         if (use.column == 0 && environment.catalog.types().find(use.object))

@@ -4,32 +4,32 @@
 #include "parser/ast/select.h"
 #include "planner/bind/bind_environment.h"
 
-/// Creates stored trees: resolves the names and literals of a definition once, by the session's
-/// search path and settings. Each function fails with the binder's errors, and with 0A000 for SQL
-/// that could not be printed again.
+/// Creates stored trees. The names and literals of a definition are resolved once, using the session's search path and
+/// settings. Each function fails with the binder's errors, or with 0A000 for SQL that cannot be deparsed.
 namespace aerolith {
 
-/// `table` is null for a default, and domain_row() for a domain's check. `target` is the type that
-/// the value is assigned to, if any. Not for the conditions of rules.
+/// Creates the tree of an expression other than a rule condition. `table` is null for a default and domain_row() for a
+/// domain's CHECK. `target` is the type that the value is assigned to, if any.
 Result<StoredTree> define_expression(const ast::Expr& syntax, BoundTree::Kind kind,
                                      const RelationDescriptor* table, BindEnvironment environment,
                                      Type target = {});
 
-/// For a view or materialized view.
+/// Creates the tree of the query of a view or materialized view.
 Result<StoredTree> define_query(const ast::SelectStatement& syntax, BindEnvironment environment);
 
-/// For one statement of a SQL-standard body.
+/// Creates the tree of one statement of a SQL-standard function body.
 Result<StoredTree> define_routine_statement(const ast::Statement& syntax,
                                             const FunctionDescriptor& routine,
                                             BindEnvironment environment);
 
-/// `rule` needs its event and `instead`; an action also needs the rule's condition.
+/// Creates the tree of a rule's WHERE condition. `rule` must have `event` and `instead` set.
 Result<StoredTree> define_rule_condition(const ast::Expr& syntax, const RuleDescriptor& rule,
                                          const RelationPtr& table, BindEnvironment environment);
+/// Creates the tree of a rule action. `rule` must have `event`, `instead` and `condition` set.
 Result<StoredTree> define_rule_action(const ast::Statement& syntax, const RuleDescriptor& rule,
                                       const RelationPtr& table, BindEnvironment environment);
 
-/// Returns nextval(sequence), the default of a serial or identity column. Its only use is the
+/// Returns the tree of nextval(sequence), the default of a serial or identity column. Its only dependency is the
 /// sequence.
 StoredTree define_next_value(const RelationDescriptor& sequence, const Catalog& catalog);
 

@@ -121,7 +121,7 @@ class PartitionConditions {
             std::move(among));
     }
 
-    /// Compares the keys from `at` on, as a row, with one end of a range. Null if all rows pass.
+    /// Compares the keys from position `at` onward, as a row, with one end of a range. Returns null if all rows pass.
     Result<ExprPtr> beyond(const std::vector<BoundValue>& end, std::size_t at, bool is_lower) {
         if (end[at].kind != ValueKind::kValue) return ExprPtr();
         const bool is_last = at + 1 == keys_.size();

@@ -17,7 +17,7 @@
 namespace aerolith {
 namespace {
 
-/// The statement has already been checked by binding it for execution.
+/// Fills a ChangeRecord. The statement has already been validated by binding it for execution.
 class ChangeRecorder {
   public:
     ChangeRecorder(BindContext& context, ChangeRecord& change, const Scope* outer)
@@ -151,7 +151,7 @@ class ChangeRecorder {
         return all;
     }
 
-    /// The first `width` columns of the list, or of the table if there is no list.
+    /// Records the target columns: those in `named`, or the first `width` columns of the table if there is no list.
     Status record_columns(ast::List<ast::AssignmentTarget> named, std::size_t width,
                           ChangeRecord::Action& action) {
         if (!action.assignments.empty()) return {};
@@ -201,7 +201,7 @@ class ChangeRecorder {
 
     Status record_conflict(const ast::OnConflict& syntax) {
         ChangeRecord::Conflict& conflict = change_.conflict.emplace();
-        // Through a view, the constraint is one of another table.
+        // If the target is a view, the constraint belongs to the base table.
         const ConstraintDescriptor* constraint =
             syntax.constraint.empty() ? nullptr
                                       : find_arbiter_constraint(context_, syntax, *table_);
@@ -227,7 +227,7 @@ class ChangeRecorder {
     const Scope* outer_;
     Scope& scope_;
     RelationPtr table_;
-    /// Never run, but the tables of the scopes point into them.
+    /// Never executed, but kept alive because scope entries point into them.
     std::vector<LogicalPtr> plans_;
 };
 

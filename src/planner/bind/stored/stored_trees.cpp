@@ -55,7 +55,7 @@ std::vector<ScanColumn> numbered_row(const RelationDescriptor& table, ColumnId o
 Scope& old_and_new(BindContext& context, const BoundTree& tree, const RelationDescriptor& table) {
     Scope& scope = context.new_scope();
     for (const BoundParameter& row : tree.parameters) {
-        // Actions have tables of their own, so only conditions can omit OLD or NEW.
+        // Actions have their own tables, so only conditions may omit the OLD or NEW qualifier.
         ScopeTable& entry =
             add_row_to_scope(context, numbered_row(table, row.name == "new" ? kNewRowOffset : 0),
                              kOwnRow, row.name, !tree.is_statement(), scope);

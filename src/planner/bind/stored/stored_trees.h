@@ -6,8 +6,8 @@
 #include "planner/bind/bind_environment.h"
 #include "planner/bind/bound_statement.h"
 
-/// Turns stored trees into expressions and plans. Names are replayed from the tree's symbol table.
-/// Views, policies, rules, inheritance and privileges are applied as they are now.
+/// Turns stored trees into expressions and plans. Names are resolved from the tree's symbol table. Views, policies,
+/// rules, inheritance and privileges use their current definitions.
 namespace aerolith {
 
 class BindContext;
@@ -26,7 +26,7 @@ Result<BoundStatement> bind_stored_statement(const BoundTree& tree, BindEnvironm
 Result<BoundStatement> bind_stored_condition(const BoundTree& tree, const RelationDescriptor& table,
                                              BindEnvironment& environment);
 
-/// Returns the row that a domain's checks see: the one column VALUE.
+/// Returns the pseudo-table that a domain's CHECK constraints see, with the single column VALUE.
 RelationDescriptor domain_row(Type base);
 
 /// In numbered_row(), the column ids of NEW start here.
@@ -34,10 +34,10 @@ inline constexpr ColumnId kNewRowOffset = 1 << 16;
 /// Returns the live columns of `table`, each with its number plus `offset` as its id.
 std::vector<ScanColumn> numbered_row(const RelationDescriptor& table, ColumnId offset = 0);
 
-/// Returns a scope with those of OLD and NEW that the tree of a trigger or rule can name.
+/// Returns a scope with OLD, NEW or both, whichever the tree of a trigger or rule can reference.
 Scope& old_and_new(BindContext& context, const BoundTree& tree, const RelationDescriptor& table);
 
-/// Binds the root of an expression tree. The caller has started recording or replaying `tree`.
+/// Binds the root of an expression tree. REQUIRES: the caller is recording or replaying `tree`.
 Result<ExprPtr> bind_root(BindContext& context, const BoundTree& tree, const ast::Expr& root,
                           const RelationDescriptor* table, const std::vector<ScanColumn>& row);
 

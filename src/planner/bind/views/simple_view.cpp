@@ -64,7 +64,7 @@ class BaseRow {
         return bind_in_row_scope(context_, *view_.query().where, scope_, collations_,
                                  ExprPlace::kWhere);
     }
-    /// Returns whether a subquery has called an aggregate of the view's own query.
+    /// Returns whether a subquery contains an aggregate that belongs to the view's own query.
     bool has_inner_aggregates() const { return !scope_.inner_aggregates.empty(); }
     bool reads_system_column(const Expr& expr) const {
         std::set<ColumnId> read;
@@ -73,7 +73,7 @@ class BaseRow {
                                    [&](const ScanColumn& c) { return read.contains(c.id); });
     }
 
-    std::vector<ScanColumn> system;  ///< the system columns that have been named
+    std::vector<ScanColumn> system;  ///< the system columns referenced so far
 
   private:
     const SimpleView& view_;
@@ -108,7 +108,7 @@ Status examine_columns(SimpleView& view, BindContext& context) {
         if (is_system) view.system_columns.insert(static_cast<std::int16_t>(view.sources.size()));
     }
     for (const ast::SortItem& item : view.query().order_by) {
-        // A lone name may be that of an output column.
+        // A bare name may refer to an output column.
         if (item.expr->is<ast::ColumnRef>()) continue;
         const ast::Target key{item.expr};
         std::ranges::move(TRY(row.targets({&key, 1})), std::back_inserter(values));
@@ -121,7 +121,7 @@ Status examine_columns(SimpleView& view, BindContext& context) {
 
 Result<SimpleView> SimpleView::of(const RelationDescriptor& descriptor,
                                   BindEnvironment environment) {
-    TRY(check_stack_depth());  // views may have been replaced so that they read each other
+    TRY(check_stack_depth());  // CREATE OR REPLACE VIEW can create a cycle of views
     SimpleView view{.tree = descriptor.query,
                     .statement = TRY(decode_statement(descriptor.query->nodes))};
     view.obstacle = obstacle_in_clauses(view.query());
@@ -160,7 +160,7 @@ Result<std::vector<ExprPtr>> SimpleView::bind_columns(const std::vector<ScanColu
 }
 
 Error system_column_through_view() {
-    return not_supported("reading system columns in a change through a view");
+    return not_supported("reading system columns when modifying a table through a view");
 }
 
 Oid reader_of(const RelationDescriptor& view) {

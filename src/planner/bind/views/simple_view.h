@@ -4,16 +4,18 @@
 
 namespace aerolith {
 
-/// A view as a selection and projection of one relation, through which that can be changed.
+/// Describes an automatically updatable view: a filter and projection over one base relation.
 struct SimpleView {
+    /// Analyzes `view`. If it is not automatically updatable, the result has `obstacle` set.
     static Result<SimpleView> of(const RelationDescriptor& view, BindEnvironment environment);
 
-    /// Why it is none: "containing DISTINCT". Then nothing else is set.
+    /// The reason why the view is not updatable, such as "containing DISTINCT"; empty if it is. If this is set, the
+    /// other fields must not be used.
     std::string_view obstacle;
     StoredTree tree;
     std::shared_ptr<const ast::Statement> statement;
     RelationPtr base;
-    /// For each column of the view, attnum of the one that it is; 0: it is computed.
+    /// For each view column, the number of the base column that it references, or 0 if it is computed.
     std::vector<std::int16_t> sources;
     /// The numbers of the view's columns that are system columns of `base`.
     std::set<std::int16_t> system_columns;
@@ -22,25 +24,26 @@ struct SimpleView {
     std::int16_t source_of(std::int16_t column) const {
         return sources[static_cast<std::size_t>(column) - 1];
     }
-    /// Binds the query's WHERE over a row of `base`. REQUIRES: it has one.
+    /// Binds the view's WHERE clause over a row of `base`. REQUIRES: the query has a WHERE clause.
     Result<ExprPtr> bind_where(const std::vector<ScanColumn>& row, BindContext& context) const;
-    /// Binds the view's columns over a row of `base`. Those that read system columns are null.
+    /// Binds the view's columns over a row of `base`. The entry is null for a column that reads a system column.
     Result<std::vector<ExprPtr>> bind_columns(const std::vector<ScanColumn>& row,
                                               BindContext& context) const;
 };
 
-/// 0A000, for a change that needs a system column of the table behind a view.
+/// Returns the error (0A000) for a statement that modifies a view and needs a system column of its base table.
 Error system_column_through_view();
 
-/// Whose rights count for what a view reads; invalid: the current user's.
+/// Returns the role whose privileges apply to the relations that `view` reads: its owner, or kInvalidOid (the current
+/// user) for a security_invoker view.
 Oid reader_of(const RelationDescriptor& view);
 
-/// Of TriggerDescriptor's events, those that a relation takes. `column`: one that is to be written; 0:
-/// any.
+/// Returns the operations that `relation` supports, as a mask of TriggerDescriptor's event bits. `column` is the column
+/// to be written, or 0 for any. INSTEAD OF triggers count only if `by_triggers` is true.
 Result<std::uint8_t> possible_changes(const RelationDescriptor& relation, std::int16_t column,
                                       bool by_triggers, const BindEnvironment& environment);
 
-/// Without triggers.
+/// Returns whether `relation` supports UPDATE of `column` (0 for any) without relying on triggers.
 bool is_updatable(const RelationDescriptor& relation, std::int16_t column,
                   const BindEnvironment& environment);
 

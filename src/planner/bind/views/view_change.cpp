@@ -76,7 +76,7 @@ ViewChange::ViewChange(BindContext& context, LogicalModify& change, const ScopeT
                     (target && context.uses.reads_any(target->stored_columns()))) {
     if (target) target_ = *target;
     if (!conflict) return;
-    // Whether there is a conflict reveals the values of the arbiter's columns.
+    // A conflict reveals the values of the arbiter's columns.
     reads_target_ |= !conflict->arbiter.empty() || !conflict->constraint.empty();
     conflict_ = *conflict;
     arbiters_.assign(conflict->arbiter.begin(), conflict->arbiter.end());
@@ -107,7 +107,7 @@ Status ViewChange::descend() {
     TRY(check_views_allowed(context_, *view_));
     simple_ = TRY(SimpleView::of(*view_, context_.environment));
     note_written(context_, change_);
-    // Whether there is a conflict reveals the values of these columns.
+    // A conflict reveals the values of these columns.
     for (const ast::IndexElement& arbiter : arbiters_)
         if (const ColumnDescriptor* column = view_->find_column(arbiter.column))
             context_.uses.access(view_->oid).selected.insert(column->number);
@@ -125,7 +125,7 @@ Status ViewChange::descend() {
     if (event_ == TriggerDescriptor::kUpdate)
         TRY(move_assignments(static_cast<LogicalUpdate&>(change_).assignments));
     for (std::int16_t& column : change_.given) column = simple_.source_of(column);
-    // The view's own reading takes no right unless the statement reads.
+    // The columns that the view reads need SELECT only if the statement reads its target.
     std::set<std::int16_t> selected = context_.uses.access(simple_.base->oid).selected;
     if (target_) TRY(move_scan());
     if (event_ != TriggerDescriptor::kDelete) TRY(replace_row(row, change_.row));
@@ -161,7 +161,7 @@ Status ViewChange::move_assignments(std::vector<AssignmentTarget>& assignments) 
     std::set<std::int16_t> written;
     for (AssignmentTarget& assignment : assignments) {
         assignment.number = TRY(written_column(assignment.number));
-        // DEFAULT has become the default of the view, which is not that of such a column.
+        // DEFAULT was already replaced by the view's default, which is not valid for a generated or identity column.
         if (event_ == TriggerDescriptor::kUpdate && simple_.base->has_rows())
             TRY(check_assignable(simple_.base->column(assignment.number)));
         if (!written.insert(assignment.number).second)
@@ -171,7 +171,7 @@ Status ViewChange::move_assignments(std::vector<AssignmentTarget>& assignments) 
     return {};
 }
 
-/// A view can show one column twice. DEFAULT for one of the two is then no assignment of its own.
+/// A view can expose one base column twice. DEFAULT for one of them then does not count as an assignment.
 void ViewChange::drop_repeated_defaults(std::vector<AssignmentTarget>& values) {
     for (const std::int16_t number : std::exchange(defaulted_, {})) {
         const std::int16_t source = simple_.source_of(number);
@@ -214,8 +214,7 @@ Status ViewChange::move_values(LogicalInsert& insert) {
 Status ViewChange::move_arbiters() {
     for (ast::IndexElement& arbiter : arbiters_) {
         if (arbiter.expr || conflict_->arbiter_where)
-            return not_supported("ON CONFLICT by an expression or a partial index through a view",
-                                 arbiter.location);
+            return not_supported("ON CONFLICT on a view with an expression or partial index as the conflict target", arbiter.location);
         const ColumnDescriptor* column = view_->find_column(arbiter.column);
         if (!column)
             return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", arbiter.column)
@@ -225,7 +224,7 @@ Status ViewChange::move_arbiters() {
     return {};
 }
 
-/// What is changed stands leftmost.
+/// Returns the slot of the target's scan, which is always the leftmost leaf.
 LogicalPtr& ViewChange::place_of_scan() const {
     LogicalPtr* place = &change_.children.front();
     while (place->get() != target_->scan) place = &(*place)->children.at(0);
@@ -276,7 +275,7 @@ Status ViewChange::replace_row(const std::vector<ScanColumn>& from,
     return status;
 }
 
-/// Triggers get the rows that the view's query has.
+/// INSTEAD OF triggers receive the rows of the view's query.
 Status ViewChange::read_for_triggers() {
     place_of_scan() = TRY(context_.rules->read_whole(*target_->scan));
     return {};

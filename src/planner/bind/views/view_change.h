@@ -6,19 +6,24 @@
 
 namespace aerolith {
 
-/// INSERT, UPDATE and DELETE are bound as if a view were a table. This turns them into changes of the
-/// relation below it, view by view, until that is a table or has INSTEAD OF triggers.
+/// Rewrites an INSERT, UPDATE or DELETE on a view. The statement is first bound as if the view were a table. This class
+/// then retargets it to the base relation, one view at a time, until it reaches a table or a view with INSTEAD OF
+/// triggers.
 class ViewChange {
   public:
-    /// What to bind a change for: columns have the defaults of those that they stand for.
+    /// Returns the descriptor to bind the statement against. For an automatically updatable view, this is a copy whose
+    /// columns inherit the defaults of their base columns. Fails with 55000 if the view is not updatable.
     static Result<RelationPtr> as_target(const RelationPtr& relation, std::uint8_t event,
                                          const BindEnvironment& environment);
 
-    /// `target`: the scan of the rows to change; null: INSERT. `conflict`: its ON CONFLICT, or null.
+    /// `target` is the scope entry of the rows to modify, or null for INSERT. `conflict` is the ON CONFLICT clause, or
+    /// null.
     ViewChange(BindContext& context, LogicalModify& change, const ScopeTable* target,
                const ast::OnConflict* conflict);
-    /// Notes the columns of an INSERT whose value is DEFAULT.
+    /// Sets the columns for which the INSERT specifies DEFAULT.
     void set_defaulted(std::set<std::int16_t> columns) { defaulted_ = std::move(columns); }
+    /// Fires rules, descends through views and completes the statement with complete_change(). Also call it when the
+    /// target is a table.
     Status rewrite();
 
   private:
@@ -29,7 +34,7 @@ class ViewChange {
     Status move_values(LogicalInsert& insert);
     Status move_arbiters();
     Status move_scan();
-    /// What reads the view's columns `from` reads them off the columns `to` of its base.
+    /// Replaces references to the view columns `from` with the view's expressions over the base columns `to`.
     Status replace_row(const std::vector<ScanColumn>& from, const std::vector<ScanColumn>& to);
     Status read_for_triggers();
     LogicalPtr& place_of_scan() const;
@@ -37,15 +42,15 @@ class ViewChange {
     BindContext& context_;
     LogicalModify& change_;
     const std::uint8_t event_;
-    /// The statement reads the rows that it changes. Other scans of the relation do not count.
+    /// True if the statement reads the rows that it modifies. Other scans of the relation do not count.
     bool reads_target_;
     std::optional<ScopeTable> target_;
     std::optional<ast::OnConflict> conflict_;
-    std::vector<ast::IndexElement> arbiters_;  // of conflict_
-    RelationPtr view_;                         // that is being passed
+    std::vector<ast::IndexElement> arbiters_;  // storage for conflict_->arbiter
+    RelationPtr view_;  // the view currently being rewritten
     SimpleView simple_;
     std::set<std::int16_t> defaulted_;
-    bool checks_all_ = false;  // a view above has a CASCADED CHECK OPTION
+    bool checks_all_ = false;  // an outer view has CASCADED CHECK OPTION
 };
 
 }  // namespace aerolith

@@ -82,7 +82,7 @@ Status Activation::assign_row(std::uint32_t record, const std::vector<RowTypeFie
     return check_row(record);
 }
 
-/// A record may be one of a domain.
+/// Checks the domain constraints if the record's type is a domain.
 Status Activation::check_row(std::uint32_t record) {
     const Type type = program.variables[record].type;
     const Type base = base_type(type);
@@ -203,7 +203,7 @@ Status Place::assign_part(Activation& function, Value value) const {
 
 Status Places::assign(Activation& function, const std::vector<RowTypeField>& fields,
                       std::vector<Value> row) const {
-    // One row as a value is as good as its fields.
+    // A single composite value is treated like the list of its fields.
     const bool is_whole = row.size() == 1 && fields.size() == 1 && fields[0].name.empty();
     if (const TypeInfo* type = is_whole ? find_type(fields[0].type.oid) : nullptr;
         type && !row[0].is_null() && (type->kind == 'c' || type->oid == type_oid::kRecord)) {
@@ -214,7 +214,7 @@ Status Places::assign(Activation& function, const std::vector<RowTypeField>& fie
         }
     }
     if (is_record) {
-        // No row is a row of NULLs, not a NULL record.
+        // An empty result assigns a row of NULLs, not a NULL record.
         if (row.empty())
             for (const RowTypeField& field : fields) row.push_back(Value::null(field.type));
         return function.assign_row(places.front().variable, fields, std::move(row));

@@ -9,8 +9,8 @@ namespace {
 
 struct Initial {
     std::uint32_t variable = 0;
-    SqlPtr value;        // null: NULL
-    std::string cursor;  // the name of a bound one
+    SqlPtr value;  // nullptr: the initial value is NULL
+    std::string cursor;  // the name of a bound cursor
 };
 
 struct HandlerSteps {
@@ -57,7 +57,7 @@ class BlockStep final : public Step {
         if (initial.value)
             return function.assign(initial.variable, TRY(initial.value->evaluate(function)));
         const TypeInfo& type = type_info(variable.type.oid);
-        if (type.kind == 'd')  // which may refuse it
+        if (type.kind == 'd')  // a domain may reject NULL
             return function.assign(initial.variable, Value::null(base_type(variable.type)));
         function.values[variable.slot] = Value::null(variable.type);
         return {};
@@ -175,7 +175,7 @@ StepPtr make_block(const Statement& statement, const Block& block, Compiler& com
                     error(SqlState::kFeatureNotSupported, "variable \"{}\" has pseudo-type {}",
                           declared.name, format_type(*type)),
                     -1);
-            // The value may name what was declared before, not the variable itself.
+            // The initializer may use earlier variables, but not the variable itself.
             const bool is_record =
                 find_type(base_type(*type).oid)->kind == 'c' || type->oid == type_oid::kRecord;
             initial.value = compiler.expression(declared.value, is_record ? Type{} : *type);
@@ -236,14 +236,14 @@ StepPtr make_case(const Statement& statement, const Case& branches, Compiler& co
     auto step = std::make_unique<CaseStep>(statement.line);
     compiler.open_scope("");
     if (!branches.operand.empty()) {
-        // Its value is the field of a record, so that it has the type that it turns out to have.
+        // Store the operand in a record field, which takes on its type at run time.
         step->operand = compiler.expression(branches.operand);
         step->value = compiler.declare("__case__", {type_oid::kRecord});
     }
     for (const Case::Branch& branch : branches.branches) {
         Sql condition = branch.values;
         if (step->operand) {
-            compiler.expression(branch.values);  // for its syntax
+            compiler.expression(branch.values);  // only to check its syntax
             condition.text = "\"__case__\".v IN (" + branch.values.text + ")";
         }
         step->branches.emplace_back(compiler.expression(condition, kBoolean),

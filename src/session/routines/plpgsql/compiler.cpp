@@ -21,7 +21,7 @@ Scope& Compiler::open_scope(std::string label) {
 
 std::uint32_t Compiler::declare_argument(const std::string& name, Type type, std::uint32_t slot) {
     const TypeInfo* info = find_type(base_type(type).oid);
-    // A record's fields lie elsewhere.
+    // A record's fields are stored in the slots of its Shape.
     if (type.oid == type_oid::kRecord || (info && info->kind == 'c')) return declare(name, type);
     const std::uint32_t slots = std::exchange(program_.slots, slot);
     const std::uint32_t number = declare(name, type);
@@ -232,7 +232,7 @@ Places Compiler::places(const std::vector<Target>& targets) {
     return all;
 }
 
-/// integer, numeric(8,2)[], t, t%ROWTYPE, t.a%TYPE, x%TYPE
+/// Resolves a type such as integer, numeric(8,2)[], t, t%ROWTYPE, t.a%TYPE or x%TYPE.
 Result<Type> Compiler::type(const Sql& text) {
     const std::size_t percent = text.text.rfind('%');
     auto parse = [&](std::string_view name) -> Result<std::shared_ptr<const ast::TypeName>> {

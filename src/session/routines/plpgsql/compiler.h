@@ -4,7 +4,8 @@
 
 namespace aerolith::plpgsql {
 
-/// Makes steps of statements: finds out what names mean, and refuses what can be known to be wrong.
+/// Compiles PL/pgSQL statements into Steps. Resolves variable names and reports static errors by throwing
+/// CompileFailure.
 class Compiler {
   public:
     Compiler(Program& program, FunctionSql& sql, bool returns_set, Type result)
@@ -12,17 +13,18 @@ class Compiler {
 
     Scope& open_scope(std::string label);
     void close_scope() { scope_ = scope_->outer; }
+    /// Declares a variable in the current scope and returns its number.
     std::uint32_t declare(const std::string& name, Type type);
-    /// One whose value lies at a place of its own.
+    /// Like declare(), but stores a scalar variable in the given `slot`.
     std::uint32_t declare_argument(const std::string& name, Type type, std::uint32_t slot);
-    /// Null: there is none.
+    /// Returns the number of the variable `name`, which may be qualified by a label, or nullptr if there is none.
     const std::uint32_t* find(const std::vector<std::string>& name) const;
-    /// Returns the variable of the parameter that `name` numbers, as in `$2`, or null.
+    /// Returns the number of the variable for a parameter reference such as `$2`, or nullptr.
     const std::uint32_t* find_parameter(std::string_view name) const;
 
     Steps steps(const Body& body);
     StepPtr step(const Statement& statement);
-    /// SQL that gives one value.
+    /// Compiles an expression. Returns nullptr if `sql` is empty.
     SqlPtr expression(const Sql& sql, Type wanted = {});
     SqlPtr query(const std::string& text, Type wanted = {});
     SqlPtr query(StoredTree statement);
@@ -31,7 +33,8 @@ class Compiler {
     Place place(const Target& target);
     Places places(const std::vector<Target>& targets);
     Result<Type> type(const Sql& text);
-    /// Of SQL whose syntax is wrong, at its place in the function.
+    /// If `checks` is set, fails on a syntax error in `text`. `position` is the text's offset in the function body, and
+    /// `prefix` is the number of characters that were prepended to it.
     void check(const std::string& text, int position, int prefix);
     [[noreturn]] void fail(Error error, int position);
 
@@ -43,7 +46,7 @@ class Compiler {
     const bool returns_set;
     const Type result;
     bool is_trigger = false;
-    bool checks = false;  // CREATE FUNCTION: also the syntax of the SQL
+    bool checks = false;  // also check the syntax of embedded SQL (CREATE FUNCTION)
     std::vector<std::string> loops;
 
   private:
@@ -52,7 +55,7 @@ class Compiler {
     const Scope* scope_ = nullptr;
 };
 
-/// Thrown within the compiler only.
+/// The exception thrown by Compiler::fail(). It never escapes from compile().
 struct CompileFailure {
     Error error;
 };
@@ -79,14 +82,15 @@ StepPtr make_close(const Statement& statement, const Close& close, Compiler& com
 StepPtr make_end_transaction(const Statement& statement, const EndTransaction& end,
                              Compiler& compiler);
 
-/// What opens a bound cursor: with its arguments as variables of the query.
+/// Opens a bound cursor after assigning its arguments. Returns the cursor's name and sets its result columns.
 using CursorOpener = std::function<Result<std::string>(Activation&, std::vector<RowTypeField>&)>;
 CursorOpener make_bound_opener(const std::string& name, const Declaration& cursor,
                                const std::vector<Sql>& arguments, int position, Compiler& compiler);
 
-/// Whether a condition of WHEN names the error: a condition, its class, an SQLSTATE, or others.
+/// Returns whether the WHEN condition of an exception handler matches `error`. The condition is a condition name, a
+/// class, an SQLSTATE or "others".
 bool matches(const std::string& condition, const Diagnostic& error);
-/// The SQLSTATE that a condition's name stands for; empty: none.
+/// Returns the SQLSTATE of a condition name, or an empty string if the name is unknown.
 std::string code_of_condition(std::string_view name);
 
 }  // namespace aerolith::plpgsql

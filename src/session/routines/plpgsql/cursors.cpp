@@ -105,7 +105,7 @@ CursorOpener make_bound_opener(const std::string& name, const Declaration& curso
     };
     auto bound = std::make_shared<Bound>();
     for (std::size_t i = 0; i < arguments.size(); ++i) {
-        // name := value, or in the order of the cursor.
+        // An argument is either named (name := value) or positional.
         std::size_t at = i;
         Sql value = arguments[i];
         for (std::size_t named = 0; named < cursor.arguments.size(); ++named) {

@@ -40,7 +40,7 @@ Status assign_element(Value& array, std::int32_t subscript, const Value& element
 
 }  // namespace
 
-/// What names in SQL stand for, from where it stands; notes the records that it reads.
+/// Resolves variable names in the scope of an embedded statement, and records which records it reads.
 class EmbeddedSql::Names final : public Variables {
   public:
     Names(EmbeddedSql& sql, Activation& function) : sql_(sql), function_(function) {}
@@ -192,7 +192,7 @@ Result<Value> EmbeddedSql::evaluate(Activation& function) {
         if (wanted_.oid == kInvalidOid || wanted_.oid == value.type().oid) return value;
         return function.sql.convert(std::move(value), wanted_);
     }
-    // All are kept: what it calls may plan it anew.
+    // Hold references: a recursive call may replan this statement.
     const PreparedPtr prepared = TRY(prepare(function));
     if (const std::shared_ptr<const ScalarCode> code = code_) {
         if (code->calls_routines()) TRY(function.sql.may_act());
@@ -215,9 +215,9 @@ Result<Value> EmbeddedSql::evaluate(Activation& function) {
     return function.sql.convert(std::move(value), wanted_);
 }
 
-/// What the variable has so far is not copied.
+/// Appends in place, without copying the variable's current value.
 Result<bool> EmbeddedSql::append(Activation& function) {
-    constexpr std::size_t kLongest = 256u << 20;  // beyond it || itself says when it is too long
+    constexpr std::size_t kLongest = 256u << 20;  // above this, || itself checks the length limit
     const std::uint32_t slot = *appends_to_;
     const Value& target = function.values[slot];
     if (target.is_null() || !fits(function) || !function.sql.is_current(*prepared_) ||
@@ -246,7 +246,7 @@ Result<bool> EmbeddedSql::is_true(Activation& function) {
 Result<std::uint64_t> EmbeddedSql::run(Activation& function, PushTarget& target) {
     const PreparedPtr prepared = TRY(prepare(function));
     Names names(*this, function);
-    prepared->variables = &names;  // if it has to be planned again
+    prepared->variables = &names;  // in case it must be replanned
     Result<std::uint64_t> rows = function.sql.run(
         *prepared, function.values, function.reads_as_caller, target, &function.tables);
     prepared->variables = nullptr;

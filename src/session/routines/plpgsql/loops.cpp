@@ -5,7 +5,7 @@
 namespace aerolith::plpgsql {
 namespace {
 
-/// What every loop does with EXIT and CONTINUE of itself or of those around it.
+/// Base class of the loops. Handles EXIT and CONTINUE for this loop and for enclosing ones.
 class LoopStep : public Step {
   public:
     using Step::Step;
@@ -13,7 +13,7 @@ class LoopStep : public Step {
     Steps body;
 
   protected:
-    /// Nothing: the loop goes on.
+    /// Runs one iteration. Returns nullopt if the loop continues, or else the flow with which it ends.
     [[gnu::always_inline]] Result<std::optional<Flow>> turn(Activation& function) {
         constexpr unsigned kTurnsBetween = 32;
         if (++turns_ % kTurnsBetween == 0) TRY(function.sql.eval().check_interrupts());
@@ -83,7 +83,7 @@ class RangeLoop final : public LoopStep {
     }
 };
 
-/// Rows of a query or of a bound cursor, some at a time.
+/// Iterates over the rows of a query or a bound cursor, fetching them in batches.
 class QueryLoop final : public LoopStep {
   public:
     using LoopStep::LoopStep;
@@ -120,7 +120,7 @@ class QueryLoop final : public LoopStep {
     Result<Flow> each_row(Activation& function, const std::string& portal,
                           const std::vector<RowTypeField>& fields) {
         bool found = false;
-        // Where the loop may end the transaction, or ask where its cursor is, nothing is read ahead.
+        // Do not prefetch if the body may end the transaction or use the cursor's position.
         const bool one_by_one = function.in_procedure || cursor;
         for (std::uint64_t ahead = one_by_one ? 1 : 10;; ahead = one_by_one ? 1 : 50) {
             const Chunk rows = TRY(function.sql.fetch(portal, ahead));

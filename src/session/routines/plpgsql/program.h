@@ -14,8 +14,8 @@
 #include "session/routines/scalar_code.h"
 #include "types/own/own_types.h"
 
-/// A PL/pgSQL function made ready to run: steps that know their variables, and keep what their SQL
-/// was planned as. Compiled once per session.
+/// The executable form of a PL/pgSQL function: a tree of steps with resolved variables and cached plans. Each session
+/// compiles its own.
 namespace aerolith::plpgsql {
 
 class Activation;
@@ -23,8 +23,8 @@ class Step;
 using StepPtr = std::unique_ptr<Step>;
 using Steps = std::vector<StepPtr>;
 
-/// The columns a record has, and where their values lie among those of the function; behind them lies
-/// whether there is a row at all.
+/// The layout of a record variable. Its fields occupy consecutive slots of Activation::values, starting at `first`. The
+/// next slot, existence(), is NULL if the record as a whole is NULL.
 struct Shape {
     std::vector<RowTypeField> fields;
     std::uint32_t first = 0;
@@ -33,69 +33,72 @@ struct Shape {
 
 struct Variable {
     std::string name;
-    Type type;                             // record, or that of a table's rows: a record
+    Type type;  // record or a composite type for a record variable
     const Collation* collation = nullptr;  // of a scalar; null is the default
     bool is_record = false;
     bool is_constant = false;
     bool not_null = false;
     std::uint32_t slot = 0;  // of a scalar
-    /// Of a record: all it ever had, those of its type first.
+    /// For a record: every shape that it has had. The shape of its declared type comes first.
     std::vector<std::unique_ptr<Shape>> shapes;
-    // Of a bound cursor:
+    // For a bound cursor: its declaration.
     const Declaration* cursor = nullptr;
 };
 
-/// Names in a block, and those around it.
+/// The variables of one block by name, and a link to the enclosing scope.
 struct Scope {
     const Scope* outer = nullptr;
     std::string label;
     std::map<std::string, std::uint32_t> variables;
 };
 
+/// A compiled SQL or PL/pgSQL function, shared by all its calls in a session.
 struct Program {
     std::string name;  // "f(integer)", for messages
-    Function tree;     // what the steps were made of: they point into it
+    Function tree;  // the syntax tree, which the steps point into
     std::vector<std::unique_ptr<Scope>> scopes;
-    std::deque<Variable> variables;         // which stay where they are
-    std::uint32_t slots = 0;                // the arguments' first
+    std::deque<Variable> variables;  // a deque, for stable addresses
+    std::uint32_t slots = 0;  // number of value slots; arguments come first
     std::vector<Oid> argument_types;        // of $1, $2, ...
-    std::vector<std::uint32_t> parameters;  // the variables that those are
-    std::vector<std::uint32_t> arguments;   // those of them that a call gives
+    std::vector<std::uint32_t> parameters;  // the variables of $1, $2, ...
+    std::vector<std::uint32_t> arguments;  // the variables of the input parameters
     std::vector<std::uint32_t> argument_slots;
-    std::vector<RowTypeField> columns;  // of the row that the OUT parameters make
-    bool is_plpgsql = true;             // not SQL
+    std::vector<RowTypeField> columns;  // the result row formed by the OUT parameters
+    bool is_plpgsql = true;  // false for a SQL function
     StepPtr body;
     Variables::Conflict conflict = Variables::Conflict::kRefuse;
     std::vector<std::uint32_t> outputs;  // OUT parameters
     std::optional<std::uint32_t> found, new_row, old_row;
     Oid trigger_row = kInvalidOid;  // the row type of the table that the program was compiled for
-    bool is_trigger = false;        // of a table or of an event
-    std::map<std::string, std::uint32_t> trigger_facts;  // tg_op ..., if the body may name one
+    bool is_trigger = false;  // a table trigger or an event trigger
+    std::map<std::string, std::uint32_t> trigger_facts;  // TG_* variables, if the body may use any
 
+    /// Returns the shape of `record` with these fields. Allocates slots for it if it is new.
     const Shape& shape_of(std::uint32_t record, const std::vector<RowTypeField>& fields);
 };
 
-/// How control goes on after a step.
+/// Where control goes after a step.
 enum class Flow : std::uint8_t { kNext, kExit, kContinue, kReturn };
 
+/// One executable PL/pgSQL statement.
 class Step {
   public:
     explicit Step(int line) : line(line) {}
     virtual ~Step() = default;
     virtual Result<Flow> run(Activation& function) = 0;
-    /// For CONTEXT: "SQL statement", "RAISE"
+    /// Returns the statement's name for the CONTEXT of errors, such as "SQL statement" or "RAISE".
     virtual std::string_view name() const = 0;
     const int line;
 
-    /// All that a step does which assigns what ScalarCode computes: loops do that without calling it.
+    /// Set by a step that only assigns a ScalarCode result to a slot. Loops then do that inline, without calling run().
     struct Shortcut {
-        std::uint64_t catalog = 0;  // for as long as this is the session's
+        std::uint64_t catalog = 0;  // valid only for this catalog number
         std::shared_ptr<const ScalarCode> code;
         std::uint32_t slot = 0;
     } shortcut;
 };
 
-/// A call that runs: the values of its variables. One per level of recursion.
+/// The state of one running call, including the values of its variables. Each level of recursion has its own.
 class Activation {
   public:
     Activation(Program& program, FunctionSql& sql) : program(program), sql(sql) {
@@ -112,7 +115,8 @@ class Activation {
         return Flow::kNext;
     }
 
-    /// Of the first steps, as far as they have one that works; gives how many those are.
+    /// Runs the leading steps through their shortcuts, until one has no valid shortcut or fails. Returns the number of
+    /// steps completed.
     [[gnu::always_inline]] std::size_t take_shortcuts(const Steps& steps) {
         const std::uint64_t catalog = sql.catalog().number();
         for (const StepPtr& step : steps) {
@@ -129,7 +133,7 @@ class Activation {
     Status check_row(std::uint32_t record);
     /// Returns the declared type, or for NEW and OLD the row type of the trigger's table.
     Type type_of(std::uint32_t record) const;
-    /// Of a record all of it, as one value.
+    /// Returns the value of a variable. A record is returned as one composite value.
     Value value_of(std::uint32_t variable) const;
     std::vector<Value> row_of(std::uint32_t record) const;
     void set_found(bool found) {
@@ -140,31 +144,31 @@ class Activation {
     Program& program;
     FunctionSql& sql;
     std::vector<Value> values;
-    std::vector<const Shape*> shapes;  // of the records now; null: nothing was assigned yet
+    std::vector<const Shape*> shapes;  // current shape of each record; nullptr if unassigned
     const Step* current = nullptr;
-    std::string_view doing;        // instead of the step's name, for CONTEXT
+    std::string_view doing;  // replaces the step's name in CONTEXT
     bool reads_as_caller = false;  // the function is not volatile
     bool in_procedure = false;
     std::string exit_label;
     std::uint64_t row_count = 0;
-    const Error* handled = nullptr;  // in an exception handler
+    const Error* handled = nullptr;  // the error that an exception handler is handling
     // The result: a value, a row, or rows.
     Type result_type;
     std::optional<Value> result;
-    std::vector<RowTypeField> result_columns;  // of rows
+    std::vector<RowTypeField> result_columns;  // for a set-returning function
     std::optional<std::vector<Value>> result_row;
-    bool returns_fields = false;  // of a record: then the next, and no `result`
+    bool returns_fields = false;  // return a record variable in result_fields, not in `result`
     const Shape* result_fields = nullptr;
-    RowSpool* rows = nullptr;  // RETURN NEXT and QUERY
+    RowSpool* rows = nullptr;  // receives RETURN NEXT and RETURN QUERY
     FunctionSql::RowsByNumber tables;
     std::vector<std::pair<std::string, std::vector<RowTypeField>>> table_names;
 };
 
-/// SQL in the function: planned when it first runs, and again when a record it reads has other
-/// columns.
+/// A SQL statement or expression inside a function. It is planned when it first runs, and replanned when the plan is
+/// outdated or a record that it reads has different columns.
 class EmbeddedSql {
   public:
-    /// `is_expression`: with "SELECT " before it, which messages leave out.
+    /// If `is_expression`, `text` starts with "SELECT ", which error messages omit.
     EmbeddedSql(std::string text, const Scope& scope, Type wanted = {}, bool is_expression = false)
         : text_(std::move(text)), scope_(scope), wanted_(wanted), is_expression_(is_expression) {}
     /// A statement of a SQL-standard body.
@@ -172,40 +176,42 @@ class EmbeddedSql {
         stored_ = std::move(statement);
     }
 
-    /// The only column of the only row; NULL: there is none.
+    /// Returns the single value of the result, or NULL if there is no row. Fails if there are several rows or columns.
     Result<Value> evaluate(Activation& function);
     Result<bool> is_true(Activation& function);
-    /// What computes it straight into a place of the type; null: there is no such short way.
+    /// Returns the compiled code if it is valid, calls no routine and yields `type`. Returns nullptr otherwise.
     const ScalarCode* code_into(Activation& function, Type type) const {
         return has_plain_code(function) && code_->type().oid == type.oid ? code_.get() : nullptr;
     }
-    /// The same for as long as the catalog stays, whatever records are assigned.
+    /// Returns the compiled code if it reads no record, so that it stays valid until the catalog changes. Returns
+    /// nullptr otherwise.
     std::shared_ptr<const ScalarCode> lasting_code() const {
         return records_.empty() ? code_ : nullptr;
     }
     /// Computes an expression of exactly this type into `into`, if it has a compiled form that calls
     /// no routine. Returns false, with nothing done, otherwise.
     Result<bool> evaluate_into(Activation& function, Type type, Value& into);
-    /// Whether it was `variable || more`, and is done.
+    /// If the expression is `variable || more`, appends to the variable in place and returns true. Returns false
+    /// otherwise.
     Result<bool> append_to(Activation& function, const Variable& variable) {
         return appends_to_ == variable.slot && !variable.not_null && TRY(append(function));
     }
-    /// Ready to run, with names settled.
+    /// Returns the planned statement, and plans it first if necessary.
     Result<PreparedPtr> prepare(Activation& function);
     Result<std::uint64_t> run(Activation& function, PushTarget& target);
-    /// A statement that is no query.
-    /// The count of its command tag, if that has one.
+    /// Runs a utility statement. Returns the row count of its command tag, or nullopt if the tag has none.
     Result<std::optional<std::uint64_t>> run_other(Activation& function, Client& client);
-    /// A variable that it could name; null: none is called so.
+    /// Returns the number of the variable `name` in this statement's scope, or nullptr if there is none.
     const std::uint32_t* find(std::string_view name) const;
-    /// A cursor over its rows, with the values of this moment; gives the cursor's name.
+    /// Opens a cursor over the query with the current variable values, and returns the cursor's name.
     Result<std::string> open(Activation& function, std::string name, std::optional<bool> scroll,
                              bool is_positioned = true);
 
   private:
     class Names;
     bool fits(const Activation& function) const;
-    /// That calls nothing. A function that it was made of may have been replaced meanwhile.
+    /// Returns true if code_ calls no routine and is still valid: a function that was inlined into it may have been
+    /// replaced since.
     bool has_plain_code(Activation& function) const {
         return plain_in_ == function.sql.catalog().number() && (records_.empty() || fits(function));
     }
@@ -213,25 +219,26 @@ class EmbeddedSql {
     Error with_statement(Error failure) const;
 
     std::string text_;
-    StoredTree stored_;  // instead of the text
+    StoredTree stored_;  // used instead of text_ if set
     const Scope& scope_;
     Type wanted_;
     bool is_expression_;
     PreparedPtr prepared_;
-    std::vector<std::pair<std::uint32_t, const Shape*>> records_;  // that it reads
-    /// The transition tables then: triggers of several tables may share a function.
+    // The records that it reads, with their shapes
+    std::vector<std::pair<std::uint32_t, const Shape*>> records_;
+    /// The transition tables at planning time. Triggers of several tables may share a function.
     std::vector<std::pair<std::string, std::vector<RowTypeField>>> tables_;
     std::shared_ptr<ReadyExpression> lone_;
-    std::shared_ptr<const ScalarCode> code_;  // instead, where it will do
-    std::uint64_t plain_in_ = 0;              // the catalog that it is of, if it calls nothing
-    /// Of `text || more`: the place of the variable, and what is more.
+    std::shared_ptr<const ScalarCode> code_;  // preferred over lone_ if set
+    std::uint64_t plain_in_ = 0;  // code_'s catalog number, if it calls no routine
+    /// For `variable || more`: the variable's slot, and the expression `more`.
     std::optional<std::uint32_t> appends_to_;
     std::shared_ptr<ReadyExpression> appended_;
 };
 using SqlPtr = std::unique_ptr<EmbeddedSql>;
 
-/// A query that stands in the function, or whose text EXECUTE makes each time: then its parameters
-/// are the values of USING.
+/// A static query in the function, or a dynamic one whose text EXECUTE computes each time and whose parameters are the
+/// USING values.
 class QueryText {
   public:
     using Use = std::function<Status(EmbeddedSql& sql, Activation& values)>;
@@ -239,18 +246,18 @@ class QueryText {
     /// may have any number of statements, and `leading` gets all but the last.
     Status use(Activation& function, const Use& use, const Use& leading = nullptr) const;
 
-    SqlPtr sql;  // the query, or what gives its text
+    SqlPtr sql;  // the query, or the expression that yields its text
     bool is_dynamic = false;
     std::vector<SqlPtr> arguments;
 };
 
-/// Where values go: a variable, a field of a record, an element of an array.
+/// An assignment target: a variable, a field of a record, or an element of an array.
 struct Place {
     std::uint32_t variable = 0;
     std::string field;
     std::vector<SqlPtr> subscripts;
-    // Of any other part of it, or where a plain subscript will not do: the part, and what the whole
-    // is once the part is the field v of `given`.
+    // For a nested target, or one that plain subscripts cannot assign: `part` selects the target, and `changed`
+    // computes the whole new value from field v of the record variable `given`.
     SqlPtr part, changed;
     std::uint32_t given = 0;
 
@@ -263,7 +270,7 @@ struct Place {
     Status assign_part(Activation& function, Value value) const;
 };
 
-/// INTO and the variables of loops: one record, or a place for each column.
+/// The targets of INTO or of a loop: either one record, or one Place per column.
 class Places {
   public:
     Status assign(Activation& function, const std::vector<RowTypeField>& fields,
@@ -274,7 +281,7 @@ class Places {
     bool is_record = false;
 };
 
-/// The first rows of a query.
+/// Collects the first `most` rows of a query.
 class FirstRows final : public PushTarget {
   public:
     /// With `drains`, the query runs to its end and the other rows are discarded.
@@ -296,7 +303,8 @@ struct Row {
     std::vector<RowTypeField> fields;
     std::vector<Value> values;
 };
-/// REQUIRES: it is not NULL.
+/// Splits a record value into its fields.
+/// REQUIRES: `record` is not NULL.
 Row row_of_record(const Value& record);
 
 }  // namespace aerolith::plpgsql

@@ -3,7 +3,7 @@
 #include "session/routines/plpgsql/compiler.h"
 #include "types/type_info.h"
 
-/// Assignments, and statements of SQL.
+/// Assignments and embedded SQL statements.
 namespace aerolith::plpgsql {
 namespace {
 
@@ -31,7 +31,7 @@ class AssignStep final : public Step {
         return Flow::kNext;
     }
     Place place;
-    const Variable* whole = nullptr;  // when all of a scalar is assigned
+    const Variable* whole = nullptr;  // set if the target is a whole scalar variable
     SqlPtr value;
 
   private:
@@ -40,7 +40,7 @@ class AssignStep final : public Step {
         Type type;
     };
 
-    /// Of a variable or a field that takes any value of its type.
+    /// Returns the slot and type of a target variable or field that has no constraint to check.
     std::optional<Target> plain_target(const Activation& function) {
         if (whole)
             return whole->not_null ? std::nullopt : std::optional(Target{whole->slot, whole->type});
@@ -57,7 +57,7 @@ class AssignStep final : public Step {
         return field_;
     }
 
-    const Shape* shape_ = nullptr;  // that the record had last
+    const Shape* shape_ = nullptr;  // the record's shape at the last assignment
     std::optional<Target> field_;
 };
 
@@ -79,7 +79,7 @@ class PerformStep final : public Step {
     SqlPtr query;
 };
 
-/// A statement of SQL, or EXECUTE.
+/// An embedded SQL statement, or EXECUTE.
 class ExecuteStep final : public Step {
   public:
     using Step::Step;
@@ -108,7 +108,7 @@ class ExecuteStep final : public Step {
   private:
     struct Outcome {
         std::vector<RowTypeField> fields;
-        std::vector<std::vector<Value>> rows;  // the first
+        std::vector<std::vector<Value>> rows;  // only the first rows
         std::uint64_t count = 0;
         bool is_select = false;
     };
@@ -153,7 +153,7 @@ class ExecuteStep final : public Step {
             outcome.count = TRY(sql.run(values, none));
             return outcome;
         }
-        // A change of data runs to its end, whatever is wanted of its rows.
+        // A data-modifying statement runs to completion, however few of its rows are needed.
         FirstRows first(outcome.is_select && !strict ? 1 : 2, query.is_dynamic);
         outcome.count = TRY(sql.run(values, first));
         if (outcome.is_select && !query.is_dynamic) outcome.count = first.rows.size();
@@ -171,7 +171,7 @@ class ExecuteStep final : public Step {
         return Outcome{kept.fields, std::move(kept.rows), tagged.value_or(kept.count), true};
     }
 
-    /// CALL p(x): what comes back goes into the variables that were given.
+    /// Assigns the output parameters of CALL to the variables that were passed as arguments.
     static Status take_outputs(const ast::CallStatement& statement, KeptRows& kept,
                                const EmbeddedSql& sql, Activation& function) {
         const std::vector<std::size_t> outputs = function.sql.call_outputs();

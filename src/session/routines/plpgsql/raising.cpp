@@ -2,7 +2,7 @@
 #include "types/boolean/boolean.h"
 #include "types/type_info.h"
 
-/// RAISE and ASSERT, and the names of errors.
+/// RAISE, ASSERT and the names of error conditions.
 namespace aerolith::plpgsql {
 
 std::string code_of_condition(std::string_view name) {

@@ -40,8 +40,8 @@ bool ResultRows::is_whole(const Chunk& chunk) const {
            (given == base_type(function_.result_type).oid && type_info(given).kind == 'c');
 }
 
-/// The query of a SQL function may give a row as its columns or as one value, and its caller may ask
-/// for the other.
+/// A SQL function's query may return a row as separate columns or as one composite value, and the caller may need the
+/// other form.
 bool ResultRows::is_reshaped(const Chunk& chunk) const {
     const std::vector<RowTypeField>& wanted = function_.result_columns;
 

@@ -5,13 +5,14 @@
 
 namespace aerolith::plpgsql {
 
-/// Adds rows to the result of a function that returns a set, in the types it has.
+/// Appends rows to the result of a set-returning function, converting them to its result types.
 class ResultRows final : public RowSink {
   public:
-    /// `given`: of a SQL function, the columns of its query.
+    /// For a SQL function, `given` lists the columns of its final query.
     explicit ResultRows(Activation& function, std::vector<RowTypeField> given = {})
         : function_(function), given_(std::move(given)) {}
 
+    /// Fails unless `columns` is the number of the function's result columns.
     Status check(std::size_t columns) const;
     Status add(std::vector<Value> row);
     Result<bool> push(Chunk& chunk) override;

@@ -20,7 +20,7 @@ class ReturnStep final : public Step {
         return Flow::kReturn;
     }
     SqlPtr value;
-    std::optional<std::uint32_t> record;  // all of a variable
+    std::optional<std::uint32_t> record;  // set if a whole record variable is returned
 };
 
 /// Returns whether the only OUT parameter is a row whose fields the caller reads as columns.
@@ -91,7 +91,7 @@ class ReturnQueryStep final : public Step {
     QueryText query;
 };
 
-/// The record that an expression is nothing but the name of.
+/// Returns the record variable if the expression is just its name.
 std::optional<std::uint32_t> named_record(const Sql& sql, const Compiler& compiler) {
     std::string name = sql.text;
     for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
@@ -151,7 +151,7 @@ StepPtr make_return(const Statement& statement, const Return& returned, Compiler
     if (!has_value) return step;
     step->record = named_record(returned.value, compiler);
     const TypeInfo* type = find_type(compiler.result.oid);
-    // A result that does not fit its type fails when the function is left, where no handler sees it.
+    // A result of the wrong type must fail on leaving the function, where no handler can catch it.
     const bool is_plain = !compiler.is_trigger && !compiler.is_guarded && type &&
                           type->kind != 'c' && type->kind != 'p';
     if (!step->record)
