@@ -4,6 +4,7 @@
 set -uo pipefail
 cd "$1" || exit
 . tests/examples/check.sh
+. tests/examples/pages.sh
 readonly example=examples/documents languages=/usr/share/iso-codes/json/iso_639-3.json
 export EVENTS=40000
 if ! $example/load.sh; then
@@ -25,9 +26,7 @@ $.alpha_3: "Klingon" does not match "^[a-z]{3}$"' \
     "$(psql -X -q -f $example/queries.sql 2>&1 >/dev/null | sed 's/^psql:[^ ]* //' | grep -v '^DETAIL')"
 check "indexes as their tables" t "SELECT aerolith.scrub() > 0"
 
-# What the page shows as refused follows the statement, as comments.
-page=$(awk '/^```/ { inside = $0 == "```sql"; next } inside' docs/guides/documents.md)
-same "docs/guides/documents.md" "$(sed -n 's/^--> //p' <<<"$page")" "$(psql -X -q <<<"$page" 2>&1 >/dev/null | grep -v '^DETAIL')"
+check_page docs/guides/documents.md
 
 for file in /usr/share/json-schema-test-suite/tests/draft[67]/*.json; do
     # Other documents are refused; and since draft 2019-09 what stands beside $ref counts.

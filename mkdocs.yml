@@ -1,0 +1,61 @@
+# Configuration of the manual. Build it with `./dev docs`; CONTRIBUTING.md describes how to add a page.
+site_name: AerolithDB
+site_dir: build/manual
+strict: true
+hooks:
+  - docs/tools/hooks.py
+
+theme:
+  name: material
+  font: false # The default fonts are loaded from the network.
+  icon:
+    logo: material/database
+  features: [navigation.indexes, navigation.top]
+  palette:
+    - {media: "(prefers-color-scheme: light)", scheme: default, primary: indigo, accent: blue}
+    - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: indigo, accent: blue}
+extra:
+  generator: false
+extra_css:
+  - tools/manual.css
+
+markdown_extensions:
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc:
+      permalink: true
+      # Produces the same anchors as GitHub, so that one link works in both places.
+      slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}
+
+# A pattern adds the matching pages that are not listed by name, in alphabetical order (docs/tools/hooks.py).
+nav:
+  - Overview: index.md
+  - Getting started:
+      - start/getting-started.md
+      - start/install.md
+      - start/*.md
+  - Migrating from PostgreSQL:
+      - start/migrating.md
+      - feature-status.md
+  - Guides:
+      - guides/*.md
+  - Operations:
+      - operations/cluster.md
+      - operations/failover.md
+      - operations/shards.md
+      - operations/upgrades.md
+      - operations/backup.md
+      - operations/point-in-time-recovery.md
+      - operations/monitoring.md
+      - operations/slow-queries.md
+      - operations/runbook.md
+      - operations/*.md
+      - operations/fast-paths.md
+  - Reference:
+      - reference/index.md
+      - Statements:
+          - reference/statements/*.md
+      - reference/*.md
+  - Internals:
+      - architecture.md
+      - internals/*.md
