@@ -6,7 +6,7 @@ endif()
 separate_arguments(flags UNIX_COMMAND ${AEROLITH_PROFILE_FLAGS})
 
 # Not common: the functions that mark a statement's boundary have to stay whole. The others would double the time of the build.
-foreach(folder runtime types storage cluster txn executor session wire)
+foreach(folder runtime types storage cluster txn executor ddl portal copy monitoring plpgsql session wire)
   target_compile_options(aerolith_${folder} PRIVATE ${flags} -Wno-error)
   # Counts are found by the names of source files, which the launcher rewrites only where it can cache.
   set_property(TARGET aerolith_${folder} PROPERTY CXX_COMPILER_LAUNCHER "")

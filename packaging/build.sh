@@ -30,7 +30,7 @@ mkdir -p "$root/usr/share/man/man1"
         "$root/usr/bin/aerolith" $command --help | sed 's/\\/\\e/g; s/^/\\\&/'
         echo .fi
     done
-    printf '.SH SEE ALSO\n/usr/share/doc/aerolith/install.md, psql(1)\n'
+    printf '.SH SEE ALSO\n/usr/share/doc/aerolith/start/install.md, psql(1)\n'
 } | gzip -9n >"$root/usr/share/man/man1/aerolith.1.gz"
 
 mkdir "$work/debian"

@@ -5,7 +5,7 @@ aerolith_test_target(doctest_main unit_main.cpp LIBRARY DEPENDS pkg_doctest)
 set(base ${CMAKE_SOURCE_DIR}/src)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${base} ${base}/*_test.cpp)
 aerolith_batches(batches NAME unit BASE ${base} SOURCES ${sources}
-  SPLIT_AT cluster/ cluster/rpc/ common/ executor/ functions/ parser/ planner/ runtime/ storage/ txn/ txn/p types/)
+  SPLIT_AT cluster/ cluster/replica/t cluster/state/ common/ ddl/ functions/ parser/ planner/ runtime/ storage/ txn/ txn/p types/)
 add_executable(unit_tests ${batches})
 aerolith_unoptimized(unit_tests)
 get_property(libraries GLOBAL PROPERTY AEROLITH_LIBRARIES)

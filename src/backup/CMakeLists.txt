@@ -1,2 +1,2 @@
-aerolith_library(backup DEPENDS aerolith_executor aerolith_security pkg_zstd pkg_curl
+aerolith_library(backup DEPENDS aerolith_ddl aerolith_security pkg_zstd pkg_curl
   PCH catalog)

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "backup/manifest.h"
-#include "storage/version_scan.h"
+#include "storage/mvcc/version_scan.h"
 
 // Encoding of row versions in the commit archive. This is an on-disk format and must not change.
 //   versions = { size of the key (varint) key, begin (varint), end (varint) [ size of the row (varint) row ] }*

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "backup/repository.h"
-#include "storage/mvcc_store.h"
-#include "txn/node_storage.h"
+#include "storage/mvcc/mvcc_store.h"
+#include "txn/node/node_storage.h"
 #include "txn/session_slot.h"
 #include "txn/transaction.h"
 

@@ -7,7 +7,7 @@
 #include "catalog/catalog.h"
 #include "executor/parallel/crew.h"
 #include "jobs/lasting_job.h"
-#include "txn/node_storage.h"
+#include "txn/node/node_storage.h"
 
 // Backup, verification and restore. All functions block the calling thread. The caller must ensure that there is no
 // other writer to the repository during the call.

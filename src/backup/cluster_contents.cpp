@@ -1,13 +1,13 @@
 #include "backup/cluster_contents.h"
 
-#include "cluster/state_names.h"
-#include "executor/catalog/catalog_store.h"
-#include "executor/catalog/large_object_store.h"
-#include "executor/catalog/system_sequences.h"
+#include "cluster/state/state_names.h"
+#include "ddl/catalog/catalog_store.h"
+#include "ddl/catalog/large_object_store.h"
+#include "ddl/catalog/system_sequences.h"
 #include "executor/rows/table_format.h"
-#include "storage/mvcc_store.h"
-#include "txn/retention.h"
-#include "txn/sequence_manager.h"
+#include "storage/mvcc/mvcc_store.h"
+#include "txn/cleanup/retention.h"
+#include "txn/sequences/sequence_manager.h"
 
 namespace aerolith {
 

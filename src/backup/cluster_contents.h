@@ -4,10 +4,10 @@
 #include <set>
 
 #include "catalog/catalog.h"
-#include "storage/change_watch.h"
-#include "storage/mvcc_store.h"
-#include "txn/node_storage.h"
-#include "txn/sequence_source.h"
+#include "storage/mvcc/change_watch.h"
+#include "storage/mvcc/mvcc_store.h"
+#include "txn/node/node_storage.h"
+#include "txn/sequences/sequence_source.h"
 #include "txn/transaction.h"
 
 namespace aerolith {

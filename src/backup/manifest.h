@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "common/oid.h"
-#include "storage/change_watch.h"
-#include "storage/fields.h"
+#include "storage/encoding/fields.h"
+#include "storage/mvcc/change_watch.h"
 
 // The metadata records of backups and of the commit archive. Changing a layout requires a new cluster version. Each
 // record starts with its version, so that any binary can check it.

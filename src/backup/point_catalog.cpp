@@ -1,8 +1,8 @@
 #include "backup/point_catalog.h"
 
 #include "backup/cluster_contents.h"
-#include "cluster/state_names.h"
-#include "executor/catalog/catalog_store.h"
+#include "cluster/state/state_names.h"
+#include "ddl/catalog/catalog_store.h"
 #include "executor/rows/table_format.h"
 
 namespace aerolith {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "backup/backup.h"
-#include "txn/sequence_source.h"
+#include "txn/sequences/sequence_source.h"
 
 namespace aerolith {
 

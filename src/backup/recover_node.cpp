@@ -6,11 +6,11 @@
 #include <filesystem>
 
 #include "backup/cluster_contents.h"
-#include "cluster/node_identity.h"
+#include "cluster/membership/node_identity.h"
 #include "executor/rows/table_format.h"
-#include "storage/rocks_store.h"
-#include "txn/data_directory.h"
-#include "txn/removal_note.h"
+#include "storage/rocksdb/rocks_store.h"
+#include "txn/node/data_directory.h"
+#include "txn/node/removal_note.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {

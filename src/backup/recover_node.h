@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/salvage.h"
+#include "cluster/state/salvage.h"
 
 namespace aerolith {
 

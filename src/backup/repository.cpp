@@ -6,7 +6,7 @@
 #include <charconv>
 #include <cinttypes>
 
-#include "cluster/cluster_version.h"
+#include "cluster/membership/cluster_version.h"
 #include "runtime/disk.h"
 #include "security/digest.h"
 #include "security/hash.h"

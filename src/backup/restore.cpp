@@ -5,14 +5,14 @@
 #include "backup/part_writer.h"
 #include "backup/point_catalog.h"
 #include "backup/written_version.h"
-#include "executor/catalog/catalog_store.h"
-#include "executor/catalog/large_object_store.h"
-#include "executor/catalog/system_sequences.h"
+#include "ddl/catalog/catalog_store.h"
+#include "ddl/catalog/large_object_store.h"
+#include "ddl/catalog/system_sequences.h"
 #include "executor/rows/table_format.h"
 #include "runtime/failpoint.h"
-#include "txn/cluster_node.h"
-#include "txn/sequence_manager.h"
-#include "txn/unlogged_load.h"
+#include "txn/node/cluster_node.h"
+#include "txn/sequences/sequence_manager.h"
+#include "txn/writes/unlogged_load.h"
 
 namespace aerolith {
 namespace {

@@ -3,12 +3,12 @@
 #include "backup/part_writer.h"
 #include "backup/written_version.h"
 #include "catalog/inheritance.h"
-#include "executor/catalog/catalog_store.h"
+#include "ddl/catalog/catalog_store.h"
 #include "executor/rows/table_format.h"
 #include "runtime/failpoint.h"
 #include "security/secure_random.h"
 #include "txn/prepared/prepared_transaction.h"
-#include "txn/sequence_manager.h"
+#include "txn/sequences/sequence_manager.h"
 
 namespace aerolith {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "cluster/cluster_version.h"
-#include "txn/node_storage.h"
+#include "cluster/membership/cluster_version.h"
+#include "txn/node/node_storage.h"
 
 namespace aerolith {
 

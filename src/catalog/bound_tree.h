@@ -51,7 +51,7 @@ struct BoundParameter {
 /// number or a typed constant. The names are only symbols: they are never looked up in the catalog
 /// again, so no rename, setting or later object changes the tree's meaning.
 struct BoundTree {
-    /// The values are stored: never change them.
+    /// These values are persisted and must never change.
     enum class Kind : std::uint8_t {
         kDefault,
         kIdentity,  ///< the default of an identity column

@@ -275,7 +275,7 @@ struct SequenceDescriptor {
 
 /// How a table's rows are spread over shards.
 struct Sharding {
-    /// The hash function that assigns rows to slots (storage/key_slot.h). 0 means no hashing: rows are stored in key
+    /// The hash function that assigns rows to slots (storage/encoding/key_slot.h). 0 means no hashing: rows are stored in key
     /// order.
     std::uint8_t slot_hash = 0;
     /// The number of shards that the slots are divided into. 0 if unspecified.

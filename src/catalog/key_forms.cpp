@@ -2,9 +2,9 @@
 
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/spatial/spatial_key.h"
-#include "types/own/own_types.h"
 #include "types/text/collation.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {
@@ -29,7 +29,7 @@ const Collation* likely_collation(const IndexColumn& column, const RelationDescr
 
 bool has_term_class(const IndexColumn& column) {
     const Result<const OperatorClass*> found = operator_class_of(column);
-    return found.ok() && (*found == &kGistTrigramOps || *found == &kTsVectorOps);
+    return found.ok() && ((*found)->method == "gist" || *found == &kTsVectorOps);
 }
 
 std::string version_of(const std::string& name) {

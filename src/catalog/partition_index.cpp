@@ -2,8 +2,8 @@
 
 #include "catalog/value_bytes.h"
 #include "functions/misc/hash_partition.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

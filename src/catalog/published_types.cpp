@@ -4,10 +4,9 @@
 #include <set>
 #include <unordered_map>
 
-#include "catalog/citext/citext.h"
-#include "catalog/hstore/hstore.h"
-#include "types/own/own_types.h"
+#include "catalog/extension_points.h"
 #include "types/text/collation.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {
@@ -35,11 +34,6 @@ std::vector<RowTypeField> fields_of(const std::vector<ColumnDescriptor>& columns
         if (!column.dropped)
             fields.push_back({column.name, column.type, find_collation(column.collation)});
     return fields;
-}
-
-std::unique_ptr<TypeInfo> make_base_type(const TypeDescriptor& type) {
-    return (type.implementation == "hstore" ? make_hstore_type : make_citext_type)(
-        type.oid, type.name, type.array);
 }
 
 class Publisher {
@@ -79,7 +73,7 @@ class Publisher {
             return;
         }
         publish_type(type.kind == 'e' ? make_enum_type(type.oid, type.name, type.array, now.labels)
-                     : type.kind == 'b' ? make_base_type(type)
+                     : type.kind == 'b' ? make_extension_type(type)
                      : type.kind == 'c'
                          ? make_row_type(type.oid, type.name, type.array, now.fields)
                          : make_domain_type(type.oid, type.name, type.array, type.base));

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "catalog/catalog.h"
-#include "types/own/draft_types.h"
+#include "types/user_defined/draft_types.h"
 
 namespace aerolith {
 

@@ -19,9 +19,6 @@ struct Routine : std::enable_shared_from_this<Routine> {
     Routine& operator=(const Routine&) = delete;
 
     bool is_procedure() const { return descriptor.kind == 'p'; }
-    /// Returns whether the result has named columns: there are several output parameters, or one with a result of type
-    /// record.
-    bool returns_columns() const { return !columns.empty(); }
 
     const FunctionDescriptor descriptor;
     FunctionSpec spec;

@@ -34,8 +34,4 @@ std::optional<SqlState> sqlstate_of_condition(std::string_view condition) {
     return {};
 }
 
-std::string_view sqlstate_condition(SqlState state) {
-    return kSqlStates[static_cast<std::uint32_t>(state)].condition;
-}
-
 }  // namespace aerolith

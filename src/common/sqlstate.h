@@ -20,7 +20,5 @@ std::string_view sqlstate_code(SqlState state);
 std::optional<SqlState> sqlstate_of_code(std::string_view code);
 /// Returns the state for a condition name such as "unique_violation", or nullopt if the name is unknown.
 std::optional<SqlState> sqlstate_of_condition(std::string_view condition);
-/// Returns PostgreSQL's condition name, such as "unique_violation".
-std::string_view sqlstate_condition(SqlState state);
 
 }  // namespace aerolith

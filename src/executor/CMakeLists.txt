@@ -1,3 +1,3 @@
 aerolith_library(executor DEPENDS aerolith_planner aerolith_jobs pkg_lz4 pkg_zstd
   PCH catalog
-  SPLIT_AT expression/ joins/ overflow/ statements/ statements/create statements/j statements/ru)
+  SPLIT_AT expression/ joins/ overflow/ spill/)

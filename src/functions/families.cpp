@@ -1,6 +1,6 @@
 #include "functions/families.h"
 
-#include "functions/trigram/trigrams.h"
+#include "functions/extension_points.h"
 
 namespace aerolith {
 
@@ -43,10 +43,6 @@ Families all_families() {
         regex_functions(),
         regex_search_functions(),
         digest_functions(),
-        crypto_functions(),
-        uuid_functions(),
-        unaccent_functions(),
-        trigram_functions(),
         encoding_functions(),
         conversion_functions(),
         inet_functions(),
@@ -83,6 +79,7 @@ Families all_families() {
         trigger_functions(),
         json_schema_functions(),
     };
+    for (auto list : extension_functions()) families.scalars.push_back(list);
     families.aggregates = {
         sum_aggregates(),        json_aggregates(),        array_aggregates(),
         extreme_aggregates(),    ordered_set_aggregates(), regression_aggregates(),

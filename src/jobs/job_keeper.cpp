@@ -1,7 +1,7 @@
 #include "jobs/job_keeper.h"
 
 #include "runtime/job_retention.h"
-#include "txn/cluster_node.h"
+#include "txn/node/cluster_node.h"
 
 namespace aerolith {
 namespace {

@@ -1,7 +1,7 @@
 #include "jobs/job_table.h"
 
-#include "storage/fields.h"
-#include "storage/mvcc_store.h"
+#include "storage/encoding/fields.h"
+#include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
 namespace {

@@ -3,7 +3,7 @@
 #include "common/statement_boundary.h"
 #include "common/unmetered.h"
 #include "runtime/failpoint.h"
-#include "txn/cluster_node.h"
+#include "txn/node/cluster_node.h"
 
 namespace aerolith {
 

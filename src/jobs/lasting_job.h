@@ -1,15 +1,15 @@
 #pragma once
 
 #include "jobs/job_table.h"
-#include "storage/fields.h"
-#include "txn/node_storage.h"
+#include "storage/encoding/fields.h"
+#include "txn/node/node_storage.h"
 
 namespace aerolith {
 
 /// A durable job: if its node fails or the job is paused, another session resumes it from the last checkpoint. The old
 /// and the new runner may overlap briefly, so transactions that must not take effect twice need guard().
 ///
-/// The task and the progress are structs with fields() (storage/fields.h), and their encoding is an on-disk format. Not
+/// The task and the progress are structs with fields() (storage/encoding/fields.h), and their encoding is an on-disk format. Not
 /// thread-safe, except for guard(). Methods fail with 57014 once the job has been paused, cancelled or taken over.
 class LastingJob {
   public:

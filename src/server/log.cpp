@@ -8,7 +8,7 @@
 
 #include "runtime/clock.h"
 #include "server/log_format.h"
-#include "session/setting_files.h"
+#include "session/settings/setting_files.h"
 
 namespace aerolith {
 namespace {

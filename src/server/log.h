@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "session/monitor/log_message.h"
+#include "monitoring/log_message.h"
 
 namespace aerolith {
 

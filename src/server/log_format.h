@@ -1,6 +1,6 @@
 #pragma once
 
-#include "session/monitor/log_message.h"
+#include "monitoring/log_message.h"
 
 // Log entry formats, following the PostgreSQL 15 manual: log_line_prefix in 20.8.3, jsonlog in 20.8.5. `now` is Unix
 // time in microseconds, and times are shown in UTC. The results have no trailing newline.

@@ -1,7 +1,7 @@
 #include <CLI/CLI.hpp>
 #include <filesystem>
 
-#include "cluster/cluster_version.h"
+#include "cluster/membership/cluster_version.h"
 #include "runtime/failpoint.h"
 #include "runtime/timeout_scale.h"
 #include "server/commands.h"

@@ -1,6 +1,6 @@
 #include "session/catalog_cache.h"
 
-#include "executor/catalog/catalog_store.h"
+#include "ddl/catalog/catalog_store.h"
 
 namespace aerolith {
 

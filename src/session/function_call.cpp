@@ -1,6 +1,6 @@
 #include "common/scoped_value.h"
 #include "functions/registry.h"
-#include "session/forwarding_client.h"
+#include "portal/forwarding_client.h"
 #include "session/run/queries.h"
 #include "session/session_impl.h"
 

@@ -9,21 +9,21 @@
 #include <thread>
 
 #include "catalog/authority.h"
+#include "common/fast_paths.h"
 #include "common/process_memory.h"
-#include "executor/catalog/catalog_store.h"
-#include "executor/statements/row_copy.h"
+#include "ddl/alter_table/row_copy.h"
+#include "ddl/catalog/catalog_store.h"
 #include "jobs/job_keeper.h"
 #include "security/md5_password.h"
 #include "session/instance_parts.h"
 #include "session/jobs/job_session.h"
 #include "session/session_impl.h"
 #include "storage/segments/segment_store.h"
-#include "txn/cluster_node.h"
-#include "txn/disk_space_guard.h"
 #include "txn/leader/leader_errors.h"
-#include "txn/removal_note.h"
+#include "txn/node/cluster_node.h"
+#include "txn/node/disk_space_guard.h"
+#include "txn/node/removal_note.h"
 #include "types/datetime/epoch.h"
-#include "common/fast_paths.h"
 
 namespace aerolith {
 
@@ -550,11 +550,6 @@ Status Instance::check_ready() {
     if (parts_->storage->disk_space().is_full())
         return Error(SqlState::kDiskFull, "the disk of the data directory is full");
     return parts_->takes_clients(RoleDescriptor());
-}
-
-int Instance::session_count() const {
-    std::lock_guard lock(parts_->sessions_mutex);
-    return static_cast<int>(parts_->sessions.size());
 }
 
 const InstanceOptions& Instance::options() const {

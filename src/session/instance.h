@@ -6,9 +6,9 @@
 #include <string>
 
 #include "common/result.h"
-#include "session/monitor/log_message.h"
+#include "monitoring/log_message.h"
 #include "session/session.h"
-#include "txn/node_storage.h"
+#include "txn/node/node_storage.h"
 
 namespace aerolith {
 
@@ -90,7 +90,6 @@ class Instance {
     /// Checks whether this node can serve clients, using only local state. Fails with 57P03 and the reason, or with
     /// 53100 if the disk is full.
     Status check_ready();
-    int session_count() const;
     const InstanceOptions& options() const;
     NodeStorage& storage();
 

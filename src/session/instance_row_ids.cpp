@@ -1,4 +1,4 @@
-#include "executor/catalog/system_sequences.h"
+#include "ddl/catalog/system_sequences.h"
 #include "session/instance_parts.h"
 
 namespace aerolith {

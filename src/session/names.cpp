@@ -6,7 +6,7 @@
 #include "catalog/built_in_access.h"
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
-#include "executor/statements/authorize.h"
+#include "ddl/access/authorize.h"
 #include "functions/registry.h"
 #include "functions/text/text_functions.h"
 #include "functions/type_functions.h"

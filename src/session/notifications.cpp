@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "storage/fields.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 namespace {

@@ -10,9 +10,9 @@
 
 #include "common/result.h"
 #include "common/statement_meter.h"
+#include "portal/client.h"
 #include "runtime/scheduler.h"
 #include "runtime/wait.h"
-#include "session/client.h"
 #include "session/notifications.h"
 #include "types/text/encoding.h"
 

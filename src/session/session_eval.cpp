@@ -6,7 +6,7 @@
 
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
-#include "executor/statements/authorize.h"
+#include "ddl/access/authorize.h"
 #include "executor/triggers/trigger_batch.h"
 #include "runtime/fiber.h"
 #include "session/backend/backend.h"
@@ -14,7 +14,7 @@
 #include "session/catalog_functions/stored_text.h"
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
-#include "txn/cluster_node.h"
+#include "txn/node/cluster_node.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {

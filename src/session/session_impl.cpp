@@ -3,8 +3,8 @@
 #include <openssl/rand.h>
 
 #include "parser/ast/transaction.h"
+#include "portal/delayed_answer.h"
 #include "runtime/fiber.h"
-#include "session/delayed_answer.h"
 
 namespace aerolith {
 

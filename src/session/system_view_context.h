@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/statements/catalog_view.h"
+#include "ddl/catalog/catalog_view.h"
 
 namespace aerolith {
 

@@ -6,7 +6,7 @@
 
 #include "catalog/descriptors.h"
 #include "runtime/clock.h"
-#include "txn/node_storage.h"
+#include "txn/node/node_storage.h"
 
 namespace aerolith {
 

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "storage/key_value.h"
+#include "storage/encoding/key_value.h"
 
 namespace aerolith {
 

@@ -10,8 +10,8 @@
 
 #include "common/bytes.h"
 #include "common/result.h"
+#include "storage/encoding/key_value.h"
 #include "storage/file_summary.h"
-#include "storage/key_value.h"
 
 namespace aerolith {
 

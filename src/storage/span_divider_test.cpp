@@ -8,7 +8,7 @@
 #include "common/bytes.h"
 #include "runtime/random.h"
 #include "storage/memory_store.h"
-#include "storage/rocks_store.h"
+#include "storage/rocksdb/rocks_store.h"
 
 namespace aerolith {
 namespace {

@@ -6,9 +6,9 @@
 #include <map>
 
 #include "sysviews/row_builder.h"
-#include "types/own/own_types.h"
 #include "types/range/range_facts.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

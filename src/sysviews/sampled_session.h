@@ -1,6 +1,6 @@
 #pragma once
 
-#include "session/monitor/session_history.h"
+#include "monitoring/session_history.h"
 #include "sysviews/row_builder.h"
 
 namespace aerolith {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/statements/authorize.h"
+#include "ddl/access/authorize.h"
 
 namespace aerolith {
 

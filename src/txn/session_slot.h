@@ -5,7 +5,7 @@
 
 #include "runtime/wait.h"
 #include "storage/timestamp.h"
-#include "txn/lock_owner.h"
+#include "txn/locks/lock_owner.h"
 
 namespace aerolith {
 

@@ -2,17 +2,17 @@
 
 #include <algorithm>
 
-#include "cluster/shard_map.h"
+#include "cluster/shards/shard_map.h"
 #include "common/assert.h"
-#include "storage/mvcc_store.h"
+#include "storage/mvcc/mvcc_store.h"
 #include "storage/segments/segment_store.h"
-#include "txn/commit_basis.h"
-#include "txn/commit_manager.h"
-#include "txn/lock_manager.h"
-#include "txn/merged_cursor.h"
-#include "txn/read_spans.h"
+#include "txn/commit/commit_basis.h"
+#include "txn/commit/commit_manager.h"
+#include "txn/commit/read_spans.h"
+#include "txn/locks/lock_manager.h"
 #include "txn/transaction_manager.h"
-#include "txn/write_set.h"
+#include "txn/writes/merged_cursor.h"
+#include "txn/writes/write_set.h"
 
 namespace aerolith {
 

@@ -10,11 +10,11 @@
 #include "common/oid.h"
 #include "common/result.h"
 #include "runtime/wait.h"
-#include "storage/key_value.h"
+#include "storage/encoding/key_value.h"
 #include "storage/timestamp.h"
-#include "txn/lock_modes.h"
-#include "txn/sorted_run.h"
-#include "txn/write_memory.h"
+#include "txn/locks/lock_modes.h"
+#include "txn/writes/sorted_run.h"
+#include "txn/writes/write_memory.h"
 
 namespace aerolith {
 

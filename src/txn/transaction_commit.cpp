@@ -2,13 +2,13 @@
 #include "cluster/commands/notify.h"
 #include "cluster/commands/write_transaction.h"
 #include "common/assert.h"
-#include "txn/commit_basis.h"
-#include "txn/commit_manager.h"
-#include "txn/read_spans.h"
+#include "txn/commit/commit_basis.h"
+#include "txn/commit/commit_manager.h"
+#include "txn/commit/read_spans.h"
+#include "txn/commit/written_keys.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
-#include "txn/write_set.h"
-#include "txn/written_keys.h"
+#include "txn/writes/write_set.h"
 
 namespace aerolith {
 namespace {

@@ -1,8 +1,8 @@
 #include "cluster/commands/write_transaction.h"
-#include "txn/commit_basis.h"
-#include "txn/commit_manager.h"
+#include "txn/commit/commit_basis.h"
+#include "txn/commit/commit_manager.h"
 #include "txn/leader/leader_errors.h"
-#include "txn/lock_manager.h"
+#include "txn/locks/lock_manager.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
 

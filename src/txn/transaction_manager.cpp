@@ -2,14 +2,14 @@
 
 #include <algorithm>
 
-#include "cluster/shard_map.h"
-#include "storage/mvcc_store.h"
-#include "txn/commit_manager.h"
-#include "txn/history_floor.h"
-#include "txn/lock_manager.h"
-#include "txn/read_spans.h"
-#include "txn/retention.h"
-#include "txn/write_set.h"
+#include "cluster/shards/shard_map.h"
+#include "storage/mvcc/mvcc_store.h"
+#include "txn/cleanup/history_floor.h"
+#include "txn/cleanup/retention.h"
+#include "txn/commit/commit_manager.h"
+#include "txn/commit/read_spans.h"
+#include "txn/locks/lock_manager.h"
+#include "txn/writes/write_set.h"
 
 namespace aerolith {
 

@@ -11,8 +11,8 @@
 #include "runtime/random.h"
 #include "runtime/worker_pool.h"
 #include "storage/memory_store.h"
-#include "storage/mvcc_store.h"
-#include "txn/node_storage.h"
+#include "storage/mvcc/mvcc_store.h"
+#include "txn/node/node_storage.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "common/bytes.h"
-#include "types/own/own_types.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 
@@ -44,8 +44,8 @@ struct ValueReference {
     Form form = Form::kChunks;
     Compression compression = Compression::kNone;
     std::uint64_t number = 0;  ///< unique within the table; part of the keys of the chunks
-    std::uint64_t size = 0;  ///< uncompressed size of the value in bytes
-    std::string top = {};  ///< for kDocument, identifies the root chunk
+    std::uint64_t size = 0;    ///< uncompressed size of the value in bytes
+    std::string top = {};      ///< for kDocument, identifies the root chunk
 
     /// Returns whether the bytes have the length and the prefix of a reference.
     static bool matches(std::string_view bytes) {

@@ -8,8 +8,8 @@
 #include "common/assert.h"
 #include "common/statement_meter.h"
 #include "types/behaviours.h"
-#include "types/own/draft_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/draft_types.h"
 
 namespace aerolith {
 namespace {

@@ -161,12 +161,6 @@ void Vector::keep_alive(std::shared_ptr<const void> bytes) {
     buffer_->kept_alive.push_back(std::move(bytes));
 }
 
-void Vector::set_constant_null() {
-    reset();
-    set_null(0);
-    constant_ = true;
-}
-
 void Vector::reserve(std::size_t capacity) {
     ASSERT(is_flat() && buffer_.use_count() == 1);
     if (capacity <= buffer_->capacity) return;

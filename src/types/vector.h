@@ -100,8 +100,6 @@ class Vector final {
     /// Returns the writable NULL bitmap, which is allocated and cleared on first use.
     std::uint64_t* writable_nulls();
     bool has_nulls() const { return buffer_->nulls_in_use; }
-    /// Turns this vector into a constant NULL.
-    void set_constant_null();
 
     /// Makes this numeric vector store `count` rows as scaled integers, and returns the array to fill in. Use it
     /// instead of data(). The numerics' byte encodings are produced lazily by view().

@@ -3,7 +3,7 @@
 #include <map>
 #include <string>
 
-#include "session/client.h"
+#include "portal/client.h"
 #include "session/session.h"
 #include "wire/channel.h"
 

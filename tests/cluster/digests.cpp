@@ -10,7 +10,7 @@
 #include "common/bytes.h"
 #include "harness/cluster_queries.h"
 #include "harness/process.h"
-#include "storage/rocks_store.h"
+#include "storage/rocksdb/rocks_store.h"
 
 using namespace aerolith::testing;
 

@@ -8,7 +8,7 @@
 #include <filesystem>
 
 #include "cluster/groups/replica_groups.h"
-#include "cluster/state_names.h"
+#include "cluster/state/state_names.h"
 #include "common/timing_for_test.h"
 #include "runtime/disk.h"
 #include "storage/memory_store.h"

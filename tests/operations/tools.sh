@@ -33,7 +33,7 @@ prometheus() {
     "$promtool" check rules packaging/prometheus-alerts.yml || return
     # Those of a cluster are not at a node on its own.
     for name in $(grep -ohE 'aerolith_[a-z_]+' packaging/{prometheus-alerts.yml,grafana-dashboard.json} | sort -u); do
-        grep -q "^$name[ {]" <<<"$metrics" || grep -q "\"$(sed 's/^aerolith_//; s/_seconds$//' <<<"$name")\"" src/session/node_metrics.cpp \
+        grep -q "^$name[ {]" <<<"$metrics" || grep -q "\"$(sed 's/^aerolith_//; s/_seconds$//' <<<"$name")\"" src/session/monitor/node_metrics.cpp \
             || { echo "there is no $name"; return 1; }
     done
     port=$(free_port)

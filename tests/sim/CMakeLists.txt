@@ -10,7 +10,7 @@ endforeach()
 aerolith_test_target(raft_sim raft/*.cpp OPTIMIZED DEPENDS simulation)
 aerolith_test_target(sim sim_main.cpp workload.cpp history_checker.cpp OPTIMIZED DEPENDS simulation aerolith_txn)
 aerolith_test_target(transaction_sim transactions/*.cpp OPTIMIZED DEPENDS simulation aerolith_txn history)
-aerolith_test_target(documents_sim documents/*.cpp OPTIMIZED DEPENDS simulation aerolith_executor)
+aerolith_test_target(documents_sim documents/*.cpp OPTIMIZED DEPENDS simulation aerolith_ddl)
 
 aerolith_suite(sim sim 1 200)
 aerolith_suite(sim.log log_sim)

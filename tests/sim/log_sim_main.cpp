@@ -1,6 +1,6 @@
 // A log whose process is killed, and whose machine then loses power: what a replay has once shown stays.
 #include "sim/sim_disk.h"
-#include "storage/log_store.h"
+#include "storage/log/log_store.h"
 
 namespace aerolith::sim {
 namespace {

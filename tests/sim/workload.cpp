@@ -2,7 +2,7 @@
 
 #include "common/bytes.h"
 #include "runtime/fiber.h"
-#include "storage/mvcc_store.h"
+#include "storage/mvcc/mvcc_store.h"
 #include "storage/segments/segment_store.h"
 
 namespace aerolith::sim {

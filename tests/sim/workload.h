@@ -5,7 +5,7 @@
 #include "runtime/random.h"
 #include "runtime/scheduler.h"
 #include "sim/history_checker.h"
-#include "txn/node_storage.h"
+#include "txn/node/node_storage.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith::sim {

@@ -17,8 +17,8 @@
 #include "common/bytes.h"
 #include "common/timing_for_test.h"
 #include "runtime/random.h"
-#include "storage/mvcc_store.h"
-#include "txn/node_storage.h"
+#include "storage/mvcc/mvcc_store.h"
+#include "txn/node/node_storage.h"
 #include "txn/transaction_manager.h"
 
 using namespace aerolith;

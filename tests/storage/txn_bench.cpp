@@ -11,7 +11,7 @@
 #include "common/bytes.h"
 #include "common/timing_for_test.h"
 #include "runtime/random.h"
-#include "txn/node_storage.h"
+#include "txn/node/node_storage.h"
 #include "txn/transaction_manager.h"
 
 using namespace aerolith;

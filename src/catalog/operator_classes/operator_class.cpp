@@ -1,14 +1,27 @@
 #include "catalog/operator_classes/operator_class.h"
 
-#include "types/own/own_types.h"
+#include <boost/container/static_vector.hpp>
+
+#include "catalog/extension_points.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {
 
-constexpr const OperatorClass* kOperatorClasses[] = {&kArrayOps,   &kJsonbOps,   &kJsonbPathOps,
-                                                     &kTextOps,    &kTrigramOps, &kGistTrigramOps,
-                                                     &kTsVectorOps};
+constexpr const OperatorClass* kOperatorClasses[] = {&kArrayOps, &kJsonbOps, &kJsonbPathOps,
+                                                     &kTextOps, &kTsVectorOps};
+
+/// Returns the built-in operator classes, followed by those of extensions.
+std::span<const OperatorClass* const> all_operator_classes() {
+    static const auto all = [] {
+        boost::container::static_vector<const OperatorClass*, 32> list;
+        for (const OperatorClass* built_in : kOperatorClasses) list.push_back(built_in);
+        for (const OperatorClass* added : extension_operator_classes()) list.push_back(added);
+        return list;
+    }();
+    return {all.data(), all.size()};
+}
 
 bool takes_type(const OperatorClass& candidate, const TypeInfo& type) {
     if (candidate.type == type_oid::kText && type.oid == type_oid::kVarchar) return true;
@@ -35,7 +48,7 @@ Error no_default_class(const IndexColumn& column) {
 Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
     const TypeInfo& type = type_info(base_type(column.type).oid);
     const std::string_view name = column.operator_class;
-    for (const OperatorClass* candidate : kOperatorClasses) {
+    for (const OperatorClass* candidate : all_operator_classes()) {
         if (name.empty() ? !candidate->is_default || !takes_type(*candidate, type)
                          : candidate->name != name)
             continue;
@@ -54,9 +67,9 @@ Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
 
 const ExtensionDescriptor* extension_of_class(const IndexColumn& column,
                                               const DatabaseDescriptor& database) {
-    const auto* named =
-        std::ranges::find(kOperatorClasses, column.operator_class, &OperatorClass::name);
-    if (named == std::end(kOperatorClasses)) return nullptr;
+    const auto named =
+        std::ranges::find(all_operator_classes(), column.operator_class, &OperatorClass::name);
+    if (named == all_operator_classes().end()) return nullptr;
     const auto found =
         std::ranges::find(database.extensions, (*named)->extension, &ExtensionDescriptor::name);
     return found == database.extensions.end() ? nullptr : &*found;

@@ -49,7 +49,6 @@ Result<const OperatorClass*> operator_class_in(const DatabaseDescriptor& databas
                                                const IndexColumn& column, std::string_view method);
 
 // Each is defined in a *_ops.cpp file and listed in operator_class.cpp.
-extern const OperatorClass kArrayOps, kJsonbOps, kJsonbPathOps, kTextOps, kTrigramOps,
-    kGistTrigramOps, kTsVectorOps;
+extern const OperatorClass kArrayOps, kJsonbOps, kJsonbPathOps, kTextOps, kTsVectorOps;
 
 }  // namespace aerolith

@@ -4,8 +4,8 @@
 
 #include "types/geometry/shapes.h"
 #include "types/network/network_address.h"
-#include "types/own/own_types.h"
 #include "types/range/multirange.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

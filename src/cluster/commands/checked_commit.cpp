@@ -3,7 +3,7 @@
 #include "cluster/commands/notify.h"
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
-#include "storage/fields.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "cluster/commands/command.h"
-#include "cluster/commit_decision.h"
+#include "cluster/state/commit_decision.h"
 #include "security/set_hash.h"
 
 namespace aerolith {

@@ -9,14 +9,14 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/origin.h"
 #include "cluster/placement/placement.h"
-#include "cluster/shard_map.h"
-#include "cluster/state_names.h"
+#include "cluster/shards/shard_map.h"
+#include "cluster/state/origin.h"
+#include "cluster/state/state_names.h"
 #include "common/assert.h"
 #include "common/bytes.h"
 #include "common/result.h"
-#include "storage/mvcc_store.h"
+#include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
 

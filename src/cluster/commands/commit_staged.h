@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cluster/commands/command.h"
-#include "storage/staged_commit.h"
+#include "storage/mvcc/staged_commit.h"
 
 namespace aerolith {
 

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "cluster/commands/command.h"
-#include "cluster/state_names.h"
+#include "cluster/state/state_names.h"
 
 namespace aerolith {
 

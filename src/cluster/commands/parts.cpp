@@ -3,8 +3,8 @@
 #include "cluster/commands/checked_commit.h"
 #include "cluster/commands/list.h"
 #include "cluster/commands/write_transaction.h"
-#include "cluster/part_ingester.h"
-#include "cluster/state_names.h"
+#include "cluster/state/part_ingester.h"
+#include "cluster/state/state_names.h"
 
 namespace aerolith {
 

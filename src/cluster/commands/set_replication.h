@@ -1,8 +1,8 @@
 #pragma once
 
 #include "cluster/commands/command.h"
-#include "cluster/replication_order.h"
-#include "cluster/state_names.h"
+#include "cluster/membership/replication_order.h"
+#include "cluster/state/state_names.h"
 
 namespace aerolith {
 

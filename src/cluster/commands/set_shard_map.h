@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cluster/commands/command.h"
-#include "cluster/state_names.h"
+#include "cluster/state/state_names.h"
 
 namespace aerolith {
 

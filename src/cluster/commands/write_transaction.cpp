@@ -1,7 +1,7 @@
 #include "cluster/commands/write_transaction.h"
 
 #include "cluster/commands/notify.h"
-#include "cluster/state_names.h"
+#include "cluster/state/state_names.h"
 #include "common/short_bytes.h"
 
 namespace aerolith {

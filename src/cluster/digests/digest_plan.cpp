@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "common/bytes.h"
-#include "storage/mvcc_store.h"
+#include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
 

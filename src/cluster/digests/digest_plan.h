@@ -6,7 +6,7 @@
 
 #include "cluster/placement/placed_range.h"
 #include "cluster/raft/raft_types.h"
-#include "cluster/shard_map.h"
+#include "cluster/shards/shard_map.h"
 #include "security/digest.h"
 #include "security/ed25519.h"
 #include "storage/timestamp.h"

@@ -2,9 +2,9 @@
 
 #include <set>
 
-#include "cluster/state_names.h"
+#include "cluster/state/state_names.h"
 #include "common/bytes.h"
-#include "storage/mvcc_store.h"
+#include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
 

@@ -7,11 +7,11 @@
 
 #include "cluster/digests/digest_round.h"
 #include "cluster/digests/digest_walk.h"
-#include "cluster/leadership.h"
-#include "cluster/replica.h"
+#include "cluster/replica/leadership.h"
+#include "cluster/replica/replica.h"
 #include "cluster/rpc/peer_network.h"
 #include "cluster/signing/signatures.h"
-#include "cluster/state_machine.h"
+#include "cluster/state/state_machine.h"
 #include "runtime/scheduler.h"
 
 namespace aerolith {

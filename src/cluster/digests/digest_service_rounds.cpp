@@ -2,8 +2,8 @@
 #include "cluster/commands/list.h"
 #include "cluster/digests/digest_service.h"
 #include "cluster/digests/round_watch.h"
-#include "cluster/pending_proposal.h"
-#include "cluster/state_transfer.h"
+#include "cluster/replica/pending_proposal.h"
+#include "cluster/state/state_transfer.h"
 #include "storage/met_damage.h"
 
 namespace aerolith {

@@ -1,7 +1,7 @@
 #include "cluster/digests/digest_walk.h"
 
 #include "common/assert.h"
-#include "storage/mvcc_format.h"
+#include "storage/mvcc/mvcc_format.h"
 
 namespace aerolith {
 

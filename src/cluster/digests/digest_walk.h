@@ -6,7 +6,7 @@
 #include "cluster/digests/digest_plan.h"
 #include "common/assert.h"
 #include "security/set_hash.h"
-#include "storage/history_reader.h"
+#include "storage/mvcc/history_reader.h"
 
 namespace aerolith {
 

@@ -1,6 +1,6 @@
 #include "cluster/digests/scrub.h"
 
-#include "cluster/state_names.h"
+#include "cluster/state/state_names.h"
 #include "common/bytes.h"
 #include "runtime/timeout_scale.h"
 

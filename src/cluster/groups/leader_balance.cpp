@@ -1,6 +1,6 @@
 #include "cluster/groups/leader_balance.h"
 
-#include "cluster/shard_map.h"
+#include "cluster/shards/shard_map.h"
 
 namespace aerolith {
 

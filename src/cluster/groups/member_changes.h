@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cluster/placement/log_members.h"
-#include "cluster/raft_replica.h"
+#include "cluster/replica/raft_replica.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
 #include "cluster/groups/part_fetcher.h"
 
 #include "cluster/groups/part_transfer.h"
-#include "cluster/state_names.h"
+#include "cluster/state/state_names.h"
 #include "common/assert.h"
 #include "common/mutex_held.h"
 

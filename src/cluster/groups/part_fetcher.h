@@ -7,7 +7,7 @@
 
 #include "cluster/groups/part_service.h"
 #include "cluster/groups/part_transfer.h"
-#include "cluster/state_transfer.h"
+#include "cluster/state/state_transfer.h"
 #include "runtime/clock.h"
 
 namespace aerolith {

@@ -7,7 +7,7 @@
 #include <mutex>
 
 #include "cluster/commands/parts.h"
-#include "cluster/raft_replica.h"
+#include "cluster/replica/raft_replica.h"
 #include "cluster/rpc/peer_network.h"
 
 namespace aerolith {

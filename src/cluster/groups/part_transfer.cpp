@@ -1,7 +1,7 @@
 #include "cluster/groups/part_transfer.h"
 
-#include "cluster/state_names.h"
-#include "cluster/state_transfer.h"
+#include "cluster/state/state_names.h"
+#include "cluster/state/state_transfer.h"
 
 namespace aerolith {
 

@@ -2,7 +2,7 @@
 
 #include "cluster/commands/parts.h"
 #include "cluster/groups/group_frames.h"
-#include "cluster/state_names.h"
+#include "cluster/state/state_names.h"
 #include "common/assert.h"
 #include "common/mutex_held.h"
 

@@ -5,8 +5,8 @@
 #include "cluster/groups/part_fetcher.h"
 #include "cluster/groups/replica_stepper.h"
 #include "cluster/groups/state_takeover.h"
-#include "cluster/raft_replica.h"
-#include "cluster/shard_map.h"
+#include "cluster/replica/raft_replica.h"
+#include "cluster/shards/shard_map.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
 // Serving snapshots to other nodes, and installing theirs.
 #include "cluster/groups/part_transfer.h"
 #include "cluster/groups/replica_groups.h"
-#include "cluster/state_names.h"
+#include "cluster/state/state_names.h"
 
 namespace aerolith {
 

@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "cluster/raft_replica.h"
+#include "cluster/replica/raft_replica.h"
 
 namespace aerolith {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/state_transfer.h"
+#include "cluster/state/state_transfer.h"
 #include "runtime/jobs.h"
 #include "runtime/scheduler.h"
 

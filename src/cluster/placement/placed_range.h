@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/node_labels.h"
-#include "storage/key_value.h"
+#include "cluster/membership/node_labels.h"
+#include "storage/encoding/key_value.h"
 #include "storage/timestamp.h"
 
 namespace aerolith {

@@ -1,10 +1,10 @@
 #include "cluster/placement/placement.h"
 
-#include "cluster/applied_state.h"
-#include "cluster/shard_map.h"
-#include "cluster/state_names.h"
+#include "cluster/shards/shard_map.h"
+#include "cluster/state/applied_state.h"
+#include "cluster/state/state_names.h"
 #include "common/bytes.h"
-#include "storage/mvcc_store.h"
+#include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
 #include <boost/asio/write.hpp>
 #include <csignal>
 
-#include "cluster/cluster_version.h"
+#include "cluster/membership/cluster_version.h"
 #include "cluster/rpc/peer_cluster_for_test.h"
 #include "common/bytes.h"
 #include "runtime/random.h"

@@ -31,7 +31,6 @@ class PeerSession final : public PeerConnection::Owner,
 
     /// Returns the peer's node id, or 0 before its certificate has been checked.
     RaftNode node() const { return node_; }
-    bool is_admitted() const { return admitted_; }
     /// Returns the listen address that the peer announced, or `nullopt` if it sent none.
     const std::optional<NodeAddress>& listens() const { return listens_; }
 

@@ -2,7 +2,7 @@
 
 #include <charconv>
 
-#include "cluster/cluster_version.h"
+#include "cluster/membership/cluster_version.h"
 #include "security/cluster_certificate.h"
 
 namespace aerolith {

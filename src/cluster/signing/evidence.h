@@ -2,9 +2,9 @@
 
 #include <optional>
 
-#include "cluster/origin.h"
 #include "cluster/signing/hash_chain.h"
 #include "cluster/signing/statement.h"
+#include "cluster/state/origin.h"
 
 namespace aerolith {
 

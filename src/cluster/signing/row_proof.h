@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "common/result.h"
-#include "storage/mvcc_store.h"
+#include "storage/mvcc/mvcc_store.h"
 #include "storage/timestamp.h"
 
 namespace aerolith {

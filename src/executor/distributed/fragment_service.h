@@ -2,7 +2,7 @@
 
 #include "executor/distributed/fragment_run.h"
 #include "runtime/wait.h"
-#include "txn/cluster_node.h"
+#include "txn/node/cluster_node.h"
 
 namespace aerolith {
 

@@ -5,7 +5,7 @@
 
 #include "common/oid.h"
 #include "runtime/trace.h"
-#include "storage/fields.h"
+#include "storage/encoding/fields.h"
 #include "types/format_settings.h"
 
 namespace aerolith {

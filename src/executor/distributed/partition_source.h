@@ -4,7 +4,7 @@
 #include "executor/distributed/key_filter.h"
 #include "executor/distributed/messages.h"
 #include "executor/spill/row_run.h"
-#include "txn/cluster_node.h"
+#include "txn/node/cluster_node.h"
 
 namespace aerolith {
 

@@ -7,8 +7,8 @@
 #include "executor/operators/operator.h"
 #include "executor/spill/row_spool.h"
 #include "runtime/fiber_mutex.h"
-#include "storage/key_value.h"
-#include "txn/cluster_node.h"
+#include "storage/encoding/key_value.h"
+#include "txn/node/cluster_node.h"
 
 namespace aerolith {
 

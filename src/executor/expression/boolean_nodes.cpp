@@ -61,7 +61,7 @@ class BooleanNode final : public Evaluator {
         return false;
     }
 
-    /// A row is NULL when all its fields are, and not NULL when none is.
+    /// Binds IS [NOT] NULL on a row constructor. A row IS NULL if all its fields are NULL, and IS NOT NULL if none is.
     bool test_record(bool is_null, const VectorView& view, std::size_t row) const {
         if (is_null) return test_ == Test::kIsNull;
         std::vector<RecordField> fields = read_record(view.get<std::string_view>(row));

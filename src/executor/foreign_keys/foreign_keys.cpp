@@ -9,8 +9,8 @@
 #include "executor/triggers/row_triggers.h"
 #include "executor/triggers/trigger_batch.h"
 #include "functions/text/text_functions.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

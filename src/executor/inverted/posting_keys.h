@@ -3,7 +3,7 @@
 #include "catalog/descriptors.h"
 #include "executor/context.h"
 #include "executor/inverted/posting_block.h"
-#include "storage/key_value.h"
+#include "storage/encoding/key_value.h"
 #include "storage/timestamp.h"
 #include "txn/transaction.h"
 

@@ -60,16 +60,4 @@ void RowStore::clear() {
     rows_ = 0;
 }
 
-Status push_rows(const RowStore& store, const std::vector<std::uint32_t>& order,
-                 PushTarget& target) {
-    for (std::size_t at = 0; at < order.size(); at += kVectorSize) {
-        std::size_t end = std::min(order.size(), at + kVectorSize);
-        auto rows = std::make_shared<Selection>(order.begin() + static_cast<std::ptrdiff_t>(at),
-                                                order.begin() + static_cast<std::ptrdiff_t>(end));
-        Chunk chunk = store.chunk_of(rows);
-        if (!TRY(target.push(chunk))) break;
-    }
-    return {};
-}
-
 }  // namespace aerolith

@@ -33,8 +33,4 @@ class RowStore {
     std::size_t rows_ = 0;
 };
 
-/// Pushes all rows of a store in the given order.
-Status push_rows(const RowStore& store, const std::vector<std::uint32_t>& order,
-                 PushTarget& target);
-
 }  // namespace aerolith

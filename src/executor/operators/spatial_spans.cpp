@@ -1,6 +1,6 @@
 #include "executor/operators/spatial_spans.h"
 
-#include "storage/key_codec.h"
+#include "storage/encoding/key_codec.h"
 
 namespace aerolith {
 

@@ -2,7 +2,7 @@
 
 #include "catalog/spatial/spatial_key.h"
 #include "executor/context.h"
-#include "storage/key_value.h"
+#include "storage/encoding/key_value.h"
 
 namespace aerolith {
 

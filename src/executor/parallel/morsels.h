@@ -2,7 +2,7 @@
 
 #include "executor/context.h"
 #include "planner/nodes/scan.h"
-#include "storage/key_value.h"
+#include "storage/encoding/key_value.h"
 
 namespace aerolith {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "storage/row_codec.h"
+#include "storage/encoding/row_codec.h"
 
 namespace aerolith {
 

@@ -11,8 +11,8 @@
 #include "executor/rows/entry_value.h"
 #include "executor/rows/row_place.h"
 #include "planner/logical/operators.h"
-#include "storage/crc32c.h"
-#include "storage/key_slot.h"
+#include "storage/encoding/crc32c.h"
+#include "storage/encoding/key_slot.h"
 #include "storage/segments/row_shape.h"
 #include "types/type_info.h"
 

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "catalog/descriptors.h"
-#include "storage/key_codec.h"
-#include "storage/key_value.h"
-#include "storage/row_codec.h"
+#include "storage/encoding/key_codec.h"
+#include "storage/encoding/key_value.h"
+#include "storage/encoding/row_codec.h"
 #include "types/vector.h"
 
 namespace aerolith {

@@ -26,10 +26,6 @@ class Partitions {
 
     /// Stores the rows at the positions `chosen`, with their keys.
     Status add(const Chunk& rows, const KeyBatch& keys, const Selection& chosen);
-    /// Returns the number of rows added to a partition so far.
-    std::uint64_t rows_in(std::size_t part) const {
-        return writers_[part] ? writers_[part]->rows() : 0;
-    }
     std::uint64_t rows() const { return rows_; }
     std::uint64_t disk_bytes() const { return disk_bytes_; }
     int level() const { return level_; }

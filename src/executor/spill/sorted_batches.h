@@ -3,7 +3,7 @@
 #include <mutex>
 
 #include "storage/spill/spill_set.h"
-#include "txn/sorted_run.h"
+#include "txn/writes/sorted_run.h"
 
 namespace aerolith {
 

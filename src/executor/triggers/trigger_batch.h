@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "txn/sequence_source.h"
+#include "txn/sequences/sequence_source.h"
 
 namespace aerolith {
 

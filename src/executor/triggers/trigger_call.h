@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "catalog/descriptors.h"
-#include "types/own/own_types.h"
+#include "types/user_defined/own_types.h"
 #include "types/value.h"
 
 namespace aerolith {
@@ -18,9 +18,9 @@ class WithRows;
 /// The arguments and context of one call of a trigger function.
 struct TriggerCall {
     RelationPtr table;
-    const TriggerDescriptor* trigger = nullptr;  // owned by `table`
+    const TriggerDescriptor* trigger = nullptr;   // owned by `table`
     std::string_view operation;                   // INSERT, UPDATE, DELETE, TRUNCATE
-    std::vector<RowTypeField> fields;  // the table's live columns
+    std::vector<RowTypeField> fields;             // the table's live columns
     const std::vector<Value>* old_row = nullptr;  // null if the operation has none
     const std::vector<Value>* new_row = nullptr;
     std::span<const std::int16_t> updated;  // attnums that UPDATE assigns; BEFORE only

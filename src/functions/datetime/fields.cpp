@@ -126,10 +126,4 @@ std::optional<std::int64_t> add_interval(std::int64_t timestamp, const Interval&
     return timestamp;
 }
 
-std::optional<std::int32_t> add_checked(std::int32_t left, std::int32_t right) {
-    std::int32_t sum;
-    if (__builtin_add_overflow(left, right, &sum)) return std::nullopt;
-    return sum;
-}
-
 }  // namespace aerolith

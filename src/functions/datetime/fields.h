@@ -56,7 +56,5 @@ std::optional<std::int64_t> add_interval(std::int64_t timestamp, const Interval&
 Result<Interval> divide_interval(const Interval& value, double divisor);
 Result<Interval> multiply_interval(Interval value, double factor);
 Result<Interval> subtract_intervals(Interval left, Interval right);
-/// Returns the sum, or nullopt on overflow.
-std::optional<std::int32_t> add_checked(std::int32_t left, std::int32_t right);
 
 }  // namespace aerolith

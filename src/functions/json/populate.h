@@ -2,7 +2,7 @@
 
 #include "functions/eval_context.h"
 #include "types/json/jsonb.h"
-#include "types/own/own_types.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 

@@ -4,9 +4,9 @@
 #include "types/array/array.h"
 #include "types/datetime/datetime_text.h"
 #include "types/numeric/numeric.h"
-#include "types/own/own_types.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

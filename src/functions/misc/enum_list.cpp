@@ -2,8 +2,8 @@
 #include "functions/spec.h"
 #include "functions/typed_order.h"
 #include "types/array/array.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 /// Enum functions. An enum value is represented by the sort position of its label.
 namespace aerolith {
@@ -76,9 +76,10 @@ constexpr FunctionSpec kEnumFunctions[] = {
     stable(on_null(function(3529, "enum_last(anyenum) -> anyenum", end_label<true>,
                             "Last value of the argument's enum type."))),
     stable(on_null(function(3530, "enum_range(anyenum, anyenum) -> anyarray", label_range,
-                            "Ordered array of the enum values between two bounds; a null bound means the first or last value."))),
-    stable(on_null(
-        function(3531, "enum_range(anyenum) -> anyarray", label_range, "Ordered array of all values of the argument's enum type."))),
+                            "Ordered array of the enum values between two bounds; a null bound "
+                            "means the first or last value."))),
+    stable(on_null(function(3531, "enum_range(anyenum) -> anyarray", label_range,
+                            "Ordered array of all values of the argument's enum type."))),
 };
 
 }  // namespace

@@ -8,8 +8,8 @@
 #include "common/bytes.h"
 #include "functions/families.h"
 #include "functions/spec.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {
@@ -128,7 +128,9 @@ constexpr FunctionSpec kHashPartitionFunctions[] = {
     on_null(function(kSatisfiesHashPartition,
                      "satisfies_hash_partition(oid, integer, integer, variadic \"any\") -> boolean",
                      satisfies_hash_partition,
-                     "Tests whether key values belong to the hash partition with the given modulus and remainder.", {})),
+                     "Tests whether key values belong to the hash partition with the given modulus "
+                     "and remainder.",
+                     {})),
 };
 
 }  // namespace

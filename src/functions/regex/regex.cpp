@@ -28,7 +28,7 @@ Regex::~Regex() {
     delete idle_.load();
 }
 
-// Not inlined: between two calls a fiber may change its thread, and with it the cache.
+// Not inlined: a fiber may move to another thread between two calls, so the address of the cache must not be reused.
 [[gnu::noinline]] Result<std::shared_ptr<const Regex>> Regex::compile(std::string_view pattern,
                                                                       const RegexOptions& options) {
     thread_local std::list<Cached> cache;

@@ -3,8 +3,8 @@
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/text/collated_case.h"
-#include "types/own/own_types.h"
 #include "types/text/collation.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

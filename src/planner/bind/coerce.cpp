@@ -6,9 +6,9 @@
 #include "planner/bind/context/symbols.h"
 #include "planner/bind/parent_row.h"
 #include "planner/bind/polymorphic.h"
-#include "types/own/own_types.h"
 #include "types/range/range_facts.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

@@ -4,8 +4,8 @@
 #include "functions/registry.h"
 #include "functions/text/collated_case.h"
 #include "functions/text/collation_list.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {
@@ -103,7 +103,8 @@ Result<const Collation*> collation_named(const ast::ObjectName& name, Type type,
                      "collation \"{}\" for encoding \"UTF8\" does not exist", name.base())
             .at(location);
     if (collation->locale.empty() || is_text(type)) return collation;
-    return not_supported(fmt::format("a locale collation on type {}", format_type({type.oid})), location);
+    return not_supported(fmt::format("a locale collation on type {}", format_type({type.oid})),
+                         location);
 }
 
 ExprPtr with_collation(ExprPtr value, const Collation& collation) {

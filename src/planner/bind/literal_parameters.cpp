@@ -3,8 +3,8 @@
 #include <boost/algorithm/string/predicate.hpp>
 
 #include "planner/logical/parameters.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

@@ -5,8 +5,8 @@
 #include "planner/bind/context/row_types.h"
 #include "planner/bind/expr/let.h"
 #include "planner/bind/expr/rows.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 

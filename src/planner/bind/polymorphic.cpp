@@ -4,9 +4,9 @@
 
 #include "functions/registry.h"
 #include "planner/bind/coerce.h"
-#include "types/own/own_types.h"
 #include "types/range/range_facts.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 /// Resolution of polymorphic pseudo-types in a call.
 namespace aerolith {

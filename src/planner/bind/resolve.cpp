@@ -2,7 +2,7 @@
 
 #include "functions/registry.h"
 #include "planner/bind/context/symbols.h"
-#include "types/own/own_types.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

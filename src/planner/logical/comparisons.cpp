@@ -2,7 +2,7 @@
 
 #include "planner/logical/operators.h"
 #include "types/array/array.h"
-#include "types/own/own_types.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

@@ -4,7 +4,7 @@
 #include "planner/physical/access_path.h"
 #include "planner/physical/row_search.h"
 #include "planner/physical/scan_costs.h"
-#include "types/own/own_types.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

@@ -5,8 +5,8 @@
 #include "planner/logical/comparisons.h"
 #include "planner/logical/make.h"
 #include "planner/logical/pattern_prefix.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

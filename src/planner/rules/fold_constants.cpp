@@ -3,8 +3,8 @@
 #include "planner/logical/make.h"
 #include "planner/rules/rule.h"
 #include "types/array/array.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

@@ -51,10 +51,6 @@ void apply_to_subqueries(LogicalOp& op, RuleContext& context, Rewritten& rewritt
 
 }  // namespace
 
-std::span<const Rule> all_rules() {
-    return kRules;
-}
-
 Result<std::uint32_t> parse_rules(std::string_view names) {
     std::uint32_t rules = 0;
     for (const std::string_view name : split_names(names)) {

@@ -12,7 +12,7 @@ namespace aerolith {
 /// The state shared by the rewrite rules while they process one statement.
 struct RuleContext {
     EvalContext& eval;
-    std::uint32_t disabled = 0;  // bit i disables all_rules()[i]
+    std::uint32_t disabled = 0;  // by position in rules/list.cpp
     /// `has_barrier_view`: the statement reads a security barrier view. `hides_rows`: it reads such a view or a table
     /// with row-level security. The rules must then keep errors from revealing anything about hidden rows.
     bool has_barrier_view = false, hides_rows = false;
@@ -42,8 +42,6 @@ struct Rule {
     bool is_expected = false;
 };
 
-/// Returns all rules in the order in which they run.
-std::span<const Rule> all_rules();
 /// Parses a comma-separated list of rule names into a bit mask by position in all_rules(). "all" selects every rule
 /// without `is_expected`. Fails with 22023 for an unknown name.
 Result<std::uint32_t> parse_rules(std::string_view names);

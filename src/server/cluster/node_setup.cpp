@@ -3,7 +3,7 @@
 #include <sys/stat.h>
 
 #include "security/cluster_certificate.h"
-#include "txn/data_directory.h"
+#include "txn/node/data_directory.h"
 
 namespace aerolith {
 

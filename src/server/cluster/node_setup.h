@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "cluster/node_identity.h"
+#include "cluster/membership/node_identity.h"
 
 namespace aerolith {
 

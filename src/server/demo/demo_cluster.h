@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/node_identity.h"
+#include "cluster/membership/node_identity.h"
 
 namespace aerolith {
 

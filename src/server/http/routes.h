@@ -3,7 +3,7 @@
 #include <atomic>
 
 #include "session/instance.h"
-#include "session/node_metrics.h"
+#include "session/monitor/node_metrics.h"
 #include "wire/http/http_server.h"
 
 namespace aerolith {

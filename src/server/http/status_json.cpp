@@ -1,4 +1,4 @@
-#include "cluster/shard_map.h"
+#include "cluster/shards/shard_map.h"
 #include "common/clip_text.h"
 #include "runtime/job_names.h"
 #include "runtime/job_retention.h"

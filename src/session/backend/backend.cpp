@@ -2,7 +2,7 @@
 
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
-#include "executor/catalog/system_sequences.h"
+#include "ddl/catalog/system_sequences.h"
 #include "jobs/job_table.h"
 #include "runtime/fiber.h"
 #include "session/backend/dependency_guard.h"

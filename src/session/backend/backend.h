@@ -2,7 +2,8 @@
 
 #include <memory>
 
-#include "executor/statements/statement_context.h"
+#include "ddl/statement_context.h"
+#include "portal/statement_frame.h"
 #include "session/backend/constraint_queries.h"
 #include "session/backend/portals.h"
 #include "session/backend/session_catalog.h"
@@ -13,7 +14,6 @@
 #include "session/backend/session_statistics.h"
 #include "session/backend/session_transaction.h"
 #include "session/run/query_cache.h"
-#include "session/run/statement_frame.h"
 #include "session/session_eval.h"
 #include "session/system_view_context.h"
 #include "session/tables_in_use.h"

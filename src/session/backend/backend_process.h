@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "common/statement_meter.h"
-#include "session/client.h"
+#include "portal/client.h"
 #include "session/instance_parts.h"
 
 namespace aerolith {

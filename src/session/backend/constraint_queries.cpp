@@ -1,9 +1,9 @@
 #include "session/backend/constraint_queries.h"
 
-#include "executor/statements/acting_as.h"
-#include "executor/statements/authorize.h"
-#include "executor/statements/referencing.h"
-#include "executor/statements/stored_expressions.h"
+#include "ddl/access/acting_as.h"
+#include "ddl/access/authorize.h"
+#include "ddl/tables/referencing.h"
+#include "ddl/tables/stored_expressions.h"
 #include "executor/triggers/row_triggers.h"
 #include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "executor/foreign_keys/foreign_keys.h"
+#include "portal/portal.h"
 #include "session/deferred_checks.h"
-#include "session/portal.h"
 
 namespace aerolith {
 

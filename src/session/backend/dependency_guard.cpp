@@ -1,7 +1,7 @@
 #include "session/backend/dependency_guard.h"
 
 #include "catalog/references.h"
-#include "executor/statements/dependency_lock.h"
+#include "ddl/dependency_lock.h"
 #include "session/backend/backend.h"
 #include "types/type_info.h"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "session/portal.h"
+#include "portal/portal.h"
 
 namespace aerolith {
 

@@ -4,7 +4,7 @@
 
 #include "catalog/authority.h"
 #include "catalog/published_types.h"
-#include "executor/catalog/past_catalog.h"
+#include "ddl/catalog/past_catalog.h"
 
 namespace aerolith {
 

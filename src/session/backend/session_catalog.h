@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "common/scoped_value.h"
-#include "executor/catalog/catalog_store.h"
+#include "ddl/catalog/catalog_store.h"
 #include "session/backend/backend_process.h"
-#include "session/settings.h"
+#include "session/settings/settings.h"
 
 namespace aerolith {
 

@@ -3,7 +3,7 @@
 #include <boost/algorithm/string/replace.hpp>
 
 #include "common/clip_text.h"
-#include "executor/statements/storage_clauses.h"
+#include "ddl/tables/storage_clauses.h"
 #include "parser/ast/copy.h"
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "common/error.h"
-#include "session/portal.h"
+#include "portal/portal.h"
 
 namespace aerolith {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "session/backend/backend_process.h"
-#include "session/settings.h"
+#include "session/settings/settings.h"
 
 namespace aerolith {
 

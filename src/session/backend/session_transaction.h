@@ -9,7 +9,7 @@
 #include "session/deferred_checks.h"
 #include "session/open_large_objects.h"
 #include "txn/prepared/prepared_transaction.h"
-#include "txn/sequence_source.h"
+#include "txn/sequences/sequence_source.h"
 #include "txn/transaction.h"
 
 namespace aerolith {

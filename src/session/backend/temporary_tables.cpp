@@ -1,11 +1,11 @@
 #include "session/backend/temporary_tables.h"
 
+#include "ddl/access/acting_as.h"
+#include "ddl/access/authorize.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/drop/drop_plan.h"
+#include "ddl/tables/referencing.h"
 #include "executor/rows/table_writer.h"
-#include "executor/statements/acting_as.h"
-#include "executor/statements/authorize.h"
-#include "executor/statements/drop_plan.h"
-#include "executor/statements/referencing.h"
-#include "executor/statements/table_rewrite.h"
 #include "session/backend/backend.h"
 
 namespace aerolith {

@@ -1,7 +1,7 @@
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "txn/advisory_tag.h"
-#include "txn/lock_manager.h"
+#include "txn/locks/advisory_tag.h"
+#include "txn/locks/lock_manager.h"
 
 namespace aerolith {
 namespace {

@@ -1,7 +1,7 @@
 #include "executor/rows/table_format.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "txn/cluster_node.h"
+#include "txn/node/cluster_node.h"
 #include "types/type_info.h"
 
 namespace aerolith {

@@ -2,7 +2,7 @@
 
 #include "catalog/plpgsql_oids.h"
 #include "catalog/virtual_table.h"
-#include "executor/catalog/large_object_store.h"
+#include "ddl/catalog/large_object_store.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 

@@ -4,7 +4,7 @@
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/partitions.h"
 #include "catalog/tree_owners.h"
-#include "executor/statements/objects.h"
+#include "ddl/objects/objects.h"
 #include "executor/triggers/row_triggers.h"
 #include "planner/bind/settings_update.h"
 #include "planner/bind/stored/stored_trees.h"

@@ -1,7 +1,7 @@
 #include "session/backend/backend.h"
 #include "session/catalog_functions/inverted_indexes.h"
 #include "session/catalog_functions/list.h"
-#include "txn/node_storage.h"
+#include "txn/node/node_storage.h"
 
 namespace aerolith {
 namespace {

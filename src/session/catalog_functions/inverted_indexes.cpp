@@ -1,10 +1,10 @@
 #include "session/catalog_functions/inverted_indexes.h"
 
 #include "catalog/index_methods.h"
+#include "ddl/access/authorize.h"
+#include "ddl/indexes/inverted_build.h"
+#include "ddl/indexes/inverted_check.h"
 #include "executor/inverted/posting_keys.h"
-#include "executor/statements/authorize.h"
-#include "executor/statements/inverted_build.h"
-#include "executor/statements/inverted_check.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 

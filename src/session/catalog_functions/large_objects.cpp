@@ -1,9 +1,9 @@
-#include "executor/catalog/large_object_store.h"
-#include "executor/statements/authorize.h"
-#include "executor/statements/large_object.h"
+#include "copy/server_file.h"
+#include "ddl/access/authorize.h"
+#include "ddl/catalog/large_object_store.h"
+#include "ddl/objects/large_object.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "session/copy/server_file.h"
 
 namespace aerolith {
 namespace {

@@ -1,13 +1,13 @@
 #include <sys/stat.h>
 
-#include "catalog/available_extensions.h"
+#include "ddl/access/authorize.h"
 #include "executor/rows/table_format.h"
-#include "executor/statements/authorize.h"
+#include "extensions/available_extensions.h"
 #include "runtime/disk.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/statements/transaction_statements.h"
-#include "txn/lock_manager.h"
+#include "txn/locks/lock_manager.h"
 #include "types/array/array.h"
 #include "types/datetime/epoch.h"
 #include "types/type_info.h"

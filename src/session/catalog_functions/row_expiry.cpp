@@ -1,6 +1,6 @@
 #include "session/expiry/row_expiry.h"
 
-#include "executor/statements/authorize.h"
+#include "ddl/access/authorize.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/jobs/job_session.h"

@@ -1,8 +1,8 @@
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/run/local_reads.h"
-#include "txn/cluster_node.h"
-#include "txn/sequence_table.h"
+#include "txn/node/cluster_node.h"
+#include "txn/sequences/sequence_table.h"
 
 namespace aerolith {
 namespace {

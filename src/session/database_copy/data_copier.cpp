@@ -2,10 +2,10 @@
 
 #include "backup/cluster_contents.h"
 #include "catalog/value_bytes.h"
-#include "executor/catalog/large_object_store.h"
+#include "ddl/access/acting_as.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/catalog/large_object_store.h"
 #include "executor/rows/table_writer.h"
-#include "executor/statements/acting_as.h"
-#include "executor/statements/table_rewrite.h"
 #include "session/backend/backend.h"
 
 namespace aerolith {

@@ -1,6 +1,6 @@
 #include "session/database_copy/database_image.h"
 
-#include "executor/catalog/catalog_store.h"
+#include "ddl/catalog/catalog_store.h"
 
 namespace aerolith {
 

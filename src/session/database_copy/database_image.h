@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "catalog/catalog.h"
-#include "txn/sequence_source.h"
+#include "txn/sequences/sequence_source.h"
 
 namespace aerolith {
 

@@ -1,11 +1,11 @@
 #include "session/database_copy/renumbering.h"
 
 #include "common/bytes.h"
-#include "executor/catalog/system_sequences.h"
-#include "txn/sequence_manager.h"
+#include "ddl/catalog/system_sequences.h"
+#include "txn/sequences/sequence_manager.h"
 #include "types/array/array.h"
 #include "types/full_text/languages.h"
-#include "types/own/own_types.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

@@ -2,8 +2,8 @@
 
 #include "backup/cluster_contents.h"
 #include "backup/point_catalog.h"
-#include "executor/catalog/system_sequences.h"
-#include "executor/statements/database.h"
+#include "ddl/catalog/system_sequences.h"
+#include "ddl/objects/database.h"
 #include "functions/text/text_functions.h"
 #include "session/backend/backend.h"
 #include "session/database_copy/copy_database.h"

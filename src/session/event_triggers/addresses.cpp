@@ -1,6 +1,6 @@
 #include "session/event_triggers/addresses.h"
 
-#include "executor/statements/names.h"
+#include "ddl/names.h"
 #include "planner/deparse/catalog_names.h"
 #include "session/catalog_functions/comments.h"
 #include "types/type_info.h"

@@ -1,6 +1,6 @@
 #include "session/event_triggers/event_rows.h"
 
-#include "executor/statements/command_tag.h"
+#include "ddl/command_tag.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/all.h"
 #include "session/event_triggers/addresses.h"

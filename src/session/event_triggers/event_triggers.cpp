@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "executor/statements/command_tag.h"
+#include "ddl/command_tag.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/routines/routine_calls.h"

@@ -1,11 +1,11 @@
 #include "session/expiry/expired_rows.h"
 
+#include "ddl/tables/stored_expressions.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operators/operator.h"
 #include "executor/overflow/overflow_reader.h"
 #include "executor/rows/row_place.h"
 #include "executor/rows/table_format.h"
-#include "executor/statements/stored_expressions.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/deparse/catalog_names.h"

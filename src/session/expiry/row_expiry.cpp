@@ -1,10 +1,10 @@
 #include "session/expiry/row_expiry.h"
 
 #include "catalog/inheritance.h"
+#include "ddl/access/acting_as.h"
+#include "ddl/access/authorize.h"
+#include "ddl/dependency_lock.h"
 #include "executor/rows/table_format.h"
-#include "executor/statements/acting_as.h"
-#include "executor/statements/authorize.h"
-#include "executor/statements/dependency_lock.h"
 #include "runtime/failpoint.h"
 #include "session/backend/backend.h"
 #include "session/expiry/expired_rows.h"

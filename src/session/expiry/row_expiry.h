@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/statements/expiry_options.h"
+#include "ddl/tables/expiry_options.h"
 #include "jobs/lasting_job.h"
 
 namespace aerolith {

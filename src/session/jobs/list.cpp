@@ -1,5 +1,5 @@
-#include "executor/statements/index_build.h"
-#include "executor/statements/online_alteration.h"
+#include "ddl/alter_table/online_alteration.h"
+#include "ddl/indexes/index_build.h"
 #include "runtime/blocking.h"
 #include "session/backend/backend.h"
 #include "session/expiry/row_expiry.h"

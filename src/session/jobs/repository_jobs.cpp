@@ -1,8 +1,8 @@
 #include "session/jobs/repository_jobs.h"
 
 #include "common/statement_boundary.h"
-#include "executor/statements/row_places.h"
-#include "executor/statements/sharding.h"
+#include "ddl/sharding/row_places.h"
+#include "ddl/sharding/sharding.h"
 #include "runtime/blocking.h"
 #include "session/backend/backend.h"
 

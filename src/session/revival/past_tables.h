@@ -3,9 +3,9 @@
 #include <functional>
 #include <optional>
 
-#include "executor/statements/table_rewrite.h"
+#include "ddl/alter_table/table_rewrite.h"
 #include "parser/ast/backup.h"
-#include "txn/sequence_source.h"
+#include "txn/sequences/sequence_source.h"
 
 namespace aerolith {
 

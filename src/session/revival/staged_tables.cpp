@@ -1,7 +1,7 @@
 #include "session/revival/staged_tables.h"
 
 #include "backup/point_catalog.h"
-#include "executor/statements/names.h"
+#include "ddl/names.h"
 #include "session/backend/backend.h"
 
 namespace aerolith {

@@ -4,8 +4,8 @@
 
 #include "catalog/partitions.h"
 #include "catalog/table_options.h"
-#include "executor/statements/expiry_options.h"
-#include "executor/statements/names.h"
+#include "ddl/names.h"
+#include "ddl/tables/expiry_options.h"
 #include "planner/deparse/catalog_names.h"
 #include "planner/deparse/node_simplicity.h"
 #include "session/backend/backend.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/statements/acting_as.h"
+#include "ddl/access/acting_as.h"
 #include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "executor/triggers/trigger_call.h"
-#include "session/routines/function_sql.h"
-#include "session/routines/plpgsql/program.h"
+#include "plpgsql/program.h"
+#include "session/routines/session_sql.h"
 
 namespace aerolith {
 
@@ -89,7 +89,7 @@ class RoutineCalls {
                        std::size_t row);
 
     Backend& session_;
-    FunctionSql sql_;
+    SessionSql sql_;
     std::map<std::pair<Oid, ArgumentTypes>, Compiled> compiled_;
     RoutinePtr called_last_;  // the last routine called, and
     const decltype(compiled_)::value_type* found_last_ = nullptr;  // its cache entry

@@ -1,8 +1,8 @@
 #include "common/scoped_value.h"
 #include "executor/triggers/row_triggers.h"
+#include "plpgsql/compiler.h"
 #include "session/routines/built_in_triggers.h"
 #include "session/routines/caller.h"
-#include "session/routines/plpgsql/compiler.h"
 #include "types/array/array.h"
 
 /// Calls the functions of table triggers.

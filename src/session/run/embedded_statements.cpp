@@ -1,7 +1,7 @@
 #include "session/run/embedded_statements.h"
 
 #include "common/scoped_value.h"
-#include "executor/statements/check_access.h"
+#include "ddl/access/check_access.h"
 #include "parser/ast/copy.h"
 #include "parser/ast/create_table.h"
 #include "session/backend/backend.h"

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "executor/context.h"
-#include "session/portal.h"
-#include "session/run/statement_frame.h"
+#include "portal/portal.h"
+#include "portal/statement_frame.h"
 
 namespace aerolith {
 

@@ -5,9 +5,9 @@
 #include "runtime/blocking.h"
 #include "runtime/timeout_scale.h"
 #include "session/backend/backend.h"
-#include "txn/disk_space_guard.h"
-#include "txn/dropped_indexes.h"
-#include "txn/history_floor.h"
+#include "txn/cleanup/dropped_indexes.h"
+#include "txn/cleanup/history_floor.h"
+#include "txn/node/disk_space_guard.h"
 
 namespace aerolith {
 namespace {

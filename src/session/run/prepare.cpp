@@ -1,8 +1,8 @@
 #include "session/run/prepare.h"
 
-#include "executor/catalog/past_catalog.h"
+#include "ddl/access/check_access.h"
+#include "ddl/catalog/past_catalog.h"
 #include "executor/rows/table_format.h"
-#include "executor/statements/check_access.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/explain.h"

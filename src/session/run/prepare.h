@@ -3,7 +3,7 @@
 #include <string_view>
 #include <vector>
 
-#include "session/portal.h"
+#include "portal/portal.h"
 #include "txn/transaction.h"
 
 namespace aerolith {

@@ -1,13 +1,13 @@
 #include "session/run/queries.h"
 
 #include "common/scoped_value.h"
-#include "executor/statements/check_access.h"
+#include "ddl/access/check_access.h"
 #include "planner/physical/explain_format.h"
 #include "session/backend/backend.h"
 #include "session/run/measured_plan.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_run.h"
-#include "txn/recent_commits.h"
+#include "txn/commit/recent_commits.h"
 
 namespace aerolith {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "session/portal.h"
+#include "portal/portal.h"
 
 namespace aerolith {
 

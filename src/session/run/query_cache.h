@@ -3,7 +3,7 @@
 #include <list>
 #include <unordered_map>
 
-#include "session/portal.h"
+#include "portal/portal.h"
 
 namespace aerolith {
 

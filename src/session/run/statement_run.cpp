@@ -1,16 +1,16 @@
 #include "session/run/statement_run.h"
 
 #include "common/scoped_value.h"
+#include "ddl/access/check_access.h"
+#include "ddl/inner_query.h"
 #include "executor/expression/evaluator.h"
-#include "executor/statements/check_access.h"
-#include "executor/statements/inner_query.h"
 #include "planner/custom_plans.h"
 #include "runtime/fiber.h"
 #include "session/backend/backend.h"
 #include "session/run/plan_instance.h"
 #include "session/run/prepare.h"
 #include "session/system_time.h"
-#include "txn/disk_space_guard.h"
+#include "txn/node/disk_space_guard.h"
 #include "types/type_info.h"
 
 namespace aerolith {

@@ -6,7 +6,7 @@
 
 #include "executor/context.h"
 #include "executor/operators/operator.h"
-#include "session/portal.h"
+#include "portal/portal.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
 #include "session/run/utility.h"
 
 #include "common/scoped_value.h"
-#include "executor/statements/acting_as.h"
+#include "ddl/access/acting_as.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/unsupported.h"
 #include "planner/bind/variables.h"

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "parser/parser.h"
-#include "session/client.h"
+#include "portal/client.h"
 
 namespace aerolith {
 

@@ -1,9 +1,9 @@
 #include <fmt/ranges.h>
 
 #include "backup/point_catalog.h"
-#include "executor/statements/authorize.h"
-#include "executor/statements/names.h"
-#include "executor/statements/storage_clauses.h"
+#include "ddl/access/authorize.h"
+#include "ddl/names.h"
+#include "ddl/tables/storage_clauses.h"
 #include "parser/ast/backup.h"
 #include "planner/deparse/catalog_names.h"
 #include "session/database_copy/restore_database.h"

@@ -1,4 +1,4 @@
-#include "executor/statements/database.h"
+#include "ddl/objects/database.h"
 #include "session/database_copy/copy_database.h"
 #include "session/database_copy/template_source.h"
 #include "session/routines/routine_calls.h"

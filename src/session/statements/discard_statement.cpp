@@ -3,7 +3,7 @@
 #include "session/backend/backend.h"
 #include "session/backend/temporary_tables.h"
 #include "session/statements/session_statements.h"
-#include "txn/lock_manager.h"
+#include "txn/locks/lock_manager.h"
 
 namespace aerolith {
 namespace {

@@ -1,4 +1,4 @@
-#include "executor/statements/storage_clauses.h"
+#include "ddl/tables/storage_clauses.h"
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
 #include "planner/physical/explain_format.h"

@@ -1,4 +1,4 @@
-#include "executor/statements/authorize.h"
+#include "ddl/access/authorize.h"
 #include "jobs/lasting_job.h"
 #include "parser/ast/job.h"
 #include "runtime/job_names.h"

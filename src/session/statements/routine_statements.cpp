@@ -1,5 +1,5 @@
+#include "ddl/access/authorize.h"
 #include "executor/expression/evaluator.h"
-#include "executor/statements/authorize.h"
 #include "parser/ast/call.h"
 #include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"

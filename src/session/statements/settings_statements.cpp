@@ -1,4 +1,4 @@
-#include "executor/statements/authorize.h"
+#include "ddl/access/authorize.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/explain.h"

@@ -1,7 +1,7 @@
-#include "executor/statements/authorize.h"
+#include "ddl/access/authorize.h"
 #include "session/revival/past_tables.h"
 #include "session/statements/session_statements.h"
-#include "storage/version_scan.h"
+#include "storage/mvcc/version_scan.h"
 
 namespace aerolith {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "storage/row_codec.h"
+#include "storage/encoding/row_codec.h"
 #include "types/vector.h"
 
 namespace aerolith {

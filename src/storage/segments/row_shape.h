@@ -3,7 +3,7 @@
 #include <optional>
 
 #include "common/assert.h"
-#include "storage/row_codec.h"
+#include "storage/encoding/row_codec.h"
 
 namespace aerolith {
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "common/assert.h"
-#include "storage/fields.h"
-#include "storage/mvcc_format.h"
+#include "storage/encoding/fields.h"
+#include "storage/mvcc/mvcc_format.h"
 #include "storage/segments/segment_checkpoint.h"
 
 namespace aerolith {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "storage/key_value.h"
+#include "storage/encoding/key_value.h"
 #include "storage/ordered_store.h"
 #include "storage/segments/row_change.h"
 #include "storage/segments/segment_column.h"

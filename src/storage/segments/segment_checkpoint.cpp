@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include "common/assert.h"
-#include "storage/crc32c.h"
-#include "storage/fields.h"
+#include "storage/encoding/crc32c.h"
+#include "storage/encoding/fields.h"
 
 // file    = (record('p' plan) | segment)*
 // segment = record('s' start, end, digest, bytes of the records that follow) record(column)*

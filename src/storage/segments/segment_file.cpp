@@ -2,7 +2,7 @@
 
 #include <lz4.h>
 
-#include "storage/crc32c.h"
+#include "storage/encoding/crc32c.h"
 
 namespace aerolith {
 

@@ -1,6 +1,6 @@
 #include "storage/segments/segment_job.h"
 
-#include "storage/fields.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 namespace {

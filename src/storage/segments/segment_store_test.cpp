@@ -8,7 +8,7 @@
 
 #include "runtime/random.h"
 #include "storage/memory_store.h"
-#include "storage/mvcc_store.h"
+#include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "storage/key_value.h"
+#include "storage/encoding/key_value.h"
 #include "storage/spill/spill_section.h"
 
 namespace aerolith {

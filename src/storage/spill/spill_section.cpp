@@ -3,7 +3,7 @@
 #include <lz4.h>
 
 #include "common/varint.h"
-#include "storage/crc32c.h"
+#include "storage/encoding/crc32c.h"
 
 namespace aerolith {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "common/assert.h"
 #include "common/varint.h"
-#include "storage/crc32c.h"
+#include "storage/encoding/crc32c.h"
 
 namespace aerolith {
 namespace {

@@ -1,6 +1,6 @@
 #include "catalog/built_in_access.h"
 #include "session/names.h"
-#include "session/settings.h"
+#include "session/settings/settings.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 

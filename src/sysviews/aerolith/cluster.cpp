@@ -1,10 +1,10 @@
-#include "cluster/cluster_version.h"
-#include "cluster/shard_map.h"
+#include "cluster/membership/cluster_version.h"
+#include "cluster/shards/shard_map.h"
 #include "session/backend/backend.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "txn/cluster_node.h"
+#include "txn/node/cluster_node.h"
 
 namespace aerolith {
 namespace {

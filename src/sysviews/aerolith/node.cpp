@@ -4,7 +4,7 @@
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "txn/lock_modes.h"
+#include "txn/locks/lock_modes.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {

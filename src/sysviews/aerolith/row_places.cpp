@@ -2,7 +2,7 @@
 #include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "txn/cluster_node.h"
+#include "txn/node/cluster_node.h"
 
 namespace aerolith {
 

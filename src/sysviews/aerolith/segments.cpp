@@ -1,5 +1,5 @@
 #include "session/system_view_context.h"
-#include "storage/mvcc_store.h"
+#include "storage/mvcc/mvcc_store.h"
 #include "storage/segments/segment_store.h"
 #include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"

@@ -1,11 +1,11 @@
-#include "cluster/shard_map.h"
+#include "cluster/shards/shard_map.h"
 
 #include "executor/rows/table_format.h"
 #include "session/system_view_context.h"
 #include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "txn/cluster_node.h"
+#include "txn/node/cluster_node.h"
 
 namespace aerolith {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "catalog/authority.h"
-#include "executor/statements/catalog_view.h"
+#include "ddl/catalog/catalog_view.h"
 #include "sysviews/row_builder.h"
 
 namespace aerolith {

@@ -2,7 +2,7 @@
 #include "catalog/built_in_access.h"
 #include "catalog/own_schema.h"
 #include "catalog/plpgsql_oids.h"
-#include "executor/statements/extension.h"
+#include "ddl/objects/extension.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/pg_catalog/class_oids.h"

@@ -1,7 +1,7 @@
 #include <set>
 
 #include "catalog/partitions.h"
-#include "executor/statements/stored_expressions.h"
+#include "ddl/tables/stored_expressions.h"
 #include "functions/text/text_functions.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"

@@ -1,4 +1,4 @@
-#include "executor/statements/default_privileges.h"
+#include "ddl/access/default_privileges.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/row_builder.h"

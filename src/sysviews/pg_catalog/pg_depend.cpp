@@ -1,6 +1,6 @@
 #include "catalog/plpgsql_oids.h"
-#include "executor/statements/default_privileges.h"
-#include "executor/statements/extension.h"
+#include "ddl/access/default_privileges.h"
+#include "ddl/objects/extension.h"
 #include "functions/registry.h"
 #include "sysviews/facts.h"
 #include "sysviews/pg_catalog/dependency_rows.h"

@@ -1,4 +1,4 @@
-#include "executor/catalog/large_object_store.h"
+#include "ddl/catalog/large_object_store.h"
 #include "session/catalog_functions/comments.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"

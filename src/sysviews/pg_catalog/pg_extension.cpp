@@ -1,5 +1,5 @@
-#include "catalog/available_extensions.h"
-#include "executor/statements/extension.h"
+#include "ddl/objects/extension.h"
+#include "extensions/available_extensions.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"

@@ -1,8 +1,8 @@
 #include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "txn/advisory_tag.h"
-#include "txn/lock_modes.h"
+#include "txn/locks/advisory_tag.h"
+#include "txn/locks/lock_modes.h"
 
 namespace aerolith {
 namespace {

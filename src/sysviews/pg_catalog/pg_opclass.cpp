@@ -1,11 +1,12 @@
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "catalog/operator_classes/operator_class.h"
-#include "executor/statements/extension.h"
+#include "ddl/objects/extension.h"
+#include "extensions/pg_trgm/trigram_ops.h"
 #include "session/system_view_context.h"
 #include "sysviews/fixed_rows.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "types/own/own_types.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

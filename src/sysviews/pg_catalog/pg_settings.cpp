@@ -1,5 +1,5 @@
 #include "session/backend/backend.h"
-#include "session/setting_values.h"
+#include "session/settings/setting_values.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 

@@ -1,5 +1,5 @@
-#include "executor/catalog/large_object_store.h"
-#include "executor/statements/default_privileges.h"
+#include "ddl/access/default_privileges.h"
+#include "ddl/catalog/large_object_store.h"
 #include "session/system_view_context.h"
 #include "sysviews/pg_catalog/class_oids.h"
 #include "sysviews/row_builder.h"

@@ -3,7 +3,7 @@
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "sysviews/statistics_rights.h"
-#include "txn/lock_manager.h"
+#include "txn/locks/lock_manager.h"
 
 namespace aerolith {
 namespace {

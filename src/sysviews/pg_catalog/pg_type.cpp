@@ -7,8 +7,8 @@
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/array/array.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

@@ -1,8 +1,8 @@
 #include "txn/leader/byzantine_commits.h"
 
 #include "cluster/commands/write_transaction.h"
-#include "cluster/commit_checker.h"
-#include "cluster/raft_replica.h"
+#include "cluster/replica/raft_replica.h"
+#include "cluster/state/commit_checker.h"
 #include "storage/spill/spill_space.h"
 #include "txn/leader/leader_errors.h"
 

@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
-#include "txn/advisory_tag.h"
 #include "txn/leader/test_cluster.h"
+#include "txn/locks/advisory_tag.h"
 
 namespace aerolith {
 namespace {

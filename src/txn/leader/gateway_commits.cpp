@@ -2,8 +2,8 @@
 
 #include "cluster/commands/write_transaction.h"
 #include "runtime/failpoint.h"
+#include "txn/commit/read_spans.h"
 #include "txn/leader/leader_errors.h"
-#include "txn/read_spans.h"
 
 namespace aerolith {
 

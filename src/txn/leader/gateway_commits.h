@@ -2,8 +2,8 @@
 
 #include <atomic>
 
-#include "cluster/origin_registry.h"
-#include "txn/commit_manager.h"
+#include "cluster/state/origin_registry.h"
+#include "txn/commit/commit_manager.h"
 #include "txn/leader/gateway_locks.h"
 
 namespace aerolith {

@@ -7,7 +7,7 @@
 #include "common/mutex_held.h"
 #include "runtime/statement_cancel.h"
 #include "txn/leader/leader_errors.h"
-#include "txn/lock_wait_event.h"
+#include "txn/locks/lock_wait_event.h"
 
 namespace aerolith {
 

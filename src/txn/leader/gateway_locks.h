@@ -4,10 +4,10 @@
 #include <mutex>
 #include <vector>
 
-#include "cluster/origin_registry.h"
+#include "cluster/state/origin_registry.h"
 #include "txn/leader/gateway_session.h"
 #include "txn/leader/leader_client.h"
-#include "txn/lock_manager.h"
+#include "txn/locks/lock_manager.h"
 
 namespace aerolith {
 

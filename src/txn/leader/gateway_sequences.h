@@ -1,7 +1,7 @@
 #pragma once
 
 #include "txn/leader/leader_client.h"
-#include "txn/sequence_source.h"
+#include "txn/sequences/sequence_source.h"
 
 namespace aerolith {
 

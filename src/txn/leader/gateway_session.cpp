@@ -51,13 +51,6 @@ bool GatewaySession::keeps_others_out() const {
     });
 }
 
-bool GatewaySession::has_session_lock(const LockTag& tag, std::uint8_t mode) const {
-    DEBUG_ASSERT(is_held(mutex));
-    return std::ranges::any_of(owner.session_held_, [&](const LockOwner::SessionHeld& held) {
-        return held.tag == tag && held.mode == mode;
-    });
-}
-
 void GatewaySession::record(const LockTag& tag, std::uint8_t mode, std::uint64_t number) {
     DEBUG_ASSERT(is_held(mutex));
     masks[tag] |= lock_bit(mode);

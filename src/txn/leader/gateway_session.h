@@ -5,12 +5,12 @@
 #include <mutex>
 #include <vector>
 
-#include "cluster/origin_registry.h"
 #include "cluster/raft/raft_types.h"
+#include "cluster/state/origin_registry.h"
 #include "txn/leader/acquisition_numbers.h"
 #include "txn/leader/messages.h"
-#include "txn/lock_conflicts.h"
-#include "txn/lock_owner.h"
+#include "txn/locks/lock_conflicts.h"
+#include "txn/locks/lock_owner.h"
 
 namespace aerolith {
 
@@ -65,7 +65,6 @@ struct GatewaySession {
     /// Returns whether the transaction may hold a lock other than a weak table lock, which could make another
     /// transaction's NOWAIT request fail.
     bool keeps_others_out() const;
-    bool has_session_lock(const LockTag& tag, std::uint8_t mode) const;
     void record(const LockTag& tag, std::uint8_t mode, std::uint64_t number);
     void record_claims(std::uint32_t index, std::span<const std::uint64_t> rows,
                        std::uint64_t number);

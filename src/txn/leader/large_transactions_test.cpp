@@ -1,7 +1,7 @@
 // Transactions that come to the leader in pieces.
 #include <doctest/doctest.h>
 
-#include "cluster/state_names.h"
+#include "cluster/state/state_names.h"
 #include "txn/leader/test_cluster.h"
 
 namespace aerolith {

@@ -1,6 +1,6 @@
 #include "txn/leader/leader_client.h"
 
-#include "cluster/raft_replica.h"
+#include "cluster/replica/raft_replica.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/leader/read_quorum.h"
 

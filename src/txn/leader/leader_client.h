@@ -5,8 +5,8 @@
 #include <mutex>
 #include <vector>
 
-#include "cluster/leadership.h"
-#include "cluster/replica.h"
+#include "cluster/replica/leadership.h"
+#include "cluster/replica/replica.h"
 #include "cluster/rpc/peer_network.h"
 #include "txn/leader/messages.h"
 #include "txn/leader/reply.h"

@@ -1,6 +1,6 @@
 #include "txn/leader/leader_service.h"
 
-#include "storage/log_store.h"
+#include "storage/log/log_store.h"
 #include "txn/leader/messages.h"
 
 namespace aerolith {

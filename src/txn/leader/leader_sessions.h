@@ -8,11 +8,11 @@
 #include <vector>
 
 #include "runtime/fiber_mutex.h"
-#include "txn/commit_pipeline.h"
+#include "txn/commit/commit_pipeline.h"
 #include "txn/leader/acquisition_numbers.h"
 #include "txn/leader/messages.h"
 #include "txn/leader/part_stager.h"
-#include "txn/lock_table.h"
+#include "txn/locks/lock_table.h"
 
 namespace aerolith {
 

@@ -1,8 +1,8 @@
 #include "txn/leader/leader_term.h"
 
 #include "cluster/commands/list.h"
-#include "cluster/state_names.h"
-#include "storage/mvcc_store.h"
+#include "cluster/state/state_names.h"
+#include "storage/mvcc/mvcc_store.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/leader/leader_term_reply.h"
 

@@ -5,9 +5,9 @@
 #include <mutex>
 #include <string>
 
-#include "cluster/leadership.h"
 #include "cluster/placement/placement.h"
 #include "cluster/placement/placement_plan.h"
+#include "cluster/replica/leadership.h"
 #include "txn/leader/leader_sessions.h"
 #include "txn/leader/part_stager.h"
 #include "txn/leader/registration_gate.h"
@@ -16,7 +16,7 @@
 #include "txn/leader/term_replica.h"
 #include "txn/leader/write_load.h"
 #include "txn/rows/committed_rows.h"
-#include "txn/sequence_table.h"
+#include "txn/sequences/sequence_table.h"
 
 namespace aerolith {
 

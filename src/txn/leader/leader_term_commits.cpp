@@ -1,11 +1,11 @@
 // The leader's handlers for snapshot, commit and sequence requests.
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
-#include "cluster/raft_replica.h"
+#include "cluster/replica/raft_replica.h"
+#include "txn/commit/read_spans.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/leader/leader_term.h"
 #include "txn/leader/leader_term_reply.h"
-#include "txn/read_spans.h"
 
 namespace aerolith {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cluster/shard_merge.h"
+#include "cluster/shards/shard_merge.h"
 
 namespace aerolith {
 

@@ -2,7 +2,7 @@
 
 #include <functional>
 
-#include "cluster/shard_map.h"
+#include "cluster/shards/shard_map.h"
 
 namespace aerolith {
 

@@ -5,14 +5,14 @@
 
 #include "cluster/commands/checked_commit.h"
 #include "cluster/raft/raft_types.h"
-#include "cluster/shard_layout.h"
-#include "storage/fields.h"
+#include "cluster/shards/shard_layout.h"
+#include "storage/encoding/fields.h"
 #include "txn/leader/placement_order.h"
 #include "txn/leader/write_stream.h"
-#include "txn/lock_manager.h"
-#include "txn/lock_name.h"
+#include "txn/locks/lock_manager.h"
+#include "txn/locks/lock_name.h"
 #include "txn/prepared/prepared_transaction.h"
-#include "txn/sequence_source.h"
+#include "txn/sequences/sequence_source.h"
 
 namespace aerolith {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/shard_map.h"
+#include "cluster/shards/shard_map.h"
 
 namespace aerolith {
 

@@ -8,10 +8,10 @@
 #include <set>
 
 #include "cluster/groups/part_service.h"
-#include "cluster/shard_map.h"
+#include "cluster/shards/shard_map.h"
+#include "txn/commit/written_keys.h"
 #include "txn/leader/part_cutter.h"
 #include "txn/leader/write_stream.h"
-#include "txn/written_keys.h"
 
 namespace aerolith {
 

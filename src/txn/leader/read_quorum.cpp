@@ -1,7 +1,7 @@
 #include "txn/leader/read_quorum.h"
 
-#include "cluster/raft_replica.h"
-#include "storage/fields.h"
+#include "cluster/replica/raft_replica.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "common/result.h"
-#include "storage/fields.h"
+#include "storage/encoding/fields.h"
 
 namespace aerolith {
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <optional>
 
-#include "cluster/shard_map.h"
+#include "cluster/shards/shard_map.h"
 
 namespace aerolith {
 

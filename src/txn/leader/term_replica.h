@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cluster/raft/raft_types.h"
-#include "cluster/replica.h"
+#include "cluster/replica/replica.h"
 
 namespace aerolith {
 

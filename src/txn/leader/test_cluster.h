@@ -10,14 +10,14 @@
 #include <set>
 #include <thread>
 
-#include "cluster/state_machine.h"
+#include "cluster/state/state_machine.h"
 #include "common/timing_for_test.h"
 #include "runtime/pausable_clock_for_test.h"
 #include "runtime/scheduler.h"
 #include "storage/memory_store.h"
-#include "storage/mvcc_store.h"
+#include "storage/mvcc/mvcc_store.h"
 #include "txn/leader/cluster_transactions.h"
-#include "txn/sequence_manager.h"
+#include "txn/sequences/sequence_manager.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith::test_cluster {

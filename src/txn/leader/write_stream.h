@@ -1,6 +1,6 @@
 #pragma once
 
-#include "txn/commit_manager.h"
+#include "txn/commit/commit_manager.h"
 
 namespace aerolith {
 

@@ -4,10 +4,10 @@
 #include <memory>
 #include <mutex>
 
-#include "txn/lock_table.h"
+#include "txn/commit/read_spans.h"
+#include "txn/commit/written_keys.h"
+#include "txn/locks/lock_table.h"
 #include "txn/prepared/prepared_transaction.h"
-#include "txn/read_spans.h"
-#include "txn/written_keys.h"
 
 namespace aerolith {
 

@@ -1,8 +1,8 @@
 #include "txn/prepared/prepared_transaction.h"
 
-#include "cluster/shard_map.h"
-#include "storage/fields.h"
-#include "storage/mvcc_store.h"
+#include "cluster/shards/shard_map.h"
+#include "storage/encoding/fields.h"
+#include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
 namespace {

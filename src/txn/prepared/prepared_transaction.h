@@ -6,7 +6,7 @@
 
 #include "common/oid.h"
 #include "common/result.h"
-#include "txn/lock_name.h"
+#include "txn/locks/lock_name.h"
 
 namespace aerolith {
 

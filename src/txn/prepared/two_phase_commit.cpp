@@ -1,14 +1,14 @@
 // The Transaction methods that implement both phases of an externally coordinated two-phase commit.
 #include "cluster/commands/write_transaction.h"
-#include "cluster/shard_map.h"
-#include "storage/fields.h"
-#include "txn/commit_basis.h"
-#include "txn/lock_manager.h"
+#include "cluster/shards/shard_map.h"
+#include "storage/encoding/fields.h"
+#include "txn/commit/commit_basis.h"
+#include "txn/commit/read_spans.h"
+#include "txn/locks/lock_manager.h"
 #include "txn/prepared/prepared_transaction.h"
-#include "txn/read_spans.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
-#include "txn/write_set.h"
+#include "txn/writes/write_set.h"
 
 namespace aerolith {
 namespace {

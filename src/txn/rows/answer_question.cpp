@@ -1,8 +1,8 @@
 #include "txn/rows/answer_question.h"
 
-#include "storage/change_watch.h"
-#include "storage/mvcc_format.h"
-#include "storage/version_scan.h"
+#include "storage/mvcc/change_watch.h"
+#include "storage/mvcc/mvcc_format.h"
+#include "storage/mvcc/version_scan.h"
 
 namespace aerolith {
 

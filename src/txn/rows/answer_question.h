@@ -1,6 +1,6 @@
 #pragma once
 
-#include "storage/mvcc_store.h"
+#include "storage/mvcc/mvcc_store.h"
 #include "txn/rows/row_messages.h"
 
 namespace aerolith {

@@ -1,4 +1,4 @@
-#include "cluster/replica.h"
+#include "cluster/replica/replica.h"
 #include "cluster/rpc/peer_network.h"
 #include "txn/rows/committed_rows.h"
 

@@ -2,7 +2,7 @@
 
 #include "runtime/statement_cancel.h"
 #include "storage/segments/segment_store.h"
-#include "txn/dropped_indexes.h"
+#include "txn/cleanup/dropped_indexes.h"
 #include "txn/rows/answer_question.h"
 
 namespace aerolith {

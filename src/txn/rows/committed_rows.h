@@ -2,7 +2,7 @@
 
 #include "cluster/placement/placement.h"
 #include "runtime/wait.h"
-#include "storage/version_scan.h"
+#include "storage/mvcc/version_scan.h"
 #include "txn/rows/row_messages.h"
 #include "txn/rows/rows_ahead.h"
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "cluster/raft/raft_types.h"
-#include "storage/fields.h"
-#include "storage/key_value.h"
+#include "storage/encoding/fields.h"
+#include "storage/encoding/key_value.h"
 
 namespace aerolith {
 

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "cluster/placement/placement.h"
-#include "cluster/shard_map.h"
+#include "cluster/shards/shard_map.h"
 #include "runtime/clock.h"
 #include "txn/rows/row_messages.h"
 

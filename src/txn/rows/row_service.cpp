@@ -1,6 +1,6 @@
 #include "txn/rows/row_service.h"
 
-#include "cluster/replica.h"
+#include "cluster/replica/replica.h"
 #include "txn/rows/answer_question.h"
 
 namespace aerolith {

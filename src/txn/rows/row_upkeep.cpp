@@ -1,7 +1,7 @@
 #include "txn/rows/row_upkeep.h"
 
 #include "cluster/rpc/peer_network.h"
-#include "storage/mvcc_format.h"
+#include "storage/mvcc/mvcc_format.h"
 
 namespace aerolith {
 

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "runtime/jobs.h"
-#include "storage/version_scan.h"
+#include "storage/mvcc/version_scan.h"
 #include "txn/leader/placement_order.h"
 #include "txn/rows/committed_rows.h"
 #include "txn/rows/row_news.h"

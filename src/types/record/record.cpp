@@ -4,9 +4,9 @@
 #include <optional>
 
 #include "types/behaviours.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
 #include "types/type_parts.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

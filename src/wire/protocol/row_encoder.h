@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "session/client.h"
+#include "portal/client.h"
 #include "types/text/encoding.h"
 #include "types/type_info.h"
 #include "types/vector.h"

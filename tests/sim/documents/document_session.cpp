@@ -1,11 +1,11 @@
 #include "sim/documents/document_session.h"
 
 #include "catalog/operator_classes/json_terms.h"
+#include "ddl/alter_table/table_rewrite.h"
 #include "executor/inverted/row_terms.h"
 #include "executor/inverted/term_rows.h"
 #include "executor/overflow/overflow_reader.h"
 #include "executor/rows/table_writer.h"
-#include "executor/statements/table_rewrite.h"
 #include "runtime/fiber.h"
 #include "txn/session_slot.h"
 

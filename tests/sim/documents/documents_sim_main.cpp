@@ -5,7 +5,7 @@
 #include "sim/sim_disk.h"
 #include "sim/sim_scheduler.h"
 #include "storage/memory_store.h"
-#include "txn/node_storage.h"
+#include "txn/node/node_storage.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith::sim {

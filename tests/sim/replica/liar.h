@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/raft_replica.h"
+#include "cluster/replica/raft_replica.h"
 #include "runtime/random.h"
 #include "sim/replica/sim_signatures.h"
 

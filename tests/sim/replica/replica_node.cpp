@@ -1,7 +1,7 @@
 #include "sim/replica/replica_node.h"
 
 #include "cluster/groups/group_frames.h"
-#include "cluster/shard_map.h"
+#include "cluster/shards/shard_map.h"
 #include "sim/replica/sim_signatures.h"
 
 namespace aerolith::sim {

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "cluster/raft_replica.h"
+#include "cluster/replica/raft_replica.h"
 #include "sim/sim_peers.h"
 #include "txn/leader/messages.h"
 #include "txn/leader/reply.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cluster/groups/member_changes.h"
-#include "cluster/shard_map.h"
+#include "cluster/shards/shard_map.h"
 #include "sim/replica/replica_node.h"
 #include "sim/sim_peers.h"
 #include "txn/leader/cluster_transactions.h"

@@ -1,6 +1,9 @@
 #include "functions/full_text/dictionaries/templates.h"
 
+#include <boost/container/static_vector.hpp>
+
 #include "common/stop_point.h"
+#include "functions/extension_points.h"
 #include "functions/text/text_functions.h"
 #include "types/array/array.h"
 #include "types/type_parts.h"
@@ -8,9 +11,8 @@
 namespace aerolith::fts {
 namespace {
 
-constexpr const Template* kTemplates[] = {&kSimpleTemplate,   &kSynonymTemplate,
-                                          &kIspellTemplate,   &kThesaurusTemplate,
-                                          &kSnowballTemplate, &kUnaccentTemplate};
+constexpr const Template* kTemplates[] = {&kSimpleTemplate, &kSynonymTemplate, &kIspellTemplate,
+                                          &kThesaurusTemplate, &kSnowballTemplate};
 
 }  // namespace
 
@@ -91,12 +93,18 @@ Status Template::check(std::span<const DictionaryOption> given) const {
 }
 
 std::span<const Template* const> templates() {
-    return kTemplates;
+    static const auto all = [] {
+        boost::container::static_vector<const Template*, 32> list;
+        for (const Template* built_in : kTemplates) list.push_back(built_in);
+        for (const Template* added : extension_templates()) list.push_back(added);
+        return list;
+    }();
+    return {all.data(), all.size()};
 }
 
 Result<DictionaryPtr> make_dictionary(const DictionaryParts& parts) {
-    const auto* found = std::ranges::find(kTemplates, parts.source.kind, &Template::oid);
-    if (found == std::end(kTemplates))
+    const auto found = std::ranges::find(templates(), parts.source.kind, &Template::oid);
+    if (found == templates().end())
         return error(SqlState::kUndefinedObject, "text search template {} does not exist",
                      parts.source.kind);
     return (*found)->make(parts);

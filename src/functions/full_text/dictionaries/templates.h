@@ -51,7 +51,7 @@ struct Template {
 
 // Each template is defined in its own file and listed in templates.cpp.
 extern const Template kSimpleTemplate, kSynonymTemplate, kIspellTemplate, kThesaurusTemplate,
-    kSnowballTemplate, kUnaccentTemplate;
+    kSnowballTemplate;
 
 std::span<const Template* const> templates();
 /// Builds a dictionary with the template that `parts.source` names. Fails with 42704 if there is no such template.

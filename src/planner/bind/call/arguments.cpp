@@ -5,8 +5,8 @@
 #include "planner/bind/polymorphic.h"
 #include "planner/bind/resolve.h"
 #include "planner/bind/stored/stored_trees.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

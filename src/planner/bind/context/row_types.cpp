@@ -2,8 +2,8 @@
 
 #include "planner/bind/context/statement_uses.h"
 #include "planner/bind/resolve.h"
-#include "types/own/own_types.h"
 #include "types/text/collation.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 

@@ -16,8 +16,8 @@
 #include "planner/bind/query/current_of.h"
 #include "planner/bind/resolve.h"
 #include "runtime/stack_depth.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

@@ -7,8 +7,8 @@
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/expr/sub_links.h"
 #include "planner/bind/resolve.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {
@@ -151,7 +151,9 @@ Result<ExprPtr> bind_any_all(BindContext& context, ExprPtr scalar, ExprPtr array
         TRY(context.coercer.coerce_argument(std::move(scalar), resolved.argument_types[0])));
     if (resolved.argument_types[1] != element) {
         Oid wanted = type_info(resolved.argument_types[1]).array;
-        if (wanted == kInvalidOid) return not_supported("ANY/ALL with an operator whose right operand type has no array type", location);
+        if (wanted == kInvalidOid)
+            return not_supported(
+                "ANY/ALL with an operator whose right operand type has no array type", location);
         array = TRY(context.coercer.coerce(std::move(array), {wanted}, CastContext::kImplicit));
     }
     children.push_back(std::move(array));

@@ -11,8 +11,8 @@
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/json/json_binder.h"
 #include "types/array/stacked_arrays.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

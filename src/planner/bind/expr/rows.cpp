@@ -6,8 +6,8 @@
 #include "planner/bind/expr/let.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/resolve.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

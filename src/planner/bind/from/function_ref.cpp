@@ -12,8 +12,8 @@
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/from/from.h"
 #include "planner/bind/resolve.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

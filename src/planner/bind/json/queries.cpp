@@ -5,8 +5,8 @@
 #include "functions/misc/domain_value.h"
 #include "functions/registry.h"
 #include "planner/bind/json/json_binder.h"
-#include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "types/user_defined/own_types.h"
 
 // JSON_EXISTS, JSON_VALUE and JSON_QUERY become calls of functions in schema aerolith. The ON EMPTY and ON ERROR
 // behaviors are encoded in one of the arguments.

@@ -9,7 +9,7 @@
 #include "planner/bind/expr/operators.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/resolve.h"
-#include "types/own/own_types.h"
+#include "types/user_defined/own_types.h"
 
 namespace aerolith {
 namespace {

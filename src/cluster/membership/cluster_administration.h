@@ -1,0 +1,65 @@
+#pragma once
+
+#include "cluster/membership/cluster_membership.h"
+#include "cluster/shards/shard_map.h"
+
+namespace aerolith {
+
+/// Implements operator commands on the cluster. Works on any node: requests are forwarded to the current leader and
+/// retried if leadership changes. All methods may block.
+class ClusterAdministration {
+  public:
+    ClusterAdministration(ReplicaGroups& groups, ClusterMembership& membership)
+        : groups_(groups), replica_(groups.system()), membership_(membership) {}
+
+    /// Transfers leadership of the system group to `node`. Returns whether the node became the leader within 5 s. Fails
+    /// with 22023 if the node does not exist.
+    Result<bool> transfer_leadership(RaftNode node, CancelToken* cancel) {
+        return transfer_leadership(kLocalGroup, node, cancel);
+    }
+    /// Like the overload above, for any Raft group. Fails with 22023 if the group does not exist, and with 55000 if the
+    /// node is draining, quarantined or proven faulty.
+    Result<bool> transfer_leadership(std::uint64_t group, RaftNode node, CancelToken* cancel);
+    /// Marks the node as draining until resume_node(): it gives up all leaderships and rejects new clients. Returns
+    /// whether it gave them up within 10 s. Fails with 55000 if no other node could lead.
+    Result<bool> drain_node(RaftNode node, CancelToken* cancel);
+    Status resume_node(RaftNode node, CancelToken* cancel);
+    /// Makes the other nodes reject the node's messages until end_quarantine(). Fails with 55000 if the remaining
+    /// voters would not form a quorum.
+    Status quarantine_node(RaftNode node, CancelToken* cancel);
+    Status end_quarantine(RaftNode node, CancelToken* cancel);
+    /// Applies `changes` to the node's labels and keeps its other labels; see node_labels.h.
+    Status label_node(RaftNode node, const NodeLabels& changes, CancelToken* cancel);
+    /// Switches the cluster to another replication mode. All nodes restart, this one within a second of the return.
+    /// Returns false if `mode` is already in use. Fails with 22023 for an unknown mode, 55000 if a node is not
+    /// connected, and 0A000 if the current mode is "unsigned".
+    Result<bool> set_replication(std::string_view mode, CancelToken* cancel);
+    /// Raises the cluster version to the newest that this binary supports; see cluster_version.h. Fails with 55000
+    /// unless all nodes support that version.
+    Status upgrade(CancelToken* cancel);
+    /// Removes the node permanently and waits up to 10 s until it has left every Raft group. Fails with 22023 if the
+    /// node does not exist, and with 55000 if too few voters would remain or the node has the only copy of some rows.
+    Status remove_node(RaftNode node, CancelToken* cancel);
+    /// Transfers all of this node's leaderships before a shutdown, so that clients need not wait for an election. Waits
+    /// at most 2 s. Returns the new leader of the system group, or 0 if this node was not its leader or no other node
+    /// took over.
+    RaftNode step_down();
+
+  private:
+    /// Sends a request to the given leader of the system group. ask_leader() retries it after transient errors.
+    using Ask = std::function<Status(RaftNode leader)>;
+
+    bool is_gone(RaftNode node) const;
+    Result<bool> await_leader(std::uint64_t group, RaftNode node, CancelToken* cancel);
+    Status check_removal(RaftNode node, CancelToken* cancel);
+    Status take_out(RaftNode node, CancelToken* cancel);
+    std::size_t count_led(RaftNode node) const;
+    Status ask_leader(const Ask& ask, Deadline deadline, CancelToken* cancel);
+    Status stand(RaftNode node, StandingChange change, CancelToken* cancel);
+
+    ReplicaGroups& groups_;
+    RaftReplica& replica_;  // of the system group
+    ClusterMembership& membership_;
+};
+
+}  // namespace aerolith

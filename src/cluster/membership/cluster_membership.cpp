@@ -1,0 +1,297 @@
+#include "cluster/membership/cluster_membership.h"
+
+#include "cluster/commands/list.h"
+#include "cluster/membership/cluster_version.h"
+#include "cluster/raft/raft_configuration.h"
+#include "runtime/timeout_scale.h"
+
+namespace aerolith {
+
+namespace {
+constexpr std::chrono::seconds kAnswer{10};
+
+/// Used by a leader that has not yet applied the entries of earlier terms. Those may need transaction parts from a
+/// group in which the new node already votes, and the new node depends on this leader to learn of that.
+void promote_one(RaftReplica& replica, const AddressBook& members) {
+    for (const RaftMember& member : replica.status().configuration) {
+        if (member.role == RaftRole::kVoter || !members.contains(member.id)) continue;
+        return replica.request(
+            [id = member.id](RaftCore& core) { return core.change_role(id, RaftRole::kVoter); },
+            [](RaftOutcome) {});
+    }
+}
+
+}  // namespace
+
+ClusterMembership::ClusterMembership(NodeConfiguration configuration, ReplicaGroups& groups,
+                                     MvccStore& store, PeerNetwork& network, MembershipHost host)
+    : configuration_(std::move(configuration)),
+      groups_(groups),
+      replica_(groups.system()),
+      store_(store),
+      network_(network),
+      host_(std::move(host)),
+      admitted_(!replica_.began_empty()),
+      changes_([this](const RaftReplica& group, RaftNode node) { return may_let_go(group, node); },
+               host_.has_written) {
+    if (!admitted_)
+        joining_.emplace(jobs().begin("joining", fmt::format("node {}", configuration_.node)));
+}
+
+void ClusterMembership::follow_joining(const AddressBook& members) {
+    if (!joining_) return;
+    const auto all = groups_.all();
+    const auto votes = std::ranges::count_if(all, [this](const auto& replica) {
+        return replica->is_outside() ||
+               is_voter(replica->status().configuration, configuration_.node);
+    });
+    joining_->progress(static_cast<std::uint64_t>(votes), all.size());
+    if (static_cast<std::size_t>(votes) < all.size() || !members.contains(configuration_.node))
+        return;
+    joining_->finish();
+    joining_.reset();
+}
+
+bool ClusterMembership::leads() const {
+    return replica_.leadership().leader == replica_.self();
+}
+
+Result<AddressBook> ClusterMembership::members() const {
+    AddressBook book;
+    auto states = store_.iterate_state(state_names::kMemberPrefix);
+    for (states->seek(state_names::kMemberPrefix); states->valid(); states->next()) {
+        const std::string_view name = states->key().substr(state_names::kMemberPrefix.size());
+        if (name.size() != 8)
+            return Error(SqlState::kDataCorrupted, "stored list of cluster members is corrupt");
+        if (states->value().empty()) continue;  // was removed
+        book[load_big<RaftNode>(name.data())] = TRY(parse_node_address(states->value()));
+    }
+    TRY(states->status());
+    return book;
+}
+
+void ClusterMembership::run() {
+    Result<AddressBook> known = members();
+    if (!known.ok()) return;
+    follow_replication();
+    doubt_quarantines();
+    network_.refuse(refusals());
+    if (const Result<std::uint32_t> version = this->version(); version.ok()) {
+        network_.require_version(*version);
+        if (*version != recorded_version_ && host_.record_version(*version).ok())
+            recorded_version_ = *version;
+    }
+    dial(*known);
+    keep(*known);
+    const auto self = known->find(configuration_.node);
+    if (self == known->end() || !(self->second == configuration_.listen))
+        report_entering(enter(*known));
+    follow_joining(*known);
+    LogNeeds needs = host_.log_needs();
+    for (const auto& [node, address] : *known) needs.nodes.insert(node);
+    for (const auto& replica : groups_.all()) {
+        if (replica->leadership().leader == replica->self())
+            reconcile(*replica, needs);
+        else if (replica.get() == &replica_ && replica->status().state == RaftState::kLeader)
+            promote_one(*replica, *known);
+    }
+}
+
+/// The first attempts normally fail, because no connection is open yet or the leader is not known.
+void ClusterMembership::report_entering(const Status& entered) {
+    if (entered.ok())
+        joining_is_late_ = Deadline::never();
+    else if (joining_is_late_.is_never())
+        joining_is_late_ = Deadline::after(std::chrono::seconds(5) * failure_timeout_scale);
+    const bool is_transient =
+        !entered.ok() && entered.error().state() == SqlState::kCannotConnectNow;
+    if (is_transient && !joining_is_late_.passed()) return;
+    const std::string problem = entered.ok() ? "" : entered.error().message();
+    if (problem != reported_ && !problem.empty() && host_.report)
+        host_.report(Severity::kWarning, "could not join the cluster: " + problem);
+    reported_ = problem;
+}
+
+/// Uses the peers from node.conf until this node is a recorded member. Also dials unknown nodes that have connected to
+/// this one, because one of them may be the leader.
+void ClusterMembership::dial(const AddressBook& members) {
+    AddressBook book = members;
+    if (!members.contains(configuration_.node))
+        book.insert(configuration_.peers.begin(), configuration_.peers.end());
+    book.insert(told_.begin(), told_.end());
+    for (const auto& [node, address] : network_.introduced()) {
+        const Result<bool> removed = was_removed(node);
+        if (removed.ok() && !*removed) book.emplace(node, address);
+    }
+    book.erase(configuration_.node);
+    for (const auto& [node, why] : refusals()) book.erase(node);
+    if (book == dialled_) return;
+    dialled_ = book;
+    host_.dial(book);
+}
+
+void ClusterMembership::keep(const AddressBook& members) {
+    if (members != kept_ && store_.engine().flush().ok()) kept_ = members;
+}
+
+Status ClusterMembership::enter(const AddressBook& members) {
+    if (TRY(was_removed(configuration_.node))) return removed_before(configuration_.node);
+    return join(members);
+}
+
+Status ClusterMembership::join(const AddressBook& members) {
+    const std::string address = to_string(configuration_.listen);
+    if (leads()) {
+        if (members.empty()) {
+            const SetVersion first{configuration_.version.value_or(newest_cluster_version())};
+            TRY(replica_.propose_and_wait(encode_entry(first)));
+            TRY(write_labels(configuration_.node, configuration_.labels));
+        }
+        return write_down(configuration_.node, address);
+    }
+    if (configuration_.founder && members.empty()) return {};  // about to lead
+    ByteWriter request;
+    request.put(MemberRequest::kJoin).put(std::string_view(address));
+    request.put(static_cast<std::uint8_t>(!admitted()));
+    request.put(std::string_view(to_string(configuration_.labels)));
+    Status refused = Error(SqlState::kCannotConnectNow, "no node could be reached");
+    for (const auto& [peer, where] : dialled_) {
+        if (!network_.connected(peer)) continue;
+        Result<std::string> answer =
+            network_.call(peer, PeerService::kMembers, request.bytes(), Deadline::after(kAnswer));
+        if (answer.ok()) {
+            admitted_.store(true);
+            return {};
+        }
+        // Prefer the leader's error: the other nodes only report that they are not the leader.
+        if (answer.error().state() != SqlState::kCannotConnectNow ||
+            refused.error().state() == SqlState::kCannotConnectNow)
+            refused = answer.take_error();
+        learn_members(peer);
+    }
+    return refused;
+}
+
+void ClusterMembership::learn_members(RaftNode peer) {
+    ByteWriter request;
+    request.put(MemberRequest::kMembers);
+    const Result<std::string> answer =
+        network_.call(peer, PeerService::kMembers, request.take(), Deadline::after(kAnswer));
+    if (!answer.ok()) return;
+    ByteReader reader(*answer);
+    while (!reader.at_end()) {
+        const Result<RaftNode> node = reader.get<RaftNode>();
+        const Result<std::string_view> text = reader.get_string();
+        if (!node.ok() || !text.ok()) return;
+        const Result<NodeAddress> address = parse_node_address(*text);
+        const Result<bool> removed = was_removed(*node);
+        if (address.ok() && removed.ok() && !*removed) told_.insert_or_assign(*node, *address);
+    }
+}
+
+Status ClusterMembership::write_down(RaftNode node, const std::string& address) {
+    SetMember command;
+    command.node = node;
+    command.address = address;
+    return replica_.propose_and_wait(encode_entry(command));
+}
+
+void ClusterMembership::reconcile(RaftReplica& replica, const LogNeeds& needs) {
+    if (needs.nodes.contains(configuration_.node))
+        return changes_.advance(replica, needs, replica_.applied_index());
+    // This node was removed, or has not recorded itself as a member yet.
+    if (replica.group() != kLocalGroup) replica.transfer_leadership(0, [](RaftOutcome) {});
+}
+
+/// A removed node leaves the system group last, because that group tells it to transfer its other leaderships.
+bool ClusterMembership::may_let_go(const RaftReplica& replica, RaftNode node) const {
+    return replica.group() != kLocalGroup || !in_any_group(node, true);
+}
+
+bool ClusterMembership::in_any_group(RaftNode node, bool but_the_first) const {
+    return std::ranges::any_of(groups_.all(), [&](const std::shared_ptr<RaftReplica>& replica) {
+        return !(but_the_first && replica->group() == kLocalGroup) &&
+               find_member(replica->status().configuration, node);
+    });
+}
+
+Result<std::string> ClusterMembership::fetch_state(RaftNode from, std::string_view request) {
+    ByteWriter writer;
+    writer.put(MemberRequest::kState);
+    writer.bytes().append(request);
+    return network_.call(from, PeerService::kMembers, writer.take(), Deadline::after(kAnswer));
+}
+
+Result<std::string> ClusterMembership::state_part(RaftNode to, std::string_view request,
+                                                  CancelToken& cancel) {
+    struct Answer {
+        Event given;
+        Result<std::string> content{std::string()};
+    };
+    auto answer = std::make_shared<Answer>();
+    groups_.serve_state(to, request, [answer](Result<std::string> content) {
+        answer->content = std::move(content);
+        answer->given.set();
+    });
+    if (wait(answer->given, Deadline::after(kAnswer), &cancel) != WaitResult::kReady)
+        return Error(SqlState::kCannotConnectNow, "timed out preparing snapshot data for another node");
+    return std::move(answer->content);
+}
+
+Result<std::string> ClusterMembership::called(RaftNode from, std::string_view request,
+                                              CancelToken& cancel) {
+    ByteReader reader(request);
+    switch (TRY(reader.get<MemberRequest>())) {
+        case MemberRequest::kState:
+            return state_part(from, reader.rest(), cancel);
+        case MemberRequest::kJoin: {
+            const std::string address(TRY(reader.get_string()));
+            const bool begins_empty = TRY(reader.get<std::uint8_t>()) != 0;
+            TRY(parse_node_address(address));
+            const NodeLabels labels = TRY(parse_labels(TRY(reader.get_string())));
+            TRY(take_in(from, address, begins_empty, labels));
+            return std::string();
+        }
+        case MemberRequest::kMembers: {
+            ByteWriter known;
+            for (const auto& [node, address] : TRY(members()))
+                known.put(node).put(std::string_view(to_string(address)));
+            return known.take();
+        }
+        case MemberRequest::kRemove:
+            TRY(remove(TRY(reader.get<RaftNode>())));
+            return std::string();
+        case MemberRequest::kHandOver:
+            TRY(hand_over(kLocalGroup, TRY(reader.get<RaftNode>()), &cancel));
+            return std::string();
+        case MemberRequest::kHandOverGroup: {
+            const auto group = TRY(reader.get<std::uint64_t>());
+            TRY(hand_over(group, TRY(reader.get<RaftNode>()), &cancel));
+            return std::string();
+        }
+        case MemberRequest::kStand: {
+            const auto node = TRY(reader.get<RaftNode>());
+            TRY(stand(node, TRY(reader.get<StandingChange>())));
+            return std::string();
+        }
+        case MemberRequest::kLabel: {
+            const auto node = TRY(reader.get<RaftNode>());
+            TRY(label(node, TRY(parse_labels(TRY(reader.get_string())))));
+            return std::string();
+        }
+        case MemberRequest::kStandings:
+            return told_standings();
+        case MemberRequest::kUpgrade:
+            TRY(upgrade());
+            return std::string();
+        case MemberRequest::kReplicate:
+            TRY(replicate(TRY(reader.get<ReplicationMode>())));
+            return std::string();
+        case MemberRequest::kWriteDownOrder:
+            TRY(write_down_order(TRY(decode_order(reader))));
+            return std::string();
+    }
+    return Error(SqlState::kProtocolViolation, "unknown membership request from another node");
+}
+
+}  // namespace aerolith

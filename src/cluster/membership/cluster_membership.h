@@ -1,0 +1,205 @@
+#pragma once
+
+#include "cluster/groups/member_changes.h"
+#include "cluster/groups/replica_groups.h"
+#include "cluster/membership/node_identity.h"
+#include "cluster/membership/node_labels.h"
+#include "cluster/membership/node_standing.h"
+#include "cluster/membership/replication_order.h"
+#include "cluster/rpc/peer_network.h"
+#include "runtime/jobs.h"
+
+namespace aerolith {
+
+//   request = kind(u8) { kState: see state_transfer.h
+//                      | kJoin: address(u32 size, bytes) begins empty(u8) labels(u32 size, bytes)
+//                      | kRemove: node(u64) | kHandOver: node(u64)
+//                      | kStand: node(u64) change(u8) | kHandOverGroup: group(u64) node(u64)
+//                      | kStandings: nothing | kLabel: node(u64) changes(u32 size, bytes)
+//                      | kUpgrade: nothing(u64) | kReplicate: mode(u8)
+//                      | kWriteDownOrder: see encode_order() }
+//   answer  = kState: see state_transfer.h | kStandings: applied index(u64) { node(u64)
+//             standing(u8) }* | the others: nothing
+enum class MemberRequest : std::uint8_t {
+    kState = 1,
+    kJoin = 2,
+    kRemove = 3,
+    kHandOver = 4,
+    kStand = 5,
+    kHandOverGroup = 6,
+    kStandings = 7,
+    kLabel = 8,
+    kUpgrade = 9,
+    kReplicate = 10,
+    kWriteDownOrder = 11,
+    kMembers = 12  ///< returns the id and address of each member, as applied on the node
+};
+
+/// Callbacks through which ClusterMembership uses the rest of the server.
+struct MembershipHost {
+    using Dial = std::function<void(const AddressBook&)>;
+    using Report = std::function<void(Severity, const std::string&)>;
+
+    Dial dial;
+    Report report;
+    /// Returns which nodes need which group's log. ClusterMembership fills in `nodes`.
+    std::function<LogNeeds()> log_needs;
+    MemberChanges::HasWritten has_written;
+    /// Restarts the node in another replication mode. Called repeatedly until the restart happens.
+    std::function<void(const Replication&)> change_replication = [](const Replication&) {};
+    /// Records the applied cluster version in the data directory. Called again if it fails.
+    std::function<Status(std::uint32_t)> record_version;
+};
+
+/// Maintains the list of cluster members and their addresses. A new node sends a join request; the leader records it in
+/// the log and later promotes it to voter; every node connects to all recorded members. Also serves snapshot requests
+/// from other nodes. Thread-safe.
+class ClusterMembership final : public PeerHandler {
+  public:
+    ClusterMembership(NodeConfiguration configuration, ReplicaGroups& groups, MvccStore& store,
+                      PeerNetwork& network, MembershipHost host);
+
+    /// Returns whether this node may take part in consensus. A node that starts empty may do so only after the leader
+    /// has admitted it, because it may have lost votes and entries that it acknowledged under the same id.
+    bool admitted() const { return admitted_.load(); }
+
+    /// Runs one round of periodic membership work. May block on calls to other nodes.
+    void run();
+    /// Returns the members and their addresses, as applied on this node.
+    Result<AddressBook> members() const;
+    /// Returns whether `node` is the id of a removed node.
+    Result<bool> was_removed(RaftNode node) const;
+    /// Fails with 22023 unless the node is a member according to this node's applied state.
+    Status check_known(RaftNode node) const;
+    /// Returns whether the node is in the local Raft configuration of any group. If `but_the_first` is set, ignores the
+    /// system group.
+    bool in_any_group(RaftNode node, bool but_the_first = false) const;
+    /// Checks that the node can be removed. Fails with 22023 if it does not exist, and with 55000 if too few voters
+    /// would remain or it has the only copy of some rows.
+    Status check_removal(RaftNode node) const;
+    /// Asks `leader` to remove a node permanently. Fails with 57P03 if it is not the leader.
+    Status ask_to_remove(RaftNode leader, RaftNode node, Deadline deadline, CancelToken* cancel);
+    /// Asks `leader` to start transferring leadership of the system group to `to`, or to the most up-to-date voter if
+    /// `to` is 0.
+    Status ask_to_hand_over(RaftNode leader, RaftNode to, Deadline deadline, CancelToken* cancel);
+    /// Like the overload above, for any Raft group. Fails with 57P03 if `leader` does not lead the group.
+    Status ask_to_hand_over(std::uint64_t group, RaftNode leader, RaftNode to, Deadline deadline,
+                            CancelToken* cancel);
+    /// Asks `leader` to change a node's administrative state. Fails with 57P03 if it is not the leader, and with 55000
+    /// if no eligible leader or no quorum would remain.
+    Status ask_to_stand(RaftNode leader, RaftNode node, StandingChange change, Deadline deadline,
+                        CancelToken* cancel);
+    /// Fails with 55000 if the voters reachable from this node would not form a quorum without `node`.
+    Status check_quarantine(RaftNode node) const;
+    /// Returns the node's administrative state, as applied on this node.
+    NodeStanding standing(RaftNode node) const;
+    /// Asks `leader` to change a node's labels. Fails with 57P03 if it is not the leader.
+    Status ask_to_label(RaftNode leader, RaftNode node, const NodeLabels& changes,
+                        Deadline deadline, CancelToken* cancel);
+    /// Returns the labels of every member, as applied on this node.
+    Result<LabelsOfNodes> labels() const;
+    /// Returns the cluster version, as applied on this node; see cluster_version.h.
+    Result<std::uint32_t> version() const;
+    /// Returns the cluster version that the data directory records; it follows version() shortly.
+    std::uint32_t recorded_version() const { return recorded_version_; }
+    /// Fails with 55000 if a node is not connected or does not support the newest cluster version.
+    Status check_upgrade() const;
+    /// Asks `leader` to raise the cluster version to the newest. Fails with 57P03 if it is not the leader.
+    Status ask_to_upgrade(RaftNode leader, Deadline deadline, CancelToken* cancel);
+    /// Asks `leader` to change the replication mode. Fails with 57P03 if it is not the leader, and with 55000 if a node
+    /// is not connected.
+    Status ask_to_replicate(RaftNode leader, ReplicationMode mode, Deadline deadline,
+                            CancelToken* cancel);
+    /// Records that a peer announced a replication mode different from this node's. Callable from any thread.
+    void heard_of(const Replication& others);
+    /// Returns false if the node is draining, quarantined or proven faulty, and so should not be a leader.
+    bool may_lead(RaftNode node) const;
+    /// Returns the peers whose connections this node rejects, with the reason for each.
+    PeerRefusals refusals() const;
+    /// Sends one snapshot transfer request to a node and returns the response; see state_transfer.h.
+    Result<std::string> fetch_state(RaftNode from, std::string_view request);
+
+    void received(RaftNode, std::string_view) override {}
+    Result<std::string> called(RaftNode from, std::string_view request,
+                               CancelToken& cancel) override;
+    void disconnected(RaftNode) override {}
+
+  private:
+    bool leads() const;
+    void dial(const AddressBook& members);
+    /// Flushes the store when the member list changes. A restarted node must know its peers, and cannot learn them from
+    /// the log until a quorum has responded.
+    void keep(const AddressBook& members);
+    Status join(const AddressBook& members);
+    /// Fetches the member list from `peer`. A joining node needs it if it only knows one follower.
+    void learn_members(RaftNode peer);
+    Status write_down(RaftNode node, const std::string& address);
+    static Error removed_before(RaftNode node);
+    static Error does_not_lead();
+    static Error another_change();
+    Status enter(const AddressBook& members);
+    void report_entering(const Status& entered);
+    Status ask(RaftNode leader, MemberRequest what, RaftNode node, Deadline deadline,
+               CancelToken* cancel);
+    Result<std::string> state_part(RaftNode to, std::string_view request, CancelToken& cancel);
+    // Request handlers that run on the leader.
+    Status take_in(RaftNode node, const std::string& address, bool begins_empty,
+                   const NodeLabels& labels);
+    Status remove(RaftNode node);
+    Status hand_over(std::uint64_t group, RaftNode to, CancelToken* cancel);
+    Status stand(RaftNode node, StandingChange change);
+    Status label(RaftNode node, const NodeLabels& changes);
+    Status upgrade();
+    Status replicate(ReplicationMode mode);
+    Status change_replication(ReplicationMode mode);
+    Status check_all_connected() const;
+    /// Runs on every node: waits until the mode change is applied, then makes it durable.
+    Status write_down_order(const ReplicationOrder& order);
+    std::optional<Replication> next_replication() const;
+    void follow_replication();
+    Status write_labels(RaftNode node, const NodeLabels& changes);
+    Status check_drain(RaftNode node) const;
+    std::vector<RaftNode> voters_that_count() const;
+    /// Updates the "joining" job, which lasts until a new node is a voter in all of its groups.
+    void follow_joining(const AddressBook& members);
+    // Used by a node that was offline while a quarantine ended.
+    struct ToldStandings {
+        RaftIndex index = 0;
+        NodeStandings standings;
+    };
+    void doubt_quarantines();
+    bool has_ended(RaftNode node) const;
+    Result<std::string> told_standings() const;
+    Result<ToldStandings> ask_for_standings(RaftNode other) const;
+    /// Makes one step to bring the configuration of a group that this node leads in line with the member list.
+    void reconcile(RaftReplica& replica, const LogNeeds& needs);
+    bool may_let_go(const RaftReplica& replica, RaftNode node) const;
+
+    const NodeConfiguration configuration_;
+    ReplicaGroups& groups_;
+    RaftReplica& replica_;  // of the system group
+    MvccStore& store_;
+    PeerNetwork& network_;
+    const MembershipHost host_;
+    std::atomic<std::uint32_t> recorded_version_ = 0;
+    std::string reported_;
+    Deadline joining_is_late_;  // never, unless attempts to join fail
+    std::atomic<bool> admitted_;
+    std::optional<Job> joining_;
+    AddressBook dialled_;
+    AddressBook told_;  // members reported by the configured peers
+    AddressBook kept_;
+    // Serializes changes, since each counts the remaining voters
+    std::atomic<bool> deciding_ = false;
+    std::int64_t led_at_ = 0;  // when a leader was last known
+    /// Nodes whose quarantine has ended according to peers, in entries that this node has not applied yet.
+    mutable std::mutex ended_mutex_;
+    std::set<RaftNode> ended_;  // under ended_mutex_
+    RaftIndex ended_at_ = 0;    // under ended_mutex_
+    MemberChanges changes_;
+    mutable std::mutex others_mutex_;
+    std::optional<Replication> others_;  // under others_mutex_
+    bool is_to_change_ = false;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,101 @@
+// Changing the replication mode; see replication_order.h.
+#include "cluster/commands/list.h"
+#include "cluster/membership/cluster_membership.h"
+
+namespace aerolith {
+
+namespace {
+constexpr std::chrono::seconds kWriteDown{5};
+constexpr std::chrono::milliseconds kLookForOrder{10};
+}  // namespace
+
+Status ClusterMembership::ask_to_replicate(RaftNode leader, ReplicationMode mode, Deadline deadline,
+                                           CancelToken* cancel) {
+    if (leader == replica_.self()) return replicate(mode);
+    ByteWriter request;
+    request.put(MemberRequest::kReplicate).put(mode);
+    TRY(network_.call(leader, PeerService::kMembers, request.take(), deadline, cancel));
+    return {};
+}
+
+Status ClusterMembership::replicate(ReplicationMode mode) {
+    if (!leads()) return does_not_lead();
+    if (mode > ReplicationMode::kByzantine || replica_.replication() == ReplicationMode::kUnsigned)
+        return Error(SqlState::kProtocolViolation, "invalid request to change the replication mode");
+    if (deciding_.exchange(true)) return another_change();
+    Status changed = change_replication(mode);
+    deciding_.store(false);
+    return changed;
+}
+
+/// Every node must store the change durably before it takes effect: a node that missed it would reject the messages of
+/// the others.
+Status ClusterMembership::change_replication(ReplicationMode mode) {
+    ReplicationOrder order{mode, configuration_.replication.changes + 1, true};
+    if (TRY(read_replication_order(store_)) == order) return {};  // a repeated request
+    order.in_force = false;
+    TRY(check_all_connected());
+    TRY(replica_.propose_and_wait(encode_entry(SetReplication{order})));
+    ByteWriter request;
+    request.put(MemberRequest::kWriteDownOrder);
+    encode_order(request, order);
+    for (const auto& [node, address] : TRY(members())) {
+        if (node == configuration_.node)
+            TRY(write_down_order(order));
+        else
+            TRY(network_.call(node, PeerService::kMembers, request.bytes(),
+                              Deadline::after(kWriteDown)));
+    }
+    order.in_force = true;
+    return replica_.propose_and_wait(encode_entry(SetReplication{order}));
+}
+
+Status ClusterMembership::check_all_connected() const {
+    for (const auto& [node, address] : TRY(members())) {
+        if (node == configuration_.node || network_.connected(node)) continue;
+        return error(SqlState::kObjectNotInPrerequisiteState, "cannot change the replication mode without node {}", node).detail("The node is not connected.").hint("Start the node, or remove it from the cluster.");
+    }
+    return {};
+}
+
+Status ClusterMembership::write_down_order(const ReplicationOrder& order) {
+    const Deadline deadline = Deadline::after(kWriteDown);
+    Event never;
+    while (TRY(read_replication_order(store_)) != order) {
+        if (deadline.passed())
+            return error(SqlState::kCannotConnectNow, "node {} has not applied the replication mode change yet", configuration_.node);
+        (void)wait(never, Deadline::after(kLookForOrder), nullptr);
+    }
+    return store_.engine().flush();
+}
+
+void ClusterMembership::heard_of(const Replication& others) {
+    std::lock_guard lock(others_mutex_);
+    others_ = others;
+}
+
+/// Returns the mode to switch to: that of a stored change which is in force or which a peer already uses. A node that
+/// has not been admitted yet adopts the peers' count of mode changes.
+std::optional<Replication> ClusterMembership::next_replication() const {
+    const Replication& now = configuration_.replication;
+    std::optional<Replication> others;
+    {
+        std::lock_guard lock(others_mutex_);
+        others = others_;
+    }
+    const auto order = read_replication_order(store_);
+    if (order.ok() && *order && (*order)->changes > now.changes) {
+        const Replication next{(*order)->mode, (*order)->changes, now.first};
+        if ((*order)->in_force || others == next) return next;
+    }
+    if (!admitted() && others && others->mode == now.mode && *others != now) return others;
+    return std::nullopt;
+}
+
+/// Delays the restart by one round, so that clients get their responses and peers learn of the change.
+void ClusterMembership::follow_replication() {
+    const std::optional<Replication> next = next_replication();
+    if (next && std::exchange(is_to_change_, true)) host_.change_replication(*next);
+}
+
+}  // namespace aerolith

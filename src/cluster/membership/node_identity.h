@@ -1,0 +1,68 @@
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "cluster/membership/node_labels.h"
+#include "cluster/rpc/node_address.h"
+#include "cluster/signing/replication_mode.h"
+#include "runtime/disk.h"
+
+namespace aerolith {
+
+/// A node's identity and settings in its cluster, and the last known addresses of its peers.
+struct NodeConfiguration {
+    std::string cluster;
+    RaftNode node = 0;
+    /// True for the first node, whose existing data becomes the initial state of the cluster.
+    bool founder = false;
+    NodeAddress listen;
+    /// The other nodes; excludes this one.
+    AddressBook peers;
+    /// The replication mode. Must be the same on all nodes.
+    Replication replication;
+    /// The labels with which the node joins the cluster.
+    NodeLabels labels;
+    /// Cluster version at which the founder creates the cluster; `nullopt`: the newest it supports.
+    std::optional<std::uint32_t> version;
+    bool operator==(const NodeConfiguration&) const = default;
+};
+
+/// Returns the text of node.conf, which has one setting and its value per line. '#' starts a comment.
+///     cluster demo
+///     node 1
+///     founder yes
+///     replication crash           (byzantine 2 crash: after two changes, at first it was crash)
+///     label region=eu
+///     version 20
+///     listen 127.0.0.1:7433
+///     peer 2 127.0.0.1:7434
+///     peer 3 127.0.0.1:7435
+std::string encode_node_configuration(const NodeConfiguration& configuration);
+/// Parses the text of node.conf. Fails with F0000 for an invalid, unknown or missing setting.
+Result<NodeConfiguration> decode_node_configuration(std::string_view text);
+
+/// The `cluster` subdirectory of a data directory, which makes the node a cluster member. It contains ca.crt, node.crt,
+/// node.key (readable only by its owner) and node.conf.
+class NodeIdentity {
+  public:
+    explicit NodeIdentity(std::string data_directory)
+        : directory_(std::move(data_directory) + "/cluster") {}
+
+    const std::string& directory() const { return directory_; }
+    std::string authority_file() const { return directory_ + "/ca.crt"; }
+    std::string certificate_file() const { return directory_ + "/node.crt"; }
+    std::string key_file() const { return directory_ + "/node.key"; }
+    std::string configuration_file() const { return directory_ + "/node.conf"; }
+
+    /// Returns true if the node belongs to a cluster, and false if it is standalone.
+    Result<bool> exists(Disk& disk) const { return disk.exists(configuration_file()); }
+    Result<NodeConfiguration> read(Disk& disk) const;
+    /// Writes node.conf durably, creating the directory if necessary.
+    Status write(Disk& disk, const NodeConfiguration& configuration) const;
+
+  private:
+    std::string directory_;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,485 @@
+#include "cluster/replica/raft_replica.h"
+
+#include "cluster/commands/place_rows.h"
+#include "common/assert.h"
+#include "common/bytes.h"
+#include "common/mutex_held.h"
+#include "runtime/timeout_scale.h"
+
+namespace aerolith {
+
+namespace {
+
+Error not_leading() {
+    return Error(SqlState::kCannotConnectNow, "this node is not the leader of the consensus group");
+}
+
+}  // namespace
+
+RaftReplica::RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore& log,
+                         Runtime& runtime, Send send)
+    : options_(std::move(options)),
+      store_(store),
+      runtime_(runtime),
+      send_(std::move(send)),
+      machine_(options_.raft.group, store, options_.signing.guards, &runtime.scheduler),
+      storage_(options_.raft.group, log),
+      gate_(options_.signing, options_.raft.group, options_.raft.self),
+      kept_limit_(options_.kept_bytes),
+      lease_(options_.raft.self, options_.raft.election_timeout) {
+    // A large transaction takes long to apply. Nested turns keep heartbeats and leadership alive meanwhile.
+    machine_.set_on_progress(options_.large_bytes, [this] {
+        if (take_turn_) take_turn_();
+    });
+}
+
+void RaftReplica::start(std::function<void()> wake, std::function<void()> take_turn) {
+    std::scoped_lock lock(mutex_, wake_mutex_);
+    is_stepped_ = true;
+    wake_ = std::move(wake);
+    take_turn_ = std::move(take_turn);
+}
+
+void RaftReplica::detach() {
+    std::scoped_lock lock(mutex_, wake_mutex_);
+    stopping_ = true;
+    is_stepped_ = false;
+    wake_ = nullptr;
+}
+
+void RaftReplica::look_again() {
+    std::lock_guard lock(wake_mutex_);
+    if (wake_) wake_();
+}
+
+void RaftReplica::stop() {
+    detach();
+    machine_.stop();
+    const Error error(SqlState::kAdminShutdown, "the node is stopping");
+    proposals_.give_up(UINT64_MAX, error);
+    for (Proposal& proposal : std::exchange(waiting_, {})) proposal.done(Status(error.clone()));
+    for (Proposal& proposal : std::exchange(inbox_.proposals, {}))
+        proposal.done(Status(error.clone()));
+}
+
+void RaftReplica::propose(std::string entry, ProposeOptions options, OnApplied on_applied) {
+    if (is_full_.load())
+        return on_applied(
+            Error(SqlState::kInsufficientResources, "cannot write: the Raft log has reached its retention limit").detail("The log is retained for offline nodes that have the only copy of some rows.").hint("Start the offline nodes. aerolith.row_places shows which nodes store which rows."));
+    Proposal proposal{options.term, std::make_shared<const std::string>(std::move(entry)),
+                      std::move(on_applied), options.index, options.quiet};
+    {
+        std::unique_lock lock(mutex_);
+        if (stopping_) {
+            lock.unlock();
+            return proposal.done(Status(Error(SqlState::kAdminShutdown, "the node is stopping")));
+        }
+        proposed_.fetch_add(1, std::memory_order_relaxed);
+        if (proposal.term == 0 && leadership_.leader == self()) proposal.term = leadership_.term;
+        inbox_.proposals.push_back(std::move(proposal));
+    }
+    look_again();
+}
+
+void RaftReplica::tell_commits() {
+    if (!has_untold_.load() || tells_.exchange(true)) return;
+    look_again();
+}
+
+void RaftReplica::receive(RaftNode from, std::string_view bytes) {
+    Result<RaftFrame> frame = decode_frame(bytes);
+    if (!frame.ok()) return;
+    {
+        std::lock_guard lock(mutex_);
+        if (!is_stepped_) return;
+        if (can_wait(*frame)) {
+            inbox_.late[from] = std::move(frame).value();
+            return;
+        }
+        inbox_.late.erase(from);
+        inbox_.frames.emplace_back(from, std::move(frame).value());
+    }
+    look_again();
+}
+
+bool RaftReplica::can_wait(const RaftFrame& frame) const {
+    DEBUG_ASSERT(is_held(mutex_));
+    if (late_until_.load() == 0 || gate_.has_two_phases() || frame.messages.size() != 1 ||
+        frame.rest != RaftRest::kNone || !frame.evidence.empty())
+        return false;
+    const RaftMessage& message = frame.messages[0];
+    const auto* result = std::get_if<AppendEntriesResult>(&message.body);
+    return result && result->rejected == 0 && result->last_index <= applied_index_.load() &&
+           leadership_ == Leadership{message.term, self()};
+}
+
+void RaftReplica::request(Request request, std::function<void(RaftOutcome)> done) {
+    enqueue([this, request = std::move(request), done = std::move(done)] {
+        RaftUpdate update = request(*core_);
+        const RaftOutcome outcome = update.outcome;
+        take(std::move(update));
+        done(outcome);
+    });
+}
+
+void RaftReplica::enqueue(std::function<void()> task) {
+    {
+        std::lock_guard lock(mutex_);
+        if (stopping_) return;
+        inbox_.requests.push_back(std::move(task));
+    }
+    look_again();
+}
+
+void RaftReplica::transfer_leadership(RaftNode to, std::function<void(RaftOutcome)> done) {
+    request([this, to](RaftCore&) { return begin_handover(to); }, std::move(done));
+}
+
+RaftUpdate RaftReplica::begin_handover(RaftNode to) {
+    if (core_->leads()) {
+        lease_term_.store(0);
+        lease_.release();
+        handover_until_ =
+            runtime_.clock.monotonic_nanos() + nanos(2 * options_.raft.election_timeout);
+    }
+    return core_->transfer_leadership(to);
+}
+
+RaftStatus RaftReplica::status() const {
+    std::lock_guard lock(mutex_);
+    return status_;
+}
+
+AppliedPosition RaftReplica::applied_position() const {
+    std::lock_guard lock(mutex_);
+    return {suspended_.load() ? 0 : published_index_, status_.configuration};
+}
+
+CertificateStatus RaftReplica::certificate() const {
+    std::lock_guard lock(mutex_);
+    return certificate_;
+}
+
+std::map<RaftNode, Evidence> RaftReplica::evidence() const {
+    std::lock_guard lock(mutex_);
+    return convicted_;
+}
+
+Leadership RaftReplica::leadership() const {
+    std::lock_guard lock(mutex_);
+    return leadership_;
+}
+
+bool RaftReplica::holds_lease(RaftTerm term) const {
+    return term != 0 && lease_term_.load() == term && !suspended_.load() &&
+           runtime_.clock.monotonic_nanos() < lease_until_.load();
+}
+
+bool RaftReplica::is_followed_since(RaftTerm term, std::int64_t instant) const {
+    std::lock_guard lock(mutex_);
+    return leadership_ == Leadership{term, self()} && followed_at_ >= instant && !suspended_.load();
+}
+
+bool RaftReplica::has_quorum() const {
+    const RaftTerm term = leadership().term;
+    return holds_lease(term) || is_followed_since(term, runtime_.clock.monotonic_nanos() -
+                                                            kBusyNanos * failure_timeout_scale);
+}
+
+bool RaftReplica::leader_is_sending() const {
+    const RaftStatus status = core_->status();
+    if (status.state != RaftState::kFollower || status.leader == 0) return false;
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    return now - leader_spoke_at_ < kBusyNanos &&
+           now - options_.heard_at(status.leader) <= nanos(options_.raft.election_timeout);
+}
+
+/// Busy followers respond late. For a while that is no reason to step down, because another leader would not get faster
+/// responses.
+bool RaftReplica::members_are_there() const {
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    const bool is_new = led_term_ == hard_state_.term && now < led_from_ + 4 * write_nanos_;
+    if (!is_new && (lease_until_.load() == 0 || now > lease_until_.load() + kBusyNanos))
+        return false;
+    const RaftConfiguration members = core_->status().configuration;
+    std::size_t there = 0;
+    for (const RaftMember& member : members) {
+        if (member.role != RaftRole::kVoter) continue;
+        there += member.id == self() ||
+                 now - options_.heard_at(member.id) <= nanos(options_.raft.election_timeout);
+    }
+    return there > count_voters(members) / 2;
+}
+
+/// A replica that needs a snapshot would be useless as leader.
+bool RaftReplica::may_campaign() const {
+    return !lacks_state() || core_->leads();
+}
+
+void RaftReplica::take_inbox() {
+    const bool is_quiet = runtime_.clock.monotonic_nanos() < late_until_.load() && !tells_.load();
+    Inbox inbox;
+    {
+        std::lock_guard lock(mutex_);
+        std::swap(inbox, inbox_);
+        if (is_quiet && inbox.requests.empty()) inbox_.late.swap(inbox.late);
+    }
+    if ((!inbox.proposals.empty() && core_->leads()) || !inbox.requests.empty()) stir();
+    for (Proposal& proposal : inbox.proposals) waiting_.push_back(std::move(proposal));
+    for (auto& [from, frame] : inbox.late) take_frame(from, std::move(frame));
+    for (auto& [from, frame] : inbox.frames) take_frame(from, std::move(frame));
+    for (const std::function<void()>& request : inbox.requests) request();
+}
+
+void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
+    if (gate_.convicted().contains(from)) return;
+    if (frame.echo_term != 0) lease_.echoed(from, frame.echo_term, frame.echo);
+    if (gate_.signs()) {
+        for (const std::string& bytes : frame.evidence) {
+            Result<Evidence> evidence = decode_evidence(bytes);
+            if (evidence.ok()) gate_.accuse(std::move(evidence).value());
+        }
+        gate_.certified_at(from, frame.certified);
+        gate_.take(frame.statements);
+        gate_.take_backing(from, frame.backing);
+    }
+    if (frame.deposed != 0)
+        take_complaint({frame.deposed, 0, fmt::format("node {} has deposed it", from), from});
+    hear_of_rest(from, frame);
+    for (RaftMessage& message : frame.messages) {
+        if (message.from != from || too_early_to_vote(message) || is_from_deposed(message) ||
+            !gate_.admit(message))
+            continue;
+        for (RaftMessage& before : gate_.forerunners()) take(core_->receive(std::move(before)));
+        const bool of_leader = std::holds_alternative<AppendEntries>(message.body) ||
+                               std::holds_alternative<InstallSnapshot>(message.body);
+        const RaftTerm term = message.term;
+        pacing_.answered(message);
+        const auto* result = std::get_if<AppendEntriesResult>(&message.body);
+        if (result && result->rejected == 0 && result->last_index > machine_.applied().index)
+            thrifty_.answered_in_time(from);
+        take(core_->receive(std::move(message)));
+        if (!of_leader || core_->status().term != term) continue;
+        lease_.heard(from, term, frame.sent_at, frame.released);
+        leader_spoke_at_ = runtime_.clock.monotonic_nanos();
+        votes_from_ = runtime_.clock.monotonic_nanos() + nanos(options_.raft.election_timeout);
+    }
+    for (RaftMessage& reply : gate_.replies()) outbox_[reply.to].push_back(std::move(reply));
+    take_released();
+}
+
+/// A follower does not vote until the lease of its last leader has expired. The same holds after a restart, because the
+/// node may have acknowledged a leader just before it stopped.
+bool RaftReplica::too_early_to_vote(const RaftMessage& message) const {
+    const auto* vote = std::get_if<RequestVote>(&message.body);
+    if (suspended_.load()) return vote || std::holds_alternative<TimeoutNow>(message.body);
+    if (!vote || runtime_.clock.monotonic_nanos() >= votes_from_) return false;
+    return !vote->disrupt_leader || !lease_.leader_released();
+}
+
+/// Abandons a leadership transfer that has timed out.
+void RaftReplica::end_handover() {
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    if (!lease_.released() || now < handover_until_) return;
+    std::lock_guard lock(mutex_);  // keep_alive() must not send a stale flag
+    lease_.resume(now);
+    released_ = false;
+}
+
+void RaftReplica::propose_waiting() {
+    while (!waiting_.empty()) {
+        const RaftTerm term = core_->status().term;
+        if (waiting_.front().term != term) {
+            Proposal late = std::move(waiting_.front());
+            waiting_.pop_front();
+            late.done(Status(not_leading()));
+            continue;
+        }
+        std::vector<RaftBytes> commands;
+        std::size_t bytes = 0;
+        for (const Proposal& proposal : waiting_) {
+            if (!commands.empty() && bytes + proposal.entry->size() > kProposalBytes) break;
+            if (commands.size() >= options_.raft.max_inflight_entries / 2) break;
+            if (proposal.term != term) break;
+            bytes += proposal.entry->size();
+            commands.push_back(proposal.entry);
+        }
+        const std::size_t count = commands.size();
+        RaftUpdate update = core_->propose(std::move(commands));
+        if (update.outcome == RaftOutcome::kBusy) return;
+        for (std::size_t i = 0; i < count; ++i) {
+            Proposal proposal = std::move(waiting_.front());
+            waiting_.pop_front();
+            if (update.outcome != RaftOutcome::kOk) {
+                proposal.done(Status(not_leading()));
+                continue;
+            }
+            if (proposal.index) *proposal.index = update.proposed + i;
+            if (!proposal.quiet) loud_.push_back(update.proposed + i);
+            proposals_.add(update.proposed + i, term, std::move(proposal.done));
+        }
+        take(std::move(update));
+    }
+}
+
+void RaftReplica::take(RaftUpdate update) {
+    if (update.fatal) {
+        failed_ = true;
+        return options_.on_fatal(*update.fatal);
+    }
+    if (update.hard_state) {
+        hard_state_ = *update.hard_state;
+        store_hard_state();
+        write_first_ = true;
+    }
+    gate_.set_term(hard_state_.term, core_->leads());
+    if (update.hard_state || update.install || !update.appends.empty()) note_stir();
+    if (update.install) begin_install(std::move(*update.install));
+    for (RaftAppend& append : update.appends) {
+        gate_.appended(append);
+        while (!kept_.empty() && kept_.back().first >= append.first) {
+            kept_bytes_ -= kept_.back().second;
+            kept_.pop_back();
+        }
+        for (std::size_t i = 0; i < append.entries.size(); ++i) {
+            kept_.emplace_back(append.first + i, append.entries[i].data->size());
+            kept_bytes_ += kept_.back().second;
+        }
+        written_.emplace_back(kept_.back().first, append.entries.back().term);
+        storage_.put(std::move(append));
+    }
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    for (RaftMessage& message : update.messages) {
+        const RaftNode to = message.to;
+        for (RaftMessage& part : split_by_bytes(std::move(message), kMessageBytes)) {
+            if (pacing_.pace(part, now)) outbox_[to].push_back(std::move(part));
+        }
+    }
+    for (RaftCommitted& committed : update.committed) {
+        delivered_ = committed.index;
+        if (!suspended_.load()) committed_.push_back(std::move(committed));
+    }
+    timer_ = update.timer;
+}
+
+void RaftReplica::store_hard_state() {
+    storage_.put(hard_state_, gate_.anchor(), gate_.certificates_to_store());
+}
+
+void RaftReplica::take_released() {
+    for (RaftMessage& message : gate_.released()) take(core_->receive(std::move(message)));
+}
+
+/// An entry must wait until it is on disk, or a crash could leave effects that contradict the log. It also waits for
+/// its certificate and for the transaction parts that it names.
+std::size_t RaftReplica::appliable() const {
+    if (suspended_.load() || is_applying_) return 0;
+    // While a snapshot is pending, the only entries are those that take_missed() has verified.
+    const RaftIndex certified = installing_ ? installing_->index : gate_.certified();
+    const RaftIndex last = std::min(storage_.first_unwritten() - 1, certified);
+    std::size_t ready = 0;
+    // Look past the first blocked entry, so that the parts needed by later entries are fetched in parallel.
+    std::size_t looked_ahead = 0;
+    for (const RaftCommitted& each : committed_) {
+        const bool is_here = each.index <= machine_.applied().index;  // covered by a snapshot
+        if ((each.index > last && !is_here) || looked_ahead > kLookAhead) break;
+        const bool is_command = each.entry.kind == RaftEntryKind::kCommand;
+        const bool waits = !is_here && is_command && options_.ready &&
+                           !options_.ready(each.index, *each.entry.data);
+        if (waits || looked_ahead > 0)
+            ++looked_ahead;
+        else
+            ++ready;
+        if (!is_here && is_command && places_rows(*each.entry.data)) break;
+    }
+    return ready;
+}
+
+void RaftReplica::apply_committed() {
+    if (is_applying_) return;
+    std::lock_guard lock(applying_);
+    const auto end = committed_.begin() + static_cast<std::ptrdiff_t>(appliable());
+    std::vector<RaftCommitted> committed(std::make_move_iterator(committed_.begin()),
+                                         std::make_move_iterator(end));
+    committed_.erase(committed_.begin(), end);
+    // An installed snapshot may be newer than the one that the leader announced.
+    std::erase_if(committed, [this](const RaftCommitted& each) {
+        return each.index <= machine_.applied().index;
+    });
+    std::vector<LogRecord> entries;
+    std::size_t next = 0;
+    while (next < committed.size()) {
+        entries.clear();
+        const std::size_t begin = next;
+        std::size_t bytes = 0;
+        for (; next < committed.size(); ++next) {
+            const auto& [index, entry] = committed[next];
+            if (!entries.empty() && bytes + entry.data->size() > kApplyBytes) break;
+            bytes += entry.data->size();
+            entries.push_back(
+                {record_kind(entry.kind), options_.raft.group, index, entry.term, *entry.data});
+        }
+        has_untold_.store(true);  // set before the effects become visible
+        is_applying_ = true;
+        machine_.apply_or_stop(entries, heads());
+        is_applying_ = false;
+        applied_index_.store(machine_.applied().index);
+        if (options_.on_applied) options_.on_applied();
+        const std::vector<CommitDecision> rejections = machine_.take_rejections();
+        for (std::size_t i = begin; i < next; ++i) {
+            if (committed[i].entry.kind == RaftEntryKind::kCommand)
+                note_evidence(*committed[i].entry.data);
+            proposals_.applied(committed[i].index, committed[i].entry.term,
+                               std::ranges::binary_search(rejections, committed[i].index, {},
+                                                          &CommitDecision::index));
+        }
+        for (const CommitDecision& rejection : rejections) {
+            if (rejection.verdict == CommitVerdict::kTimestampTooLow)
+                enqueue([this, rejection] { dispute_timestamp(rejection); });
+        }
+    }
+}
+
+void RaftReplica::publish() {
+    RaftStatus status = core_->status();
+    const bool is_outside = take_hearsay(status);
+    is_outside_.store(is_outside);
+    const RaftTerm term = status.term;
+    const bool caught_up = (is_outside || machine_.applied().term == term) && !suspended_.load();
+    const Leadership next{term, caught_up && !is_deposed() ? status.leader : 0};
+    const bool leads = next.leader == self();
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    const ReplicationMode mode = options_.signing.replication.mode;
+    const std::int64_t until = leads ? lease_.until(status.configuration, term, now, mode) : 0;
+    const std::int64_t followed =
+        leads ? lease_.followed_at(status.configuration, term, now, mode) : 0;
+    if (until == 0) lease_term_.store(0);
+    lease_until_.store(until);
+    if (until != 0) lease_term_.store(term);
+    bool changed;
+    std::vector<Evidence> new_convictions;
+    {
+        std::lock_guard lock(mutex_);
+        if (leads_ != (status.state == RaftState::kLeader)) heartbeats_.clear();
+        leads_ = status.state == RaftState::kLeader;
+        released_ = lease_.released();
+        changed = !(next == leadership_);
+        leadership_ = next;
+        followed_at_ = followed;
+        status_ = std::move(status);
+        published_index_ = machine_.applied().index;
+        if (gate_.signs()) certificate_ = gate_.certificate();
+        if (convicted_.size() != gate_.convicted().size()) {
+            for (const auto& [node, evidence] : gate_.convicted()) {
+                if (!convicted_.contains(node)) new_convictions.push_back(evidence);
+            }
+            convicted_ = gate_.convicted();
+        }
+    }
+    if (options_.on_conviction) std::ranges::for_each(new_convictions, options_.on_conviction);
+    if (on_position_) on_position_();
+    if (!changed) return;
+    for (const auto& listener : listeners_) listener(next);
+}
+
+}  // namespace aerolith

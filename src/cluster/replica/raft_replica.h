@@ -1,0 +1,487 @@
+#pragma once
+
+#include <deque>
+#include <set>
+
+#include "cluster/replica/append_pacing.h"
+#include "cluster/replica/leadership.h"
+#include "cluster/replica/raft_frame.h"
+#include "cluster/replica/raft_lease.h"
+#include "cluster/replica/raft_proposals.h"
+#include "cluster/replica/raft_storage.h"
+#include "cluster/replica/stored_replica.h"
+#include "cluster/replica/thrifty_appends.h"
+#include "cluster/state/state_machine.h"
+#include "common/assert.h"
+
+namespace aerolith {
+
+/// Records that a replica has stopped following the leader of a term; see RaftReplica::depose().
+struct Deposition {
+    RaftTerm term = 0;
+    RaftNode leader = 0;  ///< 0 if unknown
+    std::string reason;
+    RaftNode reported_by = 0;  ///< 0 if this replica detected the fault itself
+};
+
+/// A replica's applied index and its Raft configuration.
+struct AppliedPosition {
+    RaftIndex index = 0;  ///< 0 while a snapshot is being installed
+    RaftConfiguration members;
+};
+
+struct RaftReplicaOptions {
+    RaftOptions raft;
+    /// Called on the replica's thread when the leader's log starts after this replica's last entry, so that the node
+    /// must install a snapshot from another node.
+    std::function<void()> need_state = [] {};
+    /// If set, called instead of `need_state` for a group whose state is only transaction parts (commands/parts.h). The
+    /// node must fetch the parts up to index `last`, then call parts_are_here().
+    std::function<void(RaftIndex last)> need_parts;
+    /// Called on the replica's thread when a node is proven to be Byzantine.
+    std::function<void(const Evidence&)> on_conviction;
+    /// Called on the replica's thread when it deposes a leader, at most once per term.
+    std::function<void(std::uint64_t group, const Deposition&)> on_deposition;
+    /// Returns when any bytes were last received from a node, in monotonic nanoseconds. This keeps a node that is
+    /// sending a large message from being considered dead.
+    std::function<std::int64_t(RaftNode)> heard_at = [](RaftNode) { return INT64_MIN / 2; };
+    /// Idle time after which the group is quiesced; 0 disables quiescing.
+    RaftMillis rest_after = 0;
+    /// If the node belongs to no group yet, bootstraps a one-member group from its existing data.
+    bool founder = false;
+    std::chrono::microseconds log_poll{50};
+    RaftGuards guards;
+    SigningOptions signing;
+    /// Called on an unrecoverable error. If it returns, the replica stays inactive.
+    std::function<void(const Error&)> on_fatal = stop_node;
+    /// Returns whether the data that an entry needs from other groups has arrived. Call look_again() when the result
+    /// may have changed. Earlier entries that affect the result have already been applied.
+    std::function<bool(RaftIndex index, std::string_view entry)> ready;
+    /// Called on the replica's thread after entries have been applied.
+    std::function<void()> on_applied;
+    /// Returns an index after which the log must not be truncated, regardless of its size.
+    std::function<RaftIndex()> needed_behind = [] { return UINT64_MAX; };
+    /// Bytes of entries to retain in memory and on disk for lagging followers.
+    std::size_t kept_bytes = 32u << 20;
+    /// A transaction of at least this size is applied incrementally, with Raft turns in between.
+    std::uint64_t large_bytes = kLargeTransaction;
+};
+
+/// One replica of a Raft group: the consensus core, the log and the state machine. It has no thread of its own; a
+/// ReplicaStepper (groups/replica_stepper.h) drives it in turns.
+class RaftReplica final : public StoredReplica, public LeadershipSource {
+  public:
+    /// Sends an encoded frame (raft_frame.h) to another replica. May drop it, and must not block.
+    using Send = std::function<void(RaftNode to, std::string frame)>;
+    /// An operation on the Raft core other than a proposal, such as a configuration change.
+    using Request = std::function<RaftUpdate(RaftCore&)>;
+
+    RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore& log, Runtime& runtime,
+                Send send);
+
+    /// Restores the replica from its log and the store. REQUIRES: called once, before start().
+    Status recover(RecoveredLog log);
+    /// Attaches the replica to its stepper. `wake` schedules a turn and must be thread-safe. `take_turn` runs a nested
+    /// turn immediately, within the current one.
+    void start(std::function<void()> wake, std::function<void()> take_turn);
+    /// Stops accepting input and stops calling `wake`.
+    void detach();
+    /// Fails all pending proposals with 57P01. REQUIRES: no turn is running or will run.
+    void stop() override;
+
+    // --- A turn is begin_turn(), then a loop of settle(), gather(), a log write and written() until settle() returns
+    // false, then end_turn(). Turns never overlap; "on the replica's thread" means within a turn.
+    void begin_turn();
+    /// Does all work that needs no log write. Returns whether there are records to write.
+    bool settle();
+    void gather(std::vector<LogRecord>& records) const { storage_.gather(records); }
+    void written();
+    void end_turn();
+    /// Returns when the next turn is due if no input arrives, in monotonic nanoseconds.
+    std::int64_t next_turn() const;
+    /// Resends a leader's last heartbeats while its thread is busy with a large write or apply, so that followers do
+    /// not start an election. Thread-safe.
+    void keep_alive(const Send& send);
+
+    /// Queues a frame from another replica, or drops it if it is malformed. Thread-safe.
+    void receive(RaftNode from, std::string_view frame);
+    /// REQUIRES: called on the replica's thread.
+    const SigningGate& gate() const { return gate_; }
+    /// Reports that a node has timed out or restarted. Wakes the group if it was quiesced under that leader.
+    /// Thread-safe.
+    void lost(RaftNode node);
+    /// Reports that the connection to a node has closed. Other traffic from that node then no longer counts as a sign
+    /// that it is still the leader. Thread-safe.
+    void disconnected(RaftNode node);
+    /// Returns whether the group is quiesced.
+    bool is_resting() const { return resting_on_.load() != 0; }
+    /// Returns whether this replica is a spare: it receives no log and learns the leader from hear_of_lead().
+    bool is_outside() const { return is_outside_.load(); }
+    /// Delivers a leader's announcement to a spare. Thread-safe.
+    void hear_of_lead(RaftNode leader, RaftTerm term, RaftConfiguration members);
+    // --- Snapshot installation. Thread-safe.
+    /// Stops applying entries, serving reads and voting until resume().
+    void suspend();
+    /// Reloads the state from the store and continues.
+    void resume();
+    /// Reports that the parts requested through RaftReplicaOptions::need_parts have arrived.
+    void parts_are_here(RaftIndex last);
+    /// Reports that the entry at index `entry` cannot be applied here. Requests a snapshot that includes it.
+    void need_state_with(RaftIndex entry);
+    /// Passes to `then` an encoded AppendEntries with one message's worth of committed entries after `index`, for
+    /// take_missed() on node `to`. Fails with 55000 if the in-memory log no longer has them.
+    void committed_behind(RaftIndex index, RaftNode to,
+                          std::function<void(Result<std::string>)> then);
+    /// Collects entries from committed_behind() on another node, and applies them once they fill the gap between this
+    /// replica and the start of the leader's log. If more are needed, calls `ask_on` with the last index collected.
+    void take_missed(AppendEntries page, std::function<void(RaftIndex behind)> ask_on);
+    bool is_suspended() const { return suspended_.load(); }
+    /// Returns whether the replica cannot continue without a snapshot.
+    bool needs_state() const { return needs_state_.load(); }
+    /// Returns the minimum applied index of a snapshot from which this replica's log can continue.
+    RaftIndex least_state() const { return least_state_.load(); }
+    /// Returns a lock that keeps entries from being applied while it is held.
+    std::unique_lock<std::mutex> hold() { return std::unique_lock(applying_); }
+    /// Like hold(), for callers that write to the store. The result is unlocked during a snapshot installation.
+    std::unique_lock<std::mutex> hold_to_write() {
+        std::unique_lock held(applying_);
+        if (suspended_.load()) held.unlock();
+        return held;
+    }
+    std::unique_lock<std::mutex> try_hold() {
+        return std::unique_lock(applying_, std::try_to_lock);
+    }
+    /// Like hold(), but gives up after about 100 ms, as during a large apply. The result is then unlocked.
+    std::unique_lock<std::mutex> hold_soon();
+    /// Runs `request` in the next turn, then calls `done` on the replica's thread.
+    void request(Request request, std::function<void(RaftOutcome)> done);
+    /// Starts a leadership transfer to `to`, or to the most up-to-date voter if `to` is 0.
+    void transfer_leadership(RaftNode to, std::function<void(RaftOutcome)> done);
+    RaftStatus status() const;
+    CertificateStatus certificate() const;
+    ReplicationMode replication() const { return options_.signing.replication.mode; }
+    /// Builds a receipt for an applied entry and passes it to `then` on the replica's thread. Fails with 55000 if the
+    /// entry has left the in-memory log or the group is unsigned, and with 57P03 if too few acknowledgements are known
+    /// yet.
+    void receipt(RaftIndex index, std::function<void(Result<Receipt>)> then);
+    /// Passes the data of an applied entry to `then` on the replica's thread. Fails with 55000 if the entry is not
+    /// applied or has left the in-memory log.
+    void entry(RaftIndex index, std::function<void(Result<RaftBytes>)> then);
+    /// Passes to `then` the log index of the transaction with timestamp `commit`. Fails like entry().
+    void find_commit(Timestamp commit, std::function<void(Result<RaftIndex>)> then);
+    /// Returns the evidence against each node that this replica knows to be Byzantine.
+    std::map<RaftNode, Evidence> evidence() const;
+    /// Returns the nodes convicted by evidence in the store, including evidence that this replica has not processed
+    /// yet. Skips evidence whose signers' keys are unknown. Thread-safe.
+    Result<std::set<RaftNode>> accused() const;
+    /// Treats the accused node as Byzantine. Thread-safe.
+    /// REQUIRES: the evidence has been verified, possibly in another group.
+    void convict(const Evidence& evidence);
+
+    // --- Transactions in byzantine mode. Thread-safe.
+    /// Stops following the leader of the term and asks the other members to do the same. Does nothing
+    /// if that term is over. `reason` is for the server log.
+    void depose(RaftTerm term, std::string reason);
+    /// Signs, as the leader of the term, that the entry at the index is the origin's commit.
+    SignedStatement attest_commit(RaftTerm term, RaftIndex index, const Origin& origin) const;
+    /// Convicts the signer if a log that it has signed contradicts the attestation.
+    void dispute_commit(const SignedStatement& attestation);
+    /// Returns an index at or above every entry whose certificate this member has confirmed.
+    RaftIndex certified_index() const { return certified_index_.load(); }
+    AppliedPosition applied_position() const;
+    /// `listener` runs on the replica's thread whenever applied_position() may have changed.
+    /// REQUIRES: before start().
+    void on_position(std::function<void()> listener) { on_position_ = std::move(listener); }
+    const SigningGuards& guards() const { return options_.signing.guards; }
+
+    std::uint64_t group() const { return options_.raft.group; }
+    RaftIndex applied_index() const { return applied_index_.load(); }
+    /// Returns the number of propose() calls accepted since construction.
+    std::uint64_t proposed() const { return proposed_.load(); }
+    /// Returns whether the replica started without any state: it is new to the group, or has lost its data.
+    bool began_empty() const { return began_empty_; }
+
+    /// Schedules a turn, for example because the result of `ready` may have changed. Thread-safe.
+    void look_again();
+    /// Sends the commit index to the followers without delay. Call before sending them a message that depends on a
+    /// recent commit. Thread-safe.
+    void tell_commits();
+
+    void propose(std::string entry, ProposeOptions options, OnApplied on_applied) override;
+    bool needs_quorum() const override { return true; }
+    bool has_quorum() const override;
+    Timestamp visible() const override { return machine_.visible(); }
+    void when_visible(Timestamp timestamp, std::function<void()> then) override {
+        machine_.when_visible(timestamp, std::move(then));
+    }
+    bool is_preparing(const PartName& first) override { return machine_.is_preparing(first); }
+    void set_notified(OnNotified notified) { machine_.set_notified(std::move(notified)); }
+    void set_catalog_hooks(CatalogHooks hooks) { machine_.set_catalog_hooks(std::move(hooks)); }
+    void set_on_shard_map(std::function<void()> told) {
+        machine_.set_on_shard_map(std::move(told));
+    }
+    void set_placement(Placement* placement) { machine_.set_placement(placement); }
+    void set_digest_hooks(DigestHooks hooks) { machine_.set_digest_hooks(std::move(hooks)); }
+    void set_origins(OriginRegistry* origins) override {
+        DEBUG_ASSERT(!is_stepped_);
+        machine_.set_origins(origins);
+    }
+    std::uint64_t replayed_entries() const override { return replayed_; }
+    Result<std::uint64_t> droppable_index() override;
+    /// Returns the applied index that is durable in the store. Thread-safe.
+    Result<RaftIndex> durable_index() const { return TRY(machine_.durable()).index; }
+    /// Reports the bytes written to the node's shared log since it was opened. The replica rewrites its old records at
+    /// the end of the log, so that it does not pin old segments. Thread-safe.
+    void log_has_grown(std::uint64_t bytes);
+    /// Changes RaftReplicaOptions::kept_bytes. Thread-safe.
+    void set_kept_bytes(std::size_t bytes) { kept_limit_.store(bytes); }
+
+    RaftNode self() const override { return options_.raft.self; }
+    Leadership leadership() const override;
+    bool holds_lease(RaftTerm term) const override;
+    bool is_followed_since(RaftTerm term, std::int64_t instant) const override;
+    void on_change(std::function<void(Leadership)> listener) override {
+        listeners_.push_back(std::move(listener));
+    }
+
+  private:
+    struct Proposal {
+        RaftTerm term;  // the proposal fails in any other term
+        RaftBytes entry;
+        OnApplied done;
+        RaftIndex* index = nullptr;
+        bool quiet = false;
+    };
+    struct Inbox {
+        std::vector<Proposal> proposals;
+        std::vector<std::pair<RaftNode, RaftFrame>> frames;
+        std::vector<std::function<void()>> requests;
+        /// Each follower's latest frame that needs no immediate turn; see can_wait().
+        std::map<RaftNode, RaftFrame> late;
+    };
+
+    /// How long a replica that is busy with a large write or apply is still considered alive.
+    static constexpr std::int64_t kBusyNanos = 5'000'000'000;
+    static constexpr std::int64_t kGossipAgainNanos = 1'000'000'000;
+    /// Maximum delay before followers learn of a quiet commit. kAloneNanos applies instead if no other node has waited
+    /// for a commit within kInterestNanos.
+    static constexpr std::int64_t kQuietNanos = 10'000'000;
+    static constexpr std::int64_t kAloneNanos = 50'000'000;
+    static constexpr std::int64_t kInterestNanos = 1'000'000'000;
+    static constexpr std::size_t kMessageBytes = 2u << 20;
+    /// Minimum interval between attempts to truncate the log.
+    static constexpr std::int64_t kForgetAgainNanos = 50'000'000;
+    /// Each time the shared log grows by kMoveAfterBytes, retained entries of at most kMovedBytes in total are
+    /// rewritten at its end.
+    static constexpr std::uint64_t kMoveAfterBytes = 128u << 20;
+    static constexpr std::size_t kMovedBytes = 1u << 20;
+    /// A leader retains up to this multiple of `kept_bytes` for followers that are alive but slow.
+    static constexpr std::size_t kMoreForSlowMembers = 8;
+    /// Limit on the log retained for offline nodes that have the only copy of some rows.
+    static constexpr std::size_t kMostKeptBytes = std::size_t{1} << 30;
+    static constexpr std::size_t kApplyBytes = 1u << 20;
+    static constexpr std::size_t kLookAhead = 16;             // entries
+    static constexpr std::size_t kProposalBytes = 16u << 20;  // per call to the core
+
+    Status apply_standalone_log(const RaftPersisted& persisted);
+    Status found(RaftPersisted& persisted);
+    RaftSnapshot snapshot_of(const AppliedState& applied) const;
+    static ChainAnchor anchor_of(const RaftSnapshot& snapshot);
+    RaftSnapshot provable_snapshot(RaftIndex first_index) const;
+    ChainAnchor applied_anchor() const;
+    /// Returns the hash chain head at `index`; all zeros in an unsigned group.
+    Digest head_of(RaftIndex index) const;
+    StateMachine::HeadOf heads() const {
+        return [this](RaftIndex index) { return head_of(index); };
+    }
+    /// Returns the point of the hash chain that precedes the first entry on disk.
+    Result<ChainAnchor> find_anchor(const RecoveredLog& log) const;
+
+    struct ToldLead {
+        RaftNode leader = 0;
+        RaftTerm term = 0;
+        RaftConfiguration members;
+        bool operator==(const ToldLead&) const = default;
+    };
+
+    /// Fills `status` from the leader's announcement if this replica is a spare. Returns whether it is a spare or not
+    /// yet a member.
+    bool take_hearsay(RaftStatus& status) const;
+    void begin_install(RaftSnapshot snapshot);
+    void ask_for_state();
+    void reload();
+    void finish_install();
+    void go_on_with_missed();
+    void forget_need_of_state();
+
+    /// Queues a task for the replica's thread. Drops it if the replica is stopping.
+    void enqueue(std::function<void()> task);
+    /// Returns whether a leader that is delaying its commit notification may defer this frame: it only acknowledges
+    /// entries that are already applied, and the follower's next frame supersedes it.
+    /// REQUIRES: mutex_ is held.
+    bool can_wait(const RaftFrame& frame) const;
+    void take_inbox();
+    void take_frame(RaftNode from, RaftFrame frame);
+    bool too_early_to_vote(const RaftMessage& message) const;
+    void propose_waiting();
+    void take(RaftUpdate update);
+    /// Proposes the no-op entry with which a new leader starts its term.
+    void begin_lead();
+    void note_write_time();
+    void send_messages();
+    void take_late();
+    void announce_commit();
+    void send_news();
+    void hold_back_appends();
+    void store_hard_state();
+    /// Passes to the core the messages that the signing gate has stopped holding back.
+    void take_released();
+    void note_sent(const RaftMessage& message);
+    bool leader_is_sending() const;
+    bool members_are_there() const;
+    void apply_committed();
+    /// Returns whether applying is blocked until a snapshot has been installed.
+    bool lacks_state() const { return suspended_.load() || needs_state_.load(); }
+    /// Returns how many of the committed entries may be applied now.
+    std::size_t appliable() const;
+    void compact();
+    /// Truncates the oldest entries until `kept_bytes` remain, but only those whose effects are durable in the store.
+    void forget(std::size_t kept_bytes);
+    RaftIndex known_to_members() const;
+    void move_up_log();
+    RaftUpdate begin_handover(RaftNode to);
+    void end_handover();
+    bool may_campaign() const;
+    bool is_time_to_tick() const;
+    // Quiescing and waking; see raft_replica_rest.cpp.
+    void stir();
+    void note_stir();
+    bool may_rest() const;
+    void hear_of_rest(RaftNode from, const RaftFrame& frame);
+    void say_awake();
+    RaftRest rest_for(RaftNode to);
+    bool agrees_to_rest(RaftNode with);
+
+    Status load_evidence();
+    void note_evidence(std::string_view entry);
+    void judge_stored_evidence();
+    void gossip();
+    /// On the leader, proposes new evidence so that it becomes part of the replicated state.
+    void record_evidence();
+    void publish();
+
+    void take_complaint(Deposition deposition);
+    bool is_deposed() const { return deposed_term_ != 0 && deposed_term_ == hard_state_.term; }
+    bool is_from_deposed(const RaftMessage& message) const;
+    void complain();
+    void dispute_timestamp(const CommitDecision& decision);
+    /// Returns the entries, in ascending order, with a segment of the term that covers them.
+    std::optional<Evidence> evidence_of_entries(RaftTerm term,
+                                                const std::vector<RaftIndex>& indexes) const;
+
+    RaftReplicaOptions options_;
+    MvccStore& store_;
+    Runtime& runtime_;
+    Send send_;
+    StateMachine machine_;
+    RaftStorage storage_;
+    SigningGate gate_;
+    std::uint64_t replayed_ = 0;
+    bool began_empty_ = false;
+    std::vector<std::function<void(Leadership)>> listeners_;
+    std::function<void()> on_position_;
+
+    mutable std::mutex mutex_;
+    Inbox inbox_;                             // under mutex_
+    bool stopping_ = false;                   // under mutex_
+    RaftStatus status_;                       // under mutex_
+    CertificateStatus certificate_;           // under mutex_
+    std::map<RaftNode, Evidence> convicted_;  // under mutex_
+    RaftIndex published_index_ = 0;  // applied index that matches status_; under mutex_
+    Leadership leadership_;                   // under mutex_
+    std::int64_t followed_at_ = 0;  // last quorum acknowledgement; under mutex_
+    /// On a leader, the last AppendEntries to each follower without its entries, for keep_alive(). Under mutex_.
+    std::map<RaftNode, RaftMessage> heartbeats_;
+    bool leads_ = false;        // under mutex_
+    bool released_ = false;     // under mutex_
+    ToldLead told_lead_;        // under mutex_
+    std::int64_t sent_at_ = 0;  // under mutex_
+    std::mutex applying_;
+    std::atomic<bool> suspended_{false};  // set under applying_
+    std::atomic<bool> is_outside_{false};
+    std::atomic<RaftIndex> least_state_{0};
+    std::atomic<bool> needs_state_{false};
+    std::atomic<RaftNode> resting_on_{0};  // the leader while quiesced, otherwise 0
+    std::atomic<RaftTerm> lease_term_{0};
+    std::atomic<std::int64_t> lease_until_{0};
+    std::atomic<RaftIndex> applied_index_{0};
+    std::atomic<RaftIndex> certified_index_{0};
+    std::atomic<std::uint64_t> proposed_{0};
+    std::atomic<RaftIndex> flushed_index_{0};  // durable in the store
+    std::atomic<RaftIndex> droppable_index_{0};  // the log may be deleted up to here
+    std::atomic<std::uint64_t> log_bytes_{0};
+    std::atomic<std::uint64_t> moved_up_at_{0};  // log_bytes_ at the last move_up_log()
+    std::atomic<bool> has_untold_{false};  // followers do not know of some commits yet
+    std::atomic<bool> tells_{false};
+    std::atomic<std::int64_t> late_until_{0};  // frames are deferred until then; 0: never
+    std::atomic<bool> keeps_much_{false};
+    std::atomic<bool> is_full_{false};
+    std::atomic<std::size_t> kept_limit_;
+
+    // Accessed only on the replica's thread.
+    std::unique_ptr<RaftCore> core_;
+    RaftLease lease_;
+    AppendPacing pacing_;
+    ThriftyAppends thrifty_;
+    RaftProposals proposals_;
+    std::deque<Proposal> waiting_;
+    std::map<RaftNode, std::vector<RaftMessage>> outbox_;
+    std::map<RaftNode, RaftMessage> unbacked_;  // snapshots that cannot be proven yet
+    bool failed_ = false;
+    bool write_first_ = false;  // write before sending the outbox
+    std::vector<std::pair<RaftIndex, RaftTerm>> written_;  // last entry of each pending append
+    std::vector<RaftCommitted> committed_;
+    bool is_applying_ = false;
+    std::deque<std::pair<RaftIndex, std::size_t>> kept_;  // sizes of entries in memory
+    std::size_t kept_bytes_ = 0;
+    RaftHardState hard_state_;
+    RaftIndex told_ = 0;  // applied index last announced to followers
+    std::deque<RaftIndex> loud_;  // entries whose commit is announced at once
+    std::int64_t tell_by_ = 0;  // announcement deadline; 0 if none is pending
+    std::int64_t asked_at_ = INT64_MIN / 2;  // when another node last waited for a commit
+    RaftTerm led_term_ = 0;
+    std::int64_t led_from_ = 0;  // start of led_term_, monotonic nanoseconds
+    std::int64_t writing_since_ = 0;  // start of the current write
+    std::int64_t write_nanos_ = 0;  // duration of the last write
+    RaftMillis timer_ = 0;
+    std::int64_t votes_from_ = 0;  // no vote is granted before this monotonic time
+    std::int64_t handover_until_ = 0;
+    std::int64_t leader_spoke_at_ = INT64_MIN / 2;
+    std::int64_t stirred_at_ = 0;  // time of the last activity
+    std::int64_t awake_from_ = 0;  // earliest time for the next kAwake frame
+    std::int64_t tick_from_ = 0;  // earliest tick; staggers elections
+    std::set<RaftNode> rest_agreed_;  // followers that agreed to quiesce
+    std::pair<RaftNode, RaftTerm> rest_proposed_;  // the leader that proposed quiescing
+    std::optional<RaftSnapshot> installing_;
+    std::vector<RaftEntry> missed_;  // follow the applied index; see take_missed()
+    RaftIndex delivered_ = 0;  // last committed index delivered by the core
+    RaftIndex compacted_to_ = 0;
+    std::int64_t forget_from_ = 0;  // monotonic nanoseconds
+    std::set<RaftNode> recorded_;  // nodes whose evidence is in the log
+    std::vector<Evidence> stored_evidence_;
+    std::vector<SignedStatement> gossip_;
+    std::int64_t gossip_at_ = 0;
+    std::int64_t gossip_again_at_ = 0;
+    RaftTerm deposed_term_ = 0;
+    RaftNode banned_ = 0;            // the leader of that term
+    std::int64_t banned_until_ = 0;  // monotonic nanoseconds
+    std::int64_t complain_at_ = 0;
+
+    bool is_stepped_ = false;  // under mutex_
+    /// Separate from mutex_, which the woken thread locks immediately.
+    std::mutex wake_mutex_;
+    std::function<void()> wake_;  // under wake_mutex_
+    std::function<void()> take_turn_;
+};
+
+}  // namespace aerolith

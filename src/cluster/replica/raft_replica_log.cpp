@@ -1,0 +1,250 @@
+// Recovery of a replica from disk, and log truncation.
+#include "cluster/replica/raft_replica.h"
+#include "common/assert.h"
+#include "common/bytes.h"
+
+namespace aerolith {
+
+/// The snapshot carries only its source node and chain head. The receiver fetches the data separately.
+RaftSnapshot RaftReplica::snapshot_of(const AppliedState& applied) const {
+    if (applied.configuration.empty()) return {};
+    std::string source;
+    append_little(source, options_.raft.self);
+    source.append(bytes_of(applied.head));
+    return {applied.index, applied.term, applied.configuration, applied.configuration_index,
+            std::make_shared<const std::string>(std::move(source))};
+}
+
+/// In byzantine mode, other replicas accept a snapshot only at an index whose confirmation can be proven.
+RaftSnapshot RaftReplica::provable_snapshot(RaftIndex first_index) const {
+    AppliedState applied = machine_.applied();
+    const RaftIndex provable = gate_.provable();
+    if (gate_.has_two_phases() && provable < applied.index && provable + 1 >= first_index &&
+        provable >= applied.configuration_index && gate_.link_at(provable)) {
+        applied.index = provable;
+        applied.term = gate_.link_at(provable)->term;
+        applied.head = head_of(provable);
+    }
+    return snapshot_of(applied);
+}
+
+ChainAnchor RaftReplica::applied_anchor() const {
+    const AppliedState& applied = machine_.applied();
+    return {applied.index, applied.term, applied.head};
+}
+
+Digest RaftReplica::head_of(RaftIndex index) const {
+    const Digest* head = gate_.head_at(index);
+    return head ? *head : Digest{};
+}
+
+Result<ChainAnchor> RaftReplica::find_anchor(const RecoveredLog& log) const {
+    const AppliedState& applied = machine_.applied();
+    if (gate_.signs() && !applied.configuration.empty() && applied.head == Digest{})
+        return Error(SqlState::kConfigFileError, "cannot use signed replication: the cluster was created without signatures").hint("Set \"replication unsigned\" in node.conf on every node.");
+    const RaftIndex first = log.persisted.first_index;
+    if (!log.anchor) {
+        ChainAnchor genesis = gate_.genesis(first - 1);
+        if (genesis.index > 0) genesis.term = applied.term;
+        return genesis;
+    }
+    if (gate_.signs() && log.anchor->index + 1 != first)
+        return error(SqlState::kDataCorrupted, "the Raft log does not continue at its hash chain anchor, entry {}",
+                     log.anchor->index);
+    return *log.anchor;
+}
+
+Status RaftReplica::recover(RecoveredLog log) {
+    DEBUG_ASSERT(!core_ && !is_stepped_);
+    TRY(machine_.load());
+    RaftPersisted& persisted = log.persisted;
+    const bool was_standalone = options_.founder && persisted.hard_state.term == 0 &&
+                                machine_.applied().configuration.empty() && !persisted.entries.empty();
+    if (was_standalone) TRY(apply_standalone_log(persisted));
+    const RaftIndex applied = machine_.applied().index;
+    const RaftIndex end = persisted.first_index + persisted.entries.size();
+    const bool founds = machine_.applied().configuration.empty();
+    // If the log disagrees with the state about the applied entry, its later entries were never committed.
+    const bool differs =
+        !founds && applied >= persisted.first_index && applied < end &&
+        persisted.entries[applied - persisted.first_index].term != machine_.applied().term;
+    ChainAnchor anchor;
+    if (end <= applied || differs || was_standalone) {
+        // The state covers the log. It came from another member, or from the node in single-node mode.
+        persisted.first_index = applied + 1;
+        persisted.entries.clear();
+        anchor = founds ? gate_.genesis(applied) : applied_anchor();
+        if (applied > 0) anchor.term = machine_.applied().term;
+        // A group that was split off begins in the term of its first state.
+        if (!founds) persisted.hard_state.term = std::max(persisted.hard_state.term, anchor.term);
+        storage_.put_reset(anchor);
+        storage_.put(persisted.hard_state, anchor, log.certificates);
+    } else if (persisted.first_index > applied + 1) {
+        return error(SqlState::kDataCorrupted, "log entry {} is missing", applied + 1)
+            .detail(fmt::format("The next entry in the log is {}.", persisted.first_index));
+    } else {
+        anchor = TRY(find_anchor(log));
+    }
+    replayed_ = persisted.first_index + persisted.entries.size() - 1 - applied;
+    // A term above 1 means that the node already belongs to a group, even if an interrupted snapshot installation has
+    // erased its state.
+    TRY(load_evidence());
+    const bool alone = founds && persisted.hard_state.term <= 1;
+    gate_.begin(anchor, machine_.applied().configuration, machine_.applied().configuration_index,
+                persisted.entries, applied_anchor());
+    TRY(gate_.restore(log.certificates));
+    const Digest* head = gate_.head_at(applied);
+    if (!founds && head && *head != machine_.applied().head)
+        return error(SqlState::kDataCorrupted, "the Raft log was modified at or before entry {}", applied).detail("The hash chain of the log does not match the one recorded in the applied state.");
+    if (options_.founder && alone) TRY(found(persisted));
+    began_empty_ = persisted.hard_state.term == 0 && persisted.entries.empty() &&
+                   machine_.applied().index == 0;
+    persisted.snapshot = provable_snapshot(persisted.first_index);
+    if (anchor.index + 1 == persisted.first_index) persisted.term_before = anchor.term;
+    persisted.applied = machine_.applied().index;
+    hard_state_ = persisted.hard_state;
+    for (std::size_t i = 0; i < persisted.entries.size(); ++i) {
+        kept_.emplace_back(persisted.first_index + i, persisted.entries[i].data->size());
+        kept_bytes_ += kept_.back().second;
+    }
+    delivered_ = persisted.applied;
+    least_state_.store(persisted.first_index - 1);
+    applied_index_.store(persisted.applied);
+    certified_index_.store(gate_.highest_certified());
+    flushed_index_.store(persisted.applied);
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    votes_from_ = hard_state_.term > 1 ? now + nanos(options_.raft.election_timeout) : now;
+    core_ = make_libraft_core(options_.raft, runtime_.clock, runtime_.random, options_.guards);
+    take(core_->start(std::move(persisted)));
+    return {};
+}
+
+/// Only this node can apply the entries of single-node mode, because some name its own table files. They
+/// therefore leave the log, and nodes that join receive a snapshot.
+Status RaftReplica::apply_standalone_log(const RaftPersisted& persisted) {
+    RaftIndex index = persisted.first_index;
+    if (index > machine_.applied().index + 1)
+        return error(SqlState::kDataCorrupted, "log entry {} is missing", machine_.applied().index + 1);
+    for (const RaftEntry& entry : persisted.entries) {
+        const LogRecord record{record_kind(entry.kind), options_.raft.group, index++, entry.term, *entry.data};
+        if (record.index > machine_.applied().index) TRY(machine_.apply({&record, 1}));
+    }
+    return store_.engine().flush();
+}
+
+/// The node wrote its log in single-node mode, so every entry is committed. The group starts at the next entry.
+Status RaftReplica::found(RaftPersisted& persisted) {
+    std::vector<LogRecord> records;
+    RaftIndex next = machine_.applied().index + 1;
+    for (RaftIndex index = next; index < persisted.first_index + persisted.entries.size();
+         ++index) {
+        const RaftEntry& entry = persisted.entries[index - persisted.first_index];
+        const LogRecord record{record_kind(entry.kind), options_.raft.group, index, entry.term,
+                               *entry.data};
+        TRY(machine_.apply({&record, 1}, heads()));
+        ++next;
+    }
+    if (machine_.applied().configuration.empty()) {
+        RaftAppend append{next,
+                          {{1, RaftEntryKind::kConfiguration,
+                            std::make_shared<const std::string>(
+                                encode_configuration({{options_.raft.self, RaftRole::kVoter}}))}}};
+        const RaftEntry entry = append.entries.front();
+        const LogRecord record{LogRecordKind::kConfiguration, options_.raft.group, next, 1,
+                               *entry.data};
+        gate_.appended(append);
+        storage_.put(RaftHardState{1, 0}, gate_.anchor(), {});
+        storage_.put(std::move(append));
+        TRY(storage_.write());
+        TRY(machine_.apply({&record, 1}, heads()));
+        persisted.entries.push_back(entry);
+        persisted.hard_state = {1, 0};
+    }
+    return store_.engine().flush();
+}
+
+Result<std::uint64_t> RaftReplica::droppable_index() {
+    flushed_index_.store(TRY(machine_.durable()).index);
+    return droppable_index_.load();
+}
+
+void RaftReplica::log_has_grown(std::uint64_t bytes) {
+    log_bytes_.store(bytes);
+    if (!keeps_much_.load() && bytes - moved_up_at_.load() < kMoveAfterBytes) return;
+    look_again();
+}
+
+/// Truncates entries that are durable in the store and that slightly lagging followers do not need.
+void RaftReplica::compact() {
+    if (installing_ || suspended_.load() || is_applying_) return;
+    const std::size_t limit = kept_limit_.load();
+    const std::uint64_t log_bytes = log_bytes_.load();
+    if (!kept_.empty() && kept_bytes_ > limit && kept_.front().first <= flushed_index_.load() &&
+        runtime_.clock.monotonic_nanos() >= forget_from_) {
+        forget(limit / 2);
+        forget_from_ = runtime_.clock.monotonic_nanos() + kForgetAgainNanos;
+    }
+    keeps_much_.store(kept_bytes_ > limit);
+    is_full_.store(kept_bytes_ > std::max(kMostKeptBytes, 2 * limit));
+    if (log_bytes - moved_up_at_.load() < kMoveAfterBytes) return;
+    moved_up_at_.store(log_bytes);
+    if (kept_bytes_ > kMovedBytes) forget(kMovedBytes);
+    if (kept_bytes_ <= kMovedBytes) move_up_log();
+}
+
+/// Retains the log for live followers, which would otherwise need a snapshot after each burst of writes.
+RaftIndex RaftReplica::known_to_members() const {
+    RaftIndex known = UINT64_MAX;
+    if (!core_->leads() || kept_bytes_ > kMoreForSlowMembers * kept_limit_.load()) return known;
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    for (const RaftMember& member : core_->status().configuration) {
+        const bool is_there =
+            now - options_.heard_at(member.id) <= nanos(options_.raft.election_timeout);
+        if (member.id != self() && member.role != RaftRole::kSpare && is_there)
+            known = std::min(known, core_->match_index(member.id));
+    }
+    return known;
+}
+
+void RaftReplica::forget(std::size_t kept_bytes) {
+    std::lock_guard lock(applying_);  // keeps needed_behind() valid
+    Result<AppliedState> durable = machine_.durable();
+    if (suspended_.load() || !durable.ok() || durable->index <= 1) return;
+    if (durable->index > delivered_) return;  // the snapshot is ahead of the log
+    if (gate_.has_two_phases() &&
+        durable->index > std::min(gate_.provable(), core_->status().commit))
+        return;
+    RaftIndex first = kept_.front().first;
+    std::size_t bytes = kept_bytes_;
+    const RaftIndex last = std::min({durable->index, options_.needed_behind(), known_to_members()});
+    for (const auto& [index, size] : kept_) {
+        if (bytes <= kept_bytes || index > last) break;
+        bytes -= size;
+        first = index + 1;
+    }
+    if (first == kept_.front().first) return;
+    take(core_->snapshot_taken(snapshot_of(*durable), durable->index + 1 - first));
+    first = core_->status().first_index;  // the core may retain more than requested
+    if (first == kept_.front().first) return;
+    while (!kept_.empty() && kept_.front().first < first) {
+        kept_bytes_ -= kept_.front().second;
+        kept_.pop_front();
+    }
+    gate_.forget_below(first);
+    // Rewrite the term and vote, because their segment may now be deleted.
+    store_hard_state();
+    compacted_to_ = first - 1;
+    least_state_.store(std::max(least_state_.load(), compacted_to_));
+}
+
+/// Rewrites the retained entries, so that a quiet group does not pin log segments shared with busy groups.
+void RaftReplica::move_up_log() {
+    RaftAppend again{core_->status().first_index, {}};
+    store_hard_state();
+    if (kept_.empty()) return;
+    again.first = kept_.front().first;
+    for (const auto& [index, size] : kept_) again.entries.push_back(*core_->entry(index));
+    storage_.put(std::move(again));
+}
+
+}  // namespace aerolith

@@ -1,0 +1,150 @@
+// Sending messages to other replicas, including heartbeats while the replica is busy.
+#include "cluster/replica/raft_replica.h"
+
+namespace aerolith {
+
+void RaftReplica::note_sent(const RaftMessage& message) {
+    const auto* append = std::get_if<AppendEntries>(&message.body);
+    if (!append) return;
+    const AppendEntries empty{
+        append->prev_index, append->prev_term, std::min(append->commit, append->prev_index), {}};
+    heartbeats_[message.to] = {message.group, message.from, message.to, message.term, empty};
+}
+
+/// Duplicate Raft messages are harmless.
+void RaftReplica::keep_alive(const Send& send) {
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    std::lock_guard lock(mutex_);
+    const std::int64_t silent = now - sent_at_;
+    if (!is_stepped_ || !leads_ || is_resting() ||
+        silent < 3 * nanos(options_.raft.heartbeat) / 2 || silent > kBusyNanos)
+        return;
+    for (const auto& [to, message] : heartbeats_)
+        send(to, encode_frame({now, 0, 0, released_, {message}, 0, {}, {}, {}}));
+}
+
+/// Processes deferred acknowledgements, so that their senders receive the new commit index.
+void RaftReplica::take_late() {
+    std::map<RaftNode, RaftFrame> late;
+    {
+        std::lock_guard lock(mutex_);
+        late.swap(inbox_.late);
+    }
+    for (auto& [from, frame] : late) take_frame(from, std::move(frame));
+}
+
+/// A quiet commit is announced together with the next entry unless a node is waiting for it. That saves a round of
+/// messages, signatures and signature checks.
+void RaftReplica::announce_commit() {
+    const RaftIndex applied = machine_.applied().index;
+    const auto quiet_from = std::ranges::upper_bound(loud_, applied);
+    const bool is_awaited = tells_.exchange(false) || quiet_from != loud_.begin();
+    loud_.erase(loud_.begin(), quiet_from);
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    if (applied > told_ && tell_by_ == 0)
+        tell_by_ = now + (now < asked_at_ + kInterestNanos ? kQuietNanos : kAloneNanos);
+    const bool waits = core_->leads() && !is_awaited && now < tell_by_;
+    has_untold_.store(waits);
+    late_until_.store(waits ? tell_by_ : 0);
+    if (waits) return;
+    if (is_awaited) asked_at_ = now;
+    take_late();
+    thrifty_.release(outbox_);
+    told_ = applied;
+    tell_by_ = 0;
+    take(core_->announce_commit());
+}
+
+/// Sends this turn's new certificates and confirmations to replicas that get no other message.
+void RaftReplica::send_news() {
+    if (!gate_.has_two_phases()) return;
+    for (const RaftMember& member : core_->status().configuration) {
+        if (member.id == self() || !gate_.has_news_for(member.id)) continue;
+        RaftFrame frame;
+        frame.sent_at = runtime_.clock.monotonic_nanos();
+        frame.released = lease_.released();
+        frame.certified = gate_.certified();
+        gate_.add_confirmation(frame.statements);
+        frame.backing = gate_.backing(member.id, {});
+        send_(member.id, encode_frame(frame));
+    }
+}
+
+/// Holds nothing back while other nodes wait for commits, because they need the entries first.
+void RaftReplica::hold_back_appends() {
+    if (!core_->leads()) return thrifty_.clear();
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    if (gate_.has_two_phases() || !loud_.empty() || now < asked_at_ + kInterestNanos)
+        return thrifty_.release(outbox_);
+    const RaftConfiguration members = core_->status().configuration;
+    const std::size_t quorum = count_voters(members) / 2 + 1;
+    thrifty_.hold_back(outbox_, quorum - is_voter(members, self()), now);
+}
+
+void RaftReplica::send_messages() {
+    hold_back_appends();
+    const RaftTerm term = hard_state_.term;
+    // The commit index is capped at the leader's applied index, so that no follower is ahead of its leader. Messages
+    // with entries carry no new commit index: the follower would have to verify a certificate before each write.
+    const RaftIndex applied = machine_.applied().index;
+    const RaftIndex known = std::min(told_, applied);
+    for (auto& [to, message] : std::exchange(unbacked_, {})) outbox_[to].push_back(message);
+    for (auto& [to, messages] : outbox_) {
+        std::erase_if(messages, [&, to = to](RaftMessage& message) {
+            if (gate_.may_leave(message)) return false;
+            unbacked_[to] = std::move(message);
+            return true;
+        });
+        for (RaftMessage& message : messages) {
+            if (auto* append = std::get_if<AppendEntries>(&message.body)) {
+                append->commit = append->entries.empty() || gate_.has_two_phases()
+                                     ? std::min(append->commit, applied)
+                                     : std::min(known, append->prev_index + append->entries.size());
+            }
+            gate_.bound(message);
+            gate_.prepare(message);
+        }
+    }
+    gate_.prepare_own();
+    gate_.sign();
+    // Before a confirmation leaves: ReadQuorum relies on it.
+    if (gate_.has_two_phases()) certified_index_.store(gate_.highest_certified());
+    std::erase_if(outbox_, [](const auto& each) { return each.second.empty(); });
+    if (!outbox_.empty()) {
+        std::lock_guard lock(mutex_);
+        sent_at_ = runtime_.clock.monotonic_nanos();
+        for (const auto& [to, messages] : outbox_) note_sent(messages.back());
+    }
+    for (auto& [to, messages] : std::exchange(outbox_, {})) {
+        RaftFrame frame;
+        frame.sent_at = runtime_.clock.monotonic_nanos();
+        frame.released = lease_.released();
+        frame.certified = gate_.signs() ? gate_.certified() : 0;
+        frame.echo = lease_.echo_to(to, term);
+        frame.echo_term = frame.echo == 0 ? 0 : term;
+        frame.rest = rest_for(to);
+        // Split large batches into several frames to respect the network's message size limit.
+        std::size_t bytes = 0;
+        for (RaftMessage& message : messages) {
+            std::size_t size = 0;
+            if (const auto* append = std::get_if<AppendEntries>(&message.body)) {
+                for (const RaftEntry& entry : append->entries) size += entry.data->size();
+            }
+            if (bytes > 0 && bytes + size > kMessageBytes) {
+                frame.backing = gate_.backing(to, frame.messages);
+                send_(to, encode_frame(frame));
+                frame.messages.clear();
+                frame.statements.clear();
+                bytes = 0;
+            }
+            bytes += size;
+            gate_.accompany(message, frame.statements);
+            frame.messages.push_back(std::move(message));
+        }
+        frame.backing = gate_.backing(to, frame.messages);
+        send_(to, encode_frame(frame));
+    }
+    send_news();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,135 @@
+#include "cluster/shards/shard_layout.h"
+
+#include <algorithm>
+
+#include "cluster/shards/shard_merge.h"
+#include "common/assert.h"
+#include "common/bytes.h"
+
+namespace aerolith {
+
+namespace {
+
+class ShardPlacer {
+  public:
+    ShardPlacer(std::vector<Shard> shards, bool by_itself)
+        : shards_(std::move(shards)), by_itself_(by_itself) {
+        for (const Shard& shard : shards_) {
+            last_id_ = std::max(last_id_, shard.id.value);
+            last_group_ = std::max(last_group_, shard.group);
+        }
+    }
+
+    Status place(const ShardStart& start) {
+        std::size_t at = shard_at(shards_, start.key);
+        if (shards_[at].id == kSystemShard)
+            return Error(SqlState::kInvalidParameterValue, "the system shard cannot be split");
+        const bool is_new = shards_[at].start != start.key;
+        if (start.group == ShardStart::Group::kNone) {
+            if (!is_new) end_shard(shards_, at);
+            return {};
+        }
+        if (is_new) TRY(cut(at++, start.key));
+        shards_[at].by_itself = by_itself_ && (is_new || shards_[at].by_itself);
+        choose_group(start, at, is_new);
+        return {};
+    }
+    std::vector<Shard> take() { return std::move(shards_); }
+
+  private:
+    Status cut(std::size_t at, std::string_view key) {
+        if (shards_.size() >= kMaxShards)
+            return Error(SqlState::kProgramLimitExceeded, "there are too many shards")
+                .detail(fmt::format("The maximum number of shards is {}.", kMaxShards));
+        Shard right{{++last_id_}, shards_[at].group, std::string(key), shards_[at].end};
+        shards_[at].end = right.start;
+        shards_.insert(shards_.begin() + static_cast<std::ptrdiff_t>(at) + 1, std::move(right));
+        return {};
+    }
+
+    void choose_group(const ShardStart& start, std::size_t at, bool is_new) {
+        using Group = ShardStart::Group;
+        const std::size_t end = by_itself_ ? at + 1 : behind_offcuts(at);
+        const std::uint64_t before = shards_[at].group;
+        const auto in_group =
+            static_cast<std::size_t>(std::ranges::count(shards_, before, &Shard::group));
+        if (before != kLocalGroup && in_group == end - at) return;
+        std::uint64_t group;
+        if (start.group == Group::kLike)
+            group = shards_[shard_at(shards_, start.like)].group;
+        else if (start.group == Group::kOwn || (start.group == Group::kNew && is_new))
+            group = free_group();
+        else
+            return;
+        for (std::size_t i = at; i < end; ++i) shards_[i].group = group;
+        std::erase_if(shards_, [group](const Shard& shard) {
+            return has_no_keys(shard) && shard.group == group;
+        });
+    }
+
+    /// Returns the position after the shards that were automatically split off shard `at`. They move with it.
+    std::size_t behind_offcuts(std::size_t at) const {
+        std::size_t end = at + 1;
+        while (end < shards_.size() && shards_[end].by_itself &&
+               shards_[end].group == shards_[at].group)
+            ++end;
+        return end;
+    }
+
+    /// Returns a group that has no keys, or else a new group id.
+    std::uint64_t free_group() {
+        const auto waiting = std::ranges::find_if(shards_, has_no_keys);
+        return waiting == shards_.end() ? ++last_group_ : waiting->group;
+    }
+
+    std::vector<Shard> shards_;
+    const bool by_itself_;
+    std::uint64_t last_id_ = 0, last_group_ = 0;
+};
+
+constexpr std::size_t kIndexBytes = 4;
+
+}  // namespace
+
+bool is_within_index(const Shard& shard) {
+    if (shard.start.size() < kIndexBytes || shard.end.size() < kIndexBytes) return false;
+    const auto first = load_big<std::uint32_t>(shard.start.data()),
+               behind = load_big<std::uint32_t>(shard.end.data());
+    return first == behind || (first + 1 == behind && shard.end.size() == kIndexBytes);
+}
+
+bool is_alike(const Shard& one, const Shard& other) {
+    DEBUG_ASSERT(is_within_index(one));
+    return one.group == other.group && is_within_index(other) &&
+           one.start.substr(kIndexBytes) == other.start.substr(kIndexBytes) &&
+           one.end.substr(kIndexBytes) == other.end.substr(kIndexBytes);
+}
+
+std::vector<std::string> boundaries_alike(const std::vector<Shard>& shards, std::string_view key) {
+    std::vector<std::string> keys;
+    const Shard& cut = shards[shard_at(shards, key)];
+    if (!is_within_index(cut)) return keys;
+    for (const Shard& shard : shards) {
+        if (shard.id != cut.id && is_alike(cut, shard))
+            keys.push_back(shard.start.substr(0, kIndexBytes) +
+                           std::string(key.substr(kIndexBytes)));
+    }
+    return keys;
+}
+
+Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
+                                        std::span<const ShardStart> starts, bool by_itself) {
+    ShardPlacer placer(std::move(shards), by_itself);
+    for (const ShardStart& start : starts) TRY(placer.place(start));
+    return placer.take();
+}
+
+Result<std::vector<Shard>> split_shards(std::vector<Shard> shards,
+                                        std::span<const std::string_view> boundaries) {
+    std::vector<ShardStart> starts;
+    for (std::string_view boundary : boundaries)
+        starts.push_back({ShardStart::Group::kNew, boundary, {}});
+    return place_shards(std::move(shards), starts);
+}
+
+}  // namespace aerolith

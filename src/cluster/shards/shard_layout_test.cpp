@@ -1,0 +1,89 @@
+#include "cluster/shards/shard_layout.h"
+
+#include <doctest/doctest.h>
+
+namespace aerolith {
+namespace {
+
+using Group = ShardStart::Group;
+
+const std::string kFirst("\x00\x01\x00\x00", 4), kInner("\x00\x01\x00\x00\x80", 5),
+    kBehind("\x00\x01\x00\x01", 4), kSecond("\x00\x02\x00\x00", 4),
+    kSecondInner("\x00\x02\x00\x00\x80", 5), kBehindSecond("\x00\x02\x00\x01", 4);
+
+std::uint64_t group_at(const std::vector<Shard>& shards, std::string_view key) {
+    return shards[shard_at(shards, key)].group;
+}
+
+/// One table in two shards, and what lies behind it where it was before.
+std::vector<Shard> one_table() {
+    const ShardStart starts[] = {
+        {Group::kSame, kBehind, {}}, {Group::kOwn, kFirst, {}}, {Group::kOwn, kInner, {}}};
+    return place_shards(ShardMap::initial(), starts).value();
+}
+
+TEST_CASE("what lies behind a table stays in the group it was in") {
+    const std::vector<Shard> shards = one_table();
+    REQUIRE(shards.size() == 5);
+    CHECK(group_at(shards, kFirst) == 2);
+    CHECK(group_at(shards, kInner) == 3);
+    CHECK(group_at(shards, kBehind) == kLocalGroup);
+    CHECK(place_shards(shards, {}).value() == shards);
+    const ShardStart again{Group::kOwn, kInner, {}};
+    CHECK(place_shards(shards, {&again, 1}).value() == shards);
+}
+
+TEST_CASE("shards of two tables share groups") {
+    const ShardStart starts[] = {{Group::kSame, kBehindSecond, {}},
+                                 {Group::kLike, kSecond, kFirst},
+                                 {Group::kLike, kSecondInner, kInner}};
+    std::vector<Shard> shards = place_shards(one_table(), starts).value();
+    CHECK(group_at(shards, kSecond) == 2);
+    CHECK(group_at(shards, kSecondInner) == 3);
+    CHECK(group_at(shards, kBehindSecond) == kLocalGroup);
+    CHECK(ShardMap::decode(ShardMap::encode(shards)).value() == shards);
+
+    const ShardStart apart{Group::kOwn, kSecond, {}}, left{Group::kLike, kFirst, kSecond};
+    shards = place_shards(shards, {&apart, 1}).value();
+    CHECK(group_at(shards, kSecond) == 4);
+    // Group 2 has no other shard: it would end with it.
+    CHECK(place_shards(shards, {&left, 1}).value() == shards);
+    const ShardStart there{Group::kNew, kSecondInner, {}};
+    CHECK(place_shards(shards, {&there, 1}).value() == shards);
+}
+
+TEST_CASE("shards of colocated tables are cut alike") {
+    const ShardStart starts[] = {{Group::kSame, kBehindSecond, {}},
+                                 {Group::kLike, kSecond, kFirst},
+                                 {Group::kLike, kSecondInner, kInner}};
+    const std::vector<Shard> shards = place_shards(one_table(), starts).value();
+    using Keys = std::vector<std::string>;
+    CHECK(boundaries_alike(shards, kFirst + "a") == Keys{kSecond + "a"});
+    CHECK(boundaries_alike(shards, kSecondInner + "b") == Keys{kInner + "b"});
+    CHECK(boundaries_alike(shards, kBehind + "c").empty());
+    CHECK(boundaries_alike(shards, kBehindSecond + "c").empty());
+    CHECK(boundaries_alike(one_table(), kFirst + "a").empty());
+}
+
+TEST_CASE("what was cut off a shard for its size goes where that goes") {
+    const std::string third = kInner + "a", half_key = kInner + "0";
+    const ShardStart for_size[] = {{Group::kSame, kInner, {}}, {Group::kSame, third, {}}};
+    std::vector<Shard> shards = place_shards(ShardMap::initial(), for_size, true).value();
+    CHECK(shards.size() == 4);
+    CHECK(group_at(shards, third) == kLocalGroup);
+
+    const ShardStart asked_for[] = {{Group::kSame, kBehind, {}}, {Group::kNew, kFirst, {}}};
+    shards = place_shards(shards, asked_for).value();
+    for (const std::string& key : {kFirst, kInner, third}) CHECK(group_at(shards, key) == 2);
+    CHECK(group_at(shards, kBehind) == kLocalGroup);
+    // They are all there is of group 2, which cannot end.
+    const ShardStart again{Group::kOwn, kFirst, {}};
+    CHECK(place_shards(shards, {&again, 1}).value() == shards);
+    const ShardStart half{Group::kNew, half_key, {}};
+    shards = place_shards(shards, {&half, 1}).value();
+    CHECK(group_at(shards, kInner) == 2);
+    CHECK(group_at(shards, third) == 3);
+}
+
+}  // namespace
+}  // namespace aerolith

@@ -1,0 +1,88 @@
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/result.h"
+#include "storage/encoding/key_value.h"
+
+namespace aerolith {
+
+struct ShardId {
+    std::uint64_t value = 0;
+    auto operator<=>(const ShardId&) const = default;
+};
+
+/// Indexes of system tables have ids below this value and are stored in the system shard.
+inline constexpr std::uint32_t kFirstUserIndexId = 16384;
+/// The system index of prepared transactions (txn/prepared). Lower ids hold the catalog.
+inline constexpr std::uint32_t kPreparedIndexId = 3;
+/// The system indexes of catalog descriptors and of object names.
+inline constexpr std::uint32_t kCatalogIndexIds[] = {1, 2};
+inline constexpr ShardId kSystemShard{1};
+/// The id of the system group: the Raft group that always exists and replicates every shard not assigned to another
+/// group. A group may have several shards.
+inline constexpr std::uint64_t kLocalGroup = 1;
+
+/// A key range [start, end) and the Raft group that replicates it. An empty `end` means no upper bound.
+struct Shard {
+    ShardId id;
+    std::uint64_t group = kLocalGroup;
+    std::string start;
+    std::string end;
+    /// True if the shard was split off automatically because of size or load. It may be merged automatically too.
+    bool by_itself = false;
+    bool operator==(const Shard&) const = default;
+};
+
+/// Returns whether the shard is an empty placeholder. A group that has lost its last shard keeps one until the group is
+/// reused.
+inline bool has_no_keys(const Shard& shard) {
+    return !shard.end.empty() && shard.start == shard.end;
+}
+
+/// Partitions the key space into shards, without gaps or overlaps. Thread-safe: readers get an immutable list, which
+/// replace() swaps. Stored as:
+/// count(u32) { id(u64, highest bit: by_itself) group(u64) start(u32 size, bytes) end(u32 size, bytes) }*
+class ShardMap {
+  public:
+    /// Returns the map of a new database: the system shard and one shard for all other keys.
+    static std::vector<Shard> initial();
+
+    explicit ShardMap(std::vector<Shard> shards);
+
+    static std::string encode(const std::vector<Shard>& shards);
+    static Result<std::vector<Shard>> decode(std::string_view bytes);
+
+    std::shared_ptr<const std::vector<Shard>> shards() const;
+    void replace(std::vector<Shard> shards);
+    Shard shard_of(std::string_view key) const;
+    /// Returns whether all keys belong to the system group.
+    bool has_one_group() const { return one_group_.load(std::memory_order_relaxed); }
+    /// Returns the shards that overlap `span`, in key order.
+    std::vector<Shard> shards_of(const KeySpan& span) const;
+
+  private:
+    mutable std::mutex mutex_;
+    std::shared_ptr<const std::vector<Shard>> shards_;
+    std::atomic<bool> one_group_{true};
+};
+
+/// Returns the shard's key range, with an unbounded end replaced by a key above all row keys.
+inline KeySpan rows_of(const Shard& shard) {
+    return {shard.start, shard.end.empty() ? std::string(8, '\xff') : shard.end};
+}
+
+/// The maximum number of shards.
+inline constexpr std::size_t kMaxShards = 4096;
+
+/// Returns the position in `shards` of the shard that contains `key`.
+std::size_t shard_at(const std::vector<Shard>& shards, std::string_view key);
+
+}  // namespace aerolith

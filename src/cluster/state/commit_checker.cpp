@@ -1,0 +1,221 @@
+#include "cluster/state/commit_checker.h"
+
+#include "cluster/commands/list.h"
+#include "cluster/state/origin_registry.h"
+
+namespace aerolith {
+
+namespace {
+
+/// Returns 0 if the state does not exist.
+Result<std::uint64_t> read_number(MvccStore& store, std::string_view name) {
+    std::string value;
+    if (!TRY(store.get_state(name, value))) return std::uint64_t{0};
+    return ByteReader(value).get<std::uint64_t>();
+}
+
+/// Returns the ranges whose rows only some nodes store; nullptr if there are none.
+std::shared_ptr<const PlacedRanges> placed_ranges(const ApplyContext& context) {
+    const Placement* placement = context.placement();
+    return placement && !placement->is_everywhere() ? placement->ranges() : nullptr;
+}
+
+Result<CommitChecker::LastHolders> read_last_holders(MvccStore& store, std::uint32_t table) {
+    CommitChecker::LastHolders last{};
+    std::string value;
+    if (!TRY(store.get_state(state_names::table_locks(table), value))) return last;
+    ByteReader reader(value);
+    for (Timestamp& holder : last) holder.value = TRY(reader.get<std::uint64_t>());
+    return last;
+}
+
+bool conflicts(const TableLockCondition& lock, const CommitChecker::LastHolders& last) {
+    for (unsigned mode = 1; mode <= last.size(); ++mode) {
+        if ((lock.conflicts >> mode & 1u) != 0 && last[mode - 1] > lock.since) return true;
+    }
+    return false;
+}
+
+}  // namespace
+
+Result<bool> still_holds(MvccStore& store, const TableLockCondition& lock) {
+    return !conflicts(lock, TRY(read_last_holders(store, lock.table)));
+}
+
+Result<CommitTicket> next_ticket(MvccStore& store, std::uint64_t node, std::uint32_t slot) {
+    return CommitTicket{slot, TRY(read_number(store, state_names::commit_slot(node, slot)))};
+}
+
+Result<Timestamp> closed_timestamp(MvccStore& store) {
+    return Timestamp{TRY(read_number(store, state_names::kTimestampHighWater))};
+}
+
+bool CommitChecker::needs_own_batch(std::string_view entry) {
+    const Result<CheckedCommit> command = CheckedCommit::of_entry(entry);
+    if (!command.ok() || !command->conditions.reads.empty()) return true;
+    const Result<CommandKind> inner = ByteReader(command->inner).get<CommandKind>();
+    return inner.ok() && *inner == CommitParts::kId;
+}
+
+Result<CommitChecker::Content> CommitChecker::content_of(std::string_view inner) {
+    Content content;
+    content.parts.inner = inner;
+    ByteReader outer(inner);
+    if (TRY(outer.get<CommandKind>()) == CommitParts::kId)
+        content.parts = TRY(CommitParts::decode(outer));
+    // The key ranges are the leader's claim. A node that believed it could skip rows that it needs.
+    content.parts.keys.clear();
+    content.parts.sorted = 0;  // so is their order
+    content.writes = TRY(writes_of(content.parts.inner));
+    ByteReader reader(TRY(Notify::transaction_of(content.parts.inner)).substr(sizeof(CommandKind)));
+    content.commit = TRY(WriteTransaction::decode(reader)).commit;
+    return content;
+}
+
+Result<CommitDecision> CommitChecker::apply(std::string_view entry, std::uint64_t term) {
+    const CheckedCommit command = TRY(CheckedCommit::of_entry(entry));
+    const CommitTicket& ticket = command.conditions.ticket;
+    CommitDecision decision{command.origin, ticket, context_.index(), term};
+    const std::string slot_name = state_names::commit_slot(command.origin.node, ticket.slot);
+    std::uint64_t& used_at = *TRY(slot(slot_name));
+    // A large commit is written in several steps, and the slot goes with the first. After a crash
+    // between two steps the store has some of its rows, so it must not be checked again.
+    const bool is_resumed = used_at == context_.index();
+    const bool has_ticket = used_at == ticket.previous || !guards_.on(SigningGuards::kTickets);
+
+    std::optional<Content> content;
+    if (!command.inner.empty()) content = TRY(content_of(command.inner));
+    if (!content)
+        decision.verdict = CommitVerdict::kAbandoned;
+    else if (is_resumed)
+        decision.verdict = CommitVerdict::kCommitted;
+    else if (!TRY(is_in_order(content->commit)))
+        decision.verdict = CommitVerdict::kTimestampTooLow;
+    else if (!has_ticket)
+        decision.verdict = CommitVerdict::kTicketUsed;
+    else
+        decision.verdict = TRY(check(command.conditions, *content));
+
+    const bool commits = decision.verdict == CommitVerdict::kCommitted;
+    if (commits && origins_ && origins_->is_expected(command.origin))
+        decision.digest = TRY(digest(command, *content));
+    if (has_ticket) {
+        used_at = context_.index();
+        std::string value;
+        append_little(value, used_at);
+        context_.put_state(slot_name, value);
+    }
+    if (commits) TRY(commit(command.conditions, *content));
+    return decision;
+}
+
+Status CommitChecker::for_all_writes(const Content& content,
+                                     const std::function<Status(std::string_view)>& then) {
+    TRY(content.parts.for_each_part(context_, then));
+    return then(content.writes);
+}
+
+Result<CommitVerdict> CommitChecker::check(const CommitConditions& conditions,
+                                           const Content& content) {
+    for (const TableLockCondition& lock : conditions.locks) {
+        if (guards_.on(SigningGuards::kTableLocks) &&
+            conflicts(lock, *TRY(last_holders(lock.table))))
+            return CommitVerdict::kTableLocked;
+    }
+    bool versions_match = true;
+    TRY(for_all_writes(content, [&](std::string_view writes) -> Status {
+        if (versions_match && guards_.on(SigningGuards::kVersions))
+            versions_match = TRY(versions_hold(writes));
+        return {};
+    }));
+    if (!versions_match) return CommitVerdict::kRowChanged;
+    for (const ReadCondition& read : conditions.reads) {
+        if (guards_.on(SigningGuards::kReads) && !TRY(holds(read, conditions.snapshot)))
+            return CommitVerdict::kReadChanged;
+    }
+    return CommitVerdict::kCommitted;
+}
+
+Result<bool> CommitChecker::is_in_order(Timestamp commit) {
+    if (!guards_.on(SigningGuards::kTimestamps)) return true;
+    if (!closed_) closed_ = TRY(closed_timestamp(store_));
+    return commit > std::max(*closed_, context_.newest_commit());
+}
+
+// A live row that is no newer than the snapshot was in the snapshot. If all rows are, and they are
+// as many, the range is unchanged.
+Result<bool> CommitChecker::holds(const ReadCondition& read, Timestamp snapshot) {
+    if (const auto placed = placed_ranges(context_)) {
+        const auto range = range_from(*placed, read.start);
+        if (range != placed->end() && range->span.start < read.end) return true;
+    }
+    std::uint64_t count = 0;
+    const auto rows = store_.engine().iterate(Family::kRows, read.start, read.end);
+    for (rows->seek(read.start); rows->valid(); rows->next()) {
+        const VersionHead head = TRY(read_version_head(rows->value()));
+        if (!head.deleted && (head.timestamp > snapshot || ++count > read.rows)) return false;
+    }
+    TRY(rows->status());
+    return count == read.rows;
+}
+
+Result<bool> CommitChecker::versions_hold(std::string_view writes) {
+    const auto placed = placed_ranges(context_);
+    for (ByteReader reader(writes); !reader.at_end();) {
+        const EncodedWrite write = TRY(read_write(reader));
+        if (!write.replaces || (placed && range_of(*placed, write.key))) continue;
+        Timestamp newest;
+        if (const auto found = versions_.find(write.key); found != versions_.end()) {
+            newest = found->second;
+        } else {
+            const MvccStore::Version stored = TRY(store_.latest(write.key, row_));
+            if (stored.found && !stored.deleted) newest = stored.commit;
+        }
+        if (newest != *write.replaces) return false;
+    }
+    return true;
+}
+
+Result<Digest> CommitChecker::digest(const CheckedCommit& command, const Content& content) {
+    CommitDigest digest =
+        TRY(CommitDigest::begin(command.origin, command.conditions, content.parts.inner));
+    TRY(for_all_writes(content, [&](std::string_view writes) { return digest.add(writes); }));
+    return digest.finish();
+}
+
+Status CommitChecker::commit(const CommitConditions& conditions, const Content& content) {
+    for (const TableLockCondition& lock : conditions.locks) {
+        if (lock.mode == 0) continue;
+        LastHolders& last = *TRY(last_holders(lock.table));
+        const bool is_barrier = lock.conflicts == 0;
+        Timestamp& held_until = last[lock.mode - 1u];
+        held_until = std::max(held_until,
+                              is_barrier ? std::min(lock.since, content.commit) : content.commit);
+        std::string value;
+        for (const Timestamp holder : last) append_little(value, holder.value);
+        context_.put_state(state_names::table_locks(lock.table), value);
+    }
+    // An entry with parts is the last of its batch.
+    if (content.parts.parts.empty()) {
+        TRY(for_each_write(content.writes, [&](WriteEffect effect, std::string_view key, auto) {
+            const bool deletes = effect == WriteEffect::kDelete || effect == WriteEffect::kMove;
+            versions_[key] = deletes ? Timestamp() : content.commit;
+            return Status();
+        }));
+    }
+    return content.parts.apply(context_);
+}
+
+Result<std::uint64_t*> CommitChecker::slot(const std::string& name) {
+    const auto [found, is_new] = slots_.try_emplace(name);
+    if (is_new) found->second = TRY(read_number(store_, name));
+    return &found->second;
+}
+
+Result<CommitChecker::LastHolders*> CommitChecker::last_holders(std::uint32_t table) {
+    const auto [found, is_new] = tables_.try_emplace(table);
+    if (is_new) found->second = TRY(read_last_holders(store_, table));
+    return &found->second;
+}
+
+}  // namespace aerolith

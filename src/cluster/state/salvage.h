@@ -1,0 +1,25 @@
+#pragma once
+
+#include "cluster/raft/raft_types.h"
+#include "storage/log/log_store.h"
+#include "storage/mvcc/mvcc_store.h"
+
+namespace aerolith {
+
+/// The position up to which salvage_member() could apply the system group's log.
+struct SalvagedLog {
+    RaftIndex index = 0;
+    RaftTerm term = 0;
+    Timestamp commit;
+    /// Not applied, because the first of them needs a missing transaction part
+    std::uint64_t entries_left = 0;
+    std::vector<KeySpan> missing;  ///< key ranges that this node lacked, fully or in part
+};
+
+/// Durably converts the store of a cluster member into that of a standalone node with an empty log. Applies all entries
+/// in the member's log, since committed ones cannot be told from the rest, and erases the cluster metadata. Fails with
+/// 55000 if the member was installing a snapshot.
+/// REQUIRES: `store` and `log` are not otherwise in use.
+Result<SalvagedLog> salvage_member(RaftNode self, MvccStore& store, LogStore& log);
+
+}  // namespace aerolith

@@ -1,0 +1,233 @@
+#include "cluster/state/state_machine.h"
+
+#include <thread>
+
+#include "cluster/commands/list.h"
+#include "cluster/shards/shard_map.h"
+#include "cluster/state/commit_checker.h"
+#include "cluster/state/origin_registry.h"
+#include "cluster/state/state_names.h"
+#include "common/assert.h"
+
+namespace aerolith {
+
+namespace {
+
+/// These entries must end their batch, because the store is inspected as of exactly their index.
+bool ends_batch(const LogRecord& entry) {
+    return entry.kind == LogRecordKind::kEntry &&
+           (takes_digests(entry.data) || places_rows(entry.data));
+}
+
+bool is_checked(const LogRecord& entry) {
+    return entry.kind == LogRecordKind::kEntry && is_checked_commit(entry.data);
+}
+
+/// A verdict must not depend on how a replica cuts its batches. CommitChecker sees the store and the
+/// simple checked commits of its batch, and nothing else that the batch has written.
+bool may_share_batch(const LogRecord& entry, const LogRecord& next) {
+    // Staging starts at once on another thread, and must find the versions of all earlier commits in the store.
+    if (next.kind == LogRecordKind::kEntry && prepares_parts(next.data)) return false;
+    if (!is_checked(entry)) return !is_checked(next) && !ends_batch(entry);
+    return is_checked(next) && !CommitChecker::needs_own_batch(entry.data) &&
+           !CommitChecker::needs_own_batch(next.data);
+}
+
+}  // namespace
+
+Result<AppliedState> StateMachine::read(bool durable) const {
+    std::string value;
+    const std::string name = state_names::applied(group_);
+    const bool found =
+        TRY(durable ? store_.get_durable_state(name, value) : store_.get_state(name, value));
+    return found ? decode_applied(value) : AppliedState{};
+}
+
+Result<AppliedState> StateMachine::durable() const {
+    return read(true);
+}
+
+Status StateMachine::load() {
+    applied_ = TRY(read(false));
+    ingester_.discard_all();
+    if (placement_) TRY(placement_->load(store_));
+    if (origins_) origins_->missed();
+    show(applied_.commit, nullptr);
+    return {};
+}
+
+Status StateMachine::adopt(AppliedState state) {
+    auto batch = store_.engine().new_batch();
+    batch->put(Family::kState, state_names::applied(group_), encode_applied(state));
+    TRY(store_.engine().write(*batch));
+    TRY(store_.engine().flush());
+    applied_ = std::move(state);
+    return {};
+}
+
+/// The hooks bracket the change of visibility, so that catalog reads in between are not cached.
+void StateMachine::show(Timestamp timestamp, const std::vector<std::string>* catalog_keys,
+                        const std::vector<std::string_view>& notifications) {
+    const bool catalog = (!catalog_keys || !catalog_keys->empty()) && catalog_hooks_.begin;
+    if (catalog) catalog_hooks_.begin(catalog_keys);
+    visible_.store(timestamp.value);
+    if (catalog) catalog_hooks_.end();
+    for (std::string_view told : notifications) {
+        if (notified_) notified_(told);
+    }
+    told_.store(timestamp.value);
+    if (waiting_.load() > 0) call_waiters();
+}
+
+bool StateMachine::is_large(const LogRecord& entry) const {
+    if (entry.kind != LogRecordKind::kEntry) return false;
+    if (ingests_files(entry.data)) return true;
+    const Result<std::vector<PartName>> parts = named_parts(entry.data);
+    return parts.ok() && total_bytes(*parts) >= large_bytes_;
+}
+
+Status StateMachine::apply(std::span<const LogRecord> entries, const HeadOf& head_of) {
+    while (!entries.empty()) {
+        std::size_t count = 1;
+        while (!is_large(entries[0]) && count < entries.size() && !is_large(entries[count]) &&
+               may_share_batch(entries[count - 1], entries[count]))
+            ++count;
+        TRY(apply_batch(entries.first(count),
+                        head_of ? head_of(entries[count - 1].index) : Digest{}));
+        entries = entries.subspan(count);
+    }
+    return {};
+}
+
+Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Digest& head) {
+    // A salvaged group may have no applied state yet, and then starts anywhere in its log.
+    DEBUG_ASSERT(applied_.index == 0 || entries.front().index == applied_.index + 1);
+    DEBUG_ASSERT(entries.back().index == entries.front().index + entries.size() - 1);
+    has_applied_ = true;
+    ApplyBatch batch(store_, entries.size() > 1);
+    ApplyContext context(group_, batch, placement_);
+    context.set_commit_before(applied_.commit);
+    context.set_ingester(ingester_);
+    DEBUG_ASSERT(entries.size() == 1 || !is_large(entries[0]));
+    if (is_large(entries[0])) context.set_large(on_progress_);
+    AppliedState next = applied_;
+    std::size_t originated = 0, dropped = 0;
+    std::set<std::uint64_t> begun{group_};
+    bool map_changed = false;
+    std::optional<CommitChecker> checker;
+    std::vector<CommitDecision> decisions;
+    if (is_checked(entries[0])) checker.emplace(store_, context, origins_, guards_);
+    for (const LogRecord& entry : entries) {
+        context.set_index(entry.index);
+        // A new leader stages everything again.
+        if (std::exchange(next.term, entry.term) != entry.term) ingester_.discard_all();
+        if (checker) {
+            decisions.push_back(TRY(checker->apply(entry.data, entry.term)));
+            if (origins_ && decisions.back().verdict == CommitVerdict::kCommitted)
+                origins_->committed_in(entry.term);
+        } else if (entry.kind == LogRecordKind::kConfiguration) {
+            next.configuration = TRY(decode_configuration(entry.data));
+            next.configuration_index = entry.index;
+        } else if (entry.kind == LogRecordKind::kEntry && !entry.data.empty()) {
+            TRY(apply_entry(entry.data, context));
+        }
+        if (const auto map = context.take_shard_map()) {
+            TRY(begin_groups(*map, entry.index, next.configuration, batch, begun));
+            map_changed = true;
+        }
+        if (!origins_) continue;
+        for (; dropped < context.dropped_locks().size(); ++dropped)
+            origins_->dropped_locks(context.dropped_locks()[dropped]);
+        if (context.origins().size() > originated) origins_->committed_in(entry.term);
+        originated = context.origins().size();
+    }
+    next.index = entries.back().index;
+    next.head = head;
+    next.commit = std::max(applied_.commit, context.last_commit());
+    batch.put_state(state_names::applied(group_), encode_applied(next));
+    std::vector<PlacedRange> placed = context.take_placed();
+    if (!placed.empty()) {
+        ingester_.discard_all();  // its files follow the old placement
+        store_.note_new_placement();
+    }
+    if (placement_) placement_->follow(std::move(placed), next.commit, next.index, batch);
+    TRY(batch.commit());
+    applied_ = std::move(next);
+    const bool somebody_waits = origins_ && !context.origins().empty();
+    if (somebody_waits) origins_->placed(context.origins());
+    show(applied_.commit, &context.catalog_keys(), context.notifications());
+    if (somebody_waits) origins_->applied(context.origins());
+    if (checker) report_decisions(decisions);
+    if (map_changed && on_shard_map_) on_shard_map_();
+    tell_of_digests(context);
+    return {};
+}
+
+void StateMachine::report_decisions(const std::vector<CommitDecision>& decisions) {
+    if (origins_) origins_->decided(decisions);
+    for (const CommitDecision& decision : decisions) {
+        if (decision.verdict != CommitVerdict::kCommitted &&
+            decision.verdict != CommitVerdict::kAbandoned)
+            rejections_.push_back(decision);
+    }
+}
+
+void StateMachine::tell_of_digests(const ApplyContext& context) {
+    if (context.takes_digests() && digest_hooks_.taken)
+        digest_hooks_.taken(applied_.index, applied_.commit);
+    if (context.digests_changed() && digest_hooks_.changed) digest_hooks_.changed();
+}
+
+/// Initializes each group that appears in the shard map for the first time. It starts with the current members of the
+/// system group, and with the same initial state on all of them.
+Status StateMachine::begin_groups(std::string_view map, RaftIndex made_at,
+                                  const RaftConfiguration& members, ApplyBatch& batch,
+                                  std::set<std::uint64_t>& begun) {
+    for (const Shard& shard : TRY(ShardMap::decode(map))) {
+        std::string known;
+        const std::string name = state_names::applied(shard.group);
+        if (!begun.insert(shard.group).second || TRY(store_.get_state(name, known))) continue;
+        batch.put_state(name, encode_applied(first_state(shard.group, members, made_at)));
+    }
+    return {};
+}
+
+void StateMachine::apply_or_stop(std::span<const LogRecord> entries, const HeadOf& head_of) {
+    for (;;) {
+        Status applied = apply(entries, head_of);
+        if (applied.ok()) return;
+        while (!entries.empty() && entries[0].index <= applied_.index) entries = entries.subspan(1);
+        if (applied.error().state() != SqlState::kDiskFull) stop_node(applied.error());
+        std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    }
+}
+
+// A waiter increments waiting_ before it reads told_, and show() writes told_ before it reads waiting_, so no wakeup is
+// lost.
+void StateMachine::when_visible(Timestamp timestamp, std::function<void()> then) {
+    {
+        std::lock_guard lock(waiters_mutex_);
+        waiting_.fetch_add(1);
+        if (told_.load() < timestamp.value) {
+            waiters_.emplace(timestamp, std::move(then));
+            return;
+        }
+        waiting_.fetch_sub(1);
+    }
+    then();
+}
+
+void StateMachine::call_waiters() {
+    std::vector<std::function<void()>> due;
+    {
+        std::lock_guard lock(waiters_mutex_);
+        const auto end = waiters_.upper_bound(Timestamp{told_.load()});
+        for (auto waiter = waiters_.begin(); waiter != end; ++waiter)
+            due.push_back(std::move(waiter->second));
+        waiters_.erase(waiters_.begin(), end);
+        waiting_.fetch_sub(due.size());
+    }
+    for (const std::function<void()>& then : due) then();
+}
+
+}  // namespace aerolith

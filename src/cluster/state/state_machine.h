@@ -1,0 +1,151 @@
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <set>
+#include <span>
+
+#include "cluster/signing/signing_guards.h"
+#include "cluster/state/applied_state.h"
+#include "cluster/state/apply_hooks.h"
+#include "cluster/state/commit_decision.h"
+#include "cluster/state/part_ingester.h"
+#include "common/assert.h"
+#include "storage/log/log_store.h"
+#include "storage/mvcc/mvcc_store.h"
+
+namespace aerolith {
+
+class ApplyContext;
+class OriginRegistry;
+class Placement;
+
+/// Callbacks for row digest commands (commands/digests.h); see StateMachine::set_digest_hooks().
+struct DigestHooks {
+    std::function<void(RaftIndex index, Timestamp commit)> taken;
+    std::function<void()> changed;
+};
+
+/// A transaction of at least this many bytes is applied part by part, so that it need not fit in memory.
+inline constexpr std::uint64_t kLargeTransaction = 16u << 20;
+
+/// Applies a Raft group's log entries to the node's store, in order and exactly once. One thread applies entries; const
+/// methods may be called from any thread.
+class StateMachine {
+  public:
+    /// `scheduler` runs the background work of the PartIngester and may be nullptr.
+    StateMachine(std::uint64_t group, MvccStore& store, SigningGuards guards = {},
+                 Scheduler* scheduler = nullptr)
+        : group_(group), store_(store), guards_(guards), ingester_(store, scheduler) {}
+
+    /// Reads the applied state from the store. Call before applying entries, and again after a snapshot installation.
+    Status load();
+    /// Returns the applied state that would survive a crash.
+    Result<AppliedState> durable() const;
+
+    /// Makes no commit visible until the next load().
+    void hide() {
+        visible_.store(0);
+        told_.store(0);
+    }
+
+    /// Durably advances the applied state to `state`. The effects of the skipped entries must already be in the store.
+    Status adopt(AppliedState state);
+
+    const AppliedState& applied() const { return applied_; }
+    Timestamp visible() const { return {visible_.load()}; }
+
+    /// Returns the hash chain head at a log index. Used only in signed groups.
+    using HeadOf = std::function<Digest(RaftIndex)>;
+    /// Applies the entries. REQUIRES: they are consecutive and directly follow the applied index.
+    Status apply(std::span<const LogRecord> entries, const HeadOf& head_of = {});
+    /// Like apply(), for committed entries that cannot be rejected. Retries while the disk is full. Any other error
+    /// stops the node, which recovers by replaying the log at its restart.
+    void apply_or_stop(std::span<const LogRecord> entries, const HeadOf& head_of = {});
+
+    /// Returns, in log order, the checked commits that were rejected since the last call.
+    std::vector<CommitDecision> take_rejections() { return std::exchange(rejections_, {}); }
+
+    /// Calls `then` once every commit at or below `timestamp` is visible and its notifications have been delivered to
+    /// the node's sessions. Runs it immediately or on the applying thread.
+    void when_visible(Timestamp timestamp, std::function<void()> then);
+    /// REQUIRES: no entry has been applied yet.
+    void set_catalog_hooks(CatalogHooks hooks) {
+        DEBUG_ASSERT(!has_applied_);
+        catalog_hooks_ = std::move(hooks);
+    }
+    /// REQUIRES: no entry has been applied yet.
+    void set_notified(OnNotified notified) {
+        DEBUG_ASSERT(!has_applied_);
+        notified_ = std::move(notified);
+    }
+    /// Sets a callback that runs on the applying thread after the shard map has changed.
+    /// REQUIRES: no entry has been applied yet.
+    void set_on_shard_map(std::function<void()> told) {
+        DEBUG_ASSERT(!has_applied_);
+        on_shard_map_ = std::move(told);
+    }
+    /// Sets a callback that the applying thread runs periodically while it applies a transaction of at least
+    /// `large_bytes`. REQUIRES: no entry has been applied yet.
+    void set_on_progress(std::uint64_t large_bytes, std::function<void()> told) {
+        DEBUG_ASSERT(!has_applied_);
+        large_bytes_ = large_bytes;
+        on_progress_ = std::move(told);
+    }
+    /// Sets callbacks that run on the applying thread. `taken` receives the index of a TakeDigests entry and the newest
+    /// commit timestamp at that index, before any later entry is applied. `changed` runs after digests have been
+    /// stored. REQUIRES: no entry has been applied yet.
+    void set_digest_hooks(DigestHooks hooks) {
+        DEBUG_ASSERT(!has_applied_);
+        digest_hooks_ = std::move(hooks);
+    }
+    /// Sets the placement that decides which rows this node stores; by default it stores all.
+    /// REQUIRES: load() has not been called.
+    void set_placement(Placement* placement) {
+        DEBUG_ASSERT(applied_.index == 0);
+        placement_ = placement;
+    }
+    /// See Replica::is_preparing(). Thread-safe.
+    bool is_preparing(const PartName& first) { return ingester_.is_busy(first); }
+    /// Ends the background work. REQUIRES: nothing is applied afterwards.
+    void stop() { ingester_.stop(); }
+    /// See Replica::set_origins.
+    void set_origins(OriginRegistry* origins) { origins_ = origins; }
+
+  private:
+    Result<AppliedState> read(bool durable) const;
+    bool is_large(const LogRecord& entry) const;
+    Status apply_batch(std::span<const LogRecord> entries, const Digest& head);
+    Status begin_groups(std::string_view map, RaftIndex made_at, const RaftConfiguration& members,
+                        ApplyBatch& batch, std::set<std::uint64_t>& begun);
+    void report_decisions(const std::vector<CommitDecision>& decisions);
+    void call_waiters();
+    void tell_of_digests(const ApplyContext& context);
+    void show(Timestamp timestamp, const std::vector<std::string>* catalog_keys,
+              const std::vector<std::string_view>& notifications = {});
+
+    std::uint64_t group_;
+    MvccStore& store_;
+    SigningGuards guards_;
+    PartIngester ingester_;
+    AppliedState applied_;
+    std::vector<CommitDecision> rejections_;
+    bool has_applied_ = false;  // any entry since construction
+    OriginRegistry* origins_ = nullptr;
+    Placement* placement_ = nullptr;
+    CatalogHooks catalog_hooks_;
+    OnNotified notified_;
+    DigestHooks digest_hooks_;
+    std::function<void()> on_shard_map_;
+    std::uint64_t large_bytes_ = kLargeTransaction;
+    std::function<void()> on_progress_;
+    std::atomic<std::uint64_t> visible_{0};
+    std::atomic<std::uint64_t> told_{0};  // like visible_, once notifications are delivered
+    std::atomic<std::uint64_t> waiting_{0};
+    std::mutex waiters_mutex_;
+    std::multimap<Timestamp, std::function<void()>> waiters_;
+};
+
+}  // namespace aerolith

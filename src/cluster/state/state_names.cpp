@@ -1,0 +1,87 @@
+#include "cluster/state/state_names.h"
+
+#include "common/bytes.h"
+
+namespace aerolith::state_names {
+
+std::string applied(std::uint64_t group) {
+    std::string name(kAppliedPrefix);
+    append_big(name, group);
+    return name;
+}
+
+std::string part(std::uint64_t group, std::uint64_t index) {
+    std::string name(kPartPrefix);
+    append_big(name, group);
+    append_big(name, index);
+    return name;
+}
+
+std::string digest_plan(std::uint64_t index) {
+    std::string name(kDigestsPrefix);
+    append_big(name, index);
+    return name;
+}
+
+std::string digests(std::uint64_t index, std::uint64_t node) {
+    std::string name = digest_plan(index);
+    append_big(name, node);
+    return name;
+}
+
+std::string sequence(std::uint32_t oid, std::uint64_t generation) {
+    std::string name(kSequencePrefix);
+    append_big(name, oid);
+    append_big(name, generation);
+    return name;
+}
+
+std::string member(std::uint64_t node) {
+    std::string name(kMemberPrefix);
+    append_big(name, node);
+    return name;
+}
+
+std::string evidence(std::uint64_t node) {
+    std::string name(kEvidencePrefix);
+    append_big(name, node);
+    return name;
+}
+
+std::string standing(std::uint64_t node) {
+    std::string name(kStandingPrefix);
+    append_big(name, node);
+    return name;
+}
+
+std::string labels(std::uint64_t node) {
+    std::string name(kLabelsPrefix);
+    append_big(name, node);
+    return name;
+}
+
+std::string dropped_index(Timestamp commit, std::uint32_t index_id) {
+    std::string name(kDroppedIndexPrefix);
+    append_big(name, commit.value);
+    append_big(name, index_id);
+    return name;
+}
+
+std::string placed(std::string_view start) {
+    return std::string(kPlacedPrefix).append(start);
+}
+
+std::string commit_slot(std::uint64_t node, std::uint32_t slot) {
+    std::string name(kCommitSlotPrefix);
+    append_big(name, node);
+    append_big(name, slot);
+    return name;
+}
+
+std::string table_locks(std::uint32_t table) {
+    std::string name(kTableLocksPrefix);
+    append_big(name, table);
+    return name;
+}
+
+}  // namespace aerolith::state_names

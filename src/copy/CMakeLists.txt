@@ -1,0 +1,2 @@
+aerolith_library(copy DEPENDS aerolith_ddl aerolith_portal
+  PCH catalog)

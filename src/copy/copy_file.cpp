@@ -1,0 +1,81 @@
+#include "copy/copy_file.h"
+
+#include "catalog/authority.h"
+#include "copy/server_file.h"
+#include "ddl/catalog/catalog_view.h"
+
+namespace aerolith {
+namespace {
+
+Status check_role(bool for_reading, CatalogView& session) {
+    if (Authority(session.catalog(), session.database())
+            .acts_as(session.current_role(),
+                     for_reading ? kReadServerFilesRole : kWriteServerFilesRole))
+        return {};
+    return error(SqlState::kInsufficientPrivilege,
+                 "must be superuser or have privileges of the pg_{}_server_files role to COPY {} a "
+                 "file",
+                 for_reading ? "read" : "write", for_reading ? "from" : "to")
+        .hint(
+            "Anyone can COPY to stdout or from stdin. psql's \\copy command also works for "
+            "anyone.");
+}
+
+/// Wraps an operating system error in PostgreSQL's message.
+Error open_error(const Error& cause, std::string_view path, bool for_reading) {
+    return error(cause.state(), "could not open file \"{}\" for {}: {}", path,
+                 for_reading ? "reading" : "writing", system_reason(cause))
+        .hint(fmt::format(
+            "COPY {} instructs the PostgreSQL server process to {} a file. You may want a "
+            "client-side facility such as psql's \\copy.",
+            for_reading ? "FROM" : "TO", for_reading ? "read" : "write"));
+}
+
+}  // namespace
+
+Result<std::unique_ptr<CopyFile>> CopyFile::open(std::string_view path, bool for_reading,
+                                                 CatalogView& session) {
+    TRY(check_role(for_reading, session));
+    if (!for_reading && !path.starts_with('/'))
+        return Error(SqlState::kInvalidName, "relative path not allowed for COPY to file");
+    Result<std::unique_ptr<File>> file = open_server_file(path, for_reading);
+    if (!file.ok()) return open_error(file.error(), path, for_reading);
+    if (system_disk().list(std::string(path)).ok())
+        return error(SqlState::kWrongObjectType, "\"{}\" is a directory", path);
+    return std::unique_ptr<CopyFile>(new CopyFile(std::move(*file)));
+}
+
+Result<std::optional<std::string_view>> CopyFile::read_copy_data() {
+    buffer_.resize(kPiece);
+    std::size_t size = TRY(file_->pread(buffer_.data(), kPiece, offset_));
+    offset_ += size;
+    if (size == 0) return std::optional<std::string_view>();
+    return std::optional(std::string_view(buffer_.data(), size));
+}
+
+Status CopyFile::send_copy_data(std::string_view data) {
+    buffer_ += data;
+    return buffer_.size() < kPiece ? Status() : flush();
+}
+
+Status CopyFile::flush() {
+    TRY(file_->pwrite(buffer_, offset_));
+    offset_ += buffer_.size();
+    buffer_.clear();
+    return {};
+}
+
+Status CopyFile::describe_rows(std::span<const ResultField>, std::span<const ValueFormat>) {
+    UNREACHABLE();  // COPY sends data only
+}
+Status CopyFile::send_rows(const Chunk&, std::span<const ValueFormat>) {
+    UNREACHABLE();
+}
+Status CopyFile::complete(std::string_view) {
+    UNREACHABLE();
+}
+Status CopyFile::empty_query() {
+    UNREACHABLE();
+}
+
+}  // namespace aerolith

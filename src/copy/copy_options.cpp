@@ -1,0 +1,153 @@
+#include "copy/copy_options.h"
+
+namespace aerolith {
+namespace {
+
+Result<bool> boolean_option(const ast::Option& option) {
+    if (option.type == ast::Option::Type::kNone) return true;
+    if (option.type == ast::Option::Type::kInteger || option.type == ast::Option::Type::kBoolean)
+        return option.integer != 0;
+    for (std::string_view yes : {"true", "on"}) {
+        if (option.text == yes) return true;
+    }
+    for (std::string_view no : {"false", "off"}) {
+        if (option.text == no) return false;
+    }
+    return error(SqlState::kSyntaxError, "{} requires a Boolean value", option.name);
+}
+
+Result<char> one_byte(const ast::Option& option, std::string_view what) {
+    if (option.text.size() != 1)
+        return error(SqlState::kFeatureNotSupported, "COPY {} must be a single one-byte character",
+                     what);
+    return option.text[0];
+}
+
+Result<std::set<std::string, std::less<>>> names_of(const ast::Option& option) {
+    std::set<std::string, std::less<>> names;
+    for (const ast::Identifier& name : option.names) names.insert(std::string(name.name));
+    return names;
+}
+
+Status check_csv_only(const CopyOptions& options, bool given, std::string_view what) {
+    if (given && options.format != CopyFormat::kCsv)
+        return error(SqlState::kFeatureNotSupported, "COPY {} available only in CSV mode", what);
+    return {};
+}
+
+}  // namespace
+
+Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
+                                      const Encoding& encoding) {
+    CopyOptions options{.encoding = &encoding};
+    std::set<std::string_view> given;
+    for (const ast::Option& option : statement.options) {
+        if (!given.insert(option.name).second)
+            return Error(SqlState::kSyntaxError, "conflicting or redundant options")
+                .at(option.location);
+        if (option.name == "format") {
+            if (option.text == "text")
+                options.format = CopyFormat::kText;
+            else if (option.text == "csv")
+                options.format = CopyFormat::kCsv;
+            else if (option.text == "binary")
+                options.format = CopyFormat::kBinary;
+            else if (option.text == "json")
+                options.format = CopyFormat::kJson;
+            else
+                return error(SqlState::kInvalidParameterValue, "COPY format \"{}\" not recognized",
+                             option.text)
+                    .at(option.location);
+        }
+    }
+    if (options.format == CopyFormat::kCsv) {
+        options.delimiter = ',';
+        options.null_text.clear();
+    }
+    for (const ast::Option& option : statement.options) {
+        if (option.name == "format") continue;
+        if (option.name == "delimiter")
+            options.delimiter = TRY(one_byte(option, "delimiter"));
+        else if (option.name == "null")
+            options.null_text = option.text;
+        else if (option.name == "header" && option.text == "match") {
+            if (!statement.is_from)
+                return Error(SqlState::kFeatureNotSupported,
+                             "cannot use \"match\" with HEADER in COPY TO");
+            options.header = options.header_match = true;
+        } else if (option.name == "header")
+            options.header = TRY(boolean_option(option));
+        else if (option.name == "quote")
+            options.quote = TRY(one_byte(option, "quote"));
+        else if (option.name == "escape")
+            options.escape = TRY(one_byte(option, "escape"));
+        else if (option.name == "force_quote" && option.type == ast::Option::Type::kStar)
+            options.force_quote_all = true;
+        else if (option.name == "force_quote")
+            options.force_quote = TRY(names_of(option));
+        else if (option.name == "force_not_null")
+            options.force_not_null = TRY(names_of(option));
+        else if (option.name == "force_null")
+            options.force_null = TRY(names_of(option));
+        else if (option.name == "force_array")
+            options.force_array = TRY(boolean_option(option));
+        else if (option.name == "freeze")
+            options.freeze = TRY(boolean_option(option));
+        else if (option.name == "encoding") {
+            options.encoding = find_encoding(option.text);
+            if (!options.encoding)
+                return error(SqlState::kInvalidParameterValue,
+                             "argument to option \"{}\" must be a valid encoding name", option.name)
+                    .at(option.location);
+            if (!options.encoding->is_convertible()) return no_conversion(*options.encoding);
+        } else {
+            return error(SqlState::kSyntaxError, "option \"{}\" not recognized", option.name)
+                .at(option.location);
+        }
+    }
+    if (given.contains("quote") && !given.contains("escape")) options.escape = options.quote;
+    const bool is_json = options.format == CopyFormat::kJson;
+    if (options.format == CopyFormat::kBinary || is_json) {
+        for (std::string_view name : {"delimiter", "null"}) {
+            if (!given.contains(name)) continue;
+            return error(SqlState::kSyntaxError, "cannot specify {} in {} mode",
+                         name == "null" ? "NULL" : "DELIMITER", is_json ? "JSON" : "BINARY");
+        }
+    }
+    if (options.format == CopyFormat::kBinary && options.header)
+        return Error(SqlState::kFeatureNotSupported, "cannot specify HEADER in BINARY mode");
+    if (is_json && given.contains("header"))
+        return Error(SqlState::kFeatureNotSupported, "cannot specify HEADER in JSON mode");
+    if (given.contains("force_array") && (!is_json || statement.is_from)) {
+        return Error(SqlState::kFeatureNotSupported,
+                     "COPY FORCE_ARRAY can only be used with JSON mode in COPY TO");
+    }
+    TRY(check_csv_only(options, given.contains("quote"), "quote"));
+    TRY(check_csv_only(options, given.contains("escape"), "escape"));
+    TRY(check_csv_only(options, given.contains("force_quote"), "force quote"));
+    TRY(check_csv_only(options, given.contains("force_not_null"), "force not null"));
+    TRY(check_csv_only(options, given.contains("force_null"), "force null"));
+    if (options.delimiter == '\n' || options.delimiter == '\r')
+        return Error(SqlState::kInvalidParameterValue,
+                     "COPY delimiter cannot be newline or carriage return");
+    if (options.null_text.find_first_of("\r\n") != std::string::npos)
+        return Error(SqlState::kInvalidParameterValue,
+                     "COPY null representation cannot use newline or carriage return");
+    if (options.format == CopyFormat::kCsv && options.delimiter == options.quote)
+        return Error(SqlState::kInvalidParameterValue,
+                     "COPY delimiter and quote must be different");
+    if (options.format == CopyFormat::kText &&
+        std::string_view("\\.abcdefghijklmnopqrstuvwxyz0123456789").find(options.delimiter) !=
+            std::string_view::npos) {
+        return error(SqlState::kInvalidParameterValue, "COPY delimiter cannot be \"{}\"",
+                     options.delimiter);
+    }
+    if (options.format != CopyFormat::kBinary &&
+        options.null_text.find(options.delimiter) != std::string::npos) {
+        return Error(SqlState::kInvalidParameterValue,
+                     "COPY delimiter character must not appear in the NULL specification");
+    }
+    return options;
+}
+
+}  // namespace aerolith

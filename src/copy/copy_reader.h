@@ -1,0 +1,92 @@
+#pragma once
+
+#include <deque>
+#include <functional>
+
+#include "copy/copy_decoder.h"
+#include "copy/copy_options.h"
+#include "executor/context.h"
+#include "executor/parallel/crew.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+
+/// Returns the next chunk of a COPY FROM stream, or nullopt at its end.
+using CopyInput = std::function<Result<std::optional<std::string_view>>()>;
+
+struct CopyColumn {
+    std::string name;
+    Type type;
+};
+
+/// Base class of the parsers that turn a COPY FROM stream into rows. Errors have PostgreSQL's context, such as "COPY t,
+/// line 3, column b".
+class CopyReader : public RowSource {
+  public:
+    CopyReader(CopyInput input, CopyOptions options, std::string table,
+               std::vector<CopyColumn> columns, const FormatSettings& format);
+    Status next(Chunk& out) override;
+    /// Enables parallel parsing: the workers parse blocks of a long stream while the caller consumes earlier rows.
+    void set_crew(Crew crew) { crew_ = crew; }
+
+  protected:
+    /// Parses one row into position `row` of `out`. Returns false at the end of the data.
+    virtual Result<bool> read_row(Chunk& out, std::size_t row) = 0;
+    /// Returns the length of a prefix of the text that consists of complete rows, or 0 if unknown.
+    virtual std::size_t whole_rows(std::string_view) const { return 0; }
+    /// Discards the rest of the stream after the end-of-data marker.
+    Status skip_rest();
+    /// Buffers at least `wanted` bytes. Returns false if the stream ends first.
+    Result<bool> fill(std::size_t wanted);
+    std::string_view buffered() const { return std::string_view(buffer_).substr(at_); }
+    void consume(std::size_t bytes) { at_ += bytes, consumed_ += bytes; }
+    Status set_field(Chunk& out, std::size_t row, std::size_t column, std::string_view text);
+    Error in_row(Error error, std::string_view column = {}) const;
+
+    CopyInput input_;
+    CopyOptions options_;
+    std::string table_;
+    std::vector<CopyColumn> columns_;
+    const FormatSettings& format_;
+    CopyDecoder decoder_;
+    std::vector<const TypeInfo*> types_;
+    std::string buffer_;
+    std::size_t at_ = 0;
+    bool input_ended_ = false;
+    bool has_asked_ = false;  // more input was read since the last row
+    std::uint64_t line_ = 0;
+    std::string bytes_;
+
+  private:
+    /// A run of complete rows from the stream, and the result of parsing it with a separate reader.
+    struct Block {
+        std::string text;
+        std::deque<Chunk> chunks;
+        std::uint64_t lines = 0;
+        bool has_end_marker = false;
+        std::optional<CrewTask> task;  // declared last so that it is destroyed first
+    };
+
+    Status read_rows(Chunk& out);
+    bool may_share() const;
+    /// Starts parsing blocks until one more than the number of threads is in flight.
+    void start_blocks();
+    /// `line` is the number of the line before the block, for error messages.
+    Status parse_block(Block& block, std::uint64_t line) const;
+    /// Waits for the oldest block and moves its rows to chunks_.
+    Status finish_block();
+
+    Crew crew_;
+    std::uint64_t consumed_ = 0;
+    bool has_end_marker_ = false;
+    Status failure_;  // an input error, reported after the pending blocks
+    std::deque<Chunk> chunks_;  // parsed rows that precede blocks_
+    std::deque<Block> blocks_;
+};
+
+/// Returns the reader for `options.format`. `format` must outlive it.
+std::unique_ptr<CopyReader> make_copy_reader(CopyInput input, CopyOptions options,
+                                             std::string table, std::vector<CopyColumn> columns,
+                                             const FormatSettings& format);
+
+}  // namespace aerolith

@@ -1,0 +1,82 @@
+#include "ddl/access/authorize.h"
+#include "ddl/handlers.h"
+#include "ddl/objects/large_object.h"
+#include "ddl/objects/objects.h"
+#include "parser/ast/alter_object.h"
+
+namespace aerolith {
+namespace {
+
+Status require_database_owner_change(StatementContext& context) {
+    if (authority_of(context).has_attribute(context.current_role(),
+                                            &RoleDescriptor::create_database))
+        return {};
+    return Error(SqlState::kInsufficientPrivilege, "permission denied to change owner of database");
+}
+
+}  // namespace
+
+/// Does not handle relations, whose owner is changed by ALTER TABLE.
+Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterOwnerStatement>();
+    std::string_view name = statement.object.name.base();
+    const Oid wanted = TRY(role_of(*statement.owner, context))->oid;
+    auto change = [&](const auto& object, Status (*require_creator)(StatementContext&)) -> Status {
+        if (object.owner == wanted) return {};
+        TRY(require_owner(object, context));
+        auto changed = object;
+        changed.owner = TRY(new_owner(*statement.owner, context));
+        TRY(require_creator(context));
+        change_owner(changed.acl, object.owner, changed.owner);
+        TRY(context.store().put(changed));
+        return context.catalog_changed();
+    };
+    if (statement.object_type == ast::ObjectType::kSchema) {
+        const SchemaDescriptor* schema = context.catalog().find_schema(name);
+        if (!schema)
+            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name);
+        TRY(change(*schema, require_create_in_database));
+        return std::string("ALTER SCHEMA");
+    }
+    if (statement.object_type == ast::ObjectType::kDatabase) {
+        const DatabaseDescriptor* database = context.catalog().find_database(name);
+        if (!database)
+            return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
+        TRY(change(*database, require_database_owner_change));
+        return std::string("ALTER DATABASE");
+    }
+    if (statement.object_type == ast::ObjectType::kLargeObject) {
+        LargeObjectDescriptor object = TRY(lock_large_object(statement.object, context));
+        TRY(require_owner(object, context));
+        const Oid owner = TRY(new_owner(*statement.owner, context));
+        change_owner(object.acl, object.owner, owner);
+        object.owner = owner;
+        TRY(LargeObjectStore(context).put(object));
+        return std::string("ALTER LARGE OBJECT");
+    }
+    if (!is_schema_object(statement.object_type))
+        return not_supported("changing the owner of this kind of object");
+    const SchemaObject object = TRY(get_object(statement.object_type, statement.object, context));
+    if (object.head.owner == wanted) return alter_tag(statement.object_type);
+    TRY(require_owner_of(object.head, object.kind, context));
+    const Oid owner = TRY(new_owner(*statement.owner, context));
+    TRY(require_may_receive(owner, object.head.schema, context));
+    const bool is_trigger = statement.object_type == ast::ObjectType::kEventTrigger;
+    if ((is_trigger || statement.object_type == ast::ObjectType::kForeignDataWrapper) &&
+        !authority_of(context).is_superuser(owner))
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied to change owner of {} \"{}\"", object.kind,
+                     object.head.name)
+            .hint(fmt::format("The owner of {} {} must be a superuser.", is_trigger ? "an" : "a",
+                              object.kind));
+    TRY(change_head(
+        object,
+        [&](ObjectHead& head) {
+            change_owner(head.acl, head.owner, owner);
+            head.owner = owner;
+        },
+        context));
+    return alter_tag(statement.object_type);
+}
+
+}  // namespace aerolith

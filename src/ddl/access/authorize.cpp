@@ -1,0 +1,146 @@
+#include "ddl/access/authorize.h"
+
+#include "catalog/built_in_access.h"
+#include "ddl/names.h"
+
+namespace aerolith {
+
+Authority authority_of(CatalogView& context) {
+    return {context.catalog(), context.database()};
+}
+
+namespace {
+
+Error not_owner(std::string_view kind, std::string_view name) {
+    return error(SqlState::kInsufficientPrivilege, "must be owner of {} {}", kind, name);
+}
+
+Status require_create_as(Oid role, const SchemaDescriptor& schema, CatalogView& context) {
+    if (authority_of(context).on(role, schema, context.temporary_schema_name()) &
+        privilege::kCreate)
+        return {};
+    return error(SqlState::kInsufficientPrivilege, "permission denied for schema {}", schema.name);
+}
+
+Result<const RoleDescriptor*> role_with_oid(Oid oid, CatalogView& context) {
+    if (const RoleDescriptor* role = context.catalog().role(oid)) return role;
+    return error(SqlState::kUndefinedObject, "invalid role OID: {}", oid);
+}
+
+}  // namespace
+
+Error permission_denied(const RelationDescriptor& relation) {
+    return error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
+                 relation_kind_name(relation.kind), relation.name);
+}
+
+Status require_owner(const RelationDescriptor& relation, StatementContext& context) {
+    if (authority_of(context).owns(context.current_role(), relation.owner)) return {};
+    return not_owner(relation_kind_name(relation.kind), relation.name);
+}
+
+Status require_owner(const Catalog::IndexPlace& index, StatementContext& context) {
+    if (authority_of(context).owns(context.current_role(), index.table->owner)) return {};
+    return not_owner("index", index.index->name);
+}
+
+Status require_owner(const SchemaDescriptor& schema, StatementContext& context) {
+    if (authority_of(context).owns(context.current_role(), schema.owner)) return {};
+    return not_owner("schema", schema.name);
+}
+
+Status require_owner(const DatabaseDescriptor& database, StatementContext& context) {
+    if (authority_of(context).owns(context.current_role(), database.owner)) return {};
+    return not_owner("database", database.name);
+}
+
+Status require_create(Oid schema, StatementContext& context) {
+    const SchemaDescriptor* found = context.catalog().schema(schema);
+    TRY(require_existing_role(context));
+    return found ? require_create_as(context.current_role(), *found, context) : Status();
+}
+
+Status require_create_in_database(StatementContext& context) {
+    TRY(require_existing_role(context));
+    const DatabaseDescriptor& database = *context.catalog().databases().at(context.database());
+    if (authority_of(context).on(context.current_role(), database) & privilege::kCreate) return {};
+    return error(SqlState::kInsufficientPrivilege, "permission denied for database {}",
+                 database.name);
+}
+
+Status require_schema_usage(std::string_view schema, CatalogView& context) {
+    const SchemaDescriptor* found =
+        schema.empty() ? nullptr : context.catalog().find_schema(schema);
+    if (!found || found->name == context.temporary_schema_name()) return {};
+    return authority_of(context).require(context.current_role(), AclKind::kSchema, found->oid);
+}
+
+Status require_may_receive(Oid owner, Oid schema, StatementContext& context) {
+    const SchemaDescriptor* found = context.catalog().schema(schema);
+    if (!found || authority_of(context).is_superuser(context.current_role())) return {};
+    return require_create_as(owner, *found, context);
+}
+
+Status require_language(std::string_view name, CatalogView& context) {
+    const Language* language = find_language(name);
+    if (!language) return {};
+    return authority_of(context).require(context.current_role(), AclKind::kLanguage, language->oid);
+}
+
+Status require_existing_role(CatalogView& context) {
+    if (context.catalog().role(context.current_role())) return {};
+    return error(SqlState::kUndefinedObject, "role {} was concurrently dropped",
+                 context.current_role());
+}
+
+Status require_privilege(const RelationDescriptor& relation, Privileges needed,
+                         StatementContext& context) {
+    if ((authority_of(context).on(context.current_role(), relation) & needed) == needed) return {};
+    return permission_denied(relation);
+}
+
+Result<const RoleDescriptor*> role_of(const ast::RoleSpec& spec, StatementContext& context) {
+    using Type = ast::RoleSpec::Type;
+    if (spec.type == Type::kCurrentRole || spec.type == Type::kCurrentUser)
+        return role_with_oid(context.current_role(), context);
+    if (spec.type == Type::kSessionUser) return role_with_oid(context.session_role(), context);
+    const RoleDescriptor* role =
+        spec.type == Type::kName ? context.catalog().find_role(spec.name) : nullptr;
+    if (role) return role;
+    std::string_view name = spec.type == Type::kPublic ? "public" : spec.name;
+    return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", name);
+}
+
+Result<Oid> new_owner(const ast::RoleSpec& spec, StatementContext& context) {
+    const RoleDescriptor* role = TRY(role_of(spec, context));
+    if (authority_of(context).is_member(context.current_role(), role->oid)) return role->oid;
+    return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"", role->name);
+}
+
+void change_owner(std::optional<Acl>& acl, Oid before, Oid after) {
+    if (!acl) return;
+    for (AclItem& item : *acl) {
+        if (item.grantor == before) item.grantor = after;
+        if (item.grantee == before) item.grantee = after;
+    }
+    // Two entries for the same pair become one.
+    Acl merged;
+    for (const AclItem& item : *acl) {
+        auto same = std::ranges::find_if(merged, [&](const AclItem& other) {
+            return other.grantee == item.grantee && other.grantor == item.grantor;
+        });
+        if (same == merged.end()) {
+            merged.push_back(item);
+            continue;
+        }
+        same->granted |= item.granted;
+        same->grantable |= item.grantable;
+    }
+    *acl = std::move(merged);
+}
+
+Status require_usage(Oid type, StatementContext& context) {
+    return authority_of(context).require(context.current_role(), AclKind::kType, type);
+}
+
+}  // namespace aerolith

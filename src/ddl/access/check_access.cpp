@@ -1,0 +1,121 @@
+#include "ddl/access/check_access.h"
+
+#include "catalog/built_in_access.h"
+#include "catalog/row_security.h"
+#include "ddl/access/authorize.h"
+
+namespace aerolith {
+namespace {
+
+/// A table-level privilege covers all columns. Otherwise the role needs the privilege on every referenced column, or on
+/// any one column if none is referenced.
+bool has_for_columns(Oid role, const RelationDescriptor& relation, Privileges one,
+                     const std::set<std::int16_t>& columns, const Authority& authority) {
+    if (authority.on(role, relation) & one) return true;
+    if (relation.sequence) return false;
+    auto has = [&](std::int16_t number) {
+        return (authority.on_column(role, relation, number) & one) != 0;
+    };
+    if (!columns.empty()) return std::ranges::all_of(columns, has);
+    return std::ranges::any_of(relation.columns, [&](const ColumnDescriptor& column) {
+        return !column.dropped && has(column.number);
+    });
+}
+
+bool is_allowed(Oid role, const RelationDescriptor& relation, const RelationAccess& access,
+                const Authority& authority) {
+    bool reads = (access.needed & privilege::kSelect) || !access.selected.empty();
+    if (reads && !has_for_columns(role, relation, privilege::kSelect, access.selected, authority))
+        return false;
+    bool inserts = access.needed & privilege::kInsert;
+    if (inserts && !has_for_columns(role, relation, privilege::kInsert, access.inserted, authority))
+        return false;
+    bool updates = (access.needed & privilege::kUpdate) || !access.updated.empty();
+    if (updates && !has_for_columns(role, relation, privilege::kUpdate, access.updated, authority))
+        return false;
+    return !(access.needed & privilege::kDelete) ||
+           (authority.on(role, relation) & privilege::kDelete);
+}
+
+Status check_relation(Oid role, const RelationAccess& access, const Catalog& catalog,
+                      const Authority& authority) {
+    const auto check = [&](const RelationDescriptor& relation) -> Status {
+        if (is_allowed(role, relation, access, authority)) return {};
+        return permission_denied(relation);
+    };
+    if (const RelationPtr relation = catalog.relation(access.relation)) return check(*relation);
+    if (const VirtualTable* table = VirtualTables::find(access.relation))
+        return check(system_relation(*table, catalog));
+    return error(SqlState::kInsufficientPrivilege, "permission denied for relation with OID {}",
+                 access.relation);
+}
+
+bool is_of_another_session(Oid relation, CatalogView& context) {
+    const RelationPtr table = context.catalog().relation(relation);
+    return table && table->temporary && table->has_rows() &&
+           context.catalog().schema(table->schema)->name != context.temporary_schema_name();
+}
+
+Error history_denied(const RelationDescriptor& table, std::string reason) {
+    return error(SqlState::kInsufficientPrivilege,
+                 "permission denied to read the history of table {}", table.name)
+        .detail(std::move(reason));
+}
+
+}  // namespace
+
+Status check_privileges(std::span<const RelationAccess> relations,
+                        std::span<const ObjectAccess> objects, CatalogView& context) {
+    const Authority authority = authority_of(context);
+    const Oid user = context.current_role();
+    for (const RelationAccess& access : relations) {
+        const Oid role = access.role != kInvalidOid ? access.role : user;
+        if (!authority.is_superuser(role))
+            TRY(check_relation(role, access, context.catalog(), authority));
+        if (is_of_another_session(access.relation, context))
+            return Error(SqlState::kFeatureNotSupported,
+                         "cannot access temporary tables of other sessions");
+    }
+    if (authority.is_superuser(user)) return {};
+    for (const ObjectAccess& access : objects)
+        TRY(authority.require(user, access.kind, access.object));
+    return {};
+}
+
+Status check_history_access(std::span<const RelationAccess> relations, Oid reader,
+                            CatalogView& context) {
+    const Authority authority = authority_of(context);
+    if (authority.is_superuser(reader)) return {};
+    for (const RelationAccess& access : relations) {
+        const RelationPtr table = context.catalog().relation(access.relation);
+        const VirtualTable* system = table ? nullptr : VirtualTables::find(access.relation);
+        if (system && system->name == "pg_largeobject")
+            return history_denied(system_relation(*system, context.catalog()),
+                                  "Only superusers may read old versions of large objects.");
+        if (!table || !table->has_rows()) continue;
+        if (!authority.owns(reader, table->owner) && !authority.acts_as(reader, kReadHistoryRole))
+            return history_denied(
+                *table, "Only its owner and members of pg_read_history may read old versions.");
+        if (!is_allowed(reader, *table, access, authority)) return permission_denied(*table);
+        if (!table->temporary) TRY(authority.require(reader, AclKind::kSchema, table->schema));
+        if (has_row_security(*table, reader, authority))
+            return history_denied(*table, "Row-level security applies to the role.");
+    }
+    return {};
+}
+
+Status check_snapshot_access(std::span<const RelationAccess> relations, Timestamp snapshot,
+                             StatementContext& context) {
+    for (Oid reader : context.history_readers(snapshot))
+        TRY(check_history_access(relations, reader, context));
+    return {};
+}
+
+Status check_access(const BoundStatement& statement, StatementContext& context) {
+    ASSERT(statement.is_executable);
+    TRY(check_privileges(statement.accesses, statement.objects, context));
+    const std::optional<Timestamp> snapshot = context.transaction().fixed_snapshot();
+    return snapshot ? check_snapshot_access(statement.accesses, *snapshot, context) : Status();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,210 @@
+#include "parser/ast/role.h"
+
+#include "ddl/access/authorize.h"
+#include "ddl/access/role_dependents.h"
+#include "ddl/access/role_rights.h"
+#include "ddl/handlers.h"
+#include "ddl/names.h"
+#include "parser/ast/grant.h"
+#include "security/md5_password.h"
+#include "security/scram.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+Result<const RoleDescriptor*> role_named(const ast::RoleSpec& spec, StatementContext& context) {
+    if (spec.type == ast::RoleSpec::Type::kPublic)
+        return error(SqlState::kReservedName, "role name \"public\" is reserved");
+    return role_of(spec, context);
+}
+
+Status check_not_reserved(std::string_view name) {
+    if (!name.starts_with("pg_")) return {};
+    return error(SqlState::kReservedName, "role name \"{}\" is reserved", name)
+        .detail("Role names starting with \"pg_\" are reserved.");
+}
+
+bool is_hashed(std::string_view password) {
+    return ScramVerifier::parse(password) || is_md5_password(password);
+}
+
+bool names_members(const ast::RoleOption& entry) {
+    return entry.option.name == "rolemembers" || entry.option.name == "adminmembers";
+}
+
+/// Applies the ROLE, ADMIN and USER clauses through GRANT or REVOKE, once the role exists.
+Status change_members(const std::string& role, ast::List<ast::RoleOption> options, bool adds,
+                      StatementContext& context) {
+    ast::Privilege granted;
+    granted.name = role;
+    for (const ast::RoleOption& entry : options) {
+        if (!names_members(entry)) continue;
+        ast::GrantRoleStatement grant;
+        grant.is_grant = adds;
+        grant.granted_roles = {&granted, 1};
+        grant.grantees = entry.roles;
+        grant.admin_option = entry.option.name == "adminmembers";
+        TRY(execute_grant_role(grant, context));
+    }
+    return {};
+}
+
+Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, StatementContext& context) {
+    const ast::Option& option = entry.option;
+    bool on = option.integer != 0;
+    if (option.name == "superuser") {
+        role.superuser = on;
+    } else if (option.name == "inherit") {
+        role.inherit = on;
+    } else if (option.name == "createrole") {
+        role.create_role = on;
+    } else if (option.name == "createdb") {
+        role.create_database = on;
+    } else if (option.name == "canlogin") {
+        role.can_login = on;
+    } else if (option.name == "isreplication") {
+        role.replication = on;
+    } else if (option.name == "bypassrls") {
+        role.bypass_row_security = on;
+    } else if (option.name == "connectionlimit") {
+        if (option.integer < -1)
+            return error(SqlState::kInvalidParameterValue, "invalid connection limit: {}",
+                         option.integer);
+        role.connection_limit = static_cast<std::int32_t>(option.integer);
+    } else if (option.name == "validUntil") {
+        std::string bytes;
+        const Datum until = TRY(type_info(type_oid::kTimestamptz)
+                                    .parse(option.text, -1, context.eval().format(), bytes));
+        role.valid_until = until.as<std::int64_t>();
+    } else if (option.name == "password") {
+        if (option.type == ast::Option::Type::kNone) {
+            role.password.clear();
+        } else if (option.text.empty() ||
+                   (is_hashed(option.text) && matches_password(option.text, role.name, ""))) {
+            context.notice(Severity::kNotice,
+                           "empty string is not a valid password, clearing password");
+            role.password.clear();
+        } else if (is_hashed(option.text)) {
+            role.password = option.text;
+        } else {
+            role.password = ScramVerifier::from_password(option.text).print();
+        }
+    } else if (option.name == "addroleto") {
+        for (const ast::RoleSpec& spec : entry.roles) {
+            const RoleDescriptor* group = TRY(role_named(spec, context));
+            TRY(check_may_grant(*group, context));
+            TRY(check_membership(*group, role, context));
+            role.member_of.push_back({group->oid, context.current_role(), false});
+        }
+    } else if (names_members(entry)) {
+        // See change_members().
+    } else if (option.name == "sysid") {
+        context.notice(Severity::kNotice, "SYSID can no longer be specified");
+    } else {
+        return not_supported(fmt::format("the role option {}", option.name), option.location);
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<std::string> execute_create_role(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateRoleStatement>();
+    TRY(check_may_create(statement.options, context));
+    TRY(check_not_reserved(statement.name));
+    RoleDescriptor role;
+    role.name = statement.name;
+    role.can_login = statement.type == ast::CreateRoleStatement::Type::kUser;
+    role.oid = TRY(context.new_oid());
+    for (const ast::RoleOption& option : statement.options)
+        TRY(apply_option(option, role, context));
+    if (!TRY(context.store().claim_name(ObjectClass::kRole, kInvalidOid, role.name, role.oid))) {
+        return error(SqlState::kDuplicateObject, "role \"{}\" already exists", role.name);
+    }
+    TRY(context.store().put(role));
+    TRY(context.catalog_changed());
+    TRY(change_members(role.name, statement.options, true, context));
+    return std::string("CREATE ROLE");
+}
+
+Result<std::string> execute_alter_role(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterRoleStatement>();
+    RoleDescriptor changed = *TRY(role_named(statement.role, context));
+    TRY(check_may_alter(changed, statement.options, context));
+    for (const ast::RoleOption& option : statement.options)
+        TRY(apply_option(option, changed, context));
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    TRY(change_members(changed.name, statement.options, statement.action > 0, context));
+    return std::string("ALTER ROLE");
+}
+
+Status rename_role(std::string_view name, std::string_view new_name, StatementContext& context) {
+    const RoleDescriptor* found = context.catalog().find_role(name);
+    if (!found) return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", name);
+    RoleDescriptor role = *found;
+    if (role.oid == context.session_role() || role.oid == context.current_role())
+        return error(SqlState::kFeatureNotSupported, "{} user cannot be renamed",
+                     role.oid == context.session_role() ? "session" : "current");
+    if (role.oid == kBootstrapRole) return not_supported("renaming the bootstrap superuser");
+    if (new_name == "public" || new_name == "none")
+        return error(SqlState::kReservedName, "role name \"{}\" is reserved", new_name);
+    TRY(check_not_reserved(name));
+    TRY(check_not_reserved(new_name));
+    if (!TRY(context.store().claim_name(ObjectClass::kRole, kInvalidOid, new_name, role.oid)))
+        return error(SqlState::kDuplicateObject, "role \"{}\" already exists", new_name);
+    if (role.superuser && !authority_of(context).is_superuser(context.current_role()))
+        return Error(SqlState::kInsufficientPrivilege, "must be superuser to rename superusers");
+    TRY(require_role_creator(context, "rename"));
+    TRY(context.store().release_name(ObjectClass::kRole, kInvalidOid, role.name));
+    role.name = new_name;
+    if (is_md5_password(role.password)) {  // salted with the old name
+        role.password.clear();
+        context.notice(Severity::kNotice, "MD5 password cleared because of role rename");
+    }
+    TRY(context.store().put(role));
+    return context.catalog_changed();
+}
+
+Result<std::string> execute_drop_role(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::DropRoleStatement>();
+    TRY(require_role_creator(context, "drop"));
+    for (const ast::RoleSpec& spec : statement.roles) {
+        if (spec.type != ast::RoleSpec::Type::kName)
+            return Error(SqlState::kInvalidParameterValue,
+                         "cannot use special role specifier in DROP ROLE");
+        if (!context.catalog().find_role(spec.name)) {
+            if (!statement.if_exists)
+                return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", spec.name);
+            context.notice(Severity::kNotice,
+                           fmt::format("role \"{}\" does not exist, skipping", spec.name));
+            continue;
+        }
+        const RoleDescriptor* role = TRY(role_named(spec, context));
+        if (role->oid == context.current_role())
+            return Error(SqlState::kObjectInUse, "current user cannot be dropped");
+        if (role->oid == context.session_role())
+            return Error(SqlState::kObjectInUse, "session user cannot be dropped");
+        if (role->superuser && !authority_of(context).is_superuser(context.current_role())) {
+            return Error(SqlState::kInsufficientPrivilege, "must be superuser to drop superusers");
+        }
+        TRY(check_no_dependents(*role, context));
+        for (const auto& [oid, other] : context.catalog().roles()) {
+            if (std::ranges::find(other->member_of, role->oid, &Membership::role) ==
+                other->member_of.end())
+                continue;
+            RoleDescriptor changed = *other;
+            std::erase_if(changed.member_of, [&](const Membership& membership) {
+                return membership.role == role->oid;
+            });
+            TRY(context.store().put(changed));
+        }
+        TRY(context.store().release_name(ObjectClass::kRole, kInvalidOid, role->name));
+        TRY(context.store().erase(ObjectClass::kRole, role->oid));
+    }
+    TRY(context.catalog_changed());
+    return std::string("DROP ROLE");
+}
+
+}  // namespace aerolith

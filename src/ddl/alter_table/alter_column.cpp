@@ -1,0 +1,227 @@
+#include "catalog/value_bytes.h"
+#include "ddl/alter_table/alter_identity.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/drop/drop_plan.h"
+#include "ddl/sharding/row_places.h"
+#include "ddl/tables/stored_expressions.h"
+#include "ddl/tables/table_builder.h"
+#include "executor/expression/evaluator.h"
+#include "executor/overflow/stored_pieces.h"
+#include "parser/ast/alter_table.h"
+#include "planner/bind/binder.h"
+#include "planner/deparse/catalog_names.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+Error is_generated(const ColumnDescriptor& column, const RelationDescriptor& table) {
+    return error(SqlState::kSyntaxError, "column \"{}\" of relation \"{}\" is a generated column",
+                 column.name, table.name);
+}
+
+}  // namespace
+
+Status TableAlteration::add_column(const ast::AlterTableCommand& command) {
+    const ast::ColumnDefinition& definition = *command.definition;
+    if (table_->find_column(definition.name)) {
+        if (command.missing_ok) {
+            context_.notice(Severity::kNotice,
+                            fmt::format("column \"{}\" of relation \"{}\" already exists, skipping",
+                                        definition.name, table_->name));
+            return {};
+        }
+        return error(SqlState::kDuplicateColumn, "column \"{}\" of relation \"{}\" already exists",
+                     definition.name, table_->name);
+    }
+    RelationDescriptor changed = *table_;
+    TableBuilder builder(changed, context_);
+    TRY(builder.add_column(definition));
+    TRY(fill_new_column(changed));
+    TRY(builder.finish_columns());
+    TRY(builder.finish_references());
+    if (TRY(provide_overflow(changed, context_))) TRY(place_rows_of(changed, context_));
+    return save(changed);
+}
+
+Status TableAlteration::fill_new_column(RelationDescriptor& changed) {
+    ColumnDescriptor& column = changed.columns.back();
+    BindEnvironment environment = context_.bind_environment();
+    ParameterTypes parameters({}, false);
+    ExprPtr value = TRY(Binder(environment, parameters).bind_default(column));
+    if (column.generated || volatility_of(*value) == Volatility::kVolatile) {
+        writes_rows_ = true;
+    } else {
+        std::unique_ptr<ExecContext> exec = context_.make_exec_context();
+        Value now = TRY(evaluate_scalar(*value, *exec));
+        if (!now.is_null()) column.missing_value = value_bytes(now);
+        // Stored as the missing value, these bytes would be mistaken for a ValueReference.
+        if (may_be_large(column.type) &&
+            ValueReference::matches(column.missing_value.value_or(""))) {
+            column.missing_value.reset();
+            writes_rows_ = true;
+        }
+        value = make_constant(std::move(now));
+    }
+    values_[column.number] = {std::move(value)};
+    return {};
+}
+
+Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    if (!changed.find_column(command.name) && command.missing_ok) {
+        context_.notice(Severity::kNotice,
+                        fmt::format("column \"{}\" of relation \"{}\" does not exist, skipping",
+                                    command.name, changed.name));
+        return {};
+    }
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    std::int16_t number = column->number;
+    TRY(drop_generated_from(command, *column));
+    DropPlan dependents(context_);
+    dependents.add_column(table_, number);
+    std::string what =
+        fmt::format("column {} of {}", quoted_name(column->name), dependents.describe(*table_));
+    TRY(dependents.settle(command.behavior == ast::DropBehavior::kCascade, what));
+    TRY(dependents.execute());
+    // Reload the descriptor: some of the dropped dependents were stored in it.
+    table_ = context_.catalog().relation(table_->oid);
+    changed = *table_;
+    bool keys_rows = std::ranges::find(changed.key_columns, number) != changed.key_columns.end();
+    std::vector<Oid> gone = indexes_reading(changed, number);
+    for (const IndexDescriptor& index : changed.indexes) {
+        bool uses = std::ranges::find(index.included, number) != index.included.end();
+        for (const IndexColumn& part : index.columns) uses = uses || part.number == number;
+        if (uses && std::ranges::find(gone, index.oid) == gone.end()) gone.push_back(index.oid);
+    }
+    for (Oid oid : gone) TRY(remove_index(changed, oid));
+    std::erase_if(changed.constraints, [&](const ConstraintDescriptor& constraint) {
+        return (constraint.kind == 'c' || constraint.kind == 'f') &&
+               std::ranges::find(constraint.columns, number) != constraint.columns.end();
+    });
+    mark_dropped(changed, number);
+    // Otherwise, every later update would have to look for a reference in the dropped column.
+    if (ColumnDescriptor& dropped = changed.columns.begin()[number - 1];
+        may_have_references(dropped) &&
+        !TRY(has_large_values(changed, context_.transaction(), NewestRows(context_).snapshot())))
+        dropped.storage = 'p';
+    if (keys_rows) {
+        // Without its primary key, the table is rewritten with hidden row ids.
+        changed.key_columns.clear();
+        writes_rows_ = true;
+    }
+    return save(changed);
+}
+
+Status TableAlteration::drop_generated_from(const ast::AlterTableCommand& command,
+                                            const ColumnDescriptor& column) {
+    std::vector<std::string> dependents = generated_from(*table_, column.number);
+    if (dependents.empty()) return {};
+    DropPlan plan(context_);
+    std::string table = plan.describe(*table_),
+                what = fmt::format("column {} of {}", quoted_name(column.name), table);
+    if (command.behavior != ast::DropBehavior::kCascade) {
+        std::vector<std::string> lines;
+        lines.reserve(dependents.size());
+        for (const std::string& name : dependents)
+            lines.push_back(
+                fmt::format("column {} of {} depends on {}", quoted_name(name), table, what));
+        return error(SqlState::kDependentObjectsStillExist,
+                     "cannot drop {} because other objects depend on it", what)
+            .detail(dependency_lines(lines))
+            .hint("Use DROP ... CASCADE to drop the dependent objects too.");
+    }
+    for (const std::string& name : dependents) {
+        context_.notice(Severity::kNotice,
+                        fmt::format("drop cascades to column {} of {}", quoted_name(name), table));
+        ast::AlterTableCommand inner = command;
+        inner.name = name;
+        TRY(drop_column(inner));
+    }
+    return {};
+}
+
+Status TableAlteration::set_default(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    if (column->identity) {
+        return error(SqlState::kSyntaxError,
+                     "column \"{}\" of relation \"{}\" is an identity column", column->name,
+                     changed.name);
+    }
+    if (column->generated) return is_generated(*column, changed);
+    TRY(TableBuilder(changed, context_).set_default(*column, *command.expr));
+    return save(changed);
+}
+
+Status TableAlteration::drop_default(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    if (column->identity) {
+        return error(SqlState::kSyntaxError,
+                     "column \"{}\" of relation \"{}\" is an identity column", column->name,
+                     changed.name)
+            .hint("Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY instead.");
+    }
+    if (column->generated)
+        return is_generated(*column, changed)
+            .hint("Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead.");
+    column->default_value.reset();
+    column->default_oid = kInvalidOid;
+    return save(changed);
+}
+
+Status TableAlteration::drop_expression(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    if (std::exchange(column->generated, 0)) {
+        TRY(save(changed));
+        return drop_default(command);
+    }
+    const std::string problem =
+        fmt::format("column \"{}\" of relation \"{}\" is not a stored generated column",
+                    column->name, changed.name);
+    if (!command.missing_ok) return Error(SqlState::kObjectNotInPrerequisiteState, problem);
+    context_.notice(Severity::kNotice, problem + ", skipping");
+    return {};
+}
+
+Status TableAlteration::set_not_null(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    column->not_null = true;
+    return save(changed);
+}
+
+Status TableAlteration::drop_not_null(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    const IndexDescriptor* key = changed.primary_key();
+    for (std::size_t i = 0; key && i < key->columns.size(); ++i) {
+        if (key->columns[i].number == column->number) {
+            return error(SqlState::kInvalidTableDefinition, "column \"{}\" is in a primary key",
+                         column->name);
+        }
+    }
+    if (column->identity)
+        return error(SqlState::kSyntaxError,
+                     "column \"{}\" of relation \"{}\" is an identity column", column->name,
+                     changed.name);
+    column->not_null = false;
+    return save(changed);
+}
+
+Status TableAlteration::alter_identity(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    if (command.kind == ast::AlterTableKind::kAddIdentity)
+        TRY(add_identity(command, changed, *column, context_));
+    else if (command.kind == ast::AlterTableKind::kSetIdentity)
+        TRY(set_identity(command, changed, *column, context_));
+    else
+        TRY(drop_identity(command, changed, *column, context_));
+    return save(changed);
+}
+
+}  // namespace aerolith

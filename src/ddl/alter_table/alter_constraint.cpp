@@ -1,0 +1,248 @@
+#include "catalog/index_methods.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/drop/drop_plan.h"
+#include "ddl/names.h"
+#include "ddl/tables/referencing.h"
+#include "ddl/tables/table_builder.h"
+#include "functions/text/text_functions.h"
+#include "parser/ast/alter_table.h"
+#include "planner/bind/binder.h"
+
+namespace aerolith {
+namespace {
+
+/// Drops the views that group by the key and the rules and routines that name it in ON CONFLICT.
+Status drop_readers_of_key(const RelationDescriptor& table, Oid key,
+                           const ast::AlterTableCommand& command, StatementContext& context) {
+    DropPlan plan(context);
+    const std::string what =
+        fmt::format("constraint {} on {}", quoted_name(command.name), plan.describe(table));
+    plan.add_readers({key}, what);
+    TRY(plan.settle(command.behavior == ast::DropBehavior::kCascade, what));
+    return plan.is_empty() ? Status() : plan.execute();
+}
+
+Status check_may_be_key(const IndexDescriptor& index, int location) {
+    auto refuse = [&](std::string message) {
+        return Error(SqlState::kWrongObjectType, std::move(message))
+            .detail("Cannot create a primary key or unique constraint using such an index.")
+            .at(location);
+    };
+    if (index.constraint != kInvalidOid || !index.valid) {
+        return error(SqlState::kObjectNotInPrerequisiteState, "index \"{}\" is {}", index.name,
+                     index.valid ? "already associated with a constraint" : "not valid")
+            .at(location);
+    }
+    if (!index.unique) return refuse(fmt::format("\"{}\" is not a unique index", index.name));
+    if (std::ranges::count(index.columns, 0, &IndexColumn::number) > 0)
+        return refuse(fmt::format("index \"{}\" contains expressions", index.name));
+    if (index.predicate) return refuse(fmt::format("\"{}\" is a partial index", index.name));
+    for (std::size_t i = 0; i < index.columns.size(); ++i) {
+        if (index.columns[i].descending || index.columns[i].nulls_first)
+            return refuse(
+                fmt::format("index \"{}\" column number {} does not have default sorting behavior",
+                            index.name, i + 1));
+    }
+    return {};
+}
+
+}  // namespace
+
+Status TableAlteration::validate_constraint(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    for (ConstraintDescriptor& constraint : changed.constraints) {
+        if (constraint.name != command.name) continue;
+        if (constraint.kind != 'f' && constraint.kind != 'c') {
+            return error(
+                SqlState::kWrongObjectType,
+                "constraint \"{}\" of relation \"{}\" is not a foreign key or check constraint",
+                command.name, changed.name);
+        }
+        if (constraint.validated) return {};
+        constraint.validated = true;
+        return save(changed);
+    }
+    return error(SqlState::kUndefinedObject, "constraint \"{}\" of relation \"{}\" does not exist",
+                 command.name, changed.name);
+}
+
+Status TableAlteration::remove_index(RelationDescriptor& table, Oid oid) {
+    const IndexDescriptor* index = table.find_index(oid);
+    TRY(context_.store().release_name(ObjectClass::kRelation, table.schema, index->name));
+    if (index->storage != table.storage)
+        context_.transaction().drop_index_on_commit(index->storage);
+    Oid constraint = index->constraint;
+    std::erase_if(table.constraints, [&](const ConstraintDescriptor& candidate) {
+        return candidate.oid == constraint;
+    });
+    std::erase_if(table.indexes,
+                  [&](const IndexDescriptor& candidate) { return candidate.oid == oid; });
+    return {};
+}
+
+Status TableAlteration::alter_constraint(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    const auto constraint =
+        std::ranges::find(changed.constraints, command.name, &ConstraintDescriptor::name);
+    if (constraint == changed.constraints.end())
+        return error(SqlState::kUndefinedObject,
+                     "constraint \"{}\" of relation \"{}\" does not exist", command.name,
+                     changed.name);
+    if (constraint->kind != 'f')
+        return error(SqlState::kWrongObjectType,
+                     "constraint \"{}\" of relation \"{}\" is not a foreign key constraint",
+                     command.name, changed.name);
+    constraint->deferrable = command.constraint->deferrable;
+    constraint->deferred = command.constraint->initially_deferred;
+    return save(changed);
+}
+
+Status TableAlteration::adopt_index(const ast::Constraint& syntax) {
+    RelationDescriptor changed = *table_;
+    const auto index =
+        std::ranges::find(changed.indexes, syntax.index_name, &IndexDescriptor::name);
+    if (index == changed.indexes.end())
+        return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", syntax.index_name)
+            .at(syntax.location);
+    TRY(check_may_be_key(*index, syntax.location));
+    const std::string name(syntax.name.empty() ? syntax.index_name : syntax.name);
+    if (name != index->name)
+        context_.notice(
+            Severity::kNotice,
+            fmt::format(
+                "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"{}\" to \"{}\"",
+                index->name, name));
+    if (syntax.kind == ast::ConstraintKind::kUnique && !syntax.deferrable) {
+        if (changed.find_constraint(name))
+            return error(SqlState::kDuplicateObject,
+                         "constraint \"{}\" for relation \"{}\" already exists", name,
+                         changed.name);
+        TRY(context_.store().release_name(ObjectClass::kRelation, changed.schema, index->name));
+        TRY(claim_relation_name(changed.schema, name, index->oid, context_));
+        ConstraintDescriptor& constraint = changed.constraints.emplace_back();
+        constraint.oid = index->constraint = TRY(context_.new_oid());
+        constraint.name = index->name = name;
+        constraint.kind = 'u';
+        constraint.index = index->oid;
+        for (const IndexColumn& column : index->columns)
+            constraint.columns.push_back(column.number);
+        return save(changed);
+    }
+    // Primary keys and deferrable constraints use a different index format, so rebuild the index.
+    const RelationPtr table = table_;
+    std::vector<ast::Identifier> columns, included;
+    for (const IndexColumn& column : index->columns)
+        columns.push_back({table->column(column.number).name});
+    for (std::int16_t number : index->included) included.push_back({table->column(number).name});
+    ast::Constraint key = syntax;
+    key.name = name;
+    key.index_name = {};
+    key.columns = columns;
+    key.including = included;
+    key.nulls_not_distinct = index->nulls_not_distinct;
+    TRY(remove_index(changed, index->oid));
+    TRY(save(changed));
+    return add_constraint({.constraint = &key});
+}
+
+void TableAlteration::place_under_key(RelationDescriptor& changed) {
+    TableBuilder(changed, context_).place_rows();
+    writes_rows_ = true;
+}
+
+Status TableAlteration::add_constraint(const ast::AlterTableCommand& command) {
+    if (!command.constraint->index_name.empty()) return adopt_index(*command.constraint);
+    if (const ConstraintDescriptor* known = table_->find_constraint(command.constraint->name);
+        known && !known->is_local && command.constraint->kind == ast::ConstraintKind::kCheck)
+        return adopt_check(*command.constraint);
+    RelationDescriptor changed = *table_;
+    TableBuilder builder(changed, context_);
+    TRY(builder.add_constraint(*command.constraint));
+    if (command.constraint->kind == ast::ConstraintKind::kPrimaryKey &&
+        !command.constraint->deferrable && changed.key_columns.empty())
+        place_under_key(changed);
+    return save(changed);
+}
+
+Status TableAlteration::drop_constraint(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    const ConstraintDescriptor* constraint = changed.find_constraint(command.name);
+    if (!constraint) {
+        if (!command.missing_ok)
+            return error(SqlState::kUndefinedObject,
+                         "constraint \"{}\" of relation \"{}\" does not exist", command.name,
+                         changed.name);
+        context_.notice(Severity::kNotice,
+                        fmt::format("constraint \"{}\" of relation \"{}\" does not exist, skipping",
+                                    command.name, changed.name));
+        return {};
+    }
+    if (constraint->kind == 'c' || constraint->kind == 'f') {
+        std::erase_if(changed.constraints, [&](const ConstraintDescriptor& candidate) {
+            return candidate.name == command.name;
+        });
+        return save(changed);
+    }
+    const IndexDescriptor* index = changed.find_index(constraint->index);
+    TRY(drop_referencing(*constraint, *index, command.behavior == ast::DropBehavior::kCascade,
+                         changed));
+    const bool keys_rows = index->storage == changed.storage;
+    const Oid key = index->constraint;
+    TRY(remove_index(changed, index->oid));
+    if (keys_rows) {
+        changed.key_columns.clear();
+        writes_rows_ = true;
+    }
+    TRY(save(changed));
+    TRY(drop_readers_of_key(*table_, key, command, context_));
+    table_ = context_.catalog().relation(table_->oid);  // It may have lost a rule.
+    return {};
+}
+
+Status TableAlteration::drop_referencing(const ConstraintDescriptor& key,
+                                         const IndexDescriptor& index, bool cascade,
+                                         RelationDescriptor& changed) {
+    std::vector<ForeignKeyUse> uses = referencing_constraints(*table_, context_.catalog(), true);
+    std::erase_if(uses, [&](const ForeignKeyUse& use) {
+        std::set<std::int16_t> wanted(use.constraint().referenced_columns.begin(),
+                                      use.constraint().referenced_columns.end()),
+            has;
+        for (const IndexColumn& column : index.columns) has.insert(column.number);
+        return wanted != has;
+    });
+    if (uses.empty()) return {};
+    if (!cascade) {
+        std::string detail;
+        for (const ForeignKeyUse& use : uses) {
+            detail += fmt::format("{}{} depends on index {}", detail.empty() ? "" : "\n",
+                                  describe_foreign_key(use), index.name);
+        }
+        return error(SqlState::kDependentObjectsStillExist,
+                     "cannot drop constraint {} on table {} because other objects depend on it",
+                     key.name, table_->name)
+            .detail(std::move(detail))
+            .hint("Use DROP ... CASCADE to drop the dependent objects too.");
+    }
+    std::vector<std::string> lines;
+    for (const ForeignKeyUse& use : uses) {
+        lines.push_back("drop cascades to " + describe_foreign_key(use));
+        if (use.table->oid != changed.oid) {
+            TRY(drop_foreign_key(use, context_));
+            continue;
+        }
+        std::erase_if(changed.constraints, [&](const ConstraintDescriptor& own) {
+            return own.oid == use.constraint().oid;
+        });
+    }
+    Diagnostic notice;
+    notice.severity = Severity::kNotice;
+    notice.state = SqlState::kSuccessfulCompletion;
+    notice.message = lines.size() == 1
+                         ? lines.front()
+                         : fmt::format("drop cascades to {} other objects", lines.size());
+    if (lines.size() > 1) notice.detail = dependency_lines(lines);
+    context_.notice(std::move(notice));
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,119 @@
+// ALTER TABLE commands that change storage parameters and trigger firing, but not row contents.
+#include "catalog/authority.h"
+#include "ddl/access/authorize.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/tables/referencing.h"
+#include "ddl/tables/storage_clauses.h"
+#include "executor/overflow/compression.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+constexpr std::int16_t kHighestTarget = 10000;
+
+struct StorageWord {
+    std::string_view word;
+    char letter;
+};
+constexpr StorageWord kStorages[] = {
+    {"plain", 'p'}, {"external", 'e'}, {"extended", 'x'}, {"main", 'm'}};
+
+std::string lower(std::string_view text) {
+    std::string word(text);
+    for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    return word;
+}
+
+}  // namespace
+
+Status TableAlteration::set_statistics(const ast::AlterTableCommand& command) {
+    int target = command.number;
+    if (target < -1)
+        return error(SqlState::kInvalidParameterValue, "statistics target {} is too low", target);
+    if (target > kHighestTarget) {
+        target = kHighestTarget;
+        context_.notice(Severity::kWarning,
+                        fmt::format("lowering statistics target to {}", target));
+    }
+    RelationDescriptor changed = *table_;
+    TRY(column_of(changed, command.name))->statistics_target = static_cast<std::int16_t>(target);
+    return save(changed);
+}
+
+Status TableAlteration::set_storage(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    const auto wanted = std::ranges::find(kStorages, lower(command.name2), &StorageWord::word);
+    if (wanted == std::end(kStorages))
+        return error(SqlState::kInvalidParameterValue, "invalid storage type \"{}\"",
+                     command.name2);
+    const char usual = type_info(column->type.oid).storage;
+    if (usual == 'p' && wanted->letter != 'p') {
+        return error(SqlState::kFeatureNotSupported,
+                     "column data type {} can only have storage PLAIN", format_type(column->type));
+    }
+    column->storage = wanted->letter;
+    return save(changed);
+}
+
+Status TableAlteration::set_compression(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    column->compression = TRY(column_compression(command.name2, column->type));
+    return save(changed);
+}
+
+Status TableAlteration::set_column_options(const ast::AlterTableCommand& command) {
+    const bool resets = command.kind == ast::AlterTableKind::kResetColumnOptions;
+    if (resets) TRY(check_reset(command.options));
+    RelationDescriptor changed = *table_;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    for (const ast::Option& option : command.options) {
+        if (option.name != "compression" || !option.name_space.empty())
+            return not_supported(fmt::format("the column option \"{}\"", option.name),
+                                 command.location);
+        column->compression =
+            TRY(column_compression(resets ? "default" : lower(option_text(option)), column->type));
+    }
+    return save(changed);
+}
+
+/// Returns the pg_trigger.tgenabled code that an ENABLE or DISABLE command selects.
+char firing_mode(const ast::AlterTableCommand& command) {
+    if (command.kind == ast::AlterTableKind::kDisableTrigger ||
+        command.kind == ast::AlterTableKind::kDisableRule)
+        return 'D';
+    return command.name2 == "always" ? 'A' : command.name2 == "replica" ? 'R' : 'O';
+}
+
+Status TableAlteration::enable_triggers(const ast::AlterTableCommand& command) {
+    const bool enables = command.kind == ast::AlterTableKind::kEnableTrigger;
+    const bool all = command.name == "all" || command.name == "user";
+    RelationDescriptor renewed = *table_;
+    bool found = all;
+    for (TriggerDescriptor& trigger : renewed.triggers) {
+        if (!all && trigger.name != command.name) continue;
+        found = true;
+        trigger.enabled = firing_mode(command);
+    }
+    if (!found)
+        return error(SqlState::kUndefinedObject, "trigger \"{}\" for table \"{}\" does not exist",
+                     command.name, table_->name);
+    if (!renewed.triggers.empty()) TRY(save(renewed));
+    if (command.name != "all") return {};
+    const std::vector<ForeignKeyUse> references = references_to_rows(*table_, context_.catalog());
+    const auto own = std::ranges::find(table_->constraints, 'f', &ConstraintDescriptor::kind);
+    if (references.empty() && own == table_->constraints.end()) return {};
+    if (!authority_of(context_).is_superuser(context_.current_role())) {
+        const bool checks = own != table_->constraints.end();
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied: \"RI_ConstraintTrigger_{}_{}\" is a system trigger",
+                     checks ? 'c' : 'a', checks ? own->oid : references.front().constraint().oid);
+    }
+    RelationDescriptor changed = *table_;
+    changed.triggers_disabled = !enables;
+    return save(changed);
+}
+
+}  // namespace aerolith

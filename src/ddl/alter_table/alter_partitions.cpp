@@ -1,0 +1,253 @@
+// ALTER TABLE support for partitioned tables and their partitions.
+#include "catalog/inheritance.h"
+#include "catalog/partitions.h"
+#include "ddl/access/authorize.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/names.h"
+#include "ddl/tables/parents.h"
+#include "ddl/tables/partition_bound.h"
+#include "ddl/tables/partition_parts.h"
+#include "ddl/tables/stored_expressions.h"
+
+namespace aerolith {
+namespace {
+
+Status check_attachable(const RelationDescriptor& table, const RelationDescriptor& parent,
+                        StatementContext& context) {
+    const Catalog& catalog = context.catalog();
+    constexpr SqlState kWrong = SqlState::kWrongObjectType;
+    if (table.partition_bound) return error(kWrong, "\"{}\" is already a partition", table.name);
+    if (!table.parents.empty())
+        return Error(kWrong, "cannot attach inheritance child as partition");
+    if (!table.partition_key && !catalog.children(table.oid).empty())
+        return Error(kWrong, "cannot attach inheritance parent as partition");
+    if (is_part_of(parent, table.oid, catalog)) return circular_inheritance(parent, table);
+    TRY(check_same_persistence(table, parent, "attach"));
+    for (const ColumnDescriptor& column : table.columns)
+        if (!column.dropped && !parent.find_column(column.name))
+            return error(SqlState::kDatatypeMismatch,
+                         "table \"{}\" contains column \"{}\" not found in parent \"{}\"",
+                         table.name, column.name, parent.name)
+                .detail("The new partition may contain only the columns present in parent.");
+    return check_fits(table, parent, context);
+}
+
+/// With ONLY, a column can be made NOT NULL only if it is already NOT NULL in every partition.
+Status check_partitions_not_null(const ast::AlterTableCommand& command,
+                                 const RelationDescriptor& table, const Catalog& catalog) {
+    std::vector<std::string_view> names;
+    if (command.kind == ast::AlterTableKind::kSetNotNull) names.push_back(command.name);
+    if (command.kind == ast::AlterTableKind::kAddConstraint &&
+        command.constraint->kind == ast::ConstraintKind::kPrimaryKey)
+        for (const ast::Identifier& column : command.constraint->columns)
+            names.push_back(column.name);
+    for (const std::string_view name : names)
+        for (const RelationPtr& partition : descendants_of(table.oid, catalog))
+            if (const ColumnDescriptor* column = partition->find_column(name);
+                column && !column->not_null)
+                return Error(SqlState::kInvalidTableDefinition,
+                             "constraint must be added to child tables too")
+                    .detail(fmt::format("Column \"{}\" of relation \"{}\" is not already NOT NULL.",
+                                        name, partition->name))
+                    .hint("Do not specify the ONLY keyword.");
+    return {};
+}
+
+/// An index created ON ONLY a partitioned table becomes valid once every partition has a valid index.
+Status validate_upwards(Oid index, StatementContext& context) {
+    while (index != kInvalidOid) {
+        RelationDescriptor table = *context.catalog().index(index).table;
+        for (Oid child : context.catalog().children(table.oid)) {
+            const IndexDescriptor* own =
+                partition_of_index(*context.catalog().relation(child), index);
+            if (!own || !own->valid) return {};
+        }
+        IndexDescriptor& complete = *std::ranges::find(table.indexes, index, &IndexDescriptor::oid);
+        complete.valid = true;
+        index = complete.parent;
+        TRY(context.store().put(table));
+        TRY(context.catalog_changed());
+    }
+    return {};
+}
+
+}  // namespace
+
+Status TableAlteration::check_partitioning(const ast::AlterTableCommand& command, bool only) const {
+    using enum ast::AlterTableKind;
+    const bool leaves_partitions =
+        only && table_->partition_key && !context_.catalog().children(table_->oid).empty();
+    const ColumnDescriptor* column = table_->find_column(command.name);
+    if (table_->detach_pending)
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot alter partition \"{}\" with an incomplete detach", table_->name)
+            .hint(kFinalizeHint);
+    if ((command.kind == kAttachPartition || command.kind == kDetachPartition) &&
+        !table_->partition_key)
+        return error(SqlState::kInvalidObjectDefinition, "table \"{}\" is not partitioned",
+                     table_->name);
+    if (command.kind == kAddColumn && table_->partition_bound)
+        return Error(SqlState::kWrongObjectType, "cannot add column to a partition");
+    if ((command.kind == kInherit || command.kind == kNoInherit) &&
+        (table_->partition_bound || table_->partition_key))
+        return error(SqlState::kWrongObjectType, "cannot change inheritance of {}",
+                     table_->partition_bound ? "a partition" : "partitioned table");
+    if ((command.kind == kDropColumn || command.kind == kAlterColumnType) && column &&
+        TRY(is_in_partition_key(*table_, column->number, context_)))
+        return error(
+            SqlState::kInvalidTableDefinition,
+            "cannot {} column \"{}\" because it is part of the partition key of relation \"{}\"",
+            command.kind == kDropColumn ? "drop" : "alter", column->name, table_->name);
+    if (command.kind == kDropNotNull && column && table_->partition_bound &&
+        context_.catalog().relation(table_->parents[0])->find_column(column->name)->not_null)
+        return error(SqlState::kInvalidTableDefinition,
+                     "column \"{}\" is marked NOT NULL in parent table", column->name);
+    if (places_rows(command) && table_->partition_key)
+        return error(SqlState::kWrongObjectType, "cannot split or merge the shards of partitioned table \"{}\"", table_->name).hint("Split or merge its partitions.");
+    if (!leaves_partitions) return {};
+    TRY(check_partitions_not_null(command, *table_, context_.catalog()));
+    if (command.kind == kDropColumn || command.kind == kDropConstraint ||
+        command.kind == kDropNotNull)
+        return error(SqlState::kInvalidTableDefinition,
+                     "cannot {} from only the partitioned table when partitions exist",
+                     command.kind == kDropColumn ? "drop column" : "remove constraint")
+            .hint("Do not specify the ONLY keyword.");
+    if (command.kind == kAddConstraint &&
+        command.constraint->kind == ast::ConstraintKind::kForeignKey)
+        return error(SqlState::kWrongObjectType,
+                     "cannot use ONLY for foreign key on partitioned table \"{}\"", table_->name);
+    return {};
+}
+
+Status TableAlteration::leave_indexes_invalid() {
+    if (context_.catalog().children(table_->oid).empty()) return {};
+    RelationDescriptor changed = *table_;
+    for (IndexDescriptor& index : changed.indexes)
+        if (!before_->find_index(index.oid)) index.valid = false;
+    return save(changed);
+}
+
+Status TableAlteration::follow_partitioned() {
+    table_ = context_.catalog().relation(table_->oid);
+    const RelationPtr parent = context_.catalog().relation(table_->parents[0]);
+    RelationDescriptor changed = *table_;
+    const auto is_orphan_of = [](const auto& parts) {
+        return [&parts](const auto& part) {
+            return part.parent && std::ranges::none_of(parts, [&](const auto& each) {
+                       return each.oid == part.parent;
+                   });
+        };
+    };
+    for (const IndexDescriptor& index : table_->indexes) {
+        if (!is_orphan_of(parent->indexes)(index)) continue;
+        TRY(remove_index(changed, index.oid));
+        if (index.storage != changed.storage) continue;
+        changed.key_columns.clear();
+        writes_rows_ = true;
+    }
+    std::erase_if(changed.constraints, is_orphan_of(parent->constraints));
+    std::erase_if(changed.triggers, is_orphan_of(parent->triggers));
+    const bool had_key = changed.primary_key();
+    TRY(take_parts(changed, context_));
+    if (!had_key && changed.primary_key() && changed.primary_key()->unique)
+        place_under_key(changed);
+    return save(changed);
+}
+
+Status TableAlteration::follow_triggers(const ast::AlterTableCommand& command) {
+    const RelationPtr parent = context_.catalog().relation(table_->parents[0]);
+    RelationDescriptor changed = *table_;
+    for (TriggerDescriptor& own : changed.triggers) {
+        if (own.parent &&
+            (command.name == "all" || command.name == "user" || command.name == own.name))
+            own.enabled =
+                std::ranges::find(parent->triggers, own.parent, &TriggerDescriptor::oid)->enabled;
+    }
+    return save(changed);
+}
+
+Status TableAlteration::pass_on(const RelationDescriptor& table, RelationLockMode mode,
+                                StatementContext& context) {
+    if (!table.partition_key) return {};
+    for (RelationPtr& partition : TRY(lock_descendants(table.oid, mode, context))) {
+        TRY(require_unused(*partition, "ALTER TABLE", context));
+        TableAlteration alteration(std::move(partition), context);
+        TRY(alteration.follow_partitioned());
+        TRY(alteration.settle_rows());
+    }
+    return {};
+}
+
+Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) {
+    constexpr auto kMode = RelationLockMode::kAccessExclusive;
+    if (!command.bound)
+        return Error(SqlState::kSyntaxError, "ATTACH PARTITION requires FOR VALUES or DEFAULT")
+            .at(command.location);
+    TRY(require_owner(*TRY(find_relation(command.relation, context_)), context_));
+    const RelationPtr table = TRY(lock_table(command.relation, kMode, context_));
+    TRY(require_unused(*table, "ALTER TABLE", context_));
+    TRY(lock_descendants(table->oid, kMode, context_));
+    TRY(check_attachable(*table, *table_, context_));
+    // Block writes to the referenced tables until other transactions can see the new partition's foreign keys.
+    for (const ConstraintDescriptor& key : table_->constraints)
+        if (key.kind == 'f')
+            TRY(lock_family(key.referenced_table, RelationLockMode::kShareRowExclusive, context_));
+    RelationDescriptor changed = *table;
+    changed.parents = {table_->oid};
+    changed.partition_bound = TRY(admit_bound(*command.bound, table->name, *table_, context_));
+    if (const std::string within = TRY(print_partition_condition(changed, portable_sql(context_)));
+        !within.empty()) {
+        if (const RelationPtr holder =
+                TRY(find_row_where(*table, "NOT (" + within + ")", context_)))
+            return error(SqlState::kCheckViolation,
+                         "partition constraint of relation \"{}\" is violated by some row",
+                         holder->name);
+    }
+    for (ColumnDescriptor& column : changed.columns) column.is_local = false;
+    for (ConstraintDescriptor& check : changed.constraints)
+        check.is_local &=
+            !check.is_inheritable() || inherited_count(changed, check, context_.catalog()) == 0;
+    TableAlteration partition(table, context_);
+    TRY(partition.save(changed));
+    TRY(partition.follow_partitioned());
+    TRY(partition.settle_rows());
+    return pass_on(*table, kMode, context_);
+}
+
+Status attach_index_partition(const ast::AlterTableStatement& statement,
+                              StatementContext& context) {
+    const auto lock = [&](const ast::RelationName& name) -> Status {
+        const Catalog::IndexPlace place = TRY(find_index(name, context));
+        TRY(require_owner(place, context));
+        TRY(context.transaction().lock_relation(place.table->oid,
+                                                RelationLockMode::kShareUpdateExclusive));
+        return context.refresh_catalog();
+    };
+    TRY(lock(statement.relation));
+    TRY(lock(statement.commands[0].relation));
+    const auto [parent, index] = TRY(find_index(statement.relation, context));
+    const auto [table, own] = TRY(find_index(statement.commands[0].relation, context));
+    if (own->parent == index->oid) return {};
+    const bool is_partition = table->partition_bound && table->parents[0] == parent->oid;
+    const char* obstacle = !is_partition
+                               ? "It is not an index on a partition of that index's table."
+                           : own->parent ? "It is already attached to another index."
+                           : partition_of_index(*table, index->oid)
+                               ? "Another index is already attached for its partition."
+                           : !TRY(index_matches(*own, *table, *index, *parent, context))
+                               ? "The index definitions do not match."
+                               : nullptr;
+    if (obstacle)
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot attach index \"{}\" as a partition of index \"{}\"", own->name,
+                     index->name)
+            .detail(obstacle);
+    RelationDescriptor changed = *table;
+    attach_index(*std::ranges::find(changed.indexes, own->oid, &IndexDescriptor::oid), changed,
+                 *index);
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    return validate_upwards(index->oid, context);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,116 @@
+// The data phase of ALTER TABLE: rewrites or validates the rows once the new definition is complete.
+#include <algorithm>
+
+#include "ddl/access/acting_as.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/command_progress.h"
+#include "ddl/indexes/index_build.h"
+#include "ddl/tables/referencing.h"
+#include "executor/foreign_keys/foreign_keys.h"
+
+namespace aerolith {
+
+Status TableAlteration::settle_rows() {
+    TRY(writes_rows_ ? write_rows() : check_rows());
+    TRY(verify_references());
+    before_ = table_;
+    values_.clear();
+    writes_rows_ = false;
+    return {};
+}
+
+Result<RelationDescriptor> TableAlteration::renewed() {
+    RelationDescriptor placed = *table_;
+    TRY(renew_storage(placed, context_));
+    return placed;
+}
+
+Status TableAlteration::adopt(const RelationDescriptor& renewed) {
+    RelationDescriptor placed = *table_;
+    ASSERT(placed.indexes.size() == renewed.indexes.size());
+    placed.storage = renewed.storage;
+    placed.overflow = renewed.overflow;
+    for (std::size_t i = 0; i < placed.indexes.size(); ++i)
+        placed.indexes[i].storage = renewed.indexes[i].storage;
+    placed.was_copied = true;
+    placed.copy.reset();  // a command may have reloaded the descriptor
+    TRY(save(placed));
+    return verify_references();
+}
+
+Status TableAlteration::write_rows() {
+    const auto placed = std::make_shared<const RelationDescriptor>(TRY(renewed()));
+    // A new column's default may call a function that reads the table. If columns are only added, keep the old storage
+    // in the catalog until the rewrite ends, so that such reads work.
+    const bool only_adds = table_->key_columns == before_->key_columns &&
+                           table_->indexes.size() == before_->indexes.size() &&
+                           std::ranges::all_of(values_, [&](const auto& value) {
+                               return value.first >= before_->next_column;
+                           });
+    if (!only_adds) TRY(save(*placed));
+    const auto rows = TRY(AlteredRows::make(before_, placed, values_, context_));
+    TRY(rewrite_table(before_, placed, context_, [&](const Chunk& old) -> Result<Chunk> {
+        Chunk converted = TRY(rows->convert(old));
+        TRY(rows->check(converted));
+        return converted;
+    }));
+    return only_adds ? save(*placed) : Status();
+}
+
+Status TableAlteration::check_rows() {
+    const auto rows = TRY(AlteredRows::make(before_, table_, values_, context_));
+    if (rows->has_checks())
+        TRY(scan_rows(table_, context_, [&](const Chunk& chunk, const std::string_view*) {
+            const ActingAs owner(table_->owner, context_);
+            return rows->check(chunk);
+        }));
+    return build_new_indexes();
+}
+
+Status TableAlteration::build_new_indexes() {
+    for (const IndexDescriptor& index : table_->indexes) {
+        if (before_->find_index(index.oid) || index.storage == table_->storage) continue;
+        {
+            CommandProgress progress(ProgressView::kCreateIndex, "CREATE INDEX", table_->oid,
+                                     "building index", context_);
+            progress.set("index_relid", index.oid);
+            TRY(build_index(table_, index, context_));
+        }
+        // Any progress row that remains belongs to CREATE INDEX on the partitioned table.
+        if (!table_->partition_key)
+            CommandProgress::add_to(ProgressView::kCreateIndex, "partitions_done", 1, context_);
+    }
+    return {};
+}
+
+Status TableAlteration::verify_references() {
+    const auto is_new = [&](const ConstraintDescriptor& constraint) {
+        const auto old =
+            std::ranges::find(before_->constraints, constraint.oid, &ConstraintDescriptor::oid);
+        return old == before_->constraints.end() || !old->validated;
+    };
+    std::vector<ForeignKeyUse> uses;
+    for (std::size_t i = 0; i < table_->constraints.size(); ++i) {
+        const ConstraintDescriptor& constraint = table_->constraints[i];
+        const bool has_new_values = std::ranges::any_of(
+            constraint.columns, [&](std::int16_t column) { return values_.contains(column); });
+        if ((constraint.kind == 'f' && is_new(constraint)) ||
+            (constraint.is_checked_late() && (is_new(constraint) || has_new_values)))
+            uses.push_back(foreign_key_use(table_, i, context_.catalog()));
+    }
+    for (const auto& [column, value] : values_) {
+        if (value.is_old) continue;
+        for (ForeignKeyUse& use : foreign_keys_with(column)) uses.push_back(std::move(use));
+    }
+    std::set<Oid> verified;
+    for (const ForeignKeyUse& use : uses) {
+        if (use.table->partition_key) continue;  // each partition checks its own rows
+        const ActingAs owner(use.table->owner, context_);
+        if (use.constraint().validated && verified.insert(use.constraint().oid).second)
+            TRY(verify_foreign_key(use, context_.internal_queries(), context_.eval().format()));
+    }
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,429 @@
+#include "parser/ast/alter_table.h"
+#include "ddl/access/authorize.h"
+#include "ddl/alter_table/online_alteration.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/handlers.h"
+#include "ddl/names.h"
+#include "ddl/objects/objects.h"
+#include "ddl/tables/parents.h"
+#include "ddl/tables/partition_parts.h"
+#include "ddl/tables/stored_type.h"
+#include "ddl/tables/table_builder.h"
+#include "ddl/tables/view_options.h"
+#include "types/large_value.h"
+#include "types/user_defined/own_types.h"
+
+namespace aerolith {
+namespace {
+
+/// Subcommands run in the order of these passes, regardless of their order in the statement.
+enum class Pass : std::uint8_t {
+    kDrop,
+    kAlterType,
+    kAddColumn,
+    kChangeColumn,
+    kAddKey,
+    kAddConstraint,
+    kOther
+};
+
+bool is_key(const ast::Constraint& constraint) {
+    return constraint.kind == ast::ConstraintKind::kPrimaryKey ||
+           constraint.kind == ast::ConstraintKind::kUnique ||
+           constraint.kind == ast::ConstraintKind::kExclusion;
+}
+
+Pass pass_of(const ast::AlterTableCommand& command) {
+    switch (command.kind) {
+        case ast::AlterTableKind::kDropColumn:
+        case ast::AlterTableKind::kDropConstraint:
+        case ast::AlterTableKind::kDropNotNull:
+        case ast::AlterTableKind::kDropIdentity:
+        case ast::AlterTableKind::kDropDefault:
+        case ast::AlterTableKind::kDropExpression:
+            return Pass::kDrop;
+        case ast::AlterTableKind::kAlterColumnType:
+            return Pass::kAlterType;
+        case ast::AlterTableKind::kAddColumn:
+            return Pass::kAddColumn;
+        case ast::AlterTableKind::kSetNotNull:
+            return Pass::kChangeColumn;
+        case ast::AlterTableKind::kSetDefault:
+        case ast::AlterTableKind::kAddIdentity:
+            return Pass::kAddConstraint;
+        case ast::AlterTableKind::kAddConstraint:
+            return is_key(*command.constraint) ? Pass::kAddKey : Pass::kAddConstraint;
+        default:
+            return Pass::kOther;
+    }
+}
+
+std::vector<const ast::AlterTableCommand*> in_order(const ast::AlterTableStatement& statement) {
+    std::vector<const ast::AlterTableCommand*> commands;
+    for (const ast::AlterTableCommand& command : statement.commands) commands.push_back(&command);
+    std::ranges::stable_sort(commands, {}, [](const auto* command) { return pass_of(*command); });
+    return commands;
+}
+
+RelationLockMode lock_of(const ast::AlterTableCommand& command) {
+    switch (command.kind) {
+        case ast::AlterTableKind::kSplitAt:
+        case ast::AlterTableKind::kSplitInto:
+        case ast::AlterTableKind::kMergeInto:
+            return RelationLockMode::kAccessShare;
+        case ast::AlterTableKind::kDetachPartition:
+            return command.number == 0 ? RelationLockMode::kAccessExclusive
+                                       : RelationLockMode::kShareUpdateExclusive;
+        case ast::AlterTableKind::kClusterOn:
+        case ast::AlterTableKind::kSetWithoutCluster:
+        case ast::AlterTableKind::kAttachPartition:
+        case ast::AlterTableKind::kValidateConstraint:
+        case ast::AlterTableKind::kSetStatistics:
+        case ast::AlterTableKind::kSetOptions:
+        case ast::AlterTableKind::kResetOptions:
+            return RelationLockMode::kShareUpdateExclusive;
+        case ast::AlterTableKind::kEnableTrigger:
+        case ast::AlterTableKind::kDisableTrigger:
+            return RelationLockMode::kShareRowExclusive;
+        case ast::AlterTableKind::kAddConstraint:
+            return command.constraint->kind == ast::ConstraintKind::kForeignKey
+                       ? RelationLockMode::kShareRowExclusive
+                       : RelationLockMode::kAccessExclusive;
+        default:
+            return RelationLockMode::kAccessExclusive;
+    }
+}
+
+/// Returns the strongest lock mode that any subcommand needs.
+RelationLockMode lock_of(const ast::AlterTableStatement& statement) {
+    RelationLockMode mode = RelationLockMode::kAccessShare;
+    for (const ast::AlterTableCommand& command : statement.commands)
+        mode = std::max(mode, lock_of(command));
+    return mode;
+}
+
+bool switches_triggers(const ast::AlterTableCommand& command) {
+    return command.kind == ast::AlterTableKind::kEnableTrigger ||
+           command.kind == ast::AlterTableKind::kDisableTrigger;
+}
+
+bool concerns_partitions(const ast::AlterTableCommand& command) {
+    return concerns_children(command) || switches_triggers(command) ||
+           command.kind == ast::AlterTableKind::kAddConstraint ||
+           command.kind == ast::AlterTableKind::kAlterConstraint;
+}
+
+}  // namespace
+
+bool places_rows(const ast::AlterTableCommand& command) {
+    return command.kind == ast::AlterTableKind::kSplitAt ||
+           command.kind == ast::AlterTableKind::kSplitInto ||
+           command.kind == ast::AlterTableKind::kMergeInto;
+}
+
+Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
+    std::vector<TableAlteration> descendants;
+    const bool is_partitioned = table_->partition_key.has_value();
+    if (std::ranges::any_of(statement.commands,
+                            is_partitioned ? concerns_partitions : concerns_children)) {
+        for (RelationPtr& table :
+             TRY(lock_descendants(table_->oid, lock_of(statement), context_))) {
+            // The parent's owner may enable or disable the triggers that partitions inherit.
+            if (!std::ranges::all_of(statement.commands, switches_triggers))
+                TRY(require_owner(*table, context_));
+            TRY(require_unused(*table, "ALTER TABLE", context_));
+            descendants.emplace_back(std::move(table), context_);
+        }
+    }
+    const auto finish_all_types = [&]() -> Status {
+        TRY(finish_types());
+        for (TableAlteration& descendant : descendants) TRY(descendant.finish_types());
+        return {};
+    };
+    for (const ast::AlterTableCommand* command : in_order(statement)) {
+        if (pass_of(*command) > Pass::kAlterType) TRY(finish_all_types());
+        if (places_rows(*command)) TRY(settle_rows());
+        TRY(check_inherited(*command, statement.only));
+        TRY(check_partitioning(*command, statement.only));
+        TRY(apply(*command));
+        if (is_partitioned && statement.only) TRY(leave_indexes_invalid());
+        for (TableAlteration& descendant : descendants) {
+            if (concerns_children(*command))
+                TRY(descendant.follow(*command, *table_, statement.only));
+            if (!is_partitioned) continue;
+            TRY(descendant.follow_partitioned());
+            if (switches_triggers(*command) && !statement.only)
+                TRY(descendant.follow_triggers(*command));
+        }
+        if (descendants.empty()) continue;
+        table_ = context_.catalog().relation(table_->oid);
+    }
+    TRY(finish_all_types());
+    TRY(settle_rows());
+    for (TableAlteration& descendant : descendants) {
+        descendant.table_ = context_.catalog().relation(descendant.table_->oid);
+        TRY(descendant.settle_rows());
+    }
+    return {};
+}
+
+Status TableAlteration::define(const ast::AlterTableStatement& statement) {
+    if (!table_->parents.empty() || !context_.catalog().children(table_->oid).empty())
+        return error(SqlState::kSerializationFailure,
+                     "table \"{}\" gained a parent or child table while its rows were being copied",
+                     table_->name);
+    for (const ast::AlterTableCommand* command : in_order(statement)) {
+        if (pass_of(*command) > Pass::kAlterType) TRY(finish_types());
+        TRY(apply(*command));
+    }
+    return finish_types();
+}
+
+/// Fails if a column stores values of the table's row type: stored values keep the layout they were written with.
+Status TableAlteration::check_shape_unused() const {
+    if (table_->row_type == kInvalidOid) return {};
+    const std::string column = column_storing(table_->row_type, context_.catalog());
+    if (column.empty()) return {};
+    return error(SqlState::kFeatureNotSupported,
+                 "cannot alter table \"{}\" because column \"{}\" uses its row type", table_->name,
+                 column);
+}
+
+Status TableAlteration::apply(const ast::AlterTableCommand& command) {
+    using Kind = ast::AlterTableKind;
+    if (command.kind == Kind::kDropColumn || command.kind == Kind::kAlterColumnType)
+        TRY(check_shape_unused());
+    switch (command.kind) {
+        case ast::AlterTableKind::kAddColumn: {
+            const RelationPtr had = table_;
+            TRY(add_column(command));
+            if (had->row_type == kInvalidOid || table_->columns.size() == had->columns.size())
+                return {};
+            if (writes_rows_ || table_->columns.back().missing_value ||
+                !column_beyond_widening(had->row_type, context_.catalog()).empty())
+                return check_shape_unused();
+            return widen_stored_values(had->row_type, had->columns, 1, context_);
+        }
+        case ast::AlterTableKind::kDropColumn:
+            return drop_column(command);
+        case ast::AlterTableKind::kAlterColumnType:
+            return alter_type(command);
+        case ast::AlterTableKind::kSetDefault:
+            return set_default(command);
+        case ast::AlterTableKind::kDropDefault:
+            return drop_default(command);
+        case ast::AlterTableKind::kSetNotNull:
+            return set_not_null(command);
+        case ast::AlterTableKind::kDropNotNull:
+            return drop_not_null(command);
+        case ast::AlterTableKind::kAddIdentity:
+        case ast::AlterTableKind::kSetIdentity:
+        case ast::AlterTableKind::kDropIdentity:
+            return alter_identity(command);
+        case ast::AlterTableKind::kAddConstraint:
+            return add_constraint(command);
+        case ast::AlterTableKind::kAlterConstraint:
+            return alter_constraint(command);
+        case ast::AlterTableKind::kDropExpression:
+            return drop_expression(command);
+        case ast::AlterTableKind::kDropConstraint:
+            return drop_constraint(command);
+        case ast::AlterTableKind::kValidateConstraint:
+            return validate_constraint(command);
+        case ast::AlterTableKind::kChangeOwner:
+            return change_owner(command);
+        case ast::AlterTableKind::kInherit:
+            return add_parent(command);
+        case ast::AlterTableKind::kNoInherit:
+            return drop_parent(command);
+        case ast::AlterTableKind::kAttachPartition:
+            return attach_partition(command);
+        case ast::AlterTableKind::kDetachPartition:
+            return detach_partition(command);
+        case ast::AlterTableKind::kClusterOn:
+        case ast::AlterTableKind::kSetWithoutCluster:
+            return set_clustered(command);
+        case ast::AlterTableKind::kSplitAt:
+            return split_at(command);
+        case ast::AlterTableKind::kSplitInto:
+            return split_into(command);
+        case ast::AlterTableKind::kMergeInto:
+            return merge_into(command);
+        case ast::AlterTableKind::kSetOptions:
+        case ast::AlterTableKind::kResetOptions: {
+            if (table_->kind != RelationKind::kView) return set_options(command);
+            RelationDescriptor view = *table_;
+            TRY(change_view_options(view, command.options, command.kind == Kind::kResetOptions,
+                                    context_));
+            return save(view);
+        }
+        case ast::AlterTableKind::kSetStatistics:
+            return set_statistics(command);
+        case ast::AlterTableKind::kSetStorage:
+            return set_storage(command);
+        case ast::AlterTableKind::kSetCompression:
+            return set_compression(command);
+        case ast::AlterTableKind::kSetColumnOptions:
+        case ast::AlterTableKind::kResetColumnOptions:
+            return set_column_options(command);
+        case ast::AlterTableKind::kEnableTrigger:
+        case ast::AlterTableKind::kDisableTrigger:
+            return enable_triggers(command);
+        case ast::AlterTableKind::kEnableRule:
+        case ast::AlterTableKind::kDisableRule:
+            return enable_rule(command);
+        case ast::AlterTableKind::kEnableRowSecurity:
+        case ast::AlterTableKind::kDisableRowSecurity:
+        case ast::AlterTableKind::kForceRowSecurity:
+        case ast::AlterTableKind::kNoForceRowSecurity:
+            return set_row_security(command);
+        default:
+            break;
+    }
+    return not_supported("this form of ALTER TABLE", command.location);
+}
+
+Status TableAlteration::save(const RelationDescriptor& changed) {
+    TRY(check_partitioned(changed));
+    TRY(context_.store().put(changed));
+    TRY(context_.catalog_changed());
+    table_ = context_.catalog().relation(changed.oid);
+    return {};
+}
+
+Result<ColumnDescriptor*> TableAlteration::column_of(RelationDescriptor& table,
+                                                     std::string_view name) {
+    for (ColumnDescriptor& column : table.columns) {
+        if (!column.dropped && column.name == name) return &column;
+    }
+    return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
+                 name, table.name);
+}
+
+void TableAlteration::mark_dropped(RelationDescriptor& table, std::int16_t number) {
+    ColumnDescriptor& column = table.columns[static_cast<std::size_t>(number) - 1];
+    column.dropped = true;
+    column.storage = may_be_large(column.type) ? 'x' : 'p';  // see may_have_references()
+    column.type = storage_type(column.type);  // rows still hold values; the type may be dropped
+    column.not_null = false;
+    column.generated = 0;
+    column.default_value.reset();
+    column.identity = 0;
+    column.missing_value.reset();
+    column.name = fmt::format("........pg.dropped.{}........", number);
+}
+
+Status TableAlteration::change_owner(const ast::AlterTableCommand& command) {
+    Oid owner = TRY(role_of(*command.owner, context_))->oid;
+    if (owner == table_->owner) return {};
+    if (const RelationPtr table =
+            table_->sequence ? context_.catalog().relation(table_->sequence->owner_table) : nullptr)
+        return error(SqlState::kFeatureNotSupported, "cannot change owner of sequence \"{}\"",
+                     table_->name)
+            .detail(fmt::format("Sequence \"{}\" is linked to table \"{}\".", table_->name,
+                                table->name));
+    TRY(new_owner(*command.owner, context_));
+    TRY(require_may_receive(owner, table_->schema, context_));
+    std::vector<RelationPtr> owned{table_};
+    for (const auto& [oid, relation] : context_.catalog().relations()) {
+        if (relation->sequence && relation->sequence->owner_table == table_->oid)
+            owned.push_back(relation);
+    }
+    for (const RelationPtr& relation : owned) {
+        RelationDescriptor changed = *relation;
+        changed.owner = owner;
+        aerolith::change_owner(changed.acl, relation->owner, owner);
+        for (ColumnDescriptor& column : changed.columns)
+            aerolith::change_owner(column.acl, relation->owner, owner);
+        TRY(context_.store().put(changed));
+    }
+    TRY(context_.catalog_changed());
+    table_ = context_.catalog().relation(table_->oid);
+    return {};
+}
+
+namespace {
+
+bool changes_options(const ast::AlterTableCommand& command) {
+    return command.kind == ast::AlterTableKind::kSetOptions ||
+           command.kind == ast::AlterTableKind::kResetOptions;
+}
+
+bool suits_materialized_views(const ast::AlterTableCommand& command) {
+    using enum ast::AlterTableKind;
+    return std::ranges::count(
+        std::array{kClusterOn, kSetWithoutCluster, kSetStatistics, kSetStorage, kSetCompression,
+                   kSetColumnOptions, kResetColumnOptions, kChangeOwner},
+        command.kind);
+}
+
+bool suits_views(const ast::AlterTableCommand& command) {
+    using enum ast::AlterTableKind;
+    return std::ranges::count(
+        std::array{kSetDefault, kDropDefault, kSetOptions, kResetOptions, kChangeOwner},
+        command.kind);
+}
+
+}  // namespace
+
+Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterTableStatement>();
+    if (statement.object_type == ast::ObjectType::kIndex && statement.commands.size() == 1 &&
+        statement.commands[0].kind == ast::AlterTableKind::kAttachPartition) {
+        TRY(attach_index_partition(statement, context));
+        return alter_tag(statement.object_type);
+    }
+    if (statement.object_type == ast::ObjectType::kIndex &&
+        std::ranges::all_of(statement.commands, changes_options)) {
+        TRY(set_index_options(statement, context));
+        return alter_tag(statement.object_type);
+    }
+    if (statement.commands.size() > 1 &&
+        std::ranges::count(statement.commands, ast::AlterTableKind::kDetachPartition,
+                           &ast::AlterTableCommand::kind))
+        return Error(SqlState::kSyntaxError,
+                     "DETACH PARTITION cannot be combined with other changes");
+    bool only_owner = statement.commands.size() == 1 &&
+                      statement.commands[0].kind == ast::AlterTableKind::kChangeOwner;
+    const bool for_views = std::ranges::all_of(statement.commands, suits_views),
+               says_view = statement.object_type == ast::ObjectType::kView;
+    const bool for_materialized_views =
+        std::ranges::all_of(statement.commands, suits_materialized_views);
+    if (statement.object_type != ast::ObjectType::kTable && !only_owner &&
+        !(says_view && for_views) &&
+        !(statement.object_type == ast::ObjectType::kMaterializedView && for_materialized_views))
+        return not_supported("this form of ALTER");
+    RelationPtr relation = TRY(find_relation(statement.relation, context, statement.if_exists));
+    if (!relation) {
+        skip_notice("relation", statement.relation.name, context);
+        return std::string("ALTER TABLE");
+    }
+    TRY(require_owner(*relation, context));  // before a lock request can block others
+    if (says_view && relation->kind != RelationKind::kView)
+        return error(SqlState::kWrongObjectType, "\"{}\" is not a view", relation->name);
+    TRY(require_unused(*relation, "ALTER TABLE", context));
+    if (may_alter_online(statement, *relation, context) &&
+        TRY(OnlineAlteration(statement, context).run()))
+        return std::string("ALTER TABLE");
+    if (relation->kind == RelationKind::kTable) {
+        relation = TRY(lock_table(statement.relation, lock_of(statement), context));
+    } else if (relation->kind == RelationKind::kView && for_views) {
+        TRY(require_owner(*relation, context));
+        relation = TRY(
+            lock_table_or_view(statement.relation, RelationLockMode::kAccessExclusive, context));
+    } else if (relation->kind == RelationKind::kMaterializedView && for_materialized_views) {
+        TRY(context.transaction().lock_relation(relation->oid, lock_of(statement)));
+        TRY(context.refresh_catalog());
+        relation = TRY(find_relation(statement.relation, context));
+    } else if (relation->kind == RelationKind::kForeignTable && !only_owner) {
+        return not_supported("this change of a foreign table");
+    } else if (statement.object_type == ast::ObjectType::kTable && !only_owner) {
+        return error(SqlState::kWrongObjectType, "\"{}\" is not a table", relation->name);
+    }
+    TRY(require_owner(*relation, context));
+    TableAlteration alteration(relation, context);
+    TRY(alteration.apply(statement));
+    return alter_tag(statement.object_type);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,153 @@
+#include "ddl/alter_table/altered_rows.h"
+
+#include <algorithm>
+
+#include "ddl/tables/table_builder.h"
+#include "executor/rows/error_places.h"
+#include "planner/bind/binder.h"
+
+namespace aerolith {
+namespace {
+
+/// Returns true if a NOT NULL column is known to contain no NULLs without a scan.
+bool is_never_null(const ColumnDescriptor& column, const RelationDescriptor& before,
+                   const NewValues& values) {
+    if (column.number >= before.next_column) return column.missing_value.has_value();
+    const auto value = values.find(column.number);
+    const bool is_same = value == values.end() || value->second.is_old;
+    return is_same && before.column(column.number).not_null;
+}
+
+bool was_checked(const RelationDescriptor& before, const NewValues& values,
+                 const ConstraintDescriptor& constraint) {
+    const auto old =
+        std::ranges::find(before.constraints, constraint.oid, &ConstraintDescriptor::oid);
+    return old != before.constraints.end() && old->validated &&
+           std::ranges::none_of(constraint.columns,
+                                [&](std::int16_t column) { return values.contains(column); });
+}
+
+}  // namespace
+
+Result<std::unique_ptr<AlteredRows>> AlteredRows::make(const RelationPtr& before,
+                                                       const RelationPtr& after,
+                                                       const NewValues& values,
+                                                       StatementContext& context) {
+    std::unique_ptr<AlteredRows> rows(new AlteredRows(after, context));
+    const std::vector<ScanColumn> old = table_columns(*before);
+    for (const ScanColumn& column : table_columns(*after)) {
+        Source& source = rows->sources_.emplace_back();
+        if (auto value = values.find(column.number); value != values.end()) {
+            source.value = rows->evaluator(value->second.value->clone(), *before);
+        } else {
+            const auto found = std::ranges::find(old, column.number, &ScanColumn::number);
+            ASSERT(found != old.end());
+            source.position = static_cast<std::size_t>(found - old.begin());
+        }
+    }
+    TRY(rows->add_generated(*before));
+    TRY(rows->add_checks(*before, values));
+    return rows;
+}
+
+EvaluatorPtr AlteredRows::evaluator(ExprPtr bound, const RelationDescriptor& table) {
+    const std::vector<ScanColumn> columns = table_columns(table);
+    rewrite(bound, [&](ExprPtr& node) {
+        if (node->kind != ExprKind::kColumn) return;
+        const auto found = std::ranges::find(columns, node->column(), &ScanColumn::id);
+        ASSERT(found != columns.end());
+        node->kind = ExprKind::kSlot;
+        node->payload.emplace<ColumnId>(static_cast<ColumnId>(found - columns.begin()));
+    });
+    resolved_.push_back(std::move(bound));
+    return make_evaluator(*resolved_.back(), *exec_);
+}
+
+Result<EvaluatorPtr> AlteredRows::stored_evaluator(const BoundTree& tree,
+                                                   std::optional<Type> type) {
+    BindEnvironment environment = context_.bind_environment();
+    ParameterTypes parameters({}, false);
+    Binder binder(environment, parameters);
+    ExprPtr bound = TRY(binder.bind_stored(tree, after_.get(), table_columns(*after_)));
+    if (type)
+        bound = TRY(binder.coercer().coerce(std::move(bound), *type, CastContext::kAssignment));
+    return evaluator(std::move(bound), *after_);
+}
+
+Status AlteredRows::add_generated(const RelationDescriptor& before) {
+    const std::vector<ScanColumn> columns = table_columns(*after_);
+    for (std::size_t position = 0; position < columns.size(); ++position) {
+        const ColumnDescriptor& column = after_->column(columns[position].number);
+        if (column.generated && column.number >= before.next_column)
+            generated_.push_back(
+                {position, TRY(stored_evaluator(*column.default_value, column.type))});
+    }
+    return {};
+}
+
+Status AlteredRows::add_checks(const RelationDescriptor& before, const NewValues& values) {
+    const std::vector<ScanColumn> columns = table_columns(*after_);
+    for (std::size_t position = 0; position < columns.size(); ++position) {
+        const ColumnDescriptor& column = after_->column(columns[position].number);
+        if (column.not_null && !is_never_null(column, before, values))
+            required_.push_back({position, column.number});
+    }
+    for (const ConstraintDescriptor& constraint : after_->constraints) {
+        if (constraint.kind != 'c' || !constraint.validated ||
+            was_checked(before, values, constraint))
+            continue;
+        checks_.push_back({&constraint, TRY(stored_evaluator(*constraint.check))});
+    }
+    return {};
+}
+
+Result<Chunk> AlteredRows::convert(const Chunk& rows) const {
+    Chunk converted;
+    converted.size = rows.size;
+    for (const Source& source : sources_)
+        converted.columns.push_back(source.value ? TRY(source.value->evaluate(rows))
+                                                 : rows.columns[source.position]);
+    for (const Generated& generated : generated_)
+        converted.columns[generated.position] = TRY(generated.value->evaluate(converted));
+    return converted;
+}
+
+Status AlteredRows::check(const Chunk& rows) const {
+    std::size_t sound = rows.size;  // index of the first invalid row so far
+    std::optional<Error> failure;
+    for (const Required& required : required_) {
+        const Vector& values = rows.columns[required.position];
+        for (std::size_t row = 0; row < sound; ++row) {
+            if (!values.is_null(row)) continue;
+            sound = row;
+            failure = null_in(required.column);
+        }
+    }
+    for (const Check& check : checks_) {
+        const Vector truth = TRY(check.condition->evaluate(rows));
+        for (std::size_t row = 0; row < sound; ++row) {
+            if (truth.is_null(row) || truth.at(row).as<bool>()) continue;
+            sound = row;
+            failure = violation_of(*check.constraint);
+        }
+    }
+    return failure ? Status(std::move(*failure)) : Status();
+}
+
+Error AlteredRows::null_in(std::int16_t column) const {
+    const std::string& name = after_->column(column).name;
+    return error(SqlState::kNotNullViolation,
+                 "column \"{}\" of relation \"{}\" contains null values", name, after_->name)
+        .table(schema_of(*after_, context_.eval()), after_->name)
+        .column(name);
+}
+
+Error AlteredRows::violation_of(const ConstraintDescriptor& constraint) const {
+    return error(SqlState::kCheckViolation,
+                 "check constraint \"{}\" of relation \"{}\" is violated by some row",
+                 constraint.name, after_->name)
+        .table(schema_of(*after_, context_.eval()), after_->name)
+        .constraint(constraint.name);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,130 @@
+// ALTER TABLE ... DETACH PARTITION [CONCURRENTLY | FINALIZE]
+#include "catalog/partitions.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/names.h"
+#include "ddl/tables/parents.h"
+#include "ddl/tables/partition_parts.h"
+#include "ddl/tables/referencing.h"
+
+namespace aerolith {
+namespace {
+
+Result<RelationPtr> lock_partition(const ast::RelationName& name, const RelationDescriptor& parent,
+                                   RelationLockMode mode, StatementContext& context) {
+    RelationPtr table = TRY(lock_table(name, mode, context));
+    if (table->parents == std::vector{parent.oid}) return table;
+    return error(SqlState::kUndefinedTable, "relation \"{}\" is not a partition of relation \"{}\"",
+                 table->name, parent.name);
+}
+
+/// Calls `hide`, which removes the partition's rows from the parent. Fails with 23503 if a foreign key still references
+/// one of those rows.
+Status take_rows_away(const RelationDescriptor& partition, const RelationDescriptor& parent,
+                      StatementContext& context, const std::function<Status()>& hide) {
+    std::map<Oid, std::string> names;
+    for (const ForeignKeyUse& use : references_to_rows(parent, context.catalog(), true)) {
+        TRY(lock_family(use.table->oid, RelationLockMode::kShare, context));
+        names[use.constraint().oid] =
+            name_at_partition(use.constraint(), *use.table, partition.oid, context.catalog());
+    }
+    TRY(hide());
+    for (const ForeignKeyUse& use : references_to_rows(parent, context.catalog(), true)) {
+        Status kept = verify_foreign_key(use, context.internal_queries(), context.format());
+        if (kept.ok()) continue;
+        if (kept.error().state() != SqlState::kForeignKeyViolation) return kept;
+        const auto name = names.try_emplace(use.constraint().oid, use.constraint().name).first;
+        std::string key = kept.error().diagnostic().detail;
+        key.resize(key.rfind(" is not present in table"));
+        return error(SqlState::kForeignKeyViolation,
+                     "removing partition \"{}\" violates foreign key constraint \"{}\"",
+                     partition.name, name->second)
+            .detail(fmt::format("{} is still referenced from table \"{}\".", key, use.table->name));
+    }
+    return {};
+}
+
+Status check_may_begin_detach(const RelationDescriptor& parent, const Catalog& catalog) {
+    if (default_partition(parent, catalog))
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot detach partitions concurrently when a default partition exists");
+    for (Oid oid : catalog.children(parent.oid)) {
+        if (const RelationPtr other = catalog.relation(oid); other->detach_pending)
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "partition \"{}\" already pending detach in partitioned table \"{}.{}\"",
+                         other->name, catalog.schema(parent.schema)->name, parent.name)
+                .hint(kFinalizeHint);
+    }
+    return {};
+}
+
+}  // namespace
+
+Status TableAlteration::leave_parent() {
+    RelationDescriptor changed = *context_.catalog().relation(table_->oid);
+    changed.parents.clear();
+    changed.partition_bound.reset();
+    changed.detach_pending = false;
+    for (IndexDescriptor& index : changed.indexes) index.parent = kInvalidOid;
+    for (ConstraintDescriptor& constraint : changed.constraints) constraint.parent = kInvalidOid;
+    std::erase_if(changed.triggers,
+                  [](const TriggerDescriptor& trigger) { return trigger.parent; });
+    TRY(save(changed));
+    TRY(settle_orphans(true, ast::DropBehavior::kRestrict));
+    return pass_on(*table_, RelationLockMode::kAccessExclusive, context_);
+}
+
+Status TableAlteration::detach_partition(const ast::AlterTableCommand& command) {
+    if (command.number == 1) return detach_concurrently(command.relation);
+    const bool finalizes = command.number == 2;
+    const RelationPtr table = TRY(
+        lock_partition(command.relation, *table_, RelationLockMode::kAccessExclusive, context_));
+    if (finalizes && !table->detach_pending)
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot complete detaching partition \"{}\"", table->name)
+            .detail("There's no pending concurrent detach.");
+    if (!finalizes && table->detach_pending)
+        return error(SqlState::kObjectNotInPrerequisiteState, "cannot detach partition \"{}\"",
+                     table->name)
+            .detail("The partition is being detached concurrently or has an unfinished detach.")
+            .hint(kFinalizeHint);
+    const auto leave = [&] { return TableAlteration(table, context_).leave_parent(); };
+    return finalizes ? leave() : take_rows_away(*table, *table_, context_, leave);
+}
+
+/// First hides the partition from new statements, then waits for transactions that have used the table.
+Status TableAlteration::detach_concurrently(const ast::RelationName& name) {
+    constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
+    if (context_.in_transaction_block())
+        return Error(SqlState::kActiveSqlTransaction,
+                     "ALTER TABLE ... DETACH CONCURRENTLY cannot run inside a transaction block");
+    const RelationPtr table = TRY(lock_partition(name, *table_, kMode, context_));
+    TRY(check_may_begin_detach(*table_, context_.catalog()));
+    TRY(take_rows_away(*table, *table_, context_, [&] {
+        RelationDescriptor pending = *context_.catalog().relation(table->oid);
+        pending.detach_pending = true;
+        return TableAlteration(table, context_).save(pending);
+    }));
+    const std::vector<ForeignKeyUse> references = references_to_rows(*table_, context_.catalog());
+    TRY(context_.next_transaction());
+    Transaction& transaction = context_.transaction();
+    TRY(transaction.lock_relation(table_->oid, RelationLockMode::kAccessExclusive,
+                                  WaitPolicy::kOutwait));
+    // Like PostgreSQL, also wait for transactions that use a referencing table.
+    for (const ForeignKeyUse& use : references)
+        TRY(transaction.lock_relation(use.table->oid, RelationLockMode::kAccessExclusive,
+                                      WaitPolicy::kOutwait));
+    TRY(transaction.lock_relation(table_->oid, kMode));
+    TRY(transaction.lock_relation(table->oid, RelationLockMode::kAccessExclusive));
+    TRY(context_.refresh_catalog());
+    const RelationPtr parent = context_.catalog().relation(table_->oid),
+                      left = context_.catalog().relation(table->oid);
+    if (!parent || !left)
+        return error(SqlState::kObjectNotInPrerequisiteState, "{} \"{}\" was removed concurrently",
+                     parent ? "partition" : "partitioned table",
+                     parent ? table->name : table_->name);
+    before_ = table_ = parent;
+    // Another session may have run FINALIZE meanwhile.
+    return left->detach_pending ? TableAlteration(left, context_).leave_parent() : Status();
+}
+
+}  // namespace aerolith

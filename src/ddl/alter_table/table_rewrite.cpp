@@ -1,0 +1,153 @@
+#include "ddl/alter_table/table_rewrite.h"
+
+#include "catalog/key_forms.h"
+#include "ddl/access/acting_as.h"
+#include "ddl/indexes/index_build.h"
+#include "ddl/maintenance/table_job.h"
+#include "ddl/sharding/sharding.h"
+#include "executor/overflow/overflow_reader.h"
+#include "executor/rows/table_writer.h"
+
+namespace aerolith {
+
+Status decode_live(const TableFormat& format, const KeyValueBatch& rows, const Snapshot& snapshot,
+                   Transaction& transaction, const RowVisitor& each) {
+    std::vector<Type> types;
+    for (const std::int16_t number : format.live_columns())
+        types.push_back(format.table().column(number).type);
+    Chunk stored;
+    TRY(format.decode(rows.keys(), rows.values(), rows.size(), format.live_columns(), types,
+                      stored));
+    OverflowReader values(format, format.live_columns(), transaction);
+    TRY(values.read(stored, snapshot, [&](Chunk& some, std::size_t first) -> Result<bool> {
+        TRY(each(some, rows.keys() + first));
+        return true;
+    }));
+    return {};
+}
+
+Status scan_rows(const RelationPtr& table, StatementContext& context, const RowVisitor& each) {
+    return scan_rows(table, KeySpan::of_prefix(index_prefix(table->storage)), context, each);
+}
+
+Status scan_rows(const RelationPtr& table, KeySpan span, StatementContext& context,
+                 const RowVisitor& each) {
+    const NewestRows newest(context);
+    return scan_rows(table, std::move(span), newest.snapshot(), context.transaction(),
+                     context.eval(), each);
+}
+
+Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapshot,
+                 Transaction& transaction, EvalContext& eval, const RowVisitor& each) {
+    const TableFormat format(table);
+    auto cursor = TRY(transaction.scan(snapshot, std::move(span)));
+    KeyValueBatch batch;
+    for (;;) {
+        TRY(eval.check_interrupts());
+        TRY(cursor->next(batch, kVectorSize));
+        if (batch.empty()) return {};
+        TRY(decode_live(format, batch, snapshot, transaction, each));
+    }
+}
+
+Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementContext& context,
+                     const std::function<Result<Chunk>(const Chunk&)>& convert) {
+    const Oid caller = context.current_role();
+    const ActingAs owner(to->owner, context);
+    std::unique_ptr<ExecContext> exec = context.make_exec_context();
+    TableWriter writer(to, *exec);
+    writer.begin_load();
+    const auto write = [&](const Chunk& rows) -> Status {
+        const Chunk converted = TRY([&] {
+            const ActingAs author(caller, context);
+            return convert(rows);
+        }());
+        Status inserted = writer.insert(converted);
+        if (!inserted.ok()) return while_building(inserted.take_error(), *to, context);
+        return {};
+    };
+    TRY(run_as_table_job("ALTER TABLE", from->name, *from, context, [&](Job& job) {
+        return scan_rows(from, context, [&](const Chunk& rows, const std::string_view*) -> Status {
+            TRY(write(rows));
+            job.advance(rows.size);
+            return {};
+        });
+    }));
+    TRY(writer.end_load());
+    drop_storage(*from, context);
+    return {};
+}
+
+Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
+                        const RelationPtr& to, StatementContext& context) {
+    Transaction& transaction = context.transaction();
+    std::unique_ptr<ExecContext> exec = context.make_exec_context();
+    TableWriter writer(to, *exec);
+    writer.begin_load();
+    const NewestRows newest(context);
+    const TableFormat format(from);
+    auto cursor =
+        TRY(transaction.scan(newest.snapshot(), KeySpan::of_prefix(index_prefix(order.storage))));
+    constexpr std::size_t kRowsAtOnce = 64;  // rows may be large
+    KeyValueBatch entries, rows;
+    RowBuffer row;
+    TRY(run_as_table_job("CLUSTER", from->name, *from, context, [&](Job& job) -> Status {
+        for (;;) {
+            TRY(context.eval().check_interrupts());
+            TRY(cursor->next(entries, kRowsAtOnce));
+            if (entries.empty()) return {};
+            rows.clear();
+            for (std::size_t i = 0; i < entries.size(); ++i) {
+                const std::string key = TRY(format.row_key_of(entries.key(i), entries.value(i)));
+                if (!TRY(transaction.get(newest.snapshot(), key, row)))
+                    return error(SqlState::kIndexCorrupted,
+                                 "index \"{}\" has an entry for a row that does not exist", order.name).hint("Please REINDEX it.");
+                rows.add(key, row.view());
+            }
+            rows.finish();
+            TRY(decode_live(format, rows, newest.snapshot(), transaction,
+                            [&](const Chunk& some, const auto*) { return writer.insert(some); }));
+            job.advance(entries.size());
+        }
+    }));
+    TRY(writer.end_load());
+    drop_storage(*from, context);
+    return {};
+}
+
+void drop_storage(const RelationDescriptor& table, StatementContext& context) {
+    Transaction& transaction = context.transaction();
+    for (const IndexId storage : table.storages()) transaction.drop_index_on_commit(storage);
+    if (!table.copy) return;
+    transaction.drop_index_on_commit(table.copy->journal);
+    for (const IndexId storage : table.copy->storages) transaction.drop_index_on_commit(storage);
+}
+
+Result<bool> provide_overflow(RelationDescriptor& table, StatementContext& context) {
+    const auto is_large = [](const ColumnDescriptor& column) {
+        return !column.dropped && may_be_large(column.type);
+    };
+    if (table.overflow != 0 || !table.has_rows() || table.partition_key ||
+        std::ranges::none_of(table.columns, is_large))
+        return false;
+    table.overflow = TRY(context.new_oid());
+    return true;
+}
+
+Status renew_storage(RelationDescriptor& table, StatementContext& context) {
+    IndexId old = table.storage;
+    table.storage = TRY(context.new_oid());
+    for (IndexDescriptor& index : table.indexes) {
+        index.storage = index.storage == old ? table.storage : TRY(context.new_oid());
+        renew_collation_versions(index);
+    }
+    for (ColumnDescriptor& column : table.columns)
+        if (column.dropped) column.storage = 'p';  // the new rows have NULL there
+    table.overflow = 0;
+    TRY(provide_overflow(table, context));
+    table.copy.reset();
+    table.was_copied = false;
+    return place_renewed_table(table, old, context);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,61 @@
+#pragma once
+
+#include <functional>
+
+#include "ddl/statement_context.h"
+#include "executor/rows/table_format.h"
+#include "txn/transaction_manager.h"
+
+namespace aerolith {
+
+/// Provides a snapshot of the latest committed rows, regardless of the transaction's own snapshot, because a table's
+/// new definition, constraints and indexes must cover all rows. The reads need no SERIALIZABLE conflict check, since
+/// the table lock excludes writers.
+class NewestRows {
+  public:
+    explicit NewestRows(StatementContext& context) : transaction_(context.transaction()) {
+        snapshot_ = transaction_.advance_command();
+        snapshot_.timestamp = context.storage().transactions().visible();
+        transaction_.begin_guarded_reads();
+    }
+    ~NewestRows() { transaction_.end_guarded_reads(true); }
+    NewestRows(const NewestRows&) = delete;
+
+    const Snapshot& snapshot() const { return snapshot_; }
+
+  private:
+    Transaction& transaction_;
+    Snapshot snapshot_;
+};
+
+using RowVisitor = std::function<Status(const Chunk& rows, const std::string_view* keys)>;
+
+/// Decodes the live columns of `rows` and passes them to `each` in batches. Out-of-line values are read at `snapshot`.
+Status decode_live(const TableFormat& format, const KeyValueBatch& rows, const Snapshot& snapshot,
+                   Transaction& transaction, const RowVisitor& each);
+/// Calls `each` with batches of the table's latest rows (live columns only) and their storage keys. REQUIRES: a table
+/// lock that blocks writers, unless the caller can tolerate missing rows.
+Status scan_rows(const RelationPtr& table, StatementContext& context, const RowVisitor& each);
+/// Like the overload above, but only for rows whose storage keys are in `span`.
+Status scan_rows(const RelationPtr& table, KeySpan span, StatementContext& context,
+                 const RowVisitor& each);
+/// Like the overload above, but reads at `snapshot`.
+Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapshot,
+                 Transaction& transaction, EvalContext& eval, const RowVisitor& each);
+/// Copies the rows of `from` into the separate storage of `to`. `convert` computes the new rows' live columns from the
+/// old ones. The old storage is dropped at commit.
+Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementContext& context,
+                     const std::function<Result<Chunk>(const Chunk& rows)>& convert);
+/// Like rewrite_table(), but copies the rows unchanged and in the order of `order`, an index of `from` that must cover
+/// all rows.
+Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
+                        const RelationPtr& to, StatementContext& context);
+/// Drops the storage of the table, its indexes and any unfinished online copy when the transaction commits.
+void drop_storage(const RelationDescriptor& table, StatementContext& context);
+/// Allocates storage for large values. Returns false if the table needs none or
+/// already has it. REQUIRES: no other transaction uses the table.
+Result<bool> provide_overflow(RelationDescriptor& table, StatementContext& context);
+/// Allocates new, empty storage for a table and its indexes, and creates its shards.
+Status renew_storage(RelationDescriptor& table, StatementContext& context);
+
+}  // namespace aerolith

@@ -1,0 +1,353 @@
+#include "ddl/catalog/catalog_store.h"
+
+#include <set>
+
+#include "catalog/column_type.h"
+#include "catalog/published_types.h"
+#include "catalog/system_domains.h"
+#include "catalog/trigger_types.h"
+#include "common/bytes.h"
+#include "ddl/catalog/retention_option.h"
+#include "ddl/catalog/statistics_codec.h"
+#include "functions/text/text_functions.h"
+#include "txn/cleanup/retention.h"
+#include "types/user_defined/type_nesting.h"
+
+namespace aerolith {
+namespace {
+
+constexpr std::size_t kDescriptorKeySize = 13;
+
+Status add_object(ObjectClass object_class, std::string_view row, Catalog& catalog) {
+    Status added;
+    catalog.for_each_kind([&]<class Table>(Table& table) {
+        using Descriptor = typename Table::Descriptor;
+        if (static_cast<char>(object_class) != Descriptor::kClass) return;
+        if (Result<Descriptor> decoded = decode_object<Descriptor>(row); decoded.ok())
+            table.add(std::move(*decoded));
+        else
+            added = decoded.take_error();
+    });
+    return added;
+}
+
+Status add_row(std::string_view key, std::string_view row, Catalog& catalog) {
+    DescriptorKey parsed = TRY(parse_descriptor_key(key));
+    switch (parsed.object_class) {
+        case ObjectClass::kDatabase:
+            catalog.add(std::make_shared<const DatabaseDescriptor>(TRY(decode_database(row))));
+            break;
+        case ObjectClass::kRole:
+            catalog.add(std::make_shared<const RoleDescriptor>(TRY(decode_role(row))));
+            break;
+        case ObjectClass::kSchema:
+            catalog.add(std::make_shared<const SchemaDescriptor>(TRY(decode_schema(row))));
+            break;
+        case ObjectClass::kRelation:
+            catalog.add(std::make_shared<const RelationDescriptor>(TRY(decode_relation(row))));
+            break;
+        case ObjectClass::kStatistics:
+            // Ignore statistics that refer to a dropped type. ANALYZE will replace them.
+            if (Result<TableStatistics> statistics = decode_statistics(row); statistics.ok())
+                catalog.set_statistics(
+                    parsed.oid, std::make_shared<const TableStatistics>(std::move(*statistics)));
+            break;
+        default:
+            return add_object(parsed.object_class, row, catalog);
+    }
+    return {};
+}
+
+void remove_row(const DescriptorKey& key, Catalog& catalog) {
+    switch (key.object_class) {
+        case ObjectClass::kDatabase:
+            return catalog.remove_database(key.oid);
+        case ObjectClass::kRole:
+            return catalog.remove_role(key.oid);
+        case ObjectClass::kSchema:
+            return catalog.remove_schema(key.oid);
+        case ObjectClass::kRelation:
+            return catalog.remove_relation(key.oid);
+        case ObjectClass::kStatistics:
+            return catalog.remove_statistics(key.oid);
+        default:
+            catalog.for_each_kind([&](auto& table) { table.remove(key.oid); });
+    }
+}
+
+using CatalogRows = std::vector<std::pair<std::string, std::string>>;
+
+Status add_rows(const CatalogRows& rows, Catalog& catalog) {
+    std::vector<Oid> added;
+    CatalogRows typed;  // decoded last: they refer to types in other rows
+    for (const auto& [key, row] : rows) {
+        const DescriptorKey parsed = TRY(parse_descriptor_key(key));
+        if (parsed.object_class == ObjectClass::kFunction ||
+            parsed.object_class == ObjectClass::kStatistics) {
+            typed.emplace_back(key, row);
+        } else {
+            TRY(add_row(key, row, catalog));
+            added.push_back(parsed.oid);
+        }
+    }
+    std::ranges::sort(added);
+    publish_types(catalog, false, added, nullptr);
+    for (const auto& [key, row] : typed) TRY(add_row(key, row, catalog));
+    return {};
+}
+
+Status check_columns(Oid type, std::string_view name,
+                     const std::vector<ColumnDescriptor>& columns) {
+    for (const ColumnDescriptor& column : columns) {
+        if (column.dropped) continue;
+        TRY(check_column_type(column.name, column.type));
+        if (is_made_of(column.type.oid, type))
+            return error(SqlState::kInvalidTableDefinition,
+                         "composite type {} cannot be made a member of itself", quoted_name(name));
+    }
+    return {};
+}
+
+Status check_changeable(ObjectClass object_class, Oid oid) {
+    if (object_class != ObjectClass::kType || !is_system_domain(oid)) return {};
+    return error(SqlState::kDependentObjectsStillExist,
+                 "cannot change type information_schema.{} because it is required by the database "
+                 "system",
+                 type_info(oid).name);
+}
+
+}  // namespace
+
+Result<DescriptorKey> parse_descriptor_key(std::string_view key) {
+    if (key.size() != kDescriptorKeySize)
+        return Error(SqlState::kDataCorrupted, "catalog descriptor key is corrupt: invalid length");
+    return DescriptorKey{static_cast<ObjectClass>(key[8]), load_big<Oid>(key.data() + 9)};
+}
+
+Status decode_apart(std::string_view key, std::string_view row, Catalog& catalog) {
+    switch (TRY(parse_descriptor_key(key)).object_class) {
+        case ObjectClass::kFunction: {
+            const FunctionDescriptor function = TRY(decode_object<FunctionDescriptor>(row));
+            if (function.result != kTriggerType || !function.parameters.empty()) return {};
+            return add_row(key, row, catalog);
+        }
+        case ObjectClass::kDatabase:
+        case ObjectClass::kRole:
+        case ObjectClass::kSchema:
+        case ObjectClass::kRelation:
+        case ObjectClass::kType:
+            return add_row(key, row, catalog);
+        default:
+            return {};
+    }
+}
+
+bool is_key_of_database(std::string_view key, Oid database, std::string_view name) {
+    if (key.size() < kDescriptorKeySize || key[8] != static_cast<char>(ObjectClass::kDatabase))
+        return false;
+    if (load_big<IndexId>(key.data()) == kDescriptorIndex)
+        return load_big<Oid>(key.data() + 9) == database;
+    return key.substr(kDescriptorKeySize) == std::string(name) + '\0';
+}
+
+KeySpan CatalogStore::descriptors_of(ObjectClass object_class) const {
+    return KeySpan::of_prefix(
+        descriptor_key(object_class, kInvalidOid).substr(0, kDescriptorKeySize - sizeof(Oid)));
+}
+
+Oid CatalogStore::scope_of(ObjectClass object_class) const {
+    return object_class == ObjectClass::kDatabase || object_class == ObjectClass::kRole
+               ? kInvalidOid
+               : database_;
+}
+
+std::string CatalogStore::descriptor_key(ObjectClass object_class, Oid oid) const {
+    std::string key;
+    append_big(key, kDescriptorIndex);
+    append_big(key, scope_of(object_class));
+    key += static_cast<char>(object_class);
+    append_big(key, oid);
+    return key;
+}
+
+std::string CatalogStore::name_key(ObjectClass object_class, Oid parent,
+                                   std::string_view name) const {
+    std::string key;
+    append_big(key, kNameIndex);
+    append_big(key, scope_of(object_class));
+    key += static_cast<char>(object_class);
+    append_big(key, parent);
+    key.append(name);
+    key += '\0';
+    return key;
+}
+
+Status CatalogStore::load_scope(const Snapshot& snapshot, Oid scope, Catalog& catalog) {
+    CatalogRows rows;
+    std::string prefix;
+    append_big(prefix, kDescriptorIndex);
+    append_big(prefix, scope);
+    std::unique_ptr<ScanCursor> cursor =
+        TRY(transaction_.scan(snapshot, KeySpan::of_prefix(prefix)));
+    KeyValueBatch batch;
+    for (;;) {
+        TRY(cursor->next(batch, 1024));
+        if (batch.empty()) break;
+        for (std::size_t i = 0; i < batch.size(); ++i)
+            rows.emplace_back(batch.key(i), batch.value(i));
+    }
+    return add_rows(rows, catalog);
+}
+
+Result<std::shared_ptr<Catalog>> CatalogStore::load(Timestamp now) {
+    auto catalog = std::make_shared<Catalog>();
+    catalog->set_read_at(now.value);
+    for (const TypeDescriptor& domain : system_domains()) catalog->add(domain);
+    publish_types(*catalog, false);
+    Snapshot snapshot{now, UINT32_MAX};
+    transaction_.pin(snapshot);
+    Status loaded = load_scope(snapshot, kInvalidOid, *catalog);
+    if (loaded.ok()) loaded = load_scope(snapshot, database_, *catalog);
+    transaction_.unpin(snapshot);
+    TRY(std::move(loaded));
+    return catalog;
+}
+
+// Remove all changed objects before adding any back, because two objects may have swapped names.
+
+Result<std::shared_ptr<Catalog>> CatalogStore::load(Timestamp now, const Catalog& older,
+                                                    std::span<const std::string> keys) {
+    auto catalog = std::make_shared<Catalog>(older);
+    catalog->set_read_at(now.value);
+    const Snapshot snapshot{now, UINT32_MAX};
+    CatalogRows rows;
+    auto read = [&]() -> Status {
+        for (const std::string& key : keys) {
+            remove_row(TRY(parse_descriptor_key(key)), *catalog);
+            RowBuffer row;
+            if (TRY(transaction_.get(snapshot, key, row))) rows.emplace_back(key, row.view());
+        }
+        return {};
+    };
+    transaction_.pin(snapshot);
+    Status loaded = read();
+    transaction_.unpin(snapshot);
+    TRY(std::move(loaded));
+    TRY(add_rows(rows, *catalog));
+    return catalog;
+}
+
+Result<std::shared_ptr<Catalog>> CatalogStore::with_own_changes(const Catalog& before,
+                                                                std::span<const std::string> keys) {
+    auto catalog = std::make_shared<Catalog>(before);
+    catalog->set_version(0);
+    CatalogRows rows;
+    for (const std::string& key : keys) {
+        if (!is_in_catalog(key, database_)) continue;
+        RowBuffer row;
+        const LatestVersion latest = TRY(transaction_.latest(key, row));
+        if (latest.source != LatestVersion::Source::kOwn) continue;
+        remove_row(TRY(parse_descriptor_key(key)), *catalog);
+        if (!latest.deleted) rows.emplace_back(key, row.view());
+    }
+    TRY(add_rows(rows, *catalog));
+    return catalog;
+}
+
+bool CatalogStore::is_in_catalog(std::string_view key, Oid database) {
+    if (key.size() != kDescriptorKeySize || load_big<IndexId>(key.data()) != kDescriptorIndex)
+        return false;
+    const Oid scope = load_big<Oid>(key.data() + sizeof(IndexId));
+    return scope == kInvalidOid || scope == database;
+}
+
+std::vector<Oid> CatalogStore::objects_at(std::span<const std::string> keys) const {
+    std::set<Oid> objects;
+    for (const std::string& key : keys)
+        if (is_in_catalog(key, database_)) objects.insert(parse_descriptor_key(key)->oid);
+    return {objects.begin(), objects.end()};
+}
+
+Result<bool> CatalogStore::claim_name(ObjectClass object_class, Oid parent, std::string_view name,
+                                      Oid oid) {
+    std::string key = name_key(object_class, parent, name);
+    TRY(transaction_.lock_row(key, RowLockMode::kUpdate));
+    RowBuffer existing;
+    LatestVersion latest = TRY(transaction_.latest(key, existing));
+    if (latest.exists()) return false;
+    std::string value;
+    append_little(value, oid);
+    TRY(transaction_.put(key, value, PutKind::kReplace));
+    return true;
+}
+
+Status CatalogStore::release_name(ObjectClass object_class, Oid parent, std::string_view name) {
+    std::string key = name_key(object_class, parent, name);
+    TRY(transaction_.lock_row(key, RowLockMode::kUpdate));
+    return transaction_.erase(key);
+}
+
+/// Locks a descriptor row and fails with 40001 if it changed after `read_at_`. A transaction that did not wait for the
+/// object's lock may hold a stale descriptor. Statistics are exempt because they are computed from table rows, not from
+/// their previous version.
+Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view key) {
+    TRY(transaction_.lock_row(key, RowLockMode::kUpdate));
+    if (object_class == ObjectClass::kStatistics) return {};
+    RowBuffer row;
+    const LatestVersion latest = TRY(transaction_.latest(key, row));
+    const bool by_another = latest.source == LatestVersion::Source::kCommitted;
+    if (!by_another || latest.commit.value <= read_at_) return {};
+    conflict_ = latest.commit;
+    return Error(SqlState::kSerializationFailure,
+                 "could not serialize access due to concurrent update")
+        .detail("Another transaction changed the object's definition concurrently.");
+}
+
+Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view bytes) {
+    TRY(check_changeable(object_class, oid));
+    std::string key = descriptor_key(object_class, oid);
+    TRY(lock_unchanged(object_class, key));
+    changes_.push_back(key);
+    return transaction_.put(key, bytes, PutKind::kReplace);
+}
+
+Status CatalogStore::put(const DatabaseDescriptor& database) {
+    return write(ObjectClass::kDatabase, database.oid, encode_descriptor(database));
+}
+Status CatalogStore::put(const SchemaDescriptor& schema) {
+    return write(ObjectClass::kSchema, schema.oid, encode_descriptor(schema));
+}
+Status CatalogStore::put(const RoleDescriptor& role) {
+    return write(ObjectClass::kRole, role.oid, encode_descriptor(role));
+}
+Status CatalogStore::put(const RelationDescriptor& relation) {
+    TRY(check_columns(relation.row_type, relation.name, relation.columns));
+    TRY(write(ObjectClass::kRelation, relation.oid, encode_descriptor(relation)));
+    return relation.has_rows() ? retain_rows(relation) : Status();
+}
+/// Applies the retention option to the table's current storage. Former storage keeps its retention until it is removed.
+Status CatalogStore::retain_rows(const RelationDescriptor& table) {
+    const std::string_view option = table.option("retention");
+    if (option.empty() && !TRY(has_retention(transaction_, database_, table.storage))) return {};
+    const std::chrono::milliseconds length = TRY(parse_retention(option));
+    for (const IndexId storage : table.storages())
+        TRY(set_retention(transaction_, database_, storage, length));
+    return {};
+}
+Status CatalogStore::put(const TypeDescriptor& type) {
+    TRY(check_columns(type.oid, type.name, type.attributes));
+    return write(ObjectClass::kType, type.oid, encode_descriptor(type));
+}
+Status CatalogStore::put(Oid table, const TableStatistics& statistics) {
+    return write(ObjectClass::kStatistics, table, encode_statistics(statistics));
+}
+
+Status CatalogStore::erase(ObjectClass object_class, Oid oid) {
+    TRY(check_changeable(object_class, oid));
+    std::string key = descriptor_key(object_class, oid);
+    TRY(lock_unchanged(object_class, key));
+    changes_.push_back(key);
+    return transaction_.erase(key);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,22 @@
+#pragma once
+
+#include "catalog/descriptors.h"
+#include "txn/sequences/sequence_source.h"
+
+namespace aerolith {
+
+/// The sequence that allocates OIDs and storage ids.
+inline constexpr SequenceId kOidSequence{1, 0};
+inline constexpr SequenceOptions kOidOptions{
+    .start = kFirstUserOid, .max = UINT32_MAX, .cycle = true};
+
+/// The sequence that allocates blocks of row ids for tables without a primary key.
+inline constexpr SequenceId kRowIdSequence{2, 0};
+inline constexpr SequenceOptions kRowIdOptions{.increment = 4096};
+
+/// The sequence that stores the backup timeline number returned by timeline_of().
+inline constexpr SequenceId kTimelineSequence{3, 0};
+
+// Sequence 4 holds the history floor (txn/cleanup/history_floor.h).
+
+}  // namespace aerolith

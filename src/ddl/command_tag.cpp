@@ -1,0 +1,149 @@
+#include "ddl/command_tag.h"
+
+#include "parser/ast/all.h"
+
+namespace aerolith {
+namespace {
+
+using ast::ObjectType;
+
+/// The keywords of object types that belong to one database.
+constexpr std::pair<ObjectType, std::string_view> kObjectWords[] = {
+    {ObjectType::kAccessMethod, "ACCESS METHOD"},
+    {ObjectType::kAggregate, "AGGREGATE"},
+    {ObjectType::kCast, "CAST"},
+    {ObjectType::kCollation, "COLLATION"},
+    {ObjectType::kConversion, "CONVERSION"},
+    {ObjectType::kDomain, "DOMAIN"},
+    {ObjectType::kExtension, "EXTENSION"},
+    {ObjectType::kForeignDataWrapper, "FOREIGN DATA WRAPPER"},
+    {ObjectType::kForeignServer, "SERVER"},
+    {ObjectType::kForeignTable, "FOREIGN TABLE"},
+    {ObjectType::kFunction, "FUNCTION"},
+    {ObjectType::kIndex, "INDEX"},
+    {ObjectType::kLanguage, "LANGUAGE"},
+    {ObjectType::kLargeObject, "LARGE OBJECT"},
+    {ObjectType::kMaterializedView, "MATERIALIZED VIEW"},
+    {ObjectType::kOperator, "OPERATOR"},
+    {ObjectType::kOperatorClass, "OPERATOR CLASS"},
+    {ObjectType::kOperatorFamily, "OPERATOR FAMILY"},
+    {ObjectType::kPolicy, "POLICY"},
+    {ObjectType::kProcedure, "PROCEDURE"},
+    {ObjectType::kPublication, "PUBLICATION"},
+    {ObjectType::kRoutine, "ROUTINE"},
+    {ObjectType::kRule, "RULE"},
+    {ObjectType::kSchema, "SCHEMA"},
+    {ObjectType::kSequence, "SEQUENCE"},
+    {ObjectType::kStatistics, "STATISTICS"},
+    {ObjectType::kSubscription, "SUBSCRIPTION"},
+    {ObjectType::kTable, "TABLE"},
+    {ObjectType::kTextSearchConfiguration, "TEXT SEARCH CONFIGURATION"},
+    {ObjectType::kTextSearchDictionary, "TEXT SEARCH DICTIONARY"},
+    {ObjectType::kTextSearchParser, "TEXT SEARCH PARSER"},
+    {ObjectType::kTextSearchTemplate, "TEXT SEARCH TEMPLATE"},
+    {ObjectType::kTransform, "TRANSFORM"},
+    {ObjectType::kTrigger, "TRIGGER"},
+    {ObjectType::kType, "TYPE"},
+    {ObjectType::kView, "VIEW"},
+};
+
+/// Tags that depend only on the statement kind.
+constexpr std::pair<ast::StatementKind, std::string_view> kFixedTags[] = {
+    {ast::StatementKind::kCreateSchema, "CREATE SCHEMA"},
+    {ast::StatementKind::kCreateExtension, "CREATE EXTENSION"},
+    {ast::StatementKind::kCreateForeignWrapper, "CREATE FOREIGN DATA WRAPPER"},
+    {ast::StatementKind::kCreateForeignServer, "CREATE SERVER"},
+    {ast::StatementKind::kCreateView, "CREATE VIEW"},
+    {ast::StatementKind::kCreateIndex, "CREATE INDEX"},
+    {ast::StatementKind::kCreateSequence, "CREATE SEQUENCE"},
+    {ast::StatementKind::kAlterSequence, "ALTER SEQUENCE"},
+    {ast::StatementKind::kCreateAggregate, "CREATE AGGREGATE"},
+    {ast::StatementKind::kCreateOperator, "CREATE OPERATOR"},
+    {ast::StatementKind::kAlterOperator, "ALTER OPERATOR"},
+    {ast::StatementKind::kCreateCast, "CREATE CAST"},
+    {ast::StatementKind::kCreateTrigger, "CREATE TRIGGER"},
+    {ast::StatementKind::kCreateType, "CREATE TYPE"},
+    {ast::StatementKind::kCreateDomain, "CREATE DOMAIN"},
+    {ast::StatementKind::kRefreshMaterializedView, "REFRESH MATERIALIZED VIEW"},
+};
+
+constexpr std::string_view kOtherTags[] = {"ALTER DEFAULT PRIVILEGES",
+                                           "COMMENT",
+                                           "CREATE TABLE AS",
+                                           "DROP OWNED",
+                                           "GRANT",
+                                           "IMPORT FOREIGN SCHEMA",
+                                           "REFRESH MATERIALIZED VIEW",
+                                           "REVOKE",
+                                           "SECURITY LABEL",
+                                           "SELECT INTO"};
+
+/// Commands on shared objects and on event triggers themselves do not fire event triggers.
+bool has_events(ObjectType type) {
+    return type != ObjectType::kDatabase && type != ObjectType::kRole &&
+           type != ObjectType::kTablespace && type != ObjectType::kEventTrigger;
+}
+
+std::string tag_of(std::string_view verb, ObjectType type) {
+    return has_events(type) ? std::string(verb) + " " + std::string(object_words(type)) : "";
+}
+
+}  // namespace
+
+std::string_view object_words(ObjectType type) {
+    for (const auto& [each, words] : kObjectWords)
+        if (each == type) return words;
+    return type == ObjectType::kEventTrigger ? "EVENT TRIGGER" : "";
+}
+
+std::string event_tag(const ast::Statement& statement) {
+    for (const auto& [kind, tag] : kFixedTags)
+        if (kind == statement.kind) return std::string(tag);
+    if (const auto* create = statement.try_as<ast::CreateTableStatement>())
+        return create->server.empty() ? "CREATE TABLE" : "CREATE FOREIGN TABLE";
+    if (const auto* drop = statement.try_as<ast::DropStatement>())
+        return tag_of("DROP", drop->object_type);
+    if (const auto* alter = statement.try_as<ast::AlterTableStatement>())
+        return tag_of("ALTER", alter->object_type);
+    if (const auto* alter = statement.try_as<ast::AlterRoutineStatement>())
+        return tag_of("ALTER", alter->object_type);
+    if (const auto* alter = statement.try_as<ast::AlterOwnerStatement>())
+        return tag_of("ALTER", alter->object_type);
+    if (const auto* alter = statement.try_as<ast::AlterObjectSchemaStatement>())
+        return tag_of("ALTER", alter->object_type);
+    if (const auto* alter = statement.try_as<ast::AlterTypeStatement>())
+        return alter->is_domain ? "ALTER DOMAIN" : "ALTER TYPE";
+    if (const auto* rename = statement.try_as<ast::RenameStatement>()) {
+        const bool is_part = rename->object_type == ObjectType::kColumn ||
+                             rename->object_type == ObjectType::kTableConstraint;
+        return tag_of("ALTER", is_part ? rename->relation_type : rename->object_type);
+    }
+    if (const auto* create = statement.try_as<ast::CreateRoutineStatement>())
+        return create->is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
+    if (const auto* create = statement.try_as<ast::CreateTableAsStatement>())
+        return create->materialized_view ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
+    if (const auto* search = statement.try_as<ast::TextSearchStatement>())
+        return tag_of(
+            search->change == ast::TextSearchStatement::Change::kCreate ? "CREATE" : "ALTER",
+            search->object_type);
+    if (statement.kind == ast::StatementKind::kCreateRule) return "CREATE RULE";
+    if (const auto* policy = statement.try_as<ast::PolicyStatement>())
+        return policy->is_new ? "CREATE POLICY" : "ALTER POLICY";
+    if (const auto* owned = statement.try_as<ast::OwnedStatement>())
+        return owned->reassigns ? "" : "DROP OWNED";
+    if (const auto* comment = statement.try_as<ast::CommentStatement>())
+        return has_events(comment->object_type) ? "COMMENT" : "";
+    const auto* grant = statement.try_as<ast::GrantStatement>();
+    if (!grant || !has_events(grant->object_type)) return "";
+    if (grant->target == ast::GrantTarget::kDefaults) return "ALTER DEFAULT PRIVILEGES";
+    return grant->is_grant ? "GRANT" : "REVOKE";
+}
+
+bool is_event_tag(std::string_view tag) {
+    for (std::string_view verb : {"CREATE", "ALTER", "DROP"})
+        for (const auto& [type, words] : kObjectWords)
+            if (tag == tag_of(verb, type)) return true;
+    return std::ranges::count(kOtherTags, tag) > 0;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,195 @@
+#include "ddl/access/authorize.h"
+#include "ddl/dependency_lock.h"
+#include "ddl/drop/drop_absent.h"
+#include "ddl/drop/drop_plan.h"
+#include "ddl/handlers.h"
+#include "ddl/indexes/drop_index.h"
+#include "ddl/names.h"
+#include "ddl/objects/extension.h"
+#include "ddl/objects/objects.h"
+#include "ddl/tables/table_parts.h"
+#include "parser/ast/drop.h"
+#include "planner/deparse/catalog_names.h"
+
+namespace aerolith {
+namespace {
+
+struct DropKind {
+    ast::ObjectType type;
+    RelationKind kind;
+    std::string_view word;
+};
+
+constexpr DropKind kRelationKinds[] = {
+    {ast::ObjectType::kTable, RelationKind::kTable, "table"},
+    {ast::ObjectType::kView, RelationKind::kView, "view"},
+    {ast::ObjectType::kMaterializedView, RelationKind::kMaterializedView, "materialized view"},
+    {ast::ObjectType::kSequence, RelationKind::kSequence, "sequence"},
+    {ast::ObjectType::kForeignTable, RelationKind::kForeignTable, "foreign table"},
+};
+
+/// Returns nullptr if the relation does not exist and IF EXISTS was specified.
+Result<RelationPtr> find_dropped(const ast::ObjectReference& object, const DropKind& kind,
+                                 const ast::DropStatement& statement, StatementContext& context) {
+    ast::RelationName name = relation_name(object.name);
+    RelationPtr relation = TRY(find_relation(name, context, true));
+    if (!relation) {
+        if (!name.schema.empty() && !context.catalog().find_schema(name.schema)) {
+            if (!statement.if_exists) {
+                return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
+                             name.schema);
+            }
+            skip_notice("schema", name.schema, context);
+            return RelationPtr{};
+        }
+        if (find_index(name, context, true).value().index) {
+            return error(SqlState::kWrongObjectType, "\"{}\" is not a {}", name.name, kind.word)
+                .hint("Use DROP INDEX to remove an index.");
+        }
+        if (!statement.if_exists)
+            return error(SqlState::kUndefinedTable, "{} \"{}\" does not exist", kind.word,
+                         display_name(name));
+        skip_notice(kind.word, display_name(name), context);
+        return RelationPtr{};
+    }
+    if (relation->kind != kind.kind) {
+        return error(SqlState::kWrongObjectType, "\"{}\" is not a {}", relation->name, kind.word)
+            .hint(fmt::format("Use DROP {} to remove a {}.", relation_kind_command(relation->kind),
+                              relation_kind_name(relation->kind)));
+    }
+    const SchemaDescriptor* schema = context.catalog().schema(relation->schema);
+    if (!authority_of(context).owns(context.current_role(), schema->owner))
+        TRY(require_owner(*relation, context));
+    // Lock the parent before the partition, in the same order as queries do.
+    if (relation->partition_bound)
+        TRY(context.transaction().lock_relation(relation->parents[0],
+                                                RelationLockMode::kAccessExclusive));
+    TRY(context.transaction().lock_relation(relation->oid, RelationLockMode::kAccessExclusive));
+    TRY(context.refresh_catalog());
+    // The relation may have been renamed or dropped while we waited for the lock.
+    const RelationPtr locked = TRY(find_relation(name, context, true));
+    if (locked && locked->oid == relation->oid) return locked;
+    return find_dropped(object, kind, statement, context);
+}
+
+/// An identity sequence can be dropped only together with its column.
+Status check_not_identity(const RelationDescriptor& sequence, StatementContext& context) {
+    if (!sequence.sequence || !sequence.sequence->is_identity) return {};
+    RelationPtr table = context.catalog().relation(sequence.sequence->owner_table);
+    if (!table) return {};
+    DropPlan plan(context);
+    std::string column = fmt::format(
+        "column {} of {}", quoted_name(table->column(sequence.sequence->owner_column).name),
+        plan.describe(*table));
+    return error(SqlState::kDependentObjectsStillExist, "cannot drop {} because {} requires it",
+                 plan.describe(sequence), column)
+        .hint(fmt::format("You can drop {} instead.", column));
+}
+
+Status drop_relations(const DropKind& kind, const ast::DropStatement& statement,
+                      StatementContext& context) {
+    std::vector<RelationPtr> relations;
+    for (const ast::ObjectReference& object : statement.objects) {
+        if (RelationPtr relation = TRY(find_dropped(object, kind, statement, context)))
+            relations.push_back(std::move(relation));
+    }
+    DropPlan plan(context);
+    for (const RelationPtr& relation : relations) {
+        TRY(check_not_identity(*relation, context));
+        TRY(check_not_of_extension(relation->oid, plan.describe(*relation), context));
+    }
+    for (const RelationPtr& relation : relations) plan.add_relation(relation);
+    std::string what = relations.size() == 1 ? plan.describe(*relations[0]) : std::string();
+    TRY(plan.settle(statement.behavior == ast::DropBehavior::kCascade, what));
+    return plan.execute();
+}
+
+Status drop_schema_named(const ast::ObjectReference& object, const ast::DropStatement& statement,
+                         StatementContext& context) {
+    std::string_view name = object.name.base();
+    const SchemaDescriptor* schema = context.catalog().find_schema(name);
+    if (!schema) {
+        if (!statement.if_exists)
+            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name);
+        skip_notice("schema", name, context);
+        return {};
+    }
+    TRY(require_owner(*schema, context));
+    if (schema->oid < kFirstUserOid && schema->oid != kPublicSchema) {
+        return error(SqlState::kDependentObjectsStillExist,
+                     "cannot drop schema {} because it is required by the database system", name);
+    }
+    const SchemaDescriptor dropped = *schema;
+    DropPlan plan(context);
+    plan.add_schema(*schema);
+    TRY(plan.settle(statement.behavior == ast::DropBehavior::kCascade,
+                    "schema " + quoted_name(name)));
+    TRY(lock_for_dependency(dropped.oid, true, context));
+    TRY(plan.execute());
+    return erase_schema(dropped, context);
+}
+
+/// Drops objects of the kinds listed in catalog/object_kinds.h.
+Result<std::string> drop_objects(const ast::DropStatement& statement, StatementContext& context) {
+    std::vector<SchemaObject> found;
+    std::string tag = TRY(drop_absent(statement, {}, context));
+    for (const ast::ObjectReference& reference : statement.objects) {
+        Result<std::optional<SchemaObject>> object =
+            find_object(statement.object_type, reference, context);
+        if (!object.ok() &&
+            (!statement.if_exists || object.error().state() != SqlState::kUndefinedObject))
+            return object.take_error();
+        if (!object.ok() || !*object) {
+            TRY(drop_absent(statement, {&reference, 1}, context));
+            continue;
+        }
+        if (const RoutinePtr routine = context.catalog().routines().find((*object)->head.oid);
+            routine && routine->descriptor.aggregate &&
+            statement.object_type == ast::ObjectType::kFunction)
+            return error(SqlState::kWrongObjectType, "\"{}\" is an aggregate function",
+                         written_name(reference.name))
+                .hint("Use DROP AGGREGATE to drop aggregate functions.");
+        const SchemaDescriptor* schema = context.catalog().schema((*object)->head.schema);
+        if (!schema || !authority_of(context).owns(context.current_role(), schema->owner))
+            TRY(require_owner_of((*object)->head, (*object)->kind, context));
+        TRY(check_not_of_extension((*object)->head.oid, (*object)->text(), context));
+        found.push_back(std::move(**object));
+    }
+    DropPlan plan(context);
+    for (const SchemaObject& object : found) plan.add_object(object);
+    const std::string what = found.size() == 1 ? found[0].text() : std::string();
+    TRY(plan.settle(statement.behavior == ast::DropBehavior::kCascade, what));
+    TRY(plan.execute());
+    return tag;
+}
+
+}  // namespace
+
+Result<std::string> execute_drop(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::DropStatement>();
+    for (const DropKind& kind : kRelationKinds) {
+        if (kind.type != statement.object_type) continue;
+        TRY(drop_relations(kind, statement, context));
+        return "DROP " + relation_kind_command(kind.kind);
+    }
+    if (statement.object_type == ast::ObjectType::kIndex) {
+        TRY(drop_indexes(statement, context));
+        return std::string("DROP INDEX");
+    }
+    if (statement.object_type == ast::ObjectType::kSchema) {
+        for (const ast::ObjectReference& object : statement.objects)
+            TRY(drop_schema_named(object, statement, context));
+        return std::string("DROP SCHEMA");
+    }
+    if (statement.object_type == ast::ObjectType::kExtension) {
+        for (const ast::ObjectReference& object : statement.objects)
+            TRY(drop_extension(object.name.base(), statement.if_exists,
+                               statement.behavior == ast::DropBehavior::kCascade, context));
+        return std::string("DROP EXTENSION");
+    }
+    if (is_schema_object(statement.object_type)) return drop_objects(statement, context);
+    if (is_table_part(statement.object_type)) return drop_table_part(statement, context);
+    return drop_absent(statement, statement.objects, context);
+}
+
+}  // namespace aerolith

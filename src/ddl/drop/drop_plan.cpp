@@ -1,0 +1,468 @@
+#include "ddl/drop/drop_plan.h"
+
+#include "catalog/inheritance.h"
+#include "catalog/operator_classes/operator_class.h"
+#include "ddl/access/acting_as.h"
+#include "ddl/access/authorize.h"
+#include "ddl/access/default_privileges.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/dependency_lock.h"
+#include "ddl/names.h"
+#include "ddl/objects/extension.h"
+#include "ddl/tables/referencing.h"
+#include "planner/deparse/catalog_names.h"
+
+namespace aerolith {
+
+namespace {
+
+/// Encodes the position of a foreign key among its table's constraints as a negative Item::column.
+std::int16_t foreign_key_part(std::size_t position) {
+    return static_cast<std::int16_t>(-1 - static_cast<std::int16_t>(position));
+}
+
+/// Returns whether the relation, which may be null, has the column, or else the part with the OID.
+bool has_part(const RelationPtr& relation, Oid oid, std::int16_t column) {
+    if (!relation) return false;
+    if (column > 0) return !relation->column(column).dropped;
+    if (oid == relation->row_type) return relation->expiry != nullptr;  // see reader_item()
+    const auto is_in = [oid](const auto& parts) {
+        return std::ranges::any_of(parts, [oid](const auto& part) { return part.oid == oid; });
+    };
+    return is_in(relation->constraints) || is_in(relation->indexes) || is_in(relation->triggers) ||
+           is_in(relation->policies) || is_in(relation->rules);
+}
+
+}  // namespace
+
+Status erase_schema(const SchemaDescriptor& schema, StatementContext& context) {
+    auto forget = [&](std::vector<DefaultAcl>& entries) {
+        std::erase_if(entries, [&](const DefaultAcl& entry) { return entry.schema == schema.oid; });
+        return Status();
+    };
+    TRY(change_default_acls(forget, context));
+    std::vector<ExtensionDescriptor> extensions = extensions_of(context);
+    if (std::erase_if(extensions, [&](const auto& each) { return each.schema == schema.oid; }) > 0)
+        TRY(put_extensions(std::move(extensions), context));
+    TRY(context.store().release_name(ObjectClass::kSchema, kInvalidOid, schema.name));
+    TRY(context.store().erase(ObjectClass::kSchema, schema.oid));
+    return context.catalog_changed();
+}
+
+std::string dependency_lines(const std::vector<std::string>& lines) {
+    constexpr std::size_t kMost = 100;
+    std::string text;
+    for (std::size_t i = 0; i < std::min(lines.size(), kMost); ++i)
+        text += (i ? "\n" : "") + lines[i];
+    if (lines.size() > kMost)
+        text +=
+            fmt::format("\nand {} other objects (see server log for list)", lines.size() - kMost);
+    return text;
+}
+
+std::string DropPlan::describe(const RelationDescriptor& relation) const {
+    CatalogNames names{context_.catalog(), context_.search_path()};
+    return fmt::format("{} {}", relation_kind_name(relation.kind), names.relation(relation.oid));
+}
+
+void DropPlan::find_owned_sequences(const RelationDescriptor& table, std::int16_t column,
+                                    std::vector<Item>& found) const {
+    for (const auto& [oid, candidate] : context_.catalog().relations()) {
+        if (!candidate->sequence || candidate->sequence->owner_table != table.oid) continue;
+        if (column == 0 || candidate->sequence->owner_column == column)
+            found.push_back({candidate, 0, oid, true, describe(*candidate), ""});
+    }
+}
+
+void DropPlan::visit_all(std::vector<Item> items) {
+    std::ranges::sort(items, std::greater<>(), &Item::oid);
+    for (Item& item : items) visit(std::move(item));
+}
+
+void DropPlan::visit(Item item) {
+    auto mark_named = [&](std::int16_t column) {
+        for (Item& other : items_) {
+            if (!other.object && other.removal.empty() && other.relation == item.relation &&
+                other.column == column)
+                other.named = true;
+        }
+    };
+    if (item.object || !item.removal.empty()) {
+        // Dropping a column is tracked separately from dropping its default.
+        constexpr std::int16_t kWhole = 10000;
+        const auto part = static_cast<std::int16_t>(item.column ? item.column + kWhole : 0);
+        if (!seen_.insert({item.oid, part}).second) return;
+        std::vector<Item> users;
+        if (item.object) find_users(*item.object, users);
+        if (item.column != 0) find_column_users(item.relation, item.column, users);
+        visit_all(std::move(users));
+        items_.push_back(std::move(item));
+        return;
+    }
+    if (!seen_.insert({item.relation->oid, item.column}).second) {
+        if (item.named) mark_named(item.column);
+        return;
+    }
+    if (item.column == 0) {
+        // Column defaults are dropped with their table.
+        for (const ColumnDescriptor& column : item.relation->columns) {
+            if (!seen_.insert({item.relation->oid, column.number}).second)
+                mark_named(column.number);
+        }
+        for (std::size_t i = 0; i < item.relation->constraints.size(); ++i) {
+            if (!seen_.insert({item.relation->oid, foreign_key_part(i)}).second)
+                mark_named(foreign_key_part(i));
+        }
+        std::vector<Item> dependents;
+        for (const ForeignKeyUse& use : references_to_rows(*item.relation, context_.catalog())) {
+            dependents.push_back(
+                {use.table, foreign_key_part(use.position), use.constraint().oid,
+                 use.constraint().parent != kInvalidOid,
+                 fmt::format("constraint {} on {}", quoted_name(use.constraint().name),
+                             describe(*use.table)),
+                 item.text});
+        }
+        find_owned_sequences(*item.relation, 0, dependents);
+        for (Oid oid : context_.catalog().children(item.relation->oid)) {
+            const RelationPtr child = context_.catalog().relation(oid);
+            dependents.push_back(
+                {child, 0, oid, child->partition_bound.has_value(), describe(*child), item.text});
+        }
+        if (item.relation->row_type) {
+            const CatalogNames names{context_.catalog(), context_.search_path()};
+            const std::string type = "type " + names.relation(item.relation->oid);
+            find_users_of_type(item.relation->row_type, item.relation->row_array, type, dependents);
+            find_readers({item.relation->row_type}, type, dependents);
+        }
+        find_readers({item.relation->oid}, item.text, dependents);
+        visit_all(std::move(dependents));
+    }
+    items_.push_back(std::move(item));
+}
+
+/// Finds the triggers that call a function, and the indexes whose operator class needs it.
+void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& object,
+                          std::vector<Item>& found) {
+    const Oid oid = object.head.oid;
+    const std::string table = CatalogNames{context_.catalog(), {}}.relation(relation->oid);
+    for (const TriggerDescriptor& trigger : relation->triggers) {
+        if (trigger.function != oid || trigger.parent) continue;
+        const std::string name = quoted_name(trigger.name);
+        found.push_back({relation, 0, trigger.oid, false,
+                         fmt::format("trigger {} on {}", name, describe(*relation)), object.text(),
+                         std::nullopt, fmt::format("DROP TRIGGER {} ON {}", name, table)});
+    }
+    // An extension's operator class depends on all of the extension's functions.
+    auto has_class_of_it = [&](const IndexColumn& column) {
+        const ExtensionDescriptor* extension =
+            extension_of_class(column, *context_.catalog().databases().at(context_.database()));
+        return extension && std::ranges::count(extension->members, oid) > 0;
+    };
+    for (const IndexDescriptor& index : relation->indexes) {
+        const auto by_class = std::ranges::find_if(index.columns, has_class_of_it);
+        if (index.parent || by_class == index.columns.end()) continue;
+        found.push_back(index_item(relation, index,
+                                   fmt::format("operator class {} for access method {}",
+                                               by_class->operator_class, index.method)));
+    }
+}
+
+DropPlan::Item DropPlan::column_item(const RelationPtr& relation, const ColumnDescriptor& column,
+                                     std::string on) const {
+    const auto reads_column = [&](const IndexColumn& key) {
+        return key.number == column.number ||
+               std::ranges::count(own_columns(key.expression), column.number) > 0;
+    };
+    // A partition key column cannot be dropped, so drop the whole table.
+    if (relation->partition_key &&
+        std::ranges::any_of(relation->partition_key->columns, reads_column))
+        return {relation, 0, relation->oid, false, describe(*relation), std::move(on)};
+    const std::string name = quoted_name(column.name);
+    return {relation,
+            column.number,
+            column.generated ? column.default_oid : relation->oid,
+            false,
+            fmt::format("column {} of {}", name, describe(*relation)),
+            std::move(on),
+            std::nullopt,
+            fmt::format("ALTER TABLE {}{} DROP COLUMN {} CASCADE",
+                        relation->partition_key ? "" : "ONLY ",
+                        CatalogNames{context_.catalog(), {}}.relation(relation->oid), name)};
+}
+
+void DropPlan::find_needing(Oid needed, const std::string& on, std::vector<Item>& found) const {
+    if (needed == kInvalidOid) return;
+    context_.catalog().for_each_object([&](const auto& descriptor) {
+        if (std::ranges::count(descriptor.needs(), needed) == 0) return;
+        SchemaObject user = object_of(descriptor, context_);
+        found.push_back({nullptr, 0, descriptor.oid, false, user.text(), on, std::move(user)});
+    });
+}
+
+/// Finds the columns, functions and types that use a type or its array type.
+void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
+                                  std::vector<Item>& found) const {
+    const Catalog& catalog = context_.catalog();
+    auto is_used = [&](Oid used) { return used != kInvalidOid && (used == type || used == array); };
+    find_needing(type, on, found);
+    find_needing(array, on + "[]", found);
+    find_readers({array}, on + "[]", found);
+    for (const auto& [number, relation] : catalog.relations()) {
+        for (const ColumnDescriptor& column : relation->columns)
+            if (!column.dropped && relation->has_rows() && is_used(column.type.oid))
+                found.push_back(
+                    column_item(relation, column, column.type.oid == array ? on + "[]" : on));
+    }
+    for (const auto& [number, routine] : catalog.routines()) {
+        const FunctionDescriptor& function = routine->descriptor;
+        std::set<Oid> used{function.result};
+        for (const FunctionParameter& parameter : function.parameters) used.insert(parameter.type);
+        if (!used.contains(type) && !(array != kInvalidOid && used.contains(array))) continue;
+        SchemaObject user = object_of(function, context_);
+        found.push_back({nullptr, 0, number, false, user.text(),
+                         used.contains(type) ? on : on + "[]", std::move(user)});
+    }
+    for (const auto& [number, other] : catalog.types()) {
+        const std::string of_type =
+            CatalogNames{catalog, context_.search_path()}.type({other->oid});
+        for (const ColumnDescriptor& attribute : other->attributes) {
+            if (!is_used(attribute.type.oid)) continue;
+            const std::string name = quoted_name(attribute.name);
+            found.push_back({nullptr, 0, other->relation, false,
+                             fmt::format("column {} of composite type {}", name, of_type), on,
+                             std::nullopt,
+                             fmt::format("ALTER TYPE {} DROP ATTRIBUTE IF EXISTS {} CASCADE",
+                                         CatalogNames{catalog, {}}.type({other->oid}), name),
+                             other->owner});
+        }
+        if (!is_used(other->base.oid)) continue;
+        SchemaObject user = object_of(*other, context_);
+        found.push_back({nullptr, 0, number, false, user.text(), on, std::move(user)});
+    }
+}
+
+/// Finds the objects that depend on a function, type or other non-relation object.
+void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) {
+    const Catalog& catalog = context_.catalog();
+    const Oid oid = object.head.oid;
+    const std::string on = object.text();
+    find_readers({oid}, on, found);
+    for (const auto& [number, relation] : catalog.relations()) {
+        find_parts(relation, object, found);
+        if (relation->server == oid)
+            found.push_back({relation, 0, number, false, describe(*relation), on});
+    }
+    if (const TypePtr type = catalog.types().find(oid))
+        find_users_of_type(oid, type->array, on, found);
+    else
+        find_needing(oid, on, found);
+    // A dropped column takes its default with it, so do not list the default separately.
+    std::erase_if(found, [&](const Item& item) {
+        return item.removal.empty() && item.column > 0 &&
+               std::ranges::any_of(found, [&](const Item& other) {
+                   return !other.removal.empty() && other.relation == item.relation &&
+                          other.column == item.column;
+               });
+    });
+}
+
+void DropPlan::add_object(const SchemaObject& object) {
+    visit({nullptr, 0, object.head.oid, true, object.text(), "", object});
+    // The object may already be in the plan as a dependent of another object.
+    for (Item& item : items_) item.named |= item.object && item.oid == object.head.oid;
+}
+
+void DropPlan::add_relation(const RelationPtr& relation) {
+    visit({relation, 0, relation->oid, true, describe(*relation), ""});
+}
+
+void DropPlan::add_schema(const SchemaDescriptor& schema) {
+    std::string on = "schema " + quoted_name(schema.name);
+    std::vector<Item> inside;
+    for (const auto& [oid, relation] : context_.catalog().relations()) {
+        bool owned = relation->sequence && relation->sequence->owner_table != kInvalidOid;
+        if (relation->schema == schema.oid && !owned)
+            inside.push_back({relation, 0, oid, false, describe(*relation), on});
+    }
+    context_.catalog().for_each_object([&](const auto& descriptor) {
+        if (descriptor.schema != schema.oid) return;
+        SchemaObject object = object_of(descriptor, context_);
+        inside.push_back({nullptr, 0, descriptor.oid, false, object.text(), on, std::move(object)});
+    });
+    visit_all(std::move(inside));
+}
+
+void DropPlan::add_column(const RelationPtr& table, std::int16_t column) {
+    // The column's own default is not a dependent, but another column's default that uses its sequence is.
+    seen_.insert({table->oid, column});
+    std::vector<Item> dependents;
+    find_column_users(table, column, dependents);
+    visit_all(std::move(dependents));
+}
+
+void DropPlan::find_column_users(const RelationPtr& table, std::int16_t column,
+                                 std::vector<Item>& dependents) const {
+    find_owned_sequences(*table, column, dependents);
+    for (const ForeignKeyUse& use : referencing_constraints(*table, context_.catalog(), true)) {
+        const auto& columns = use.constraint().referenced_columns;
+        const auto& own = use.constraint().columns;
+        const bool goes_along =
+            use.table->oid == table->oid && std::ranges::find(own, column) != own.end();
+        if (goes_along || std::ranges::find(columns, column) == columns.end()) continue;
+        dependents.push_back(
+            {use.table, foreign_key_part(use.position), use.constraint().oid, false,
+             fmt::format("constraint {} on {}", quoted_name(use.constraint().name),
+                         describe(*use.table)),
+             fmt::format("column {} of {}", quoted_name(table->column(column).name),
+                         describe(*table))});
+    }
+    const std::string table_name = CatalogNames{context_.catalog(), {}}.relation(table->oid);
+    for (const TriggerDescriptor& trigger : table->triggers) {
+        if (std::ranges::count(trigger.columns, column) == 0) continue;
+        const std::string name = quoted_name(trigger.name);
+        dependents.push_back(
+            {table, 0, trigger.oid, false, fmt::format("trigger {} on {}", name, describe(*table)),
+             fmt::format("column {} of {}", quoted_name(table->column(column).name),
+                         describe(*table)),
+             std::nullopt, fmt::format("DROP TRIGGER {} ON {}", name, table_name)});
+    }
+    find_readers(
+        {table->oid, column},
+        fmt::format("column {} of {}", quoted_name(table->column(column).name), describe(*table)),
+        dependents);
+}
+
+Status DropPlan::settle(bool cascade, std::string_view what) {
+    std::vector<std::string> lines;
+    for (std::size_t i = items_.size(); i-- > 0;) {
+        const Item& item = items_[i];
+        const bool is_part =
+            !item.object && item.relation && (item.column != 0 || !item.removal.empty());
+        if (item.named || (is_part && seen_.contains({item.relation->oid, 0}))) continue;
+        lines.push_back(cascade ? "drop cascades to " + item.text
+                                : fmt::format("{} depends on {}", item.text, item.on));
+    }
+    if (lines.empty()) return {};
+    if (!cascade) {
+        Error refused =
+            what.empty()
+                ? Error(SqlState::kDependentObjectsStillExist,
+                        "cannot drop desired object(s) because other objects depend on them")
+                : error(SqlState::kDependentObjectsStillExist,
+                        "cannot drop {} because other objects depend on it", what);
+        return std::move(refused)
+            .detail(dependency_lines(lines))
+            .hint("Use DROP ... CASCADE to drop the dependent objects too.");
+    }
+    if (lines.size() == 1) {
+        context_.notice(Severity::kNotice, lines.front());
+        return {};
+    }
+    Diagnostic notice;
+    notice.severity = Severity::kNotice;
+    notice.state = SqlState::kSuccessfulCompletion;
+    notice.message = fmt::format("drop cascades to {} other objects", lines.size());
+    notice.detail = dependency_lines(lines);
+    context_.notice(std::move(notice));
+    return {};
+}
+
+Status erase_relation(const RelationDescriptor& relation, CatalogStore& store,
+                      StatementContext& context) {
+    TRY(store.release_name(ObjectClass::kRelation, relation.schema, relation.name));
+    for (const IndexDescriptor& index : relation.indexes)
+        TRY(store.release_name(ObjectClass::kRelation, relation.schema, index.name));
+    if (relation.has_rows()) drop_storage(relation, context);
+    if (relation.sequence)
+        context.forget_sequence_on_commit(relation.oid, relation.sequence->generation);
+    TRY(store.erase(ObjectClass::kRelation, relation.oid));
+    return store.erase(ObjectClass::kStatistics, relation.oid);
+}
+
+/// Drops parts of the relations that remain, then functions and types.
+Status DropPlan::execute_parts() {
+    // Write first: an online ALTER TABLE commits midway, but not in a transaction that has written.
+    for (const Item& item : items_)
+        if (const std::optional<SchemaObject>& object = item.object)
+            TRY(context_.store().release_name(object->object_class, object->head.schema,
+                                              object->key));
+    // Process parents first: a child cannot drop an inherited part while its parent still has it.
+    std::ranges::stable_sort(items_, {}, [&](const Item& item) {
+        return item.relation ? generation_of(*item.relation, context_.catalog()) : 0;
+    });
+    for (const Item& item : items_) {
+        if (item.removal.empty() || (item.relation && seen_.contains({item.relation->oid, 0})))
+            continue;
+        // The CASCADE of an earlier removal may have taken it.
+        if (item.relation &&
+            !has_part(context_.catalog().relation(item.relation->oid), item.oid, item.column))
+            continue;
+        const std::vector<RawStatement> parsed = TRY(Parser().parse(item.removal));
+        const ast::Statement& statement = *parsed[0].statement;
+        // CASCADE requires no privileges on the dependent objects.
+        const Oid role = item.relation ? item.relation->owner : item.owner;
+        const bool is_trusted = authority_of(context_).owns(context_.current_role(), role);
+        const ActingAs owner(role, context_, kCascadedDrop);
+        if (!is_trusted) TRY(owner.use_safe_search_path());
+        TRY(find_utility(statement.kind)(statement, context_));
+    }
+    for (const Item& item : items_)
+        if (item.object) TRY(erase_object(*item.object, context_.store()));
+    return context_.catalog_changed();
+}
+
+/// A table dropped by CASCADE was not yet locked when its dependents were collected.
+Status DropPlan::check_no_new_children() {
+    const std::uint64_t read_at = context_.catalog().read_at();
+    TRY(context_.refresh_catalog());
+    context_.store().set_read_at(read_at);
+    for (const auto& [oid, column] : seen_) {
+        for (Oid child : context_.catalog().children(oid)) {
+            if (column != 0 || seen_.contains({child, 0})) continue;
+            return Error(SqlState::kSerializationFailure,
+                         "could not serialize access due to concurrent update")
+                .detail("Another transaction concurrently added a child to a table that is being dropped.");
+        }
+    }
+    return {};
+}
+
+Status DropPlan::execute() {
+    auto is_whole = [](const Item& item) {
+        return !item.object && item.removal.empty() && item.column == 0;
+    };
+    // Lock objects before tables: a transaction that refers to the object may still need the table.
+    for (const Item& item : items_)
+        if (item.object && item.named) TRY(lock_for_dependency(item.oid, true, context_));
+    for (const Item& item : items_) {
+        if (!is_whole(item)) continue;
+        TRY(require_unused(*item.relation, "DROP TABLE", context_));
+        TRY(context_.transaction().lock_relation(item.relation->oid,
+                                                 RelationLockMode::kAccessExclusive));
+    }
+    TRY(check_no_new_children());
+    std::map<Oid, RelationDescriptor> without_defaults;
+    for (const Item& item : items_) {
+        if (item.object || !item.removal.empty() || is_whole(item) ||
+            seen_.contains({item.relation->oid, 0}))
+            continue;
+        RelationDescriptor& table =
+            without_defaults.try_emplace(item.relation->oid, *item.relation).first->second;
+        if (item.column < 0) {
+            std::erase_if(table.constraints, [&](const ConstraintDescriptor& constraint) {
+                return constraint.oid == item.oid;
+            });
+            continue;
+        }
+        ColumnDescriptor& column = table.columns[static_cast<std::size_t>(item.column) - 1];
+        column.default_value.reset();
+    }
+    for (const auto& [oid, table] : without_defaults) TRY(context_.store().put(table));
+    for (const Item& item : items_) {
+        if (is_whole(item)) TRY(erase_relation(*item.relation, context_.store(), context_));
+    }
+    TRY(context_.catalog_changed());
+    return execute_parts();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,91 @@
+#pragma once
+
+#include <set>
+
+#include "ddl/objects/objects.h"
+#include "ddl/statement_context.h"
+
+namespace aerolith {
+
+struct OwnedTree;
+
+/// Collects and removes the objects that a DROP statement affects, including their dependents. Reports them in
+/// PostgreSQL's order: each object before its dependents, older objects first.
+class DropPlan {
+  public:
+    explicit DropPlan(StatementContext& context) : context_(context) {}
+
+    /// The add_* methods add an object named by the statement, and its dependents recursively.
+    void add_relation(const RelationPtr& relation);
+    void add_schema(const SchemaDescriptor& schema);
+    void add_column(const RelationPtr& table, std::int16_t column);
+    void add_object(const SchemaObject& object);
+    /// Adds every object whose stored expressions or queries use `used`. `on` describes `used` in messages.
+    void add_readers(ObjectUse used, const std::string& on);
+    bool is_empty() const { return items_.empty(); }
+
+    /// Checks the plan for dependent objects. If there are any, fails with 2BP01 without `cascade`, and lists them in a
+    /// notice with it. `what` describes the dropped object in the message, and is empty if the statement names several
+    /// objects.
+    Status settle(bool cascade, std::string_view what);
+    /// Drops everything in the plan. The caller drops the schema or column passed to add_schema() or add_column().
+    Status execute();
+
+    /// Describes a relation for messages, e.g. "table t" or "view s.v". The name is qualified if the search path would
+    /// not find it.
+    std::string describe(const RelationDescriptor& relation) const;
+
+  private:
+    struct Item {
+        RelationPtr relation;
+        std::int16_t column =
+            0;  // > 0: this column's default; < 0: see foreign_key_part()
+        Oid oid = kInvalidOid;
+        bool named = false;  // named by the statement, or part of such an object
+        std::string text, on;
+        std::optional<SchemaObject> object = {};  // set for non-relations, e.g. a function or type
+        /// The SQL statement that drops this item, if the item is part of a relation that may remain.
+        std::string removal = {};
+        Oid owner = kInvalidOid;  ///< the role that runs `removal` if `relation` is null
+    };
+    void find_users(const SchemaObject& object, std::vector<Item>& found);
+    void find_parts(const RelationPtr& relation, const SchemaObject& object,
+                    std::vector<Item>& found);
+    void find_needing(Oid needed, const std::string& on, std::vector<Item>& found) const;
+    void find_users_of_type(Oid type, Oid array, const std::string& on,
+                            std::vector<Item>& found) const;
+    Item column_item(const RelationPtr& relation, const ColumnDescriptor& column,
+                     std::string on) const;
+    void find_column_users(const RelationPtr& table, std::int16_t column,
+                           std::vector<Item>& found) const;
+    Status check_no_new_children();
+    Status execute_parts();
+    /// Finds the views, routines, domains and parts of relations whose stored trees use `used`.
+    void find_readers(ObjectUse used, const std::string& on, std::vector<Item>& found) const;
+    std::optional<Item> reader_item(const RelationPtr& relation, const OwnedTree& owned,
+                                    ObjectUse used, const std::string& on) const;
+    Item index_item(const RelationPtr& relation, const IndexDescriptor& index,
+                    std::string on) const;
+    void find_owned_sequences(const RelationDescriptor& table, std::int16_t column,
+                              std::vector<Item>& found) const;
+    /// Visits items depth first, newest first. The resulting list is reported in reverse.
+    void visit_all(std::vector<Item> items);
+    void visit(Item item);
+
+    StatementContext& context_;
+    std::vector<Item> items_;
+    std::set<std::pair<Oid, std::int16_t>> seen_;
+};
+
+/// Removes a relation's descriptor, names, statistics and rows, but not its dependents. `store` must belong to the
+/// relation's database.
+Status erase_relation(const RelationDescriptor& relation, CatalogStore& store,
+                      StatementContext& context);
+
+/// Removes a schema from the catalog. REQUIRES: the schema is empty.
+Status erase_schema(const SchemaDescriptor& schema, StatementContext& context);
+
+/// Joins `lines` into the DETAIL of a dependency message, truncated to 100 lines.
+std::string dependency_lines(const std::vector<std::string>& lines);
+
+}  // namespace aerolith

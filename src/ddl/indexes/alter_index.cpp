@@ -1,0 +1,38 @@
+#include "ddl/access/authorize.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/names.h"
+#include "ddl/tables/storage_clauses.h"
+
+namespace aerolith {
+
+Status set_index_options(const ast::AlterTableStatement& statement, StatementContext& context) {
+    const Catalog::IndexPlace found =
+        TRY(find_index(statement.relation, context, statement.if_exists));
+    if (!found.index) {
+        skip_notice("relation", statement.relation.name, context);
+        return {};
+    }
+    TRY(require_owner(found, context));
+    TRY(context.transaction().lock_relation(found.table->oid,
+                                            RelationLockMode::kShareUpdateExclusive));
+    TRY(context.refresh_catalog());
+    const Catalog::IndexPlace place = TRY(find_index(statement.relation, context));
+    RelationDescriptor changed = *place.table;
+    IndexDescriptor& index =
+        *std::ranges::find(changed.indexes, place.index->oid, &IndexDescriptor::oid);
+    for (const ast::AlterTableCommand& command : statement.commands) {
+        for (const ast::Option& option : command.options)
+            std::erase_if(index.options, [&](const std::string& kept) {
+                return kept.starts_with(fmt::format("{}=", option.name));
+            });
+        if (command.kind == ast::AlterTableKind::kResetOptions)
+            TRY(check_reset(command.options));
+        else
+            std::ranges::move(TRY(index_storage({command.options, {}, index.method}, context)),
+                              std::back_inserter(index.options));
+    }
+    TRY(context.store().put(changed));
+    return context.catalog_changed();
+}
+
+}  // namespace aerolith

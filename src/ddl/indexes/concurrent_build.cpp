@@ -1,0 +1,291 @@
+// CREATE INDEX CONCURRENTLY. Transactions that see the index in the catalog maintain the entries of the rows they
+// write. The build waits for older writers, then backfills the existing rows, one batch per transaction. Each row is
+// locked while its entry is added, so that it cannot change meanwhile.
+#include <boost/unordered/unordered_flat_set.hpp>
+
+#include "catalog/index_methods.h"
+#include "ddl/access/acting_as.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/command_progress.h"
+#include "ddl/indexes/drop_index.h"
+#include "ddl/indexes/index_build.h"
+#include "ddl/indexes/inverted_build.h"
+#include "ddl/maintenance/table_job.h"
+#include "executor/inverted/pending_fold.h"
+#include "executor/inverted/run_builder.h"
+#include "executor/rows/ordered_writer.h"
+#include "jobs/lasting_job.h"
+#include "runtime/failpoint.h"
+
+namespace aerolith {
+namespace {
+
+using Keys = std::vector<std::string>;
+
+struct BuildTask {
+    Oid table = kInvalidOid, index = kInvalidOid, replaced = kInvalidOid;
+
+    void fields(auto& archive) { archive(table, index, replaced); }
+};
+
+struct BuildProgress {
+    IndexId storage = 0;  // the index storage being filled
+    std::string position;  // rows before this key are indexed...
+    Keys busy;  // ...except these, which were locked by writers
+
+    void fields(auto& archive) { archive(storage, position, busy); }
+};
+
+class ConcurrentBuild {
+  public:
+    ConcurrentBuild(const BuildTask& task, StatementContext& context, LastingJob& job)
+        : task_(task), context_(context), job_(job) {}
+
+    Status run() {
+        TRY(job_.read_progress(progress_));
+        CommandProgress shown(ProgressView::kCreateIndex,
+                              task_.replaced ? "REINDEX CONCURRENTLY" : "CREATE INDEX CONCURRENTLY",
+                              task_.table, "waiting for writers before build", context_);
+        shown.set("index_relid", task_.index);
+        TRY(in_transaction([&] { return wait_for_writers(); }));
+        shown.set_phase("building index");
+        CommandProgress::follow(job_.shown(), *table_, context_);
+        expect_rows_of(*table_, context_.catalog(), context_.storage(), context_.cancel_token(),
+                       job_.shown());
+        const ActingAs owner(table_->owner, context_);
+        if (!index_.valid) TRY(kind_of(index_) == IndexKind::kInverted ? fill_inverted() : fill());
+        return task_.replaced ? in_transaction([&] { return exchange_entries(); }) : Status();
+    }
+
+  private:
+    /// Rows locked per transaction. Batches are smaller with remote locks, which take longer to acquire.
+    static constexpr std::size_t kBatch = 2000, kRemoteBatch = 500;
+
+    Status fill_inverted() {
+        for (;;) {
+            std::optional<BuildProgress> next;
+            TRY(in_transaction([&]() -> Status {
+                next = TRY(step_inverted());
+                return next ? Status() : make_valid();
+            }));
+            if (!next) return {};
+            TRY(job_.save(progress_ = std::move(*next)));
+        }
+    }
+
+    /// Runs one build step. Returns the progress to save once the step has committed, or nullopt when the build is
+    /// done. Repeating a step is harmless.
+    Result<std::optional<BuildProgress>> step_inverted() {
+        using Next = std::optional<BuildProgress>;
+        TRY(hold_table());
+        const KeySpan all = KeySpan::of_prefix(index_prefix(table_->storage));
+        if (progress_.storage != index_.storage) {
+            if (runs_for(all) == 1) {
+                TRY(renew_inverted(table_, index_, context_, job_.shown()));
+                return Next();
+            }
+            const bool is_clear = TRY(clear_inverted(index_, context_));
+            Status is_ours = job_.guard(context_.transaction());
+            if (!is_ours.ok()) TRY(context_.restart_transaction());
+            TRY(std::move(is_ours));
+            return Next({is_clear ? index_.storage : 0, all.start});
+        }
+        if (progress_.position == all.end) {
+            TRY(merge_runs(index_.storage, *context_.make_exec_context()));
+            return Next();
+        }
+        const KeySpan rest{all.contains(progress_.position) ? progress_.position : all.start,
+                           all.end};
+        const KeySpan span = TRY(context_.transaction().divide(rest, runs_for(rest))).front();
+        TRY(add_inverted_run(table_, index_, span, context_, job_.shown()));
+        return Next({index_.storage, span.end});
+    }
+
+    /// Returns the number of runs needed for each to cover about maintenance_work_mem of table data.
+    std::size_t runs_for(const KeySpan& rows) const {
+        constexpr std::size_t kMost = 256;
+        NodeStorage& storage = context_.storage();
+        return std::min(
+            kMost, 1 + storage.approximate_bytes(rows) / RunBuilder::memory_of(context_.eval()));
+    }
+
+    Status fill() {
+        if (progress_.storage != index_.storage) progress_ = {index_.storage};
+        for (;;) {
+            Keys added;
+            TRY(in_transaction([&] { return add_next(added); }));
+            if (added.empty()) break;
+            progress_.position = added.back() + '\0';
+            job_.shown().advance(added.size());
+            TRY(job_.checkpoint(progress_));
+            TRY(failpoint("index_build.batch_written", context_.cancel_token()));
+        }
+        for (const std::string& key : std::exchange(progress_.busy, {})) {
+            TRY(in_transaction([&]() -> Status {
+                TRY(hold_table());
+                // If the table was rewritten meanwhile, the rewrite has added this row's entry.
+                const bool is_there = key.starts_with(index_prefix(table_->storage));
+                return is_there ? add_entries({key}, WaitPolicy::kBlock) : Status();
+            }));
+        }
+        return in_transaction([&] { return make_valid(); });
+    }
+
+    /// Runs `work` and commits. Retries after a deadlock or a serialization failure, such as losing locks when a node
+    /// fails.
+    template <class Work>
+    Status in_transaction(Work work) {
+        constexpr int kMostRuns = 50;
+        for (int runs = 1;; ++runs) {
+            Status done = work();
+            if (done.ok()) done = context_.next_transaction();
+            if (done.ok() || runs == kMostRuns) return done;
+            const SqlState state = done.error().state();
+            if (state != SqlState::kSerializationFailure && state != SqlState::kDeadlockDetected)
+                return done;
+            TRY(context_.eval().check_interrupts());
+            TRY(context_.restart_transaction());
+        }
+    }
+
+    /// Waits for writers that may not see the new index yet.
+    Status wait_for_writers() {
+        TRY(context_.transaction().lock_relation(task_.table, RelationLockMode::kShare,
+                                                 WaitPolicy::kOutwait));
+        return find_index();
+    }
+
+    /// Locks the table until the transaction ends and reloads its descriptor, which may have changed since the previous
+    /// transaction.
+    Status hold_table() {
+        TRY(context_.transaction().lock_relation(task_.table,
+                                                 RelationLockMode::kShareUpdateExclusive));
+        TRY(find_index());
+        TRY(context_.transaction().begin_statement());
+        return {};
+    }
+
+    Status find_index() {
+        TRY(context_.refresh_catalog());
+        const Catalog::IndexPlace place = context_.catalog().index(task_.index);
+        if (!place.index)
+            return error(SqlState::kUndefinedObject, "index \"{}\" was dropped while it was being built",
+                         job_.stored().record.target);
+        table_ = place.table;
+        index_ = *place.index;
+        return {};
+    }
+
+    /// Indexes the next batch of rows and returns their keys in `keys`.
+    Status add_next(Keys& keys) {
+        TRY(hold_table());
+        const KeySpan all = KeySpan::of_prefix(index_prefix(table_->storage));
+        keys = TRY(next_keys(
+            {all.contains(progress_.position) ? progress_.position : all.start, all.end}));
+        return keys.empty() ? Status() : add_entries(keys, WaitPolicy::kNoWait);
+    }
+
+    Result<Keys> next_keys(KeySpan span) {
+        Transaction& transaction = context_.transaction();
+        auto cursor = TRY(transaction.scan(transaction.snapshot(), std::move(span)));
+        KeyValueBatch batch;
+        TRY(cursor->next(batch, transaction.locks_are_remote() ? kRemoteBatch : kBatch));
+        Keys keys;
+        for (std::size_t i = 0; i < batch.size(); ++i) keys.emplace_back(batch.key(i));
+        return keys;
+    }
+
+    /// Locks rows and returns the keys that were locked. Rows skipped under a no-wait policy are added to
+    /// `progress_.busy`.
+    Result<boost::unordered_flat_set<std::string_view>> lock_rows(const Keys& keys,
+                                                                  WaitPolicy policy) {
+        Transaction& transaction = context_.transaction();
+        std::vector<Transaction::RowToLock> rows;
+        for (const std::string& key : keys) rows.push_back({key, RowLockMode::kShare});
+        if (rows.size() > 1 && transaction.locks_are_remote()) (void)transaction.lock_ahead(rows);
+        boost::unordered_flat_set<std::string_view> locked;
+        for (const std::string& key : keys) {
+            if (TRY(transaction.lock_row(key, RowLockMode::kShare, policy)) ==
+                LockOutcome::kNotAvailable)
+                progress_.busy.push_back(key);
+            else
+                locked.insert(key);
+        }
+        return locked;
+    }
+
+    /// Locks the rows, then adds entries for their latest versions.
+    Status add_entries(const Keys& keys, WaitPolicy policy) {
+        const auto locked = TRY(lock_rows(keys, policy));
+        TRY(context_.transaction().begin_statement());
+        std::unique_ptr<ExecContext> exec = context_.make_exec_context();
+        IndexKeys computed(table_, *exec);
+        const TableFormatPtr format = table_format(table_);
+        OrderedWriter writer({*format, computed, *exec}, index_);
+        auto add = [&](const Chunk& rows, const std::string_view* row_keys) -> Status {
+            for (std::size_t row = 0; row < rows.size; ++row) {
+                // A row inserted meanwhile was indexed by its writer.
+                if (!locked.contains(row_keys[row])) continue;
+                Result<bool> added = writer.add_missing({rows, row, row_keys[row]}, policy);
+                if (!added.ok()) return while_building(added.take_error(), *table_, context_);
+                if (!*added) progress_.busy.emplace_back(row_keys[row]);
+            }
+            return {};
+        };
+        return scan_rows(table_, {keys.front(), keys.back() + '\0'}, context_, add);
+    }
+
+    Status make_valid() {
+        TRY(hold_table());
+        return set_valid({table_, &index_}, true, context_);
+    }
+
+    Status exchange_entries() {
+        TRY(hold_table());
+        if (!table_->find_index(task_.replaced)) return {};
+        RelationDescriptor changed = *table_;
+        IndexDescriptor &built =
+                            *std::ranges::find(changed.indexes, task_.index, &IndexDescriptor::oid),
+                        &replaced = *std::ranges::find(changed.indexes, task_.replaced,
+                                                       &IndexDescriptor::oid);
+        // A previous owner of this job may have swapped them already.
+        if (!built.valid) return {};
+        std::swap(built.storage, replaced.storage);
+        std::swap(built.columns, replaced.columns);  // columns carry their collation versions
+        replaced.valid = true;
+        built.valid = false;
+        TRY(context_.store().put(changed));
+        return context_.catalog_changed();
+    }
+
+    const BuildTask task_;
+    StatementContext& context_;
+    LastingJob& job_;
+    BuildProgress progress_;
+    RelationPtr table_;
+    IndexDescriptor index_;
+};
+
+}  // namespace
+
+Status build_index_concurrently(const RelationPtr& table, const IndexDescriptor& index,
+                                StatementContext& context, Oid replaced) {
+    const BuildTask task{table->oid, index.oid, replaced};
+    LastingJob job(context.storage(), std::string(kIndexBuildJob), index.name, context.job_origin(),
+                   task);
+    return job.run(context.cancel_token(),
+                   [&] { return ConcurrentBuild(task, context, job).run(); });
+}
+
+Status resume_index_build(LastingJob& job, StatementContext& context) {
+    return job.run(context.cancel_token(), [&]() -> Status {
+        BuildTask task;
+        TRY(job.read_task(task));
+        TRY(ConcurrentBuild(task, context, job).run());
+        if (!task.replaced) return {};
+        TRY(drop_unread_indexes(task.table, {task.index}, context));
+        return context.next_transaction();
+    });
+}
+
+}  // namespace aerolith

@@ -1,0 +1,98 @@
+#include "catalog/inheritance.h"
+#include "ddl/access/acting_as.h"
+#include "ddl/access/authorize.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/command_progress.h"
+#include "ddl/handlers.h"
+#include "ddl/indexes/index_build.h"
+#include "ddl/sharding/row_places.h"
+#include "ddl/tables/partition_parts.h"
+#include "ddl/tables/table_builder.h"
+#include "executor/expression/evaluator.h"
+#include "planner/bind/binder.h"
+
+namespace aerolith {
+namespace {
+
+/// Evaluates constant predicates, so that their errors are raised now and not on the first insert.
+Status try_constant_conditions(const RelationDescriptor& table, const IndexDescriptor& index,
+                               StatementContext& context) {
+    if (!index.predicate) return {};
+    const ActingAs owner(table.owner, context);
+    std::vector<ScanColumn> row;
+    for (const ColumnDescriptor& column : table.columns)
+        if (!column.dropped)
+            row.push_back(
+                {column.number, static_cast<ColumnId>(column.number), column.name, column.type});
+    BindEnvironment environment = context.bind_environment();
+    ParameterTypes parameters({}, false);
+    const IndexExpressions bound =
+        TRY(Binder(environment, parameters).bind_index(table, index, row));
+    for (const ExprPtr& condition : bound.predicate)
+        if (!contains_kind(*condition, ExprKind::kColumn))
+            TRY(evaluate_scalar(*condition, *context.make_exec_context()));
+    return {};
+}
+
+}  // namespace
+
+Result<std::string> execute_create_index(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateIndexStatement>();
+    if (statement.concurrently && context.in_transaction_block()) {
+        return Error(SqlState::kActiveSqlTransaction,
+                     "CREATE INDEX CONCURRENTLY cannot run inside a transaction block");
+    }
+    const RelationPtr table = TRY(lock_indexed(
+        statement.relation,
+        statement.concurrently ? RelationLockMode::kShareUpdateExclusive : RelationLockMode::kShare,
+        context));
+    TRY(require_owner(*table, context));
+    TRY(require_create(table->schema, context));
+    TRY(require_unused(*table, "CREATE INDEX", context));
+    if (!statement.name.empty()) {
+        bool taken = context.catalog().find_index(table->schema, statement.name).index ||
+                     context.catalog().find_relation(table->schema, statement.name);
+        if (taken && statement.if_not_exists) {
+            context.notice(Severity::kNotice,
+                           fmt::format("relation \"{}\" already exists, skipping", statement.name));
+            return std::string("CREATE INDEX");
+        }
+    }
+    if (statement.concurrently && table->partition_key)
+        return error(SqlState::kFeatureNotSupported,
+                     "cannot create index on partitioned table \"{}\" concurrently", table->name);
+    RelationDescriptor changed = *table;
+    TableBuilder builder(changed, context);
+    IndexDescriptor index = TRY(builder.make_index(statement));
+    TRY(try_constant_conditions(*table, index, context));
+    // A temporary table has no concurrent writers, so it needs no concurrent build.
+    index.valid = !statement.concurrently || table->temporary;
+    if (statement.only && table->partition_key)
+        index.valid = context.catalog().children(table->oid).empty();
+    TRY(claim_relation_name(changed.schema, index.name, index.oid, context));
+    changed.indexes.push_back(index);
+    TRY(check_partitioned(changed));
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    const RelationPtr indexed = context.catalog().relation(table->oid);
+    if (!index.valid && !table->partition_key) {
+        TRY(place_rows_of(*indexed, context));
+        TRY(context.next_transaction());
+        TRY(build_index_concurrently(indexed, index, context));
+        return std::string("CREATE INDEX");
+    }
+    CommandProgress progress(ProgressView::kCreateIndex, "CREATE INDEX", table->oid,
+                             "building index", context);
+    progress.set("index_relid", index.oid);
+    if (table->partition_key) {
+        for (const RelationPtr& partition : descendants_of(table->oid, context.catalog()))
+            if (!partition->partition_key) progress.add("partitions_total", 1);
+        if (!statement.only)
+            TRY(TableAlteration::pass_on(*indexed, RelationLockMode::kShare, context));
+    } else {
+        TRY(build_index(indexed, index, context));
+    }
+    return std::string("CREATE INDEX");
+}
+
+}  // namespace aerolith

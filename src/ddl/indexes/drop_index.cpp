@@ -1,0 +1,141 @@
+#include "ddl/indexes/drop_index.h"
+
+#include "ddl/access/authorize.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/indexes/index_build.h"
+#include "ddl/names.h"
+
+namespace aerolith {
+namespace {
+
+/// The result has no index if it does not exist and IF EXISTS was specified.
+Result<Catalog::IndexPlace> find_dropped(const ast::RelationName& name, bool if_exists,
+                                         StatementContext& context) {
+    Catalog::IndexPlace place = TRY(find_index(name, context, true));
+    if (place.index) return place;
+    if (RelationPtr other = TRY(find_relation(name, context, true)))
+        return error(SqlState::kWrongObjectType, "\"{}\" is not an index", name.name)
+            .hint(fmt::format("Use DROP {} to remove a {}.", relation_kind_command(other->kind),
+                              relation_kind_name(other->kind)));
+    const bool no_schema = !name.schema.empty() && !context.catalog().find_schema(name.schema);
+    if (!if_exists && no_schema)
+        return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name.schema);
+    if (!if_exists)
+        return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", display_name(name));
+    if (no_schema)
+        skip_notice("schema", name.schema, context);
+    else
+        skip_notice("index", display_name(name), context);
+    return place;
+}
+
+/// Locks the index's table and looks the index up again. The result is empty if it was dropped meanwhile.
+Result<Catalog::IndexPlace> lock_table_of(const Catalog::IndexPlace& found, RelationLockMode mode,
+                                          StatementContext& context) {
+    const Oid index = found.index->oid;
+    TRY(context.transaction().lock_relation(found.table->oid, mode));
+    TRY(context.refresh_catalog());
+    return context.catalog().index(index);
+}
+
+Status check_free(const Catalog::IndexPlace& place, const Catalog& catalog) {
+    if (const IndexDescriptor* parent = catalog.index(place.index->parent).index)
+        return error(SqlState::kDependentObjectsStillExist,
+                     "cannot drop index {} because index {} requires it", place.index->name,
+                     parent->name)
+            .hint(fmt::format("You can drop index {} instead.", parent->name));
+    if (place.index->constraint == kInvalidOid) return {};
+    return error(SqlState::kDependentObjectsStillExist,
+                 "cannot drop index {} because constraint {} on table {} requires it",
+                 place.index->name, place.index->name, place.table->name)
+        .hint(fmt::format("You can drop constraint {} on table {} instead.", place.index->name,
+                          place.table->name));
+}
+
+/// Finds and locks the index to drop. The result is empty if it is missing and IF EXISTS was specified.
+Result<Catalog::IndexPlace> lock_dropped(const ast::RelationName& name, bool if_exists,
+                                         RelationLockMode mode, StatementContext& context) {
+    Catalog::IndexPlace place = TRY(find_dropped(name, if_exists, context));
+    if (!place.index) return place;
+    TRY(require_owner(place, context));
+    place = TRY(lock_table_of(place, mode, context));
+    if (!place.index)
+        return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", display_name(name));
+    TRY(check_free(place, context.catalog()));
+    return place;
+}
+
+Status remove(const Catalog::IndexPlace& place, StatementContext& context) {
+    RelationDescriptor changed = *place.table;
+    const Oid oid = place.index->oid;
+    context.transaction().drop_index_on_commit(place.index->storage);
+    TRY(context.store().release_name(ObjectClass::kRelation, changed.schema, place.index->name));
+    std::erase_if(changed.indexes, [&](const IndexDescriptor& index) { return index.oid == oid; });
+    TRY(context.store().put(changed));
+    return context.catalog_changed();
+}
+
+Status drop(const ast::RelationName& name, bool if_exists, StatementContext& context) {
+    const Catalog::IndexPlace place =
+        TRY(lock_dropped(name, if_exists, RelationLockMode::kAccessExclusive, context));
+    if (!place.index) return {};
+    TRY(require_unused(*place.table, "DROP INDEX", context));
+    TRY(remove(place, context));
+    return TableAlteration::pass_on(*place.table, RelationLockMode::kAccessExclusive, context);
+}
+
+/// Drops an index in two phases: first statements stop reading it, then they stop maintaining it.
+Status drop_concurrently(const ast::RelationName& name, bool if_exists, StatementContext& context) {
+    constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
+    Catalog::IndexPlace place = TRY(lock_dropped(name, if_exists, kMode, context));
+    if (!place.index) return {};
+    if (place.table->partition_key)
+        return error(SqlState::kFeatureNotSupported,
+                     "cannot drop partitioned index \"{}\" concurrently", place.index->name);
+    TRY(set_valid(place, false, context));
+    const Oid index = place.index->oid;
+    TRY(context.next_transaction());
+    return drop_unread_indexes(place.table->oid, {index}, context);
+}
+
+}  // namespace
+
+Status drop_unread_indexes(Oid table, const std::vector<Oid>& indexes, StatementContext& context) {
+    TRY(context.transaction().lock_relation(table, RelationLockMode::kAccessExclusive,
+                                            WaitPolicy::kOutwait));
+    TRY(context.transaction().lock_relation(table, RelationLockMode::kShareUpdateExclusive));
+    TRY(context.refresh_catalog());
+    std::vector<IndexId> storages;
+    for (Oid oid : indexes) {
+        const Catalog::IndexPlace place = context.catalog().index(oid);
+        if (!place.index) continue;
+        storages.push_back(place.index->storage);
+        TRY(remove(place, context));
+    }
+    TRY(context.next_transaction());
+    TRY(context.transaction().lock_relation(table, RelationLockMode::kShare, WaitPolicy::kOutwait));
+    // Remove the entries written by transactions that had not yet seen the drop.
+    for (IndexId storage : storages) context.transaction().drop_index_on_commit(storage);
+    return {};
+}
+
+Status drop_indexes(const ast::DropStatement& statement, StatementContext& context) {
+    if (!statement.concurrently) {
+        for (const ast::ObjectReference& object : statement.objects)
+            TRY(drop(relation_name(object.name), statement.if_exists, context));
+        return {};
+    }
+    if (context.in_transaction_block())
+        return Error(SqlState::kActiveSqlTransaction,
+                     "DROP INDEX CONCURRENTLY cannot run inside a transaction block");
+    if (statement.objects.size() != 1)
+        return Error(SqlState::kFeatureNotSupported,
+                     "DROP INDEX CONCURRENTLY does not support dropping multiple objects");
+    if (statement.behavior == ast::DropBehavior::kCascade)
+        return Error(SqlState::kFeatureNotSupported,
+                     "DROP INDEX CONCURRENTLY does not support CASCADE");
+    return drop_concurrently(relation_name(statement.objects[0].name), statement.if_exists,
+                             context);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,135 @@
+#include "catalog/column_type.h"
+#include "catalog/key_forms.h"
+#include "ddl/tables/stored_expressions.h"
+#include "ddl/tables/table_builder.h"
+#include "planner/bind/expr/column_names.h"
+#include "types/type_info.h"
+
+/// Expressions of indexes and generated columns.
+namespace aerolith {
+namespace {
+
+Status check_immutable(const Expr& expr, std::string_view part) {
+    if (volatility_of(expr) == Volatility::kImmutable) return {};
+    return error(SqlState::kInvalidObjectDefinition,
+                 "functions in index {} must be marked IMMUTABLE", part);
+}
+
+}  // namespace
+
+Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& element) {
+    BindEnvironment environment = expression_environment();
+    ParameterTypes parameters({}, false);
+    Binder binder(environment, parameters);
+    ExprPtr bound = TRY(binder.bind_table_expression(*element.expr, &table_, table_columns(table_),
+                                                     ExprPlace::kIndex));
+    TRY(check_immutable(*bound, "expression"));
+    // A whole-row reference is bound as a record here, although it has the type of the table.
+    if (!element.expr->is<ast::ColumnRef>())
+        TRY(check_column_type(column_name_of(*element.expr), bound->type));
+    if (element.expr->is<ast::ColumnRef>() && bound->kind == ExprKind::kColumn)
+        return IndexColumn{static_cast<std::int16_t>(bound->column()), nullptr, bound->type};
+    return IndexColumn{
+        0, TRY(define_expression(*element.expr, BoundTree::Kind::kKey, &table_, environment)),
+        bound->type};
+}
+
+Result<bool> TableBuilder::is_constant(const ast::Expr& syntax) {
+    BindEnvironment environment = expression_environment();
+    ParameterTypes parameters({}, false);
+    const ExprPtr bound =
+        TRY(Binder(environment, parameters)
+                .bind_table_expression(syntax, &table_, table_columns(table_), ExprPlace::kIndex));
+    return !contains_kind(*bound, ExprKind::kColumn) &&
+           volatility_of(*bound) == Volatility::kImmutable;
+}
+
+Result<std::vector<std::int16_t>> TableBuilder::columns_read_by(const IndexDescriptor& index) {
+    BindEnvironment environment = expression_environment();
+    ParameterTypes parameters({}, false);
+    const IndexExpressions bound =
+        TRY(Binder(environment, parameters).bind_index(table_, index, table_columns(table_)));
+    std::set<ColumnId> read;
+    for (std::size_t i = 0; i < index.columns.size(); ++i) {
+        if (bound.columns[i])
+            collect_columns(*bound.columns[i], read);
+        else
+            read.insert(static_cast<ColumnId>(index.columns[i].number));
+        // Inlining a function drops the arguments that it does not use.
+        for (std::int16_t number : own_columns(index.columns[i].expression)) read.insert(number);
+    }
+    for (std::int16_t number : own_columns(index.predicate)) read.insert(number);
+    for (const ExprPtr& condition : bound.predicate) collect_columns(*condition, read);
+    return std::vector<std::int16_t>(read.begin(), read.end());
+}
+
+Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool rewrites_rows) {
+    BindEnvironment environment = expression_environment();
+    ParameterTypes parameters({}, false);
+    for (IndexDescriptor& index : table_.indexes) {
+        const std::vector<std::int16_t> read = TRY(columns_read_by(index));
+        if (std::ranges::find_first_of(read, columns) == read.end()) continue;
+        const IndexExpressions bound =
+            TRY(Binder(environment, parameters).bind_index(table_, index, table_columns(table_)));
+        for (std::size_t i = 0; i < index.columns.size(); ++i) {
+            IndexColumn& part = index.columns[i];
+            if (!part.number) TRY(check_immutable(*bound.columns[i], "expression"));
+            part.type = part.number ? table_.column(part.number).type : bound.columns[i]->type;
+            if (!part.collation.empty() && type_info(part.type.oid).collation == kInvalidOid)
+                return error(SqlState::kDatatypeMismatch, "collations are not supported by type {}",
+                             format_type({part.type.oid}));
+            TRY(accept_column(part, index, std::string(part.operator_class)));
+        }
+        for (const ExprPtr& condition : bound.predicate)
+            TRY(check_immutable(*condition, "predicate"));
+        TRY(check_exclusion_operators(index));
+        if (rewrites_rows) choose_key_forms(index, table_, exclusion_operators(index));
+    }
+    return {};
+}
+
+Status TableBuilder::add_predicate(IndexDescriptor& index, const ast::Expr& where) {
+    BindEnvironment environment = expression_environment();
+    ParameterTypes parameters({}, false);
+    Binder binder(environment, parameters);
+    ExprPtr bound = TRY(binder.bind_table_expression(where, &table_, table_columns(table_),
+                                                     ExprPlace::kIndexPredicate));
+    TRY(check_immutable(*bound, "predicate"));
+    index.predicate =
+        TRY(define_expression(where, BoundTree::Kind::kIndexPredicate, &table_, environment));
+    return {};
+}
+
+Status TableBuilder::set_generation(ColumnDescriptor& column, const ast::Constraint& syntax) {
+    BindEnvironment environment = expression_environment();
+    ParameterTypes parameters({}, false);
+    Binder binder(environment, parameters);
+    ExprPtr bound = TRY(binder.bind_table_expression(*syntax.expr, &table_, table_columns(table_),
+                                                     ExprPlace::kGenerated));
+    Status status;
+    walk(*bound, [&](const Expr& node) {
+        if (node.kind != ExprKind::kColumn || !status.ok()) return;
+        const ColumnDescriptor& read = table_.column(static_cast<std::int16_t>(node.column()));
+        if (!read.generated) return;
+        status =
+            error(SqlState::kInvalidObjectDefinition,
+                  "cannot use generated column \"{}\" in column generation expression", read.name)
+                .detail("A generated column cannot reference another generated column.")
+                .at(node.location);
+    });
+    TRY(std::move(status));
+    if (volatility_of(*bound) != Volatility::kImmutable)
+        return Error(SqlState::kInvalidObjectDefinition, "generation expression is not immutable");
+    if (!binder.coercer().can_coerce(bound->type.oid, column.type.oid, CastContext::kAssignment)) {
+        return error(SqlState::kDatatypeMismatch,
+                     "column \"{}\" is of type {} but default expression is of type {}",
+                     column.name, format_type({column.type.oid}), format_type({bound->type.oid}))
+            .hint("You will need to rewrite or cast the expression.");
+    }
+    column.default_value = TRY(define_expression(*syntax.expr, BoundTree::Kind::kGenerated, &table_,
+                                                 environment, column.type));
+    column.default_oid = TRY(context_.new_oid());
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,250 @@
+#include "catalog/key_forms.h"
+#include "catalog/partitions.h"
+#include "ddl/access/authorize.h"
+#include "ddl/command_progress.h"
+#include "ddl/handlers.h"
+#include "ddl/indexes/drop_index.h"
+#include "ddl/indexes/index_build.h"
+#include "ddl/names.h"
+#include "ddl/sharding/row_places.h"
+#include "ddl/tables/storage_clauses.h"
+#include "parser/ast/maintenance.h"
+
+namespace aerolith {
+namespace {
+
+IndexDescriptor& index_of(RelationDescriptor& table, Oid oid) {
+    return *std::ranges::find(table.indexes, oid, &IndexDescriptor::oid);
+}
+
+/// Executes REINDEX by recomputing index entries from the rows, since a function declared IMMUTABLE may have changed. A
+/// primary key index is the table's row storage itself and needs no rebuild.
+class Reindexing {
+  public:
+    Reindexing(const ast::ReindexStatement& statement, StatementContext& context)
+        : statement_(statement), context_(context) {}
+
+    Status run() {
+        TRY(read_options());
+        if (concurrently_ && context_.in_transaction_block())
+            return Error(SqlState::kActiveSqlTransaction,
+                         "REINDEX CONCURRENTLY cannot run inside a transaction block");
+        using Kind = ast::ReindexKind;
+        switch (statement_.target) {
+            case Kind::kIndex:
+                return reindex_index();
+            case Kind::kTable:
+                return reindex_table();
+            case Kind::kSchema:
+                return reindex_schema();
+            case Kind::kSystem:
+            case Kind::kDatabase:
+                return reindex_database();
+        }
+        UNREACHABLE();
+    }
+
+  private:
+    Status read_options() {
+        for (const ast::Option& option : statement_.options) {
+            if (option.name == "concurrently")
+                concurrently_ = option_is_on(option);
+            else if (option.name == "verbose")
+                verbose_ = option_is_on(option);
+            else if (option.name == "tablespace")
+                TRY(index_storage({{}, option.text}, context_));  // validates only: there is one tablespace
+            else
+                return error(SqlState::kSyntaxError, "unrecognized REINDEX option \"{}\"",
+                             option.name)
+                    .at(option.location);
+        }
+        return {};
+    }
+
+    Status reindex_index() {
+        const Catalog::IndexPlace place = TRY(find_index(statement_.relation, context_, true));
+        if (!place.index) {
+            const RelationPtr other = TRY(find_relation(statement_.relation, context_));
+            return error(SqlState::kWrongObjectType, "\"{}\" is not an index", other->name);
+        }
+        TRY(require_owner(place, context_));
+        return reindex_family(*place.table, place.index->oid);
+    }
+
+    Status reindex_table() {
+        const RelationPtr table = TRY(find_relation(statement_.relation, context_));
+        if (!table->has_rows())
+            return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
+                         table->name);
+        TRY(require_owner(*table, context_));
+        return reindex_family(*table, kInvalidOid);
+    }
+
+    Status reindex_schema() {
+        const SchemaDescriptor* schema = context_.catalog().find_schema(statement_.name);
+        if (!schema)
+            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
+                         statement_.name);
+        TRY(require_owner(*schema, context_));
+        return reindex_all(schema->oid, "SCHEMA");
+    }
+
+    Status reindex_database() {
+        const DatabaseDescriptor* database =
+            context_.catalog().find_database(context_.database_name());
+        if (!database || statement_.name != database->name)
+            return Error(SqlState::kFeatureNotSupported,
+                         "can only reindex the currently open database");
+        TRY(require_owner(*database, context_));
+        return reindex_all(kInvalidOid,
+                           statement_.target == ast::ReindexKind::kSystem ? "SYSTEM" : "DATABASE");
+    }
+
+    /// Reindexes the tables of `schema`, or of all schemas if it is kInvalidOid.
+    Status reindex_all(Oid schema, std::string_view what) {
+        if (context_.in_transaction_block())
+            return error(SqlState::kActiveSqlTransaction,
+                         "REINDEX {} cannot run inside a transaction block", what);
+        // System tables have no indexes
+        if (statement_.target == ast::ReindexKind::kSystem) return {};
+        std::vector<Oid> tables;
+        for (const auto& [oid, table] : context_.catalog().relations()) {
+            const bool is_of_another =
+                table->temporary &&
+                context_.catalog().schema(table->schema)->name != context_.temporary_schema_name();
+            if ((schema == kInvalidOid || table->schema == schema) && table->has_rows() &&
+                !table->partition_key && !is_of_another)
+                tables.push_back(oid);
+        }
+        for (Oid table : tables) {
+            TRY(context_.next_transaction());
+            TRY(reindex(table, kInvalidOid));
+        }
+        return {};
+    }
+
+    /// Here and below, kInvalidOid as the index means all indexes of the table.
+    Status reindex_family(const RelationDescriptor& table, Oid index) {
+        if (!table.partition_key) return reindex(table.oid, index);
+        std::vector<RelationPtr> partitions;
+        for (Oid child : context_.catalog().children(table.oid))
+            partitions.push_back(context_.catalog().relation(child));
+        for (const RelationPtr& partition : partitions) {
+            const IndexDescriptor* own = index ? partition_of_index(*partition, index) : nullptr;
+            if (own || !index) TRY(reindex_family(*partition, own ? own->oid : kInvalidOid));
+        }
+        return {};
+    }
+
+    /// Locks a table and returns its latest descriptor, or nullptr if it was dropped.
+    Result<RelationPtr> lock(Oid table, RelationLockMode mode) {
+        TRY(context_.transaction().lock_relation(table, mode));
+        TRY(context_.refresh_catalog());
+        return context_.catalog().relation(table);
+    }
+
+    Status save(const RelationDescriptor& table) {
+        TRY(context_.store().put(table));
+        return context_.catalog_changed();
+    }
+
+    Status reindex(Oid oid, Oid only) {
+        const RelationPtr table =
+            TRY(lock(oid, concurrently_ ? RelationLockMode::kShareUpdateExclusive
+                                        : RelationLockMode::kShare));
+        if (!table) return {};
+        const bool is_online = concurrently_ && !table->temporary;
+        std::vector<Oid> stale;
+        for (const IndexDescriptor& index : table->indexes) {
+            if ((only && index.oid != only) || index.storage == table->storage) continue;
+            if (is_online && !index.valid && !only)
+                warn_of(*table, index);
+            else
+                stale.push_back(index.oid);
+        }
+        if (is_online)
+            TRY(replace_concurrently(*table, stale));
+        else
+            for (Oid index : stale) TRY(rebuild_index(oid, index, context_));
+        for (Oid index : stale)
+            if (verbose_)
+                context_.notice(Severity::kInfo, fmt::format("index \"{}\" was reindexed",
+                                                             table->find_index(index)->name));
+        return {};
+    }
+
+    void warn_of(const RelationDescriptor& table, const IndexDescriptor& index) {
+        Diagnostic warning;
+        warning.severity = Severity::kWarning;
+        warning.state = SqlState::kFeatureNotSupported;
+        warning.message =
+            fmt::format("cannot reindex invalid index \"{}.{}\" concurrently, skipping",
+                        context_.catalog().schema(table.schema)->name, index.name);
+        context_.notice(std::move(warning));
+    }
+
+    /// Builds a duplicate of each index without blocking writers, swaps their storage and drops the duplicate. After a
+    /// failure the duplicate remains as an invalid index, as in PostgreSQL.
+    Status replace_concurrently(const RelationDescriptor& table, const std::vector<Oid>& indexes) {
+        std::vector<Oid> twins;
+        for (Oid index : indexes) {
+            const RelationPtr now = TRY(lock(table.oid, RelationLockMode::kShareUpdateExclusive));
+            if (!now || !now->find_index(index)) continue;
+            const IndexDescriptor twin = TRY(add_twin(*now, *now->find_index(index)));
+            const RelationPtr with_twin = context_.catalog().relation(table.oid);
+            TRY(context_.next_transaction());
+            TRY(build_index_concurrently(with_twin, twin, context_, index));
+            twins.push_back(twin.oid);
+        }
+        TRY(context_.next_transaction());
+        return drop_unread_indexes(table.oid, twins, context_);
+    }
+
+    Result<IndexDescriptor> add_twin(RelationDescriptor table, IndexDescriptor twin) {
+        twin.oid = TRY(context_.new_oid());
+        twin.storage = TRY(context_.new_oid());
+        renew_collation_versions(twin);
+        twin.name = choose_name(twin.name, "", "ccnew", table.schema, context_);
+        twin.constraint = twin.parent = kInvalidOid;
+        twin.valid = twin.primary = twin.clustered = false;
+        TRY(claim_relation_name(table.schema, twin.name, twin.oid, context_));
+        table.indexes.push_back(twin);
+        TRY(save(table));
+        TRY(place_rows_of(table, context_));
+        return twin;
+    }
+
+    const ast::ReindexStatement& statement_;
+    StatementContext& context_;
+    bool concurrently_ = false, verbose_ = false;
+};
+
+}  // namespace
+
+Status rebuild_index(Oid table, Oid index, StatementContext& context) {
+    // Lock exclusively: a statement planned with the old index storage would miss later writes.
+    TRY(context.transaction().lock_relation(table, RelationLockMode::kAccessExclusive));
+    TRY(context.refresh_catalog());
+    const RelationPtr locked = context.catalog().relation(table);
+    if (!locked || !locked->find_index(index)) return {};
+    RelationDescriptor changed = *locked;
+    TRY(require_unused(changed, "REINDEX INDEX", context));
+    IndexDescriptor& built = index_of(changed, index);
+    context.transaction().drop_index_on_commit(built.storage);
+    built.storage = TRY(context.new_oid());
+    built.valid = true;
+    renew_collation_versions(built);
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    CommandProgress progress(ProgressView::kCreateIndex, "REINDEX", table, "building index",
+                             context);
+    progress.set("index_relid", index);
+    return build_index(context.catalog().relation(table), built, context);
+}
+
+Result<std::string> execute_reindex(const ast::Statement& syntax, StatementContext& context) {
+    TRY(Reindexing(syntax.as<ast::ReindexStatement>(), context).run());
+    return std::string("REINDEX");
+}
+
+}  // namespace aerolith

@@ -1,0 +1,379 @@
+// Keys and other indexes of a table.
+#include <fmt/ranges.h>
+
+#include "catalog/index_methods.h"
+#include "catalog/index_names.h"
+#include "catalog/key_forms.h"
+#include "catalog/operator_classes/operator_class.h"
+#include "catalog/spatial/extent.h"
+#include "ddl/access/authorize.h"
+#include "ddl/objects/definitions.h"
+#include "ddl/objects/extension.h"
+#include "ddl/tables/storage_clauses.h"
+#include "ddl/tables/table_builder.h"
+#include "extensions/pg_trgm/trigram_ops.h"
+#include "planner/bind/binder.h"
+#include "planner/bind/expr/column_names.h"
+#include "planner/bind/resolve.h"
+#include "types/type_info.h"
+#include "types/user_defined/own_types.h"
+
+namespace aerolith {
+namespace {
+
+/// Returns the element's part of a generated index name: its column or function name, or "expr".
+std::string index_part_name(const ast::IndexElement& element) {
+    if (!element.expr) return std::string(element.column);
+    const std::string name = column_name_of(*element.expr);
+    return name == "?column?" ? "expr" : name;
+}
+
+std::string joined_names(const IndexDescriptor& index) {
+    return fmt::to_string(fmt::join(index.attribute_names, "_"));
+}
+
+/// The only operator class option is GiST's siglen. It is validated and ignored, since our GiST indexes have no
+/// signatures.
+Status check_class_options(ast::List<ast::Option> options, const IndexDescriptor& index,
+                           std::string_view name) {
+    constexpr SqlState kState = SqlState::kInvalidParameterValue;
+    constexpr int kLongestSignature = 2024;
+    for (const ast::Option& option : options) {
+        if (index.method != "gist") return error(kState, "operator class {} has no options", name);
+        if (option.name != "siglen")
+            return error(kState, "unrecognized parameter \"{}\"", option.name);
+        if (&option != &options[0])
+            return Error(kState, "parameter \"siglen\" specified more than once");
+        const std::string value = TRY(option_value(option));
+        TRY(check_integer_option(option.name, value, 1, kLongestSignature));
+    }
+    return {};
+}
+
+bool can_store_included(const IndexDescriptor& index) {
+    return !index.included.empty() && !index.primary;
+}
+
+Status check_method(const IndexDescriptor& index, bool unique = false) {
+    const IndexMethod& method = method_of(index);
+    auto refused = [&](std::string_view what) {
+        return error(SqlState::kFeatureNotSupported, "access method \"{}\" does not support {}",
+                     index.method, what);
+    };
+    if (unique && !method.can_unique) return refused("unique indexes");
+    if (!index.included.empty() && !method.can_include) return refused("included columns");
+    if (index.columns.size() > 1 && !method.can_multi_column) return refused("multicolumn indexes");
+    if (method.can_order) return {};
+    for (const IndexColumn& column : index.columns) {
+        if (column.descending) return refused("ASC/DESC options");
+        if (column.nulls_first) return refused("NULLS FIRST/LAST options");
+    }
+    return {};
+}
+
+Status check_has_order(Type type) {
+    if (type_info(type.oid).encode_key) return {};
+    return error(SqlState::kUndefinedObject,
+                 "data type {} has no default operator class for access method \"btree\"",
+                 format_type({type.oid}))
+        .hint(
+            "You must specify an operator class for the index or define a default operator "
+            "class for the data type.");
+}
+
+/// GiST, SP-GiST and bloom are implemented as ordered indexes, for the types that PostgreSQL supports with them.
+Status check_takes_type(const IndexDescriptor& index, Type type, bool has_class,
+                        StatementContext& context) {
+    if (index.method != "gist" && index.method != "spgist" && index.method != "bloom")
+        return check_has_order(type);
+    const TypeInfo& info = type_info(base_type(type).oid);
+    if (index.method != "bloom" && spatial_family(info.oid) == SpatialFamily::kShape) return {};
+    if (!info.encode_key)
+        return not_supported(
+            fmt::format("access method \"{}\" for type {}", index.method, format_type({type.oid})));
+    if (index.method != "gist" || has_class || info.category == 'R' || info.category == 'U' ||
+        has_extension("btree_gist", context))
+        return {};
+    return error(SqlState::kUndefinedObject,
+                 "data type {} has no default operator class for access method \"gist\"",
+                 format_type({type.oid}))
+        .hint(
+            "You must specify an operator class for the index or define a default operator class "
+            "for the data type.");
+}
+
+Status check_excluding(std::string_view name, Type type, StatementContext& context) {
+    BindEnvironment environment = context.bind_environment();
+    ParameterTypes parameters;
+    const Binder binder(environment, parameters);
+    TRY(resolve_operator(name, type.oid, type.oid, binder.coercer(), -1));
+    if (name == "=" || name == "<>" || name == "&&" || name == "-|-" || name == "~=") return {};
+    return error(SqlState::kWrongObjectType, "operator {} is not commutative", name)
+        .detail("Only commutative operators can be used in exclusion constraints.");
+}
+
+}  // namespace
+
+Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view column) {
+    bool primary = syntax.kind == ast::ConstraintKind::kPrimaryKey;
+    if (!syntax.index_name.empty())
+        return Error(SqlState::kFeatureNotSupported, "cannot use an existing index in CREATE TABLE")
+            .at(syntax.location);
+    if (primary && table_.primary_key()) {
+        return error(SqlState::kInvalidTableDefinition,
+                     "multiple primary keys for table \"{}\" are not allowed", table_.name)
+            .at(syntax.location);
+    }
+    std::vector<std::string> names;
+    if (!column.empty() && syntax.columns.empty()) names.emplace_back(column);
+    for (const ast::Identifier& name : syntax.columns) names.emplace_back(name.name);
+    IndexDescriptor index;
+    index.oid = TRY(context_.new_oid());
+    index.storage = TRY(context_.new_oid());
+    // A deferrable key may be violated temporarily, so it is checked later, like a foreign key.
+    index.unique = !syntax.deferrable;
+    index.primary = primary;
+    index.nulls_not_distinct = syntax.nulls_not_distinct;
+    index.options = TRY(index_storage({syntax.with_options, syntax.tablespace, {}}, context_));
+    ConstraintDescriptor constraint;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        int location = i < syntax.columns.size() ? syntax.columns[i].location : syntax.location;
+        ColumnDescriptor* part = TRY(column_named(names[i], location));
+        if (std::ranges::find(constraint.columns, part->number) != constraint.columns.end()) {
+            return error(SqlState::kDuplicateColumn, "column \"{}\" appears twice in {} constraint",
+                         names[i], primary ? "primary key" : "unique")
+                .at(location);
+        }
+        TRY(check_has_order(part->type));
+        if (primary) part->not_null = true;
+        constraint.columns.push_back(part->number);
+        index.columns.push_back({part->number, nullptr, part->type, false, false});
+    }
+    for (const ast::Identifier& name : syntax.including)
+        index.included.push_back(TRY(column_named(name.name, name.location))->number);
+    index.stores_included = can_store_included(index);
+    if (is_new() && syntax.name.empty() && !primary && find_same_key(index, syntax)) return {};
+    if (is_new() && primary) TRY(remove_same_key(index, syntax));
+    choose_key_forms(index, table_);
+    if (syntax.name.empty()) unnamed_keys_.push_back(index.oid);
+    index.attribute_names = index_attribute_names(index, table_);
+    index.name = !syntax.name.empty() ? std::string(syntax.name)
+                 : primary
+                     ? choose_name(table_.name, "", "pkey", table_.schema, context_, own_names())
+                     : choose_name(table_.name, joined_names(index), "key", table_.schema, context_,
+                                   own_names());
+    constraint.oid = TRY(context_.new_oid());
+    constraint.name = index.name;
+    constraint.kind = primary ? 'p' : 'u';
+    constraint.index = index.oid;
+    constraint.deferrable = syntax.deferrable;
+    constraint.deferred = syntax.initially_deferred;
+    index.constraint = constraint.oid;
+    TRY(require_create(table_.schema, context_));
+    TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
+    tell_of_index(primary ? "PRIMARY KEY" : "UNIQUE", index.name);
+    table_.indexes.insert(primary ? table_.indexes.begin() : table_.indexes.end(),
+                          std::move(index));
+    table_.constraints.push_back(std::move(constraint));
+    return {};
+}
+
+/// CREATE TABLE creates a single index for equivalent constraints, as in PRIMARY KEY UNIQUE.
+const IndexDescriptor* TableBuilder::find_same_key(const IndexDescriptor& index,
+                                                   const ast::Constraint& syntax) const {
+    for (const ConstraintDescriptor& key : table_.constraints) {
+        if (key.kind != 'p' && key.kind != 'u') continue;
+        const IndexDescriptor* other = table_.find_index(key.index);
+        if (std::ranges::equal(key.columns, index.columns, {}, {}, &IndexColumn::number) &&
+            other->included == index.included &&
+            other->nulls_not_distinct == index.nulls_not_distinct &&
+            key.deferrable == syntax.deferrable && key.deferred == syntax.initially_deferred)
+            return other;
+    }
+    return nullptr;
+}
+
+Status TableBuilder::remove_same_key(const IndexDescriptor& index, const ast::Constraint& syntax) {
+    const IndexDescriptor* same = find_same_key(index, syntax);
+    if (!same || std::ranges::count(unnamed_keys_, same->oid) == 0) return {};
+    const Oid oid = same->oid;
+    TRY(context_.store().release_name(ObjectClass::kRelation, table_.schema, same->name));
+    std::erase_if(table_.constraints, [&](const auto& key) { return key.index == oid; });
+    std::erase_if(table_.indexes, [&](const auto& each) { return each.oid == oid; });
+    return {};
+}
+
+void TableBuilder::tell_of_index(std::string_view constraint, std::string_view index) {
+    context_.notice(Severity::kDebug,
+                    fmt::format("{} {} will create implicit index \"{}\" for table \"{}\"",
+                                is_new() ? "CREATE TABLE /" : "ALTER TABLE / ADD", constraint,
+                                index, table_.name));
+}
+
+/// An exclusion constraint that uses only = is a unique index (possibly partial or on expressions) with its own error
+/// messages. Others are checked like foreign keys: see executor/foreign_keys/exclusion.h.
+Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
+    IndexDescriptor index;
+    index.options = TRY(
+        index_storage({syntax.with_options, syntax.tablespace, syntax.access_method}, context_));
+    if (!syntax.access_method.empty()) index.method = syntax.access_method;
+    if (kind_of(index) != IndexKind::kOrdered)
+        return error(SqlState::kFeatureNotSupported,
+                     "access method \"{}\" does not support exclusion constraints", index.method);
+    index.oid = TRY(context_.new_oid());
+    index.storage = TRY(context_.new_oid());
+    ConstraintDescriptor constraint;
+    constraint.deferrable = syntax.deferrable || syntax.initially_deferred;
+    constraint.deferred = syntax.initially_deferred;
+    for (const ast::ExclusionElement& exclusion : syntax.exclusions) {
+        index.columns.push_back(TRY(index_column(exclusion.element, index)));
+        constraint.operators.emplace_back(exclusion.operator_name.base());
+        TRY(check_excluding(constraint.operators.back(), index.columns.back().type, context_));
+        if (index.columns.back().number != 0)
+            constraint.columns.push_back(index.columns.back().number);
+        add_attribute_name(index, index_part_name(exclusion.element));
+    }
+    TRY(check_method(index));
+    if (syntax.where) TRY(add_predicate(index, *syntax.where));
+    choose_key_forms(index, table_, constraint.operators);
+    index.unique =
+        !constraint.deferrable &&
+        std::ranges::count(constraint.operators, "=") == std::ssize(index.columns) &&
+        std::ranges::count(index.columns, IndexColumn::Form::kSpatial, &IndexColumn::form) == 0;
+    if (index.unique) {
+        constraint.operators.clear();
+    } else {
+        constraint.columns = TRY(columns_read_by(index));
+    }
+    index.name = syntax.name.empty() ? choose_name(table_.name, joined_names(index), "excl",
+                                                   table_.schema, context_, own_names())
+                                     : std::string(syntax.name);
+    constraint.oid = TRY(context_.new_oid());
+    constraint.name = index.name;
+    constraint.kind = 'x';
+    constraint.index = index.oid;
+    index.constraint = constraint.oid;
+    TRY(require_create(table_.schema, context_));
+    TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
+    tell_of_index("EXCLUDE", index.name);
+    table_.indexes.push_back(std::move(index));
+    table_.constraints.push_back(std::move(constraint));
+    return {};
+}
+
+void TableBuilder::place_rows() {
+    for (IndexDescriptor& index : table_.indexes) {
+        if (!index.primary || !index.unique) continue;
+        index.storage = table_.storage;
+        table_.key_columns.clear();
+        for (const IndexColumn& column : index.columns) table_.key_columns.push_back(column.number);
+    }
+}
+
+Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
+                                               const IndexDescriptor& index) {
+    IndexColumn part;
+    if (element.expr) {
+        part = TRY(index_expression(element));
+    } else if (const ColumnDescriptor* column = table_.find_column(element.column)) {
+        part = {column->number, nullptr, column->type};
+    } else {
+        return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", element.column)
+            .at(element.location);
+    }
+    part.collation = TRY(stored_collation(element.collation, part.type));
+    part.descending = element.direction == ast::SortDirection::kDescending;
+    part.nulls_first = element.nulls == ast::NullsOrder::kDefault
+                           ? part.descending
+                           : element.nulls == ast::NullsOrder::kFirst;
+    const std::string_view name =
+        element.operator_class.empty() ? std::string_view() : element.operator_class.base();
+    TRY(check_class_options(element.class_options, index, name));
+    TRY(accept_column(part, index, name));
+    return part;
+}
+
+std::vector<std::string> TableBuilder::exclusion_operators(const IndexDescriptor& index) const {
+    const auto key = std::ranges::find(table_.constraints, index.oid, &ConstraintDescriptor::index);
+    if (!table_.excludes(index)) return {};
+    return index.unique ? std::vector<std::string>(index.columns.size(), "=") : key->operators;
+}
+
+Status TableBuilder::check_exclusion_operators(const IndexDescriptor& index) {
+    for (const ConstraintDescriptor& constraint : table_.constraints)
+        for (std::size_t i = 0; constraint.index == index.oid && i < constraint.operators.size();
+             ++i)
+            TRY(check_excluding(constraint.operators[i], index.columns[i].type, context_));
+    return {};
+}
+
+Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& index,
+                                   std::string_view name) {
+    if (method_of(index).kind == IndexKind::kInverted || name == kGistTrigramOps.name) {
+        part.operator_class = name;
+        const DatabaseDescriptor& database =
+            *context_.catalog().databases().at(context_.database());
+        const OperatorClass* found = TRY(operator_class_in(database, part, index.method));
+        if (found->is_default) part.operator_class.clear();
+        return {};
+    }
+    if (!name.empty() && !name.ends_with("_ops")) {
+        return error(SqlState::kUndefinedObject,
+                     "operator class \"{}\" does not exist for access method \"btree\"", name);
+    }
+    TRY(check_takes_type(index, part.type, !name.empty(), context_));
+    // Strings are ordered bytewise anyway, so these classes only affect the printed definition.
+    if (name == "text_pattern_ops" || name == "varchar_pattern_ops" ||
+        name == "bpchar_pattern_ops") {
+        const Oid type = base_type(part.type).oid;
+        if (type_info(type).category != 'S')
+            return error(SqlState::kDatatypeMismatch,
+                         "operator class \"{}\" does not accept data type {}", name,
+                         format_type({type}));
+        part.operator_class = name;
+    }
+    // Without its class, the printed definition of such an index would be rejected.
+    if (index.method == "gist" && type_info(base_type(part.type).oid).category != 'R')
+        part.operator_class = name;
+    if (spatial_family(part.type.oid) == SpatialFamily::kShape) part.operator_class.clear();
+    return {};
+}
+
+Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement& syntax) {
+    IndexDescriptor index;
+    index.options =
+        TRY(index_storage({syntax.options, syntax.tablespace, syntax.access_method}, context_));
+    index.oid = TRY(context_.new_oid());
+    index.storage = TRY(context_.new_oid());
+    if (!syntax.access_method.empty()) index.method = syntax.access_method;
+    index.unique = syntax.unique;
+    index.nulls_not_distinct = syntax.nulls_not_distinct;
+    for (const ast::IndexElement& element : syntax.elements) {
+        index.columns.push_back(TRY(index_column(element, index)));
+        add_attribute_name(index, index_part_name(element));
+    }
+    if (syntax.where) TRY(add_predicate(index, *syntax.where));
+    for (const ast::IndexElement& element : syntax.including) {
+        const ColumnDescriptor* column = table_.find_column(element.column);
+        if (!column)
+            return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", element.column)
+                .at(element.location);
+        index.included.push_back(column->number);
+        add_attribute_name(index, element.column);
+    }
+    TRY(check_method(index, index.unique));
+    choose_key_forms(index, table_);
+    index.stores_included = can_store_included(index);
+    if (kind_of(index) == IndexKind::kInverted) {
+        constexpr std::size_t kMostColumns = 32;
+        if (index.columns.size() > kMostColumns)
+            return error(SqlState::kTooManyColumns, "cannot use more than {} columns in an index",
+                         kMostColumns);
+    }
+    index.name = syntax.name.empty() ? choose_name(table_.name, joined_names(index), "idx",
+                                                   table_.schema, context_, own_names())
+                                     : std::string(syntax.name);
+    return index;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,62 @@
+#include "ddl/inner_query.h"
+
+#include <algorithm>
+#include <set>
+
+#include "common/assert.h"
+#include "ddl/access/check_access.h"
+
+namespace aerolith {
+
+RelationLockMode lock_mode(TableAccess access) {
+    switch (access) {
+        case TableAccess::kRead:
+            return RelationLockMode::kAccessShare;
+        case TableAccess::kLockRows:
+            return RelationLockMode::kRowShare;
+        case TableAccess::kWrite:
+            return RelationLockMode::kRowExclusive;
+    }
+    UNREACHABLE();
+}
+
+Result<BoundStatement> bind_and_lock(const std::function<Result<BoundStatement>()>& bind,
+                                     StatementContext& context) {
+    std::set<std::pair<Oid, RelationLockMode>> locked;
+    for (;;) {
+        BoundStatement bound = TRY(bind());
+        const std::size_t before = locked.size();
+        for (const TableUse& use : bound.tables) {
+            const RelationLockMode mode = lock_mode(use.access);
+            if (locked.emplace(use.table->oid, mode).second)
+                TRY(context.transaction().lock_relation(use.table->oid, mode));
+        }
+        if (locked.size() == before) return bound;
+        TRY(context.refresh_catalog());
+    }
+}
+
+Result<BoundStatement> prepare_query(const std::function<Result<BoundStatement>()>& bind,
+                                     StatementContext& context) {
+    BoundStatement bound = TRY(bind_and_lock(bind, context));
+    TRY(check_access(bound, context));
+    TRY(check_readable(bound.tables));
+    TRY(context.transaction().begin_statement());
+    return bound;
+}
+
+Status check_readable(const std::vector<TableUse>& tables) {
+    for (const TableUse& use : tables) {
+        if (use.table->populated) continue;
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "materialized view \"{}\" has not been populated", use.table->name)
+            .hint("Use the REFRESH MATERIALIZED VIEW command.");
+    }
+    if (std::ranges::none_of(tables, [](const TableUse& use) { return use.table->too_new; }))
+        return {};
+    return Error(SqlState::kSerializationFailure,
+                 "could not serialize access due to concurrent update")
+        .detail("A table was rewritten after this transaction took its snapshot.");
+}
+
+}  // namespace aerolith

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <functional>
+
+#include "ddl/statement_context.h"
+#include "planner/bind/bound_statement.h"
+
+namespace aerolith {
+
+/// Returns the relation lock mode that a query needs for `access`.
+RelationLockMode lock_mode(TableAccess access);
+
+/// Binds a query nested in a utility statement and locks its tables. Calls `bind` again whenever it had to take new
+/// locks, so that the result reflects the locked tables.
+Result<BoundStatement> bind_and_lock(const std::function<Result<BoundStatement>()>& bind,
+                                     StatementContext& context);
+/// Like bind_and_lock(), for a statement that also runs the query (CREATE TABLE AS, COPY). Additionally checks
+/// privileges and begins the statement, so that its snapshot is no older than the locks.
+Result<BoundStatement> prepare_query(const std::function<Result<BoundStatement>()>& bind,
+                                     StatementContext& context);
+
+/// Checks that the tables can be read. Fails with 40001 if a table was rewritten after the transaction's snapshot,
+/// which would see only some of its rows, and with 55000 if a materialized view is not populated.
+Status check_readable(const std::vector<TableUse>& tables);
+
+}  // namespace aerolith

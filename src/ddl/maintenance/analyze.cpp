@@ -1,0 +1,63 @@
+#include "ddl/maintenance/analyze.h"
+
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/command_progress.h"
+#include "ddl/maintenance/row_sample.h"
+#include "ddl/maintenance/table_job.h"
+#include "ddl/tables/parents.h"
+#include "runtime/failpoint.h"
+
+namespace aerolith {
+namespace {
+
+/// Samples a table, or all partitions of a partitioned table. `progress` may be nullptr.
+Result<TableStatistics> learn(const RelationPtr& table, StatementContext& context, Job* job,
+                              CommandProgress* progress) {
+    std::vector<RelationPtr> members{table};
+    if (table->partition_key)
+        members = TRY(lock_descendants(table->oid, RelationLockMode::kAccessShare, context));
+    RowSample sample(table, context.eval(), job);
+    const NewestRows newest(context);
+    const bool shows_children = progress && table->partition_key;
+    const auto is_leaf = [](const RelationPtr& member) { return !member->partition_key; };
+    if (shows_children)
+        progress->set("child_tables_total",
+                      static_cast<std::uint64_t>(std::ranges::count_if(members, is_leaf)));
+    for (const RelationPtr& member : members) {
+        if (shows_children) progress->set("current_child_table_relid", member->oid);
+        TRY(sample.read(member, newest.snapshot(), context.transaction()));
+        if (shows_children && is_leaf(member)) progress->add("child_tables_done", 1);
+    }
+    if (progress) {
+        progress->set_phase("computing statistics");
+        TRY(failpoint("analyze.rows_sampled", context.cancel_token()));
+    }
+    return sample.finish();
+}
+
+}  // namespace
+
+Status analyze_table(const RelationPtr& table, StatementContext& context) {
+    CommandProgress progress(
+        ProgressView::kAnalyze, {}, table->oid,
+        table->partition_key ? "acquiring inherited sample rows" : "acquiring sample rows",
+        context);
+    return run_as_table_job("ANALYZE", table->name, *table, context, [&](Job& job) -> Status {
+        return context.store().put(table->oid, TRY(learn(table, context, &job, &progress)));
+    });
+}
+
+Status count_rows(const RelationPtr& table, StatementContext& context) {
+    CommandProgress progress(ProgressView::kVacuum, {}, table->oid, "scanning heap", context);
+    progress.set("heap_blks_total",
+                 blocks_for(static_cast<std::uint64_t>(context.stored_bytes(*table))));
+    TableStatistics counted = TRY(learn(table, context, nullptr, nullptr));
+    const TableStatisticsPtr known = context.catalog().statistics(table->oid);
+    if (known && known->rows == counted.rows) return {};
+    counted.columns.clear();
+    if (known) counted.columns = known->columns;
+    TRY(context.store().put(table->oid, counted));
+    return context.catalog_changed();
+}
+
+}  // namespace aerolith

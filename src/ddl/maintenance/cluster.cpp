@@ -1,0 +1,147 @@
+// CLUSTER and ALTER TABLE ... CLUSTER ON. Rows are always stored in primary key order. A table without a primary key
+// stores rows in insertion order and can be rewritten in the order of an index.
+#include "catalog/inheritance.h"
+#include "catalog/partitions.h"
+#include "ddl/access/acting_as.h"
+#include "ddl/access/authorize.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/command_progress.h"
+#include "ddl/handlers.h"
+#include "ddl/names.h"
+#include "ddl/tables/storage_clauses.h"
+#include "parser/ast/maintenance.h"
+
+namespace aerolith {
+namespace {
+
+Status check_clusterable(const IndexDescriptor& index) {
+    constexpr SqlState kRefused = SqlState::kFeatureNotSupported;
+    if (index.method != "btree")
+        return error(
+            kRefused,
+            "cannot cluster on index \"{}\" because access method does not support clustering",
+            index.name);
+    if (index.predicate)
+        return error(kRefused, "cannot cluster on partial index \"{}\"", index.name);
+    if (!index.valid) return error(kRefused, "cannot cluster on invalid index \"{}\"", index.name);
+    return {};
+}
+
+/// Returns the index to cluster on. An empty `name` selects the index marked as clustered.
+Result<const IndexDescriptor*> cluster_index(const RelationDescriptor& table, std::string_view name,
+                                             const Catalog& catalog) {
+    for (const IndexDescriptor& index : table.indexes) {
+        if (name.empty() ? !index.clustered : index.name != name) continue;
+        TRY(check_clusterable(index));
+        return &index;
+    }
+    if (name.empty())
+        return error(SqlState::kUndefinedObject,
+                     "there is no previously clustered index for table \"{}\"", table.name);
+    if (catalog.find_index(table.schema, name).index)
+        return error(SqlState::kWrongObjectType, "\"{}\" is not an index for table \"{}\"", name,
+                     table.name);
+    return error(SqlState::kUndefinedObject, "index \"{}\" for table \"{}\" does not exist", name,
+                 table.name);
+}
+
+RelationDescriptor marked_for_cluster(RelationDescriptor table, Oid index) {
+    for (IndexDescriptor& each : table.indexes) each.clustered = each.oid == index;
+    return table;
+}
+
+/// REQUIRES: the table is locked.
+Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index,
+                    StatementContext& context) {
+    TRY(require_unused(*table, "CLUSTER", context));
+    if (table->sharding.is_hashed()) return not_supported("CLUSTER of a hashed table");
+    const bool is_in_order = index.storage == table->storage;
+    if (!is_in_order && !table->key_columns.empty())
+        return not_supported("CLUSTER on an index other than the primary key")
+            .hint("The rows of a table are always kept in the order of its primary key.");
+    RelationDescriptor changed = marked_for_cluster(*table, index.oid);
+    if (!is_in_order) TRY(renew_storage(changed, context));
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    CommandProgress progress(ProgressView::kCluster, "CLUSTER", table->oid, "index scanning heap",
+                             context);
+    progress.set("cluster_index_relid", index.oid);
+    const ActingAs owner(table->owner, context);
+    return is_in_order
+               ? Status()
+               : rewrite_in_order(table, index, context.catalog().relation(table->oid), context);
+}
+
+/// Clusters each table in a separate transaction. Skips tables owned by other roles.
+Status cluster_each(const std::vector<Oid>& indexes, StatementContext& context) {
+    for (Oid oid : indexes) {
+        TRY(context.next_transaction());
+        const RelationPtr table = context.catalog().index(oid).table;
+        if (!table || !authority_of(context).owns(context.current_role(), table->owner)) continue;
+        TRY(context.transaction().lock_relation(table->oid, RelationLockMode::kAccessExclusive));
+        TRY(context.refresh_catalog());
+        const Catalog::IndexPlace place = context.catalog().index(oid);
+        if (!place.index) continue;
+        TRY(check_clusterable(*place.index));
+        TRY(cluster_rows(place.table, *place.index, context));
+    }
+    return {};
+}
+
+void add_leaf_indexes(const RelationDescriptor& table, Oid index, const Catalog& catalog,
+                      std::vector<Oid>& leaves) {
+    if (!table.partition_key) return leaves.push_back(index);
+    for (Oid child : catalog.children(table.oid)) {
+        const RelationPtr partition = catalog.relation(child);
+        if (const IndexDescriptor* own = partition_of_index(*partition, index))
+            add_leaf_indexes(*partition, own->oid, catalog, leaves);
+    }
+}
+
+Status cluster(const ast::ClusterStatement& statement, StatementContext& context) {
+    std::vector<Oid> indexes;
+    if (statement.relation.name.empty()) {
+        for (const auto& [oid, table] : context.catalog().relations())
+            for (const IndexDescriptor& index : table->indexes)
+                if (index.clustered && !table->temporary) indexes.push_back(index.oid);
+    } else {
+        TRY(require_owner(*TRY(find_relation(statement.relation, context)), context));
+        const RelationPtr table =
+            TRY(lock_indexed(statement.relation, RelationLockMode::kAccessExclusive, context));
+        const IndexDescriptor& index =
+            *TRY(cluster_index(*table, statement.index, context.catalog()));
+        if (!table->partition_key) return cluster_rows(table, index, context);
+        add_leaf_indexes(*table, index.oid, context.catalog(), indexes);
+    }
+    if (context.in_transaction_block())
+        return Error(SqlState::kActiveSqlTransaction,
+                     "CLUSTER cannot run inside a transaction block");
+    return cluster_each(indexes, context);
+}
+
+}  // namespace
+
+Result<std::string> execute_cluster(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::ClusterStatement>();
+    for (const ast::Option& option : statement.options) {
+        if (option.name != "verbose")
+            return error(SqlState::kSyntaxError, "unrecognized CLUSTER option \"{}\"", option.name)
+                .at(option.location);
+        if (option_is_on(option)) return not_supported("CLUSTER VERBOSE", option.location);
+    }
+    TRY(cluster(statement, context));
+    return std::string("CLUSTER");
+}
+
+Status TableAlteration::set_clustered(const ast::AlterTableCommand& command) {
+    Oid index = kInvalidOid;
+    if (command.kind == ast::AlterTableKind::kClusterOn)
+        index = TRY(cluster_index(*table_, command.name, context_.catalog()))->oid;
+    if (table_->partition_key)
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot mark index clustered in partitioned table");
+    return save(marked_for_cluster(*table_, index));
+}
+
+}  // namespace aerolith

@@ -1,0 +1,395 @@
+#include "ddl/maintenance/row_sample.h"
+
+#include <cmath>
+
+#include "catalog/operator_classes/common_terms.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/catalog/catalog_store.h"
+#include "executor/operators/segment_scan.h"
+#include "executor/overflow/overflow_reader.h"
+#include "executor/rows/column_order.h"
+#include "executor/rows/table_format.h"
+#include "planner/physical/division.h"
+#include "runtime/jobs.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+/// Rows sampled per unit of statistics target, as in PostgreSQL.
+constexpr std::size_t kRowsPerTarget = 300;
+constexpr std::size_t kMostSampleRows = 300000;
+
+/// Returns the column's statistics target: the number of most common values and of histogram buckets.
+std::size_t target_of(const ColumnDescriptor& column, EvalContext& eval) {
+    return static_cast<std::size_t>(column.statistics_target >= 0
+                                        ? column.statistics_target
+                                        : number_setting(eval, "default_statistics_target"));
+}
+
+std::size_t sample_rows(const RelationDescriptor& table, EvalContext& eval) {
+    std::size_t target = 1;
+    for (const ColumnDescriptor& column : table.columns)
+        target = std::max(target, target_of(column, eval));
+    return std::min(target * kRowsPerTarget, kMostSampleRows);
+}
+
+/// As in PostgreSQL, longer values are not kept and are assumed to be distinct.
+constexpr std::size_t kWidestValue = 1024;
+
+/// Terms are counted in a subset of the sampled rows, for which wider values are kept.
+constexpr std::size_t kWidestWithTerms = 32 * 1024;
+bool has_terms_counted(std::size_t place) {
+    return place < 1000 || (place < 30000 && place % 10 == 0);
+}
+
+/// Returns the column's default inverted-index operator class, or nullptr if its values have no terms.
+const OperatorClass* default_class_of(const ColumnDescriptor& column) {
+    const Result<const OperatorClass*> found = operator_class_of({.type = column.type});
+    return found.ok() && (*found)->extension.empty() ? *found : nullptr;
+}
+
+CommonTerms common_terms(const std::vector<std::vector<SampledValue>>& sample, std::size_t column,
+                         const OperatorClass& operator_class, std::size_t target) {
+    constexpr std::size_t kTermsPerTarget = 20;
+    std::vector<const Value*> values;
+    for (std::size_t place = 0; place < sample.size(); ++place)
+        if (has_terms_counted(place) && sample[place][column].width <= kWidestWithTerms)
+            values.push_back(&sample[place][column].value);
+    TermCounter counter(operator_class);
+    for (const Value* value : values)
+        if (!value->is_null())
+            counter.add(value->as<std::string_view>(), 1 / static_cast<double>(values.size()));
+    return values.empty() ? CommonTerms() : counter.finish(target * kTermsPerTarget);
+}
+
+SampledValue sampled(const Vector& column, std::size_t row, std::size_t widest) {
+    Value value = column.value(row);
+    if (value.is_null()) return {};
+    const std::size_t width = column.physical() == Physical::kBytes
+                                  ? value.as<std::string_view>().size() + 1
+                                  : physical_width(column.physical());
+    return {width > widest ? Value() : std::move(value), width};
+}
+
+struct ColumnSample {
+    std::vector<Value> values;
+    std::size_t nulls = 0, too_wide = 0;
+    double width = 0;
+
+    double count() const { return static_cast<double>(values.size() + too_wide); }
+};
+
+/// Haas and Stokes' Duj1 estimator, as PostgreSQL uses it: n*d / (n - f1 + f1*n/N).
+double estimate_distinct(double sampled, double distinct, double once, double total) {
+    if (sampled <= 0) return 0;
+    if (once >= sampled) return total;
+    double estimate = sampled * distinct / (sampled - once + once * sampled / total);
+    return std::clamp(estimate, distinct, total);
+}
+
+ColumnStatistics summarise(ColumnSample sample, std::size_t sampled_rows, double table_rows,
+                           std::size_t target, const TypeInfo& info) {
+    ColumnStatistics statistics;
+    if (sampled_rows == 0) return statistics;
+    double rows = static_cast<double>(sampled_rows);
+    statistics.null_fraction = static_cast<double>(sample.nulls) / rows;
+    if (sample.count() > 0) statistics.average_width = sample.width / sample.count();
+    if (!info.compare || sample.count() == 0) return statistics;
+    std::ranges::sort(sample.values, [&](const Value& a, const Value& b) {
+        return info.compare(a.datum(), b.datum()) < 0;
+    });
+    struct Run {
+        std::size_t begin, count;
+    };
+    std::vector<Run> runs;
+    for (std::size_t i = 0; i < sample.values.size(); ++i) {
+        bool same = !runs.empty() && info.compare(sample.values[i].datum(),
+                                                  sample.values[runs.back().begin].datum()) == 0;
+        if (same)
+            ++runs.back().count;
+        else
+            runs.push_back({i, 1});
+    }
+    const auto too_wide = static_cast<double>(sample.too_wide);
+    double once = too_wide;
+    for (const Run& run : runs) once += run.count == 1;
+    double non_null_total = table_rows * (1 - statistics.null_fraction);
+    statistics.distinct = estimate_distinct(
+        sample.count(), static_cast<double>(runs.size()) + too_wide, once, non_null_total);
+    if (runs.empty()) return statistics;
+    // Common values are clearly more frequent than the average one.
+    std::vector<Run> common;
+    double average = sample.count() / (static_cast<double>(runs.size()) + too_wide);
+    bool all_fit = runs.size() <= target && once == 0;
+    for (const Run& run : runs) {
+        if (run.count >= 2 && (all_fit || static_cast<double>(run.count) > 1.25 * average))
+            common.push_back(run);
+    }
+    std::ranges::stable_sort(common, [](const Run& a, const Run& b) { return a.count > b.count; });
+    if (common.size() > target) common.resize(target);
+    std::set<std::size_t> is_common;
+    for (const Run& run : common) {
+        statistics.common_values.push_back(sample.values[run.begin]);
+        statistics.common_frequencies.push_back(static_cast<double>(run.count) / rows);
+        is_common.insert(run.begin);
+    }
+    std::vector<const Value*> rest;
+    for (const Run& run : runs) {
+        if (is_common.contains(run.begin)) continue;
+        for (std::size_t i = 0; i < run.count; ++i) rest.push_back(&sample.values[run.begin + i]);
+    }
+    if (rest.size() < 2) return statistics;
+    std::size_t bounds = std::min(rest.size(), target + 1);
+    for (std::size_t i = 0; i < bounds; ++i)
+        statistics.histogram.push_back(*rest[i * (rest.size() - 1) / (bounds - 1)]);
+    return statistics;
+}
+
+/// The number of rows in ColumnStatistics::sample. Smaller tables are planned well enough without it.
+constexpr std::size_t kJointRows = 1000;
+
+std::vector<std::uint16_t> sample_codes(const ColumnStatistics& statistics,
+                                        std::span<const SampledValue> values,
+                                        const TypeInfo& info) {
+    auto is_less = [&](const Value& left, const Value& right) {
+        return info.compare(left.datum(), right.datum()) < 0;
+    };
+    std::map<Value, std::size_t, decltype(is_less)> common(is_less);
+    for (const Value& value : statistics.common_values) common.emplace(value, common.size());
+    const std::vector<Value>& edges = statistics.histogram;
+    auto code_of = [&](const SampledValue& sampled) -> std::size_t {
+        if (sampled.value.is_null()) return sampled.width == 0 ? 0 : 1 + common.size();
+        if (const auto found = common.find(sampled.value); found != common.end())
+            return 1 + found->second;
+        if (edges.size() < 2) return 1 + common.size();
+        const auto above =
+            std::upper_bound(edges.begin() + 1, edges.end() - 1, sampled.value, is_less);
+        return common.size() + static_cast<std::size_t>(above - edges.begin());
+    };
+    std::vector<std::uint16_t> codes;
+    for (const SampledValue& value : values)
+        codes.push_back(static_cast<std::uint16_t>(code_of(value)));
+    return codes;
+}
+
+struct SampleProgress {
+    struct Field {
+        std::uint32_t width = 0;
+        std::optional<std::string> bytes = {};  // the value in its in-memory representation
+
+        void fields(auto& archive) { archive(width, bytes); }
+    };
+
+    std::string table, position;  // encoded descriptor; first key not yet read
+    std::uint64_t seen = 0;
+    std::vector<std::vector<Field>> rows = {};
+
+    void fields(auto& archive) { archive(table, position, seen, rows); }
+};
+
+std::string sampled_bytes(const Value& value) {
+    return dispatch_physical(type_info(value.type().oid).physical, [&]<class T>() {
+        const T plain = value.as<T>();
+        if constexpr (std::is_same_v<T, std::string_view>)
+            return std::string(plain);
+        else
+            return std::string(reinterpret_cast<const char*>(&plain), sizeof plain);
+    });
+}
+
+Value sampled_value(Type type, std::string_view bytes) {
+    return dispatch_physical(type_info(type.oid).physical, [&]<class T>() {
+        T plain{};
+        if constexpr (std::is_same_v<T, std::string_view>)
+            plain = bytes;
+        else
+            bytes.copy(reinterpret_cast<char*>(&plain), sizeof plain);
+        return Value::of<T>(type, plain);
+    });
+}
+
+}  // namespace
+
+RowSample::RowSample(RelationPtr table, EvalContext& eval, Job* job)
+    : table_(std::move(table)),
+      eval_(eval),
+      job_(job),
+      live_(TableFormat(table_).live_columns()),
+      most_(sample_rows(*table_, eval)),
+      random_(table_->oid) {
+    for (std::int16_t number : live_) classes_.push_back(default_class_of(table_->column(number)));
+}
+
+Status RowSample::last_as(LastingJob& job) {
+    lasting_ = &job;
+    SampleProgress progress;
+    TRY(job.read_progress(progress));
+    if (progress.table != encode_descriptor(*table_) || progress.rows.size() != most_) return {};
+    first_key_ = std::move(progress.position);
+    seen_ = saved_at_ = progress.seen;
+    random_.seed(seen_);
+    for (const auto& fields : progress.rows) {
+        ASSERT(fields.size() == live_.size());
+        std::vector<SampledValue>& row = rows_.emplace_back();
+        for (const auto& [width, bytes] : fields)
+            row.push_back(
+                {bytes ? sampled_value(table_->column(live_[row.size()]).type, *bytes) : Value(),
+                 width});
+    }
+    return {};
+}
+
+/// A checkpoint contains the whole sample, so write one only after reading many times that many rows.
+Status RowSample::checkpoint(std::string position) {
+    constexpr std::size_t kReadPerSampled = 256, kMostBytes = 32u << 20, kBytesOfField = 9;
+    if (!lasting_ || seen_ - saved_at_ < kReadPerSampled * most_) return {};
+    SampleProgress progress{encode_descriptor(*table_), std::move(position), saved_at_ = seen_};
+    std::size_t bytes = 0;
+    for (const std::vector<SampledValue>& row : rows_) {
+        auto& fields = progress.rows.emplace_back();
+        for (const auto& [value, width] : row) {
+            fields.push_back({static_cast<std::uint32_t>(width)});
+            if (!value.is_null()) fields.back().bytes = sampled_bytes(value);
+            bytes += kBytesOfField + (value.is_null() ? 0 : width);
+        }
+        if (bytes > kMostBytes) return {};
+    }
+    return lasting_->checkpoint(progress);
+}
+
+RowSample::Drawn RowSample::draw(std::size_t count) {
+    Drawn drawn;
+    if (job_) job_->advance(count);
+    for (std::uint32_t row = 0; row < count; ++row, ++seen_) {
+        const std::uint64_t place =
+            seen_ < most_ ? seen_ : std::uniform_int_distribution<std::uint64_t>(0, seen_)(random_);
+        if (place >= most_) continue;
+        drawn.rows.push_back(row);
+        drawn.places.push_back(place);
+    }
+    return drawn;
+}
+
+RowSample::Keeper RowSample::keeper(const TableFormat& format, const Drawn& drawn) {
+    return [this, in_order = ColumnOrder(format.table(), *table_),
+            place = drawn.places.begin()](const Chunk& some) mutable {
+        const Chunk rows = in_order(some);
+        for (std::size_t row = 0; row < rows.size; ++row) keep(rows, row, *place++);
+    };
+}
+
+/// Draws the same rows whether or not columnar segments are used.
+Status RowSample::read(const RelationPtr& member, const Snapshot& snapshot,
+                       Transaction& transaction) {
+    const TableFormat format(member);
+    const SegmentRequest request = segment_request(member);
+    for (KeySpan rest{std::max(request.table.start, first_key_), request.table.end};
+         rest.start < rest.end;) {
+        SegmentPiece piece = transaction.first_piece(snapshot, request, rest);
+        TRY(piece.cursor ? read_segment(format, *piece.cursor, snapshot, transaction)
+                         : read_rows(format, piece.span, snapshot, transaction));
+        rest.start = std::move(piece.span.end);
+        TRY(checkpoint(rest.start));
+    }
+    return {};
+}
+
+Status RowSample::read_rows(const TableFormat& format, const KeySpan& span,
+                            const Snapshot& snapshot, Transaction& transaction) {
+    const auto cursor = TRY(transaction.scan(snapshot, span));
+    KeyValueBatch batch, chosen;
+    batch.read_once();
+    for (;;) {
+        TRY(eval_.check_interrupts());
+        TRY(cursor->next(batch, kVectorSize));
+        if (batch.empty()) return {};
+        TRY(checkpoint(std::string(batch.key(0))));
+        if (constexpr std::size_t kRowsPerRest = 8192; seen_ - rested_at_ >= kRowsPerRest) {
+            rested_at_ = seen_;
+            rest_();
+        }
+        const Drawn drawn = draw(batch.size());
+        if (drawn.rows.empty()) continue;
+        chosen.clear();
+        for (const std::uint32_t row : drawn.rows) chosen.add(batch.key(row), batch.value(row));
+        chosen.finish();
+        const Keeper keep_next = keeper(format, drawn);
+        TRY(decode_live(format, chosen, snapshot, transaction,
+                        [&](const Chunk& some, const std::string_view*) {
+                            keep_next(some);
+                            return Status();
+                        }));
+    }
+}
+
+Status RowSample::read_segment(const TableFormat& format, SegmentCursor& cursor,
+                               const Snapshot& snapshot, Transaction& transaction) {
+    OverflowReader values(format, format.live_columns(), transaction);
+    for (SegmentBatch batch;;) {
+        TRY(eval_.check_interrupts());
+        TRY(cursor.next(batch));
+        if (batch.size() == 0) return {};
+        const Drawn drawn = draw(batch.size());
+        if (drawn.rows.empty()) continue;
+        batch.select(drawn.rows);
+        Chunk stored{{}, batch.size()};
+        for (const std::int16_t number : format.live_columns()) {
+            const Type type = format.table().column(number).type;
+            stored.columns.push_back(batch.column(static_cast<std::size_t>(number) - 1, type,
+                                                  type_info(type.oid).physical));
+        }
+        const Keeper keep_next = keeper(format, drawn);
+        TRY(values.read(stored, snapshot, [&](Chunk& some, std::size_t) -> Result<bool> {
+            keep_next(some);
+            return true;
+        }));
+    }
+}
+
+void RowSample::keep(const Chunk& rows, std::size_t row, std::size_t place) {
+    if (place == rows_.size()) rows_.emplace_back(rows.columns.size());
+    for (std::size_t i = 0; i < rows.columns.size(); ++i)
+        rows_[place][i] =
+            sampled(rows.columns[i], row,
+                    classes_[i] && has_terms_counted(place) ? kWidestWithTerms : kWidestValue);
+}
+
+Result<TableStatistics> RowSample::finish() {
+    TableStatistics statistics;
+    statistics.rows = static_cast<double>(seen_);
+    std::vector<std::size_t> joint_places;
+    while (live_.size() > 1 && rows_.size() >= kJointRows && joint_places.size() < kJointRows)
+        joint_places.push_back(random_() % rows_.size());
+    for (std::size_t i = 0; i < live_.size(); ++i) {
+        TRY(eval_.check_interrupts());
+        const std::size_t target = target_of(table_->column(live_[i]), eval_);
+        if (target == 0) continue;
+        const TypeInfo& info = type_info(table_->column(live_[i]).type.oid);
+        CommonTerms terms;
+        if (classes_[i] && job_) terms = common_terms(rows_, i, *classes_[i], target);
+        std::vector<SampledValue> joint;
+        joint.reserve(joint_places.size());
+        for (const std::size_t place : joint_places) joint.push_back(rows_[place][i]);
+        ColumnSample column;
+        for (std::vector<SampledValue>& row : rows_) {
+            SampledValue& value = row[i];
+            column.width += static_cast<double>(value.width);
+            if (value.width == 0)
+                ++column.nulls;
+            else if (value.width > kWidestValue)
+                ++column.too_wide;
+            else
+                column.values.push_back(std::move(value.value));
+        }
+        ColumnStatistics summary =
+            summarise(std::move(column), rows_.size(), statistics.rows, target, info);
+        summary.terms = std::move(terms);
+        if (info.compare) summary.sample = sample_codes(summary, joint, info);
+        statistics.bytes += summary.average_width * statistics.rows;
+        statistics.columns[live_[i]] = std::move(summary);
+    }
+    return statistics;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,72 @@
+#pragma once
+
+#include <random>
+
+#include "catalog/operator_classes/common_terms.h"
+#include "ddl/statement_context.h"
+#include "executor/rows/table_format.h"
+#include "jobs/lasting_job.h"
+#include "planner/nodes/node.h"
+
+namespace aerolith {
+
+class SegmentCursor;
+
+/// One column value of a sampled row.
+struct SampledValue {
+    Value value;  // also NULL if too wide to keep
+    std::size_t width = 0;  // in bytes; 0 for SQL NULL
+};
+
+/// A uniform reservoir sample of a table's rows (Vitter's Algorithm R), from which ANALYZE computes statistics. Decodes
+/// only the sampled rows. Needs no locks, and uses no session state except default_statistics_target.
+class RowSample {
+  public:
+    /// `job` receives progress. If it is nullptr, term statistics for inverted indexes are not computed either.
+    RowSample(RelationPtr table, EvalContext& eval, Job* job);
+
+    /// Makes the scan resumable: restores the checkpoint of `job`, unless the table was altered since, and saves
+    /// further checkpoints to it. Call before read(). REQUIRES: the table is not partitioned.
+    Status last_as(LastingJob& job);
+    /// Sets a throttling callback, which is called after every few thousand rows read from the store.
+    void rest_by(std::function<void()> rest) { rest_ = std::move(rest); }
+
+    /// Samples the rows of `member`, which is the table or one of its partitions.
+    Status read(const RelationPtr& member, const Snapshot& snapshot, Transaction& transaction);
+    /// Computes the statistics from the sample. Consumes the sampled values.
+    Result<TableStatistics> finish();
+
+  private:
+    struct Drawn {
+        Selection rows;
+        std::vector<std::size_t> places;  // their slots in the reservoir
+    };
+    using Keeper = std::function<void(const Chunk& rows)>;
+
+    /// Saves a checkpoint that covers all rows before the key `position`, if one is due.
+    Status checkpoint(std::string position);
+    /// Chooses which of the next `count` rows enter the sample.
+    Drawn draw(std::size_t count);
+    Status read_rows(const TableFormat& format, const KeySpan& span, const Snapshot& snapshot,
+                     Transaction& transaction);
+    Status read_segment(const TableFormat& format, SegmentCursor& cursor, const Snapshot& snapshot,
+                        Transaction& transaction);
+    /// Returns a callback that stores the chosen rows, one batch at a time.
+    Keeper keeper(const TableFormat& format, const Drawn& drawn);
+    void keep(const Chunk& rows, std::size_t row, std::size_t place);
+
+    const RelationPtr table_;
+    EvalContext& eval_;
+    Job* const job_;
+    const std::vector<std::int16_t> live_;
+    const std::size_t most_;
+    std::mt19937_64 random_;  // fixed seed: the same rows give the same plans
+    std::vector<const OperatorClass*> classes_;
+    std::vector<std::vector<SampledValue>> rows_;
+    std::uint64_t seen_ = 0, rested_at_ = 0, saved_at_ = 0;
+    std::function<void()> rest_ = [] {};
+    LastingJob* lasting_ = nullptr;
+    std::string first_key_;
+};
+
+}  // namespace aerolith

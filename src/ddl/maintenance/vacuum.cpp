@@ -1,0 +1,316 @@
+#include "catalog/authority.h"
+#include "catalog/index_methods.h"
+#include "catalog/inheritance.h"
+#include "catalog/virtual_table.h"
+#include "ddl/access/authorize.h"
+#include "ddl/access/built_in_objects.h"
+#include "ddl/alter_table/row_copy.h"
+#include "ddl/command_progress.h"
+#include "ddl/handlers.h"
+#include "ddl/indexes/inverted_build.h"
+#include "ddl/maintenance/analyze.h"
+#include "ddl/names.h"
+#include "ddl/tables/storage_clauses.h"
+#include "executor/counts/transaction_counts.h"
+#include "executor/rows/table_format.h"
+#include "parser/ast/maintenance.h"
+#include "runtime/blocking.h"
+#include "runtime/failpoint.h"
+#include "runtime/jobs.h"
+#include "txn/node/disk_space_guard.h"
+
+namespace aerolith {
+namespace {
+
+struct VacuumOptions {
+    bool analyze = false;
+    bool verbose = false;
+    bool skip_locked = false;
+    bool full = false;  ///< compacts all keys, and not only the ranges with much garbage
+};
+
+/// A VACUUM option whose behavior is fixed here. Rows never need freezing, so FREEZE is always satisfied. Requesting a
+/// different behavior is not supported.
+struct Manner {
+    std::string_view name;
+    bool always;  ///< satisfied whether or not it is requested
+    bool ours;  ///< the value that matches our behavior
+};
+constexpr Manner kManners[] = {
+    {"freeze", true, true},
+    {"index_cleanup", false, true},
+    {"process_toast", false, true},
+    {"truncate", false, true},
+    {"disable_page_skipping", true, true},
+    {"parallel", false, false},
+};
+
+Status check_manner(const ast::Option& option, bool on, bool is_vacuum) {
+    auto manner = std::ranges::find(kManners, option.name, &Manner::name);
+    if (!is_vacuum || manner == std::end(kManners)) {
+        return error(SqlState::kSyntaxError, "unrecognized {} option \"{}\"",
+                     is_vacuum ? "VACUUM" : "ANALYZE", option.name)
+            .at(option.location);
+    }
+    if (manner->always || on == manner->ours || option.text == "auto") return {};
+    return not_supported(fmt::format("VACUUM ({} {})", option.name, on ? "on" : "off"),
+                         option.location);
+}
+
+Result<VacuumOptions> read_options(const ast::VacuumStatement& statement) {
+    VacuumOptions options;
+    options.analyze = !statement.is_vacuum;
+    for (const ast::Option& option : statement.options) {
+        const bool on = option_is_on(option);
+        if (option.name == "analyze" && statement.is_vacuum)
+            options.analyze = on;
+        else if (option.name == "full" && statement.is_vacuum)
+            options.full = on;
+        else if (option.name == "verbose")
+            options.verbose = on;
+        else if (option.name == "skip_locked")
+            options.skip_locked = on;
+        else
+            TRY(check_manner(option, on, statement.is_vacuum));
+    }
+    return options;
+}
+
+std::string qualified_name(const RelationDescriptor& table, StatementContext& context) {
+    return context.catalog().schema(table.schema)->name + "." + table.name;
+}
+
+std::string names_of(const std::vector<RelationPtr>& tables) {
+    if (tables.empty()) return "everything";
+    std::string names;
+    for (const RelationPtr& table : tables) names += (names.empty() ? "" : ", ") + table->name;
+    return names;
+}
+
+/// Garbage-collects the keys with these prefixes, or the whole store if `prefixes` is empty.
+Status vacuum_prefixes(std::span<const std::string> prefixes, bool is_full, StatementContext& context) {
+    Status status;
+    run_blocking(&context.cancel_token(), [&](std::atomic<bool>& cancelled) {
+        status = context.storage().vacuum(true, prefixes, &cancelled, is_full);
+    });
+    TRY(std::move(status));
+    TRY(failpoint("vacuum.storage_collected", context.cancel_token()));
+    return context.eval().check_interrupts();
+}
+
+/// The rows first, then the indexes.
+Status vacuum_storages_of(const RelationDescriptor& table, bool is_full, StatementContext& context) {
+    CommandProgress progress(ProgressView::kVacuum, {}, table.oid, "vacuuming heap", context);
+    const auto blocks = blocks_for(static_cast<std::uint64_t>(context.stored_bytes(table)));
+    progress.set("heap_blks_total", blocks);
+    progress.set("heap_blks_scanned", blocks);
+    TRY(vacuum_prefixes(std::array{index_prefix(table.storage)}, is_full, context));
+    progress.set("heap_blks_vacuumed", blocks);
+    progress.set_phase("vacuuming indexes");
+    std::vector<std::string> others;
+    for (const IndexId storage : table.storages())
+        if (storage != table.storage) others.push_back(index_prefix(storage));
+    return others.empty() ? Status() : vacuum_prefixes(others, is_full, context);
+}
+
+/// Garbage-collects the tables and their indexes, or the whole store if `tables` is empty.
+Status collect_garbage(const std::vector<RelationPtr>& tables, bool is_full, StatementContext& context) {
+    return run_as_job("VACUUM", names_of(tables), context.cancel_token(), [&](Job&) -> Status {
+        for (const RelationPtr& table : tables) TRY(vacuum_storages_of(*table, is_full, context));
+        if (!tables.empty()) return {};
+        const CommandProgress progress(ProgressView::kVacuum, {}, kInvalidOid, "vacuuming heap",
+                                       context);
+        return vacuum_prefixes({}, is_full, context);
+    });
+}
+
+void skip_table(StatementContext& context, SqlState state, std::string message) {
+    Diagnostic warning;
+    warning.severity = Severity::kWarning;
+    warning.state = state;
+    warning.message = std::move(message);
+    context.notice(std::move(warning));
+}
+
+/// System tables are computed on demand, so they have no old row versions.
+bool is_system_table(const ast::RelationName& name, StatementContext& context) {
+    const Result<const VirtualTable*> table = find_system_table(name, context);
+    return table.ok() && *table;
+}
+
+bool may_vacuum(const RelationDescriptor& table, StatementContext& context) {
+    Authority authority = authority_of(context);
+    if (authority.owns(context.current_role(), table.owner)) return true;
+    auto database = context.catalog().databases().find(context.database());
+    return database != context.catalog().databases().end() &&
+           authority.owns(context.current_role(), database->second->owner);
+}
+
+/// Compacts each index in a separate transaction. Skips locked tables unless `waits` is true.
+Status compact_inverted_indexes(const std::vector<RelationPtr>& tables, bool waits,
+                                StatementContext& context) {
+    if (context.transaction().read_only() || context.storage().disk_space().is_full()) return {};
+    for (const RelationPtr& table : tables) {
+        for (const IndexDescriptor& index : table->indexes) {
+            if (kind_of(index) != IndexKind::kInverted || !may_vacuum(*table, context)) continue;
+            TRY(compact_inverted(table->oid, index.oid,
+                                 waits ? WaitPolicy::kBlock : WaitPolicy::kSkipLocked, context));
+            TRY(context.next_transaction());
+        }
+    }
+    return {};
+}
+
+/// Commits before waiting, if possible, so that it holds no other table locks that could cause a deadlock.
+Result<LockOutcome> lock_next(const RelationDescriptor& table, bool waits,
+                              StatementContext& context) {
+    constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
+    // Locking the partitions may require waiting.
+    if (table.partition_key && context.is_whole_transaction()) TRY(context.next_transaction());
+    const LockOutcome outcome =
+        TRY(context.transaction().lock_relation(table.oid, kMode, WaitPolicy::kSkipLocked));
+    if (outcome != LockOutcome::kNotAvailable || !waits) return outcome;
+    if (context.is_whole_transaction()) TRY(context.next_transaction());
+    return context.transaction().lock_relation(table.oid, kMode);
+}
+
+/// Locks the table and returns its latest descriptor. Returns nullptr, usually with a warning, if the role lacks
+/// permission, the lock is unavailable or the table was dropped. A plain VACUUM without table names takes no locks.
+Result<RelationPtr> lock_permitted(const RelationPtr& table, const ast::VacuumStatement& statement,
+                                   const VacuumOptions& options, StatementContext& context) {
+    const std::string_view word = statement.is_vacuum ? "vacuum" : "analyze";
+    if (!may_vacuum(*table, context)) {
+        skip_table(context, SqlState::kWarning,
+                   fmt::format("skipping \"{}\" --- only table or database owner can {} it",
+                               table->name, word));
+        return RelationPtr();
+    }
+    if (statement.relations.empty() && !options.analyze) return table;
+    const bool is_named = std::ranges::any_of(
+        statement.relations,
+        [&](const ast::VacuumRelation& named) { return named.relation.name == table->name; });
+    if (TRY(lock_next(*table, !options.skip_locked, context)) == LockOutcome::kNotAvailable) {
+        if (is_named || statement.relations.empty())
+            skip_table(
+                context, SqlState::kLockNotAvailable,
+                fmt::format("skipping {} of \"{}\" --- lock not available", word, table->name));
+        return RelationPtr();
+    }
+    TRY(context.refresh_catalog());
+    RelationPtr now = context.catalog().relation(table->oid);
+    if (!now && is_named)
+        skip_table(
+            context, SqlState::kUndefinedTable,
+            fmt::format("skipping {} of \"{}\" --- relation no longer exists", word, table->name));
+    return now;
+}
+
+/// Counting reads the whole table, so a large one is counted only when its size has changed noticeably.
+bool needs_recount(const RelationDescriptor& table, StatementContext& context) {
+    constexpr double kAlwaysCountedRows = 10'000, kMaxError = 0.05;
+    const TableStatisticsPtr known = context.catalog().statistics(table.oid);
+    return !known || known->rows <= kAlwaysCountedRows ||
+           static_cast<double>(std::abs(context.counts().growth(table.oid))) >
+               kMaxError * known->rows;
+}
+
+/// Updates statistics and returns the tables that could be locked.
+Result<std::vector<RelationPtr>> renew_statistics(const std::vector<RelationPtr>& tables,
+                                                  const ast::VacuumStatement& statement,
+                                                  const VacuumOptions& options,
+                                                  StatementContext& context) {
+    std::vector<RelationPtr> done;
+    for (const RelationPtr& wanted : tables) {
+        const RelationPtr table = TRY(lock_permitted(wanted, statement, options, context));
+        if (!table) continue;
+        done.push_back(table);
+        if (statement.is_vacuum && options.verbose)
+            context.notice(Severity::kInfo,
+                           fmt::format("vacuuming \"{}.{}\"", context.database_name(),
+                                       qualified_name(*table, context)));
+        const bool counts_rows = !statement.relations.empty() && !table->partition_key &&
+                                 (options.full || needs_recount(*table, context));
+        if (statement.is_vacuum) context.counts().vacuumed(table->oid, counts_rows);
+        if (options.analyze) {
+            if (options.verbose)
+                context.notice(Severity::kInfo,
+                               fmt::format("analyzing \"{}\"", qualified_name(*table, context)));
+            TRY(analyze_table(table, context));
+            context.counts().analyzed(table->oid, false);
+            TRY(context.catalog_changed());
+        } else if (counts_rows) {
+            TRY(count_rows(table, context));
+        }
+    }
+    return done;
+}
+
+}  // namespace
+
+Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::VacuumStatement>();
+    VacuumOptions options = TRY(read_options(statement));
+    std::string tag = statement.is_vacuum ? "VACUUM" : "ANALYZE";
+    if (statement.is_vacuum && context.in_transaction_block()) {
+        return Error(SqlState::kActiveSqlTransaction,
+                     "VACUUM cannot run inside a transaction block");
+    }
+    std::vector<RelationPtr> tables;
+    for (const ast::VacuumRelation& named : statement.relations) {
+        if (is_system_table(named.relation, context)) {
+            if (!named.columns.empty())
+                return not_supported("ANALYZE of columns of a system table");
+            continue;
+        }
+        RelationPtr table = TRY(find_relation(named.relation, context));
+        if (!table->has_rows()) {
+            context.notice(
+                Severity::kWarning,
+                fmt::format("skipping \"{}\" --- cannot {} non-tables or special system tables",
+                            table->name, statement.is_vacuum ? "vacuum" : "analyze"));
+            continue;
+        }
+        for (const ast::Identifier& column : named.columns) {
+            if (!table->find_column(column.name)) {
+                return error(SqlState::kUndefinedColumn,
+                             "column \"{}\" of relation \"{}\" does not exist", column.name,
+                             table->name);
+            }
+        }
+        tables.push_back(table);
+        if (table->partition_key)
+            std::ranges::move(descendants_of(table->oid, context.catalog()),
+                              std::back_inserter(tables));
+    }
+    if (statement.relations.empty()) {
+        for (const auto& [oid, relation] : context.catalog().relations()) {
+            if (relation->has_rows()) tables.push_back(relation);
+        }
+    }
+    if (statement.is_vacuum)
+        TRY(compact_inverted_indexes(tables, !statement.relations.empty() && !options.skip_locked,
+                                     context));
+    tables = TRY(renew_statistics(tables, statement, options, context));
+    if (statement.is_vacuum && (statement.relations.empty() || !tables.empty())) {
+        if (TRY(drop_left_copies(context.catalog(), JobTable(context.storage().transactions()),
+                                 context.store(), context.transaction())))
+            TRY(context.catalog_changed());
+        TRY(collect_garbage(statement.relations.empty() ? std::vector<RelationPtr>() : tables,
+                            options.full, context));
+    }
+    return tag;
+}
+
+Result<std::string> execute_checkpoint(const ast::Statement&, StatementContext& context) {
+    const Authority authority = authority_of(context);
+    const Oid role = context.current_role();
+    if (!authority.is_superuser(role) && !authority.acts_as(role, kCheckpointRole))
+        return Error(SqlState::kInsufficientPrivilege,
+                     "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
+    Status status;
+    run_blocking(nullptr, [&](std::atomic<bool>&) { status = context.storage().checkpoint(); });
+    TRY(std::move(status));
+    return std::string("CHECKPOINT");
+}
+
+}  // namespace aerolith

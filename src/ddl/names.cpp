@@ -1,0 +1,247 @@
+#include "ddl/names.h"
+#include "common/clip_text.h"
+#include "ddl/access/acting_as.h"
+#include "ddl/access/authorize.h"
+#include "ddl/access/built_in_objects.h"
+#include "executor/foreign_keys/foreign_keys.h"
+#include "planner/bind/binder.h"
+
+namespace aerolith {
+
+Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& context) {
+    if (name.schema == "pg_temp" || name.schema == context.temporary_schema_name())
+        return context.temporary_schema();
+    if (!name.schema.empty()) {
+        const SchemaDescriptor* schema = context.catalog().find_schema(name.schema);
+        if (!schema)
+            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name.schema)
+                .at(name.location);
+        if (schema->oid == kPgCatalogSchema || schema->oid == kInformationSchema ||
+            schema->oid == kAerolithSchema) {
+            return error(SqlState::kInsufficientPrivilege, "permission denied to create \"{}.{}\"",
+                         name.schema, name.name)
+                .detail("System catalog modifications are currently disallowed.");
+        }
+        TRY(require_create(schema->oid, context));
+        if (schema->name.starts_with(kTemporarySchema))
+            return Error(SqlState::kInvalidTableDefinition,
+                         "cannot create relations in temporary schemas of other sessions");
+        return schema->oid;
+    }
+    for (Oid schema : context.search_path()) {
+        const SchemaDescriptor* known = context.catalog().schema(schema);
+        if (schema == kPgCatalogSchema || !known || known->name.starts_with(kTemporarySchema))
+            continue;
+        TRY(require_create(schema, context));
+        return schema;
+    }
+    return Error(SqlState::kInvalidSchemaName, "no schema has been selected to create in")
+        .at(name.location);
+}
+
+Result<RelationPtr> find_relation(const ast::RelationName& name, StatementContext& context,
+                                  bool missing_ok) {
+    // The owner of a dependent may have no USAGE on its schema, such as a temporary one.
+    if (const SchemaDescriptor* schema = context.role_pinned_by() == kCascadedDrop
+                                             ? context.catalog().find_schema(name.schema)
+                                             : nullptr)
+        if (RelationPtr relation = context.catalog().find_relation(schema->oid, name.name))
+            return relation;
+    BindEnvironment environment = context.bind_environment();
+    ParameterTypes parameters;
+    ast::RelationName unplaced = name;  // utility statements report no position
+    unplaced.location = -1;
+    Result<RelationPtr> found = Binder(environment, parameters).find_relation(unplaced, missing_ok);
+    if ((!found.ok() || !*found) && TRY(find_system_table(name, context)))
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied: \"{}\" is a system catalog", name.name);
+    return found;
+}
+
+Result<Oid> creation_schema(const ast::RelationName& name, ast::Persistence persistence,
+                            StatementContext& context) {
+    if (persistence != ast::Persistence::kTemporary) return creation_schema(name, context);
+    if (!name.schema.empty() && name.schema != "pg_temp" &&
+        name.schema != context.temporary_schema_name()) {
+        return Error(SqlState::kInvalidTableDefinition,
+                     "cannot create temporary relation in non-temporary schema")
+            .at(name.location);
+    }
+    return context.temporary_schema();
+}
+
+Result<Catalog::IndexPlace> find_index(const ast::RelationName& name, StatementContext& context,
+                                       bool missing_ok) {
+    const Catalog& catalog = context.catalog();
+    Catalog::IndexPlace place;
+    if (!name.schema.empty()) {
+        if (context.role_pinned_by() != kCascadedDrop)
+            TRY(require_schema_usage(name.schema, context));
+        const SchemaDescriptor* schema = catalog.find_schema(
+            name.schema == "pg_temp" ? context.temporary_schema_name() : name.schema);
+        if (schema) place = catalog.find_index(schema->oid, name.name);
+    } else {
+        for (Oid schema : context.search_path()) {
+            place = catalog.find_index(schema, name.name);
+            if (place.index) break;
+        }
+    }
+    if (!place.index && !missing_ok) {
+        return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", name.name);
+    }
+    return place;
+}
+
+std::string relation_kind_command(RelationKind kind) {
+    std::string upper;
+    for (char c : relation_kind_name(kind)) upper += static_cast<char>(std::toupper(c));
+    return upper;
+}
+
+std::string_view relation_kind_name(RelationKind kind) {
+    switch (kind) {
+        case RelationKind::kTable:
+            return "table";
+        case RelationKind::kView:
+            return "view";
+        case RelationKind::kMaterializedView:
+            return "materialized view";
+        case RelationKind::kSequence:
+            return "sequence";
+        case RelationKind::kForeignTable:
+            return "foreign table";
+        case RelationKind::kIndex:
+            return "index";
+    }
+    return "relation";
+}
+
+namespace {
+
+/// Looks the name up again after locking, because the relation may have changed during the wait.
+Result<RelationPtr> lock_found(const RelationPtr& found, const ast::RelationName& name,
+                               RelationLockMode mode, StatementContext& context, bool missing_ok) {
+    TRY(context.transaction().lock_relation(found->oid, mode));
+    TRY(context.refresh_catalog());
+    return find_relation(name, context, missing_ok);
+}
+
+}  // namespace
+
+Result<RelationPtr> lock_table(const ast::RelationName& name, RelationLockMode mode,
+                               StatementContext& context, bool missing_ok) {
+    const RelationPtr table = TRY(find_relation(name, context, missing_ok));
+    if (!table) return table;
+    if (table->kind != RelationKind::kTable)
+        return error(SqlState::kWrongObjectType, "\"{}\" is not a table", table->name);
+    return lock_found(table, name, mode, context, missing_ok);
+}
+
+Status require_unused(const RelationDescriptor& table, std::string_view command,
+                      StatementContext& context) {
+    // DROP ... CASCADE may remove parts of another table despite its pending trigger events.
+    if (context.role_pinned_by() != kCascadedDrop &&
+        context.internal_queries().has_deferred_events(table.oid))
+        return error(SqlState::kObjectInUse,
+                     "cannot {} \"{}\" because it has pending trigger events", command, table.name);
+    if (context.take_table(table.oid)) return {};
+    return error(SqlState::kObjectInUse,
+                 "cannot {} \"{}\" because it is being used by active queries in this session",
+                 command, table.name);
+}
+
+Result<RelationPtr> lock_indexed(const ast::RelationName& name, RelationLockMode mode,
+                                 StatementContext& context) {
+    const RelationPtr relation = TRY(find_relation(name, context));
+    if (!relation->has_rows()) {
+        return error(SqlState::kWrongObjectType, "cannot create index on relation \"{}\"",
+                     relation->name)
+            .detail(fmt::format("This operation is not supported for {}s.",
+                                relation_kind_name(relation->kind)));
+    }
+    TRY(require_owner(*relation, context));  // before a lock request can block others
+    return lock_found(relation, name, mode, context, false);
+}
+
+Result<RelationPtr> lock_other_table(const ast::RelationName& name, RelationLockMode mode,
+                                     StatementContext& context) {
+    const std::uint64_t read_at = context.catalog().read_at();
+    RelationPtr table = TRY(lock_table(name, mode, context));
+    context.store().set_read_at(read_at);
+    return table;
+}
+
+ast::RelationName relation_name(const ast::ObjectName& name) {
+    ast::RelationName relation;
+    relation.location = name.location;
+    relation.name = name.base();
+    if (name.parts.size() >= 2) relation.schema = name.parts[name.parts.size() - 2];
+    if (name.parts.size() >= 3) relation.database = name.parts[name.parts.size() - 3];
+    return relation;
+}
+
+namespace {
+
+/// Cuts the two parts evenly so that the whole fits a name (PostgreSQL's makeObjectName).
+std::string make_object_name(std::string_view first, std::string_view second,
+                             std::string_view label) {
+    constexpr std::size_t kNameMax = 63;
+    std::size_t overhead = label.empty() ? 0 : label.size() + 1;
+    if (!second.empty()) ++overhead;
+    std::size_t available = kNameMax - overhead;
+    std::size_t first_size = first.size(), second_size = second.size();
+    while (first_size + second_size > available) {
+        if (first_size > second_size)
+            --first_size;
+        else
+            --second_size;
+    }
+    std::string name(clip_text(first, first_size));
+    if (!second.empty()) name.append("_").append(clip_text(second, second_size));
+    if (!label.empty()) name.append("_").append(label);
+    return name;
+}
+
+}  // namespace
+
+std::string choose_name(std::string_view first, std::string_view second, std::string_view label,
+                        Oid schema, StatementContext& context,
+                        const std::vector<std::string>& also_taken) {
+    for (int pass = 0;; ++pass) {
+        std::string modified(label);
+        if (pass > 0) modified += std::to_string(pass);
+        std::string name = make_object_name(first, second, modified);
+        bool taken = context.catalog().find_relation(schema, name) ||
+                     context.catalog().find_index(schema, name).index ||
+                     std::ranges::find(also_taken, name) != also_taken.end();
+        if (!taken) return name;
+    }
+}
+
+Status claim_relation_name(Oid schema, std::string_view name, Oid oid, StatementContext& context) {
+    if (TRY(context.store().claim_name(ObjectClass::kRelation, schema, name, oid))) return {};
+    return error(SqlState::kDuplicateTable, "relation \"{}\" already exists", name);
+}
+
+std::string display_name(const ast::RelationName& name) {
+    return name.schema.empty() ? std::string(name.name)
+                               : fmt::format("{}.{}", name.schema, name.name);
+}
+
+void skip_notice(std::string_view word, std::string_view name, StatementContext& context) {
+    context.notice(Severity::kNotice,
+                   fmt::format("{} \"{}\" does not exist, skipping", word, name));
+}
+
+Result<RelationPtr> lock_table_or_view(const ast::RelationName& name, RelationLockMode mode,
+                                       StatementContext& context) {
+    for (Oid locked = kInvalidOid;;) {
+        const RelationPtr view = TRY(find_relation(name, context));
+        if (view->kind != RelationKind::kView) return lock_table(name, mode, context);
+        if (std::exchange(locked, view->oid) == view->oid) return view;
+        TRY(context.transaction().lock_relation(locked, mode));
+        TRY(context.refresh_catalog());
+    }
+}
+
+}  // namespace aerolith

@@ -1,0 +1,64 @@
+#pragma once
+
+#include "ddl/statement_context.h"
+#include "parser/ast/create_table.h"
+
+namespace aerolith {
+
+/// Clears the cursor position of an error that refers to text other than the current statement.
+inline Error without_position(Error failure) {
+    failure.diagnostic().position = -1;
+    return failure;
+}
+
+/// Returns the schema in which to create a relation: the one in `name`, or else the first eligible schema of the search
+/// path. Fails with 3F000 if there is none, and with 42501 without the CREATE privilege.
+Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& context);
+/// Like the overload above, but returns the session's temporary schema for a temporary relation.
+Result<Oid> creation_schema(const ast::RelationName& name, ast::Persistence persistence,
+                            StatementContext& context);
+/// Looks up a relation of any kind except an index. Returns nullptr only if it does not exist and `missing_ok` is true.
+Result<RelationPtr> find_relation(const ast::RelationName& name, StatementContext& context,
+                                  bool missing_ok = false);
+/// Looks up an index. If it does not exist, fails with 42704, or returns an empty result if `missing_ok` is true.
+Result<Catalog::IndexPlace> find_index(const ast::RelationName& name, StatementContext& context,
+                                       bool missing_ok = false);
+/// Looks up and locks a table. Fails with 42809 if the relation is not a table.
+Result<RelationPtr> lock_table(const ast::RelationName& name, RelationLockMode mode,
+                               StatementContext& context, bool missing_ok = false);
+/// Looks up and locks a relation that can be indexed: a table or materialized view. Fails with 42809 for other
+/// relations, and with 42501 unless the current role owns it.
+Result<RelationPtr> lock_indexed(const ast::RelationName& name, RelationLockMode mode,
+                                 StatementContext& context);
+/// Like lock_table(), for a statement that modifies another relation whose descriptor it has already read. Keeps the
+/// catalog read timestamp, so that storing that descriptor fails and the statement is retried if it changed during the
+/// lock wait.
+Result<RelationPtr> lock_other_table(const ast::RelationName& name, RelationLockMode mode,
+                                     StatementContext& context);
+/// Fails with 55006 if the table has pending trigger events or is used by an active query of this session, such as one
+/// that fired the running trigger. Call it before changing a table's columns, indexes or contents. Corresponds to
+/// PostgreSQL's CheckTableNotInUse.
+Status require_unused(const RelationDescriptor& table, std::string_view command,
+                      StatementContext& context);
+/// Converts the object name of a statement such as DROP or COMMENT to a relation name.
+ast::RelationName relation_name(const ast::ObjectName& name);
+/// Generates a name such as "t_a_key" of at most 63 bytes that differs from all relations and indexes in `schema` and
+/// from `also_taken`. Corresponds to PostgreSQL's ChooseRelationName.
+std::string choose_name(std::string_view first, std::string_view second, std::string_view label,
+                        Oid schema, StatementContext& context,
+                        const std::vector<std::string>& also_taken = {});
+/// Reserves the name of a relation or index. Fails with 42P07 if the name is taken.
+Status claim_relation_name(Oid schema, std::string_view name, Oid oid, StatementContext& context);
+std::string_view relation_kind_name(RelationKind kind);
+/// Returns the SQL keywords for a relation kind, such as "MATERIALIZED VIEW".
+std::string relation_kind_command(RelationKind kind);
+/// Returns "name" or "schema.name", as written in the statement.
+std::string display_name(const ast::RelationName& name);
+/// Sends the NOTICE of DROP ... IF EXISTS, such as `index "i" does not exist, skipping`.
+void skip_notice(std::string_view word, std::string_view name, StatementContext& context);
+
+/// Like lock_table(), but also accepts a view.
+Result<RelationPtr> lock_table_or_view(const ast::RelationName& name, RelationLockMode mode,
+                                       StatementContext& context);
+
+}  // namespace aerolith

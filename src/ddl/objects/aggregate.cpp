@@ -1,0 +1,265 @@
+#include "ddl/access/authorize.h"
+#include "ddl/handlers.h"
+#include "ddl/names.h"
+#include "ddl/objects/definitions.h"
+#include "parser/ast/definition.h"
+#include "planner/bind/aggregate_types.h"
+#include "planner/bind/coerce.h"
+#include "planner/bind/polymorphic.h"
+#include "types/type_info.h"
+
+/// CREATE AGGREGATE. An aggregate is stored as a function, and is dropped and altered like one.
+namespace aerolith {
+namespace {
+
+constexpr std::string_view kAggregateOptions[] = {"basetype",
+                                                  "sfunc",
+                                                  "stype",
+                                                  "sspace",
+                                                  "initcond",
+                                                  "finalfunc",
+                                                  "finalfunc_extra",
+                                                  "finalfunc_modify",
+                                                  "msfunc",
+                                                  "minvfunc",
+                                                  "mstype",
+                                                  "msspace",
+                                                  "minitcond",
+                                                  "mfinalfunc",
+                                                  "mfinalfunc_extra",
+                                                  "combinefunc",
+                                                  "serialfunc",
+                                                  "deserialfunc",
+                                                  "mfinalfunc_modify",
+                                                  "sortop",
+                                                  "parallel",
+                                                  "hypothetical"};
+
+class AggregateMaker {
+  public:
+    AggregateMaker(const ast::CreateAggregateStatement& statement, StatementContext& context)
+        : statement_(statement), context_(context) {}
+
+    Result<FunctionDescriptor> make() {
+        read_options();
+        TRY(check_options());
+        function_.name = statement_.name.base();
+        TRY(read_parameters());
+        AggregateDefinition& aggregate = function_.make_aggregate();
+        function_.result = TRY(read_method("", aggregate.plain));
+        if (option("mstype")) TRY(read_moving(aggregate.moving));
+        if (option("combinefunc")) {
+            const Oid state = aggregate.plain.state;
+            aggregate.combine = TRY(step("combinefunc", "combine", {state, state}))->spec->oid;
+        }
+        if (option("sortop")) aggregate.sort_operator = TRY(sort_operator());
+        if (const ast::Option* parallel = option("parallel")) {
+            const std::string safety = TRY(option_value(*parallel));
+            ast::RoutineOption as_option{ast::RoutineOptionKind::kParallel, safety, {}};
+            TRY(apply_routine_option(as_option, function_, false, context_));
+        }
+        return std::move(function_);
+    }
+
+  private:
+    template <class... Args>
+    static Error wrong(fmt::format_string<Args...> text, Args&&... arguments) {
+        return Error(SqlState::kInvalidFunctionDefinition,
+                     fmt::format(text, std::forward<Args>(arguments)...));
+    }
+
+    const ast::Option* option(const std::string& name) const {
+        const auto found = options_.find(name);
+        return found == options_.end() ? nullptr : found->second;
+    }
+
+    void read_options() {
+        for (const ast::Option& each : statement_.options) {
+            std::string_view name = each.name;
+            if (name == "sfunc1" || name == "stype1" || name == "initcond1") name.remove_suffix(1);
+            if (std::ranges::count(kAggregateOptions, name) > 0)
+                options_[std::string(name)] = &each;
+            else
+                warn_of_option("aggregate", each, context_);
+        }
+    }
+
+    Status check_options() const {
+        for (const char* name : {"stype", "sfunc"})
+            if (!option(name)) return wrong("aggregate {} must be specified", name);
+        for (const char* name : {"msfunc", "minvfunc"})
+            if (option("mstype") && !option(name))
+                return wrong("aggregate {} must be specified when mstype is specified", name);
+        for (const char* name : {"msfunc", "minvfunc", "mfinalfunc", "msspace", "minitcond"})
+            if (!option("mstype") && option(name))
+                return wrong("aggregate {} must not be specified without mstype", name);
+        if (option("hypothetical")) return wrong("only ordered-set aggregates can be hypothetical");
+        if (option("serialfunc") || option("deserialfunc"))
+            return not_supported("an aggregate whose state is of type internal");
+        return {};
+    }
+
+    Status read_parameters() {
+        const ast::Option* base = option("basetype");
+        if (statement_.has_parameters) {
+            if (base) return wrong("basetype is redundant with aggregate input type specification");
+            function_.parameters = TRY(make_parameters(statement_.parameters, context_));
+            if (!function_.outputs().empty())
+                return Error(SqlState::kFeatureNotSupported,
+                             "aggregates cannot have output arguments");
+            return {};
+        }
+        if (!base) return wrong("aggregate input type must be specified");
+        if (const std::string text = TRY(option_value(*base)); text != "any" && text != "ANY")
+            function_.parameters.push_back({"", TRY(option_type(*base, context_)), 'i'});
+        return {};
+    }
+
+    /// Resolves the function named by an option. Returns it with its result type for `arguments`.
+    Result<std::pair<const ScalarFunction*, Oid>> find(const std::string& option_key,
+                                                       const std::vector<Oid>& arguments) {
+        const QualifiedName name = TRY(option_name(*option(option_key)));
+        TRY(require_schema_usage(name.schema, context_));
+        std::pair<const ScalarFunction*, Oid> best{nullptr, kInvalidOid};
+        std::size_t most_exact = 0;
+        for (const ScalarFunction* candidate : functions_named(name, context_)) {
+            const Oid result =
+                result_for_arguments(candidate->signature, arguments, context_.catalog());
+            if (result == kInvalidOid) continue;
+            std::size_t exact = 1;
+            for (std::size_t i = 0; i < arguments.size(); ++i)
+                exact += candidate->signature.arguments[i] == arguments[i];
+            if (exact <= most_exact) continue;
+            most_exact = exact;
+            best = {candidate, result};
+        }
+        if (!best.first) return no_such_function(name, arguments, context_);
+        TRY(check_usable(*best.first, context_));
+        return best;
+    }
+
+    /// Resolves a function that must return the state type, which is also its first argument.
+    Result<const ScalarFunction*> step(const std::string& option_key, std::string_view word,
+                                       const std::vector<Oid>& arguments) {
+        const auto [function, result] = TRY(find(option_key, arguments));
+        if (result == arguments.front()) return function;
+        return error(SqlState::kDatatypeMismatch, "return type of {} function {} is not {}", word,
+                     function->signature.name, shown_type_name(arguments.front(), context_));
+    }
+
+    std::vector<Oid> with_inputs(Oid state) const {
+        std::vector<Oid> types = function_.input_types();
+        types.insert(types.begin(), state);
+        return types;
+    }
+
+    Status check_determined(Oid type, std::string message) const {
+        Status follows = check_polymorphic_result(type, function_.input_types());
+        if (follows.ok()) return {};
+        Error failure = follows.take_error();
+        failure.diagnostic().message = std::move(message);
+        return failure;
+    }
+
+    Status read_state(const std::string& prefix, AggregateMethod& method) {
+        method.state = TRY(option_type(*option(prefix + "stype"), context_));
+        TRY(require_usage(method.state, context_));
+        const TypeInfo& type = type_info(method.state);
+        if (type.name == "internal")
+            return not_supported("an aggregate whose state is of type internal");
+        if (type.kind == 'p' && !is_polymorphic(type.oid))
+            return wrong("aggregate transition data type cannot be {}", type.sql_name);
+        TRY(check_determined(method.state, "cannot determine transition data type"));
+        if (const ast::Option* space = option(prefix + "sspace"))
+            method.space = static_cast<std::int32_t>(space->integer);
+        const ast::Option* initial = option(prefix + "initcond");
+        if (!initial) return {};
+        method.initial = TRY(option_value(*initial));
+        std::string bytes;
+        if (type.parse && type.kind != 'p')
+            TRY(type.parse(*method.initial, -1, context_.eval().format(), bytes));
+        return {};
+    }
+
+    /// Returns the aggregate's result type. `prefix` is "m" for the moving-aggregate options.
+    Result<Oid> read_method(const std::string& prefix, AggregateMethod& method) {
+        TRY(read_state(prefix, method));
+        const std::vector<Oid> arguments = with_inputs(method.state);
+        const ScalarFunction* transition = TRY(step(prefix + "sfunc", "transition", arguments));
+        method.transition = transition->spec->oid;
+        if (transition->spec->nulls == Nulls::kReturnNull && !method.initial &&
+            (arguments.size() < 2 ||
+             !is_binary_coercible(arguments[1], method.state, context_.catalog())))
+            return wrong(
+                "must not omit initial value when transition function is strict and transition "
+                "type is not compatible with input type");
+        return read_final(prefix, method);
+    }
+
+    Result<Oid> read_final(const std::string& prefix, AggregateMethod& method) {
+        if (const ast::Option* extra = option(prefix + "finalfunc_extra"))
+            method.final_extra = TRY(option_truth(*extra));
+        if (const ast::Option* modify = option(prefix + "finalfunc_modify")) {
+            const std::string text = TRY(option_value(*modify));
+            if (text != "read_only" && text != "shareable" && text != "read_write")
+                return error(SqlState::kSyntaxError,
+                             "parameter \"{}\" must be READ_ONLY, SHAREABLE, or READ_WRITE",
+                             modify->name);
+            method.final_modify = text == "read_write" ? 'w' : text[0];
+        }
+        if (!option(prefix + "finalfunc")) return method.state;
+        const auto [final, result] =
+            TRY(find(prefix + "finalfunc", method.final_extra ? with_inputs(method.state)
+                                                              : std::vector<Oid>{method.state}));
+        if (method.final_extra && final->spec->nulls == Nulls::kReturnNull)
+            return wrong("final function with extra arguments must not be declared STRICT");
+        method.final = final->spec->oid;
+        TRY(check_determined(result, "cannot determine result data type"));
+        return result;
+    }
+
+    Status read_moving(AggregateMethod& moving) {
+        const Oid result = TRY(read_method("m", moving));
+        const ScalarFunction* inverse =
+            TRY(step("minvfunc", "inverse transition", with_inputs(moving.state)));
+        moving.inverse = inverse->spec->oid;
+        if (inverse->spec->nulls != context_.catalog().function(moving.transition)->spec->nulls)
+            return wrong(
+                "strictness of aggregate's forward and inverse transition functions must match");
+        if (result == function_.result) return {};
+        return wrong(
+            "moving-aggregate implementation returns type {}, but plain implementation returns "
+            "type {}",
+            shown_type_name(result, context_), shown_type_name(function_.result, context_));
+    }
+
+    Result<Oid> sort_operator() {
+        const std::vector<Oid> inputs = function_.input_types();
+        if (inputs.size() != 1)
+            return wrong("sort operator can only be specified for single-argument aggregates");
+        const QualifiedName name = TRY(option_name(*option("sortop")));
+        if (const OperatorSpec* found = exact_operator(name, inputs[0], inputs[0], context_))
+            return found->oid;
+        return error(SqlState::kUndefinedFunction, "operator does not exist: {0} {1} {0}",
+                     shown_type_name(inputs[0], context_), name.text());
+    }
+
+    const ast::CreateAggregateStatement& statement_;
+    StatementContext& context_;
+    std::map<std::string, const ast::Option*> options_;
+    FunctionDescriptor function_;
+};
+
+}  // namespace
+
+Result<std::string> execute_create_aggregate(const ast::Statement& syntax,
+                                             StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateAggregateStatement>();
+    const Oid schema = TRY(creation_schema(relation_name(statement.name), context));
+    FunctionDescriptor function = TRY(AggregateMaker(statement, context).make());
+    function.schema = schema;
+    TRY(put_routine(function, statement.replace, context));
+    return std::string("CREATE AGGREGATE");
+}
+
+}  // namespace aerolith

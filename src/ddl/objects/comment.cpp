@@ -1,0 +1,226 @@
+#include "parser/ast/comment.h"
+
+#include "ddl/access/authorize.h"
+#include "ddl/access/role_rights.h"
+#include "ddl/handlers.h"
+#include "ddl/names.h"
+#include "ddl/objects/extension.h"
+#include "ddl/objects/large_object.h"
+#include "ddl/objects/objects.h"
+#include "ddl/tables/table_parts.h"
+
+namespace aerolith {
+namespace {
+
+Status on_relation(const ast::CommentStatement& statement, std::string text,
+                   StatementContext& context) {
+    ast::RelationName name = relation_name(statement.object.name);
+    RelationPtr relation = TRY(find_relation(name, context));
+    RelationKind wanted =
+        statement.object_type == ast::ObjectType::kView       ? RelationKind::kView
+        : statement.object_type == ast::ObjectType::kSequence ? RelationKind::kSequence
+        : statement.object_type == ast::ObjectType::kMaterializedView
+            ? RelationKind::kMaterializedView
+        : statement.object_type == ast::ObjectType::kForeignTable ? RelationKind::kForeignTable
+                                                                  : RelationKind::kTable;
+    if (relation->kind != wanted)
+        return error(SqlState::kWrongObjectType, "\"{}\" is not a {}", relation->name,
+                     relation_kind_name(wanted));
+    TRY(require_owner(*relation, context));
+    RelationDescriptor changed = *relation;
+    changed.comment = std::move(text);
+    TRY(context.store().put(changed));
+    return context.catalog_changed();
+}
+
+Status set_column_comment(std::vector<ColumnDescriptor>& columns, std::string_view relation,
+                          std::string_view name, std::string text) {
+    for (ColumnDescriptor& column : columns) {
+        if (column.dropped || column.name != name) continue;
+        column.comment = std::move(text);
+        return {};
+    }
+    return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
+                 name, relation);
+}
+
+/// Returns nullptr if there is no such composite type, or if the search path finds a relation first.
+TypePtr composite_named(const ast::RelationName& name, StatementContext& context) {
+    const Catalog& catalog = context.catalog();
+    std::vector<Oid> schemas;
+    if (name.schema.empty())
+        schemas = context.search_path();
+    else if (const SchemaDescriptor* schema = catalog.find_schema(name.schema))
+        schemas = {schema->oid};
+    for (Oid schema : schemas) {
+        if (catalog.find_relation(schema, name.name)) break;
+        if (TypePtr type = catalog.types().find(schema, name.name); type && type->kind == 'c')
+            return type;
+    }
+    return nullptr;
+}
+
+Status on_column(const ast::CommentStatement& statement, std::string text,
+                 StatementContext& context) {
+    ast::ObjectName owner = statement.object.name;
+    std::string_view column_name = owner.base();
+    owner.parts = owner.parts.first(owner.parts.size() - 1);
+    if (owner.parts.empty()) return Error(SqlState::kSyntaxError, "column name must be qualified");
+    TRY(require_schema_usage(relation_name(owner).schema, context));
+    if (const TypePtr type = composite_named(relation_name(owner), context)) {
+        TRY(require_owner_of(*type, "relation", context));
+        TypeDescriptor changed = *type;
+        TRY(set_column_comment(changed.attributes, changed.name, column_name, std::move(text)));
+        TRY(context.store().put(changed));
+        return context.catalog_changed();
+    }
+    RelationPtr relation = TRY(find_relation(relation_name(owner), context));
+    TRY(require_owner(*relation, context));
+    RelationDescriptor changed = *relation;
+    TRY(set_column_comment(changed.columns, changed.name, column_name, std::move(text)));
+    TRY(context.store().put(changed));
+    return context.catalog_changed();
+}
+
+Status on_index(const ast::CommentStatement& statement, const std::string& text,
+                StatementContext& context) {
+    Catalog::IndexPlace place = TRY(find_index(relation_name(statement.object.name), context));
+    TRY(require_owner(place, context));
+    RelationDescriptor changed = *place.table;
+    for (IndexDescriptor& index : changed.indexes) {
+        if (index.oid == place.index->oid) index.comment = text;
+    }
+    TRY(context.store().put(changed));
+    return context.catalog_changed();
+}
+
+Status on_large_object(const ast::CommentStatement& statement, std::string text,
+                       StatementContext& context) {
+    LargeObjectDescriptor object = TRY(lock_large_object(statement.object, context));
+    TRY(require_owner(object, context));
+    object.comment = std::move(text);
+    return LargeObjectStore(context).put(object);
+}
+
+Status on_constraint(const ast::CommentStatement& statement, const std::string& text,
+                     StatementContext& context) {
+    RelationPtr table = TRY(find_relation(statement.object.on, context));
+    TRY(require_owner(*table, context));
+    RelationDescriptor changed = *table;
+    bool found = false;
+    for (ConstraintDescriptor& constraint : changed.constraints) {
+        if (constraint.name != statement.object.name.base()) continue;
+        constraint.comment = text;
+        found = true;
+    }
+    if (!found)
+        return error(SqlState::kUndefinedObject,
+                     "constraint \"{}\" for table \"{}\" does not exist",
+                     statement.object.name.base(), table->name);
+    TRY(context.store().put(changed));
+    return context.catalog_changed();
+}
+
+Status on_domain_constraint(const ast::CommentStatement& statement, std::string text,
+                            StatementContext& context) {
+    const std::string_view parts[] = {statement.object.on.schema, statement.object.on.name};
+    ast::ObjectReference reference;
+    reference.name.parts = std::span(parts).subspan(parts[0].empty() ? 1 : 0);
+    const SchemaObject domain = TRY(get_object(ast::ObjectType::kType, reference, context));
+    TRY(require_owner_of(domain.head, domain.kind, context));
+    TypeDescriptor changed = *context.catalog().types().find(domain.head.schema, domain.head.name);
+    const std::string_view name = statement.object.name.base();
+    const auto check = std::ranges::find(changed.checks, name, &DomainCheck::name);
+    if (check == changed.checks.end())
+        return error(SqlState::kUndefinedObject, "constraint \"{}\" for domain {} does not exist",
+                     name, domain.name);
+    check->comment = std::move(text);
+    TRY(context.store().put(changed));
+    return context.catalog_changed();
+}
+
+Status on_named(const ast::CommentStatement& statement, std::string text,
+                StatementContext& context) {
+    std::string_view name = statement.object.name.base();
+    if (statement.object_type == ast::ObjectType::kSchema) {
+        const SchemaDescriptor* schema = context.catalog().find_schema(name);
+        if (!schema)
+            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name);
+        TRY(require_owner(*schema, context));
+        SchemaDescriptor changed = *schema;
+        changed.comment = std::move(text);
+        TRY(context.store().put(changed));
+    } else if (statement.object_type == ast::ObjectType::kDatabase) {
+        const DatabaseDescriptor* database = context.catalog().find_database(name);
+        if (!database)
+            return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
+        TRY(require_owner(*database, context));
+        DatabaseDescriptor changed = *database;
+        changed.comment = std::move(text);
+        TRY(context.store().put(changed));
+    } else {
+        const RoleDescriptor* role = context.catalog().find_role(name);
+        if (!role) return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", name);
+        TRY(check_may_comment(*role, context));
+        RoleDescriptor changed = *role;
+        changed.comment = std::move(text);
+        TRY(context.store().put(changed));
+    }
+    return context.catalog_changed();
+}
+
+}  // namespace
+
+Result<std::string> execute_comment(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::CommentStatement>();
+    std::string text = statement.is_null ? std::string() : std::string(statement.text);
+    switch (statement.object_type) {
+        case ast::ObjectType::kTable:
+        case ast::ObjectType::kView:
+        case ast::ObjectType::kMaterializedView:
+        case ast::ObjectType::kForeignTable:
+        case ast::ObjectType::kSequence:
+            TRY(on_relation(statement, std::move(text), context));
+            break;
+        case ast::ObjectType::kColumn:
+            TRY(on_column(statement, std::move(text), context));
+            break;
+        case ast::ObjectType::kIndex:
+            TRY(on_index(statement, text, context));
+            break;
+        case ast::ObjectType::kLargeObject:
+            TRY(on_large_object(statement, std::move(text), context));
+            break;
+        case ast::ObjectType::kTableConstraint:
+            TRY(on_constraint(statement, text, context));
+            break;
+        case ast::ObjectType::kDomainConstraint:
+            TRY(on_domain_constraint(statement, std::move(text), context));
+            break;
+        case ast::ObjectType::kExtension:
+            TRY(comment_on_extension(statement.object.name.base(), std::move(text), context));
+            break;
+        case ast::ObjectType::kSchema:
+        case ast::ObjectType::kDatabase:
+        case ast::ObjectType::kRole:
+            TRY(on_named(statement, std::move(text), context));
+            break;
+        case ast::ObjectType::kTrigger:
+        case ast::ObjectType::kPolicy:
+        case ast::ObjectType::kRule:
+            TRY(comment_on_table_part(statement, std::move(text), context));
+            break;
+        default: {
+            if (!is_schema_object(statement.object_type))
+                return not_supported("a comment on this kind of object");
+            const SchemaObject object =
+                TRY(get_object(statement.object_type, statement.object, context));
+            TRY(require_owner_of(object.head, object.kind, context));
+            TRY(change_head(
+                object, [&](ObjectHead& head) { head.comment = text; }, context));
+        }
+    }
+    return std::string("COMMENT");
+}
+
+}  // namespace aerolith

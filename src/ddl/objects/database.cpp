@@ -1,0 +1,222 @@
+#include "ddl/objects/database.h"
+
+#include "catalog/system_domains.h"
+#include "ddl/access/authorize.h"
+#include "ddl/drop/drop_plan.h"
+#include "ddl/handlers.h"
+#include "ddl/objects/large_object.h"
+#include "ddl/objects/objects.h"
+#include "ddl/objects/stored_settings.h"
+#include "ddl/tables/expiry_options.h"
+#include "ddl/tables/storage_clauses.h"
+#include "txn/node/cluster_node.h"
+#include "txn/prepared/prepared_transaction.h"
+#include "txn/transaction_manager.h"
+#include "types/text/utf8.h"
+
+namespace aerolith {
+namespace {
+
+Status outside_block(std::string_view command, StatementContext& context) {
+    if (!context.in_transaction_block()) return {};
+    return error(SqlState::kActiveSqlTransaction, "{} cannot run inside a transaction block",
+                 command);
+}
+
+Status require_database_creator(StatementContext& context) {
+    if (authority_of(context).has_attribute(context.current_role(),
+                                            &RoleDescriptor::create_database))
+        return {};
+    return Error(SqlState::kInsufficientPrivilege, "permission denied to create database");
+}
+
+/// Applies an option common to CREATE and ALTER DATABASE. Returns false for any other option.
+bool apply_database_option(const ast::Option& option, DatabaseDescriptor& database) {
+    const bool truth = option.integer != 0 || option.text == "true" || option.text == "on";
+    if (option.name == "connection_limit")
+        database.connection_limit = static_cast<std::int32_t>(option.integer);
+    else if (option.name == "allow_connections")
+        database.allow_connections = truth;
+    else if (option.name == "is_template")
+        database.is_template = truth;
+    else
+        return false;
+    return true;
+}
+
+/// Returns the template, if the current role may copy it.
+Result<DatabasePtr> find_template(std::string_view name, StatementContext& context) {
+    const DatabaseDescriptor* model = context.catalog().find_database(name);
+    if (!model)
+        return error(SqlState::kInvalidCatalogName, "template database \"{}\" does not exist",
+                     name);
+    if (!model->is_template && !authority_of(context).owns(context.current_role(), model->owner))
+        return error(SqlState::kInsufficientPrivilege, "permission denied to copy database \"{}\"",
+                     name);
+    return context.catalog().databases().at(model->oid);
+}
+
+/// Both PostgreSQL strategies produce the same database, so the option is validated and ignored.
+Status check_strategy(const ast::Option& option) {
+    const std::string strategy = option_text(option);
+    if (strategy == "wal_log" || strategy == "file_copy") return {};
+    return error(SqlState::kInvalidParameterValue, "invalid create database strategy \"{}\"",
+                 strategy)
+        .hint("Valid strategies are \"wal_log\", and \"file_copy\".");
+}
+
+}  // namespace
+
+Error database_exists(std::string_view name) {
+    return error(SqlState::kDuplicateDatabase, "database \"{}\" already exists", name);
+}
+
+Status await_unused(const DatabaseDescriptor& database, std::string_view noun,
+                    const std::function<Result<int>()>& count_sessions, StatementContext& context) {
+    // Other nodes do not report when a session ends.
+    const Deadline deadline = Deadline::after(std::chrono::seconds(5));
+    int sessions = TRY(count_sessions());
+    for (double pause = 0.001; sessions > 0 && !deadline.passed();
+         pause = std::min(2 * pause, 0.05)) {
+        TRY(context.eval().sleep(pause));
+        sessions = TRY(count_sessions());
+    }
+    const std::vector<PreparedTransaction> all =
+        TRY(read_prepared_transactions(context.storage().store()));
+    const auto prepared = std::ranges::count(
+        all, database.oid, [](const PreparedTransaction& it) { return it.hold.database; });
+    if (sessions == 0 && prepared == 0) return {};
+    const std::int64_t users = sessions > 0 ? sessions : prepared;
+    return error(SqlState::kObjectInUse, "{} \"{}\" is being accessed by other users", noun,
+                 database.name)
+        .detail(fmt::format("There {} {} {}{} using the database.", users == 1 ? "is" : "are",
+                            users, sessions > 0 ? "other session" : "prepared transaction",
+                            users == 1 ? "" : "s"));
+}
+
+Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& statement,
+                                          StatementContext& context) {
+    TRY(outside_block("CREATE DATABASE", context));
+    TRY(require_database_creator(context));
+    DatabaseDescriptor database;
+    database.name = statement.name;
+    database.owner = context.current_role();
+    std::string source = "template1";
+    for (const ast::Option& option : statement.options) {
+        if (option.type == ast::Option::Type::kNone || apply_database_option(option, database))
+            continue;
+        if (option.name == "owner") {
+            const RoleDescriptor* owner = context.catalog().find_role(option.text);
+            if (!owner)
+                return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", option.text);
+            if (!authority_of(context).is_member(context.current_role(), owner->oid))
+                return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"",
+                             owner->name);
+            database.owner = owner->oid;
+        } else if (option.name == "template") {
+            source = option_text(option);
+        } else if (option.name == "strategy") {
+            TRY(check_strategy(option));
+        } else if (option.name == "encoding") {
+            if (!is_utf8_name(option.text) && option.integer != 6)
+                return not_supported("an encoding other than UTF8", option.location);
+        } else if (option.name == "lc_collate" || option.name == "lc_ctype" ||
+                   option.name == "locale") {
+            if (option.text != "C" && option.text != "POSIX" && option.text != "C.UTF-8")
+                return not_supported("a locale other than C", option.location);
+        } else if (option.name == "locale_provider") {
+            if (option.text != "libc")
+                return not_supported("a locale provider other than libc", option.location);
+        } else if (option.name == "tablespace") {
+            if (option.text != "pg_default")
+                return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist",
+                             option.text);
+        } else {
+            return not_supported(fmt::format("the database option {}", option.name),
+                                 option.location);
+        }
+    }
+    DatabasePtr model = TRY(find_template(source, context));
+    if (context.catalog().find_database(database.name)) return database_exists(database.name);
+    return NewDatabase{std::move(database), std::move(model)};
+}
+
+/// OWNER TO and RENAME are separate statement kinds and are not handled here.
+Result<std::string> execute_alter_database(const ast::Statement& syntax,
+                                           StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterDatabaseStatement>();
+    const DatabaseDescriptor* database = context.catalog().find_database(statement.name);
+    if (!database)
+        return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist",
+                     statement.name);
+    if (!statement.set && statement.options.empty())
+        return not_supported("this form of ALTER DATABASE");
+    TRY(require_owner(*database, context));
+    DatabaseDescriptor changed = *database;
+    for (const ast::Option& option : statement.options) {
+        if (!apply_database_option(option, changed))
+            return not_supported(fmt::format("changing the database option {}", option.name),
+                                 option.location);
+    }
+    if (!statement.set) {
+        TRY(context.store().put(changed));
+        TRY(context.catalog_changed());
+        return std::string("ALTER DATABASE");
+    }
+    TRY(change_settings(changed.settings, *statement.set, context));
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    return std::string("ALTER DATABASE");
+}
+
+Result<std::string> execute_drop_database(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::DropDatabaseStatement>();
+    TRY(outside_block("DROP DATABASE", context));
+    const DatabaseDescriptor* database = context.catalog().find_database(statement.name);
+    if (!database) {
+        if (!statement.if_exists)
+            return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist",
+                         statement.name);
+        context.notice(Severity::kNotice,
+                       fmt::format("database \"{}\" does not exist, skipping", statement.name));
+        return std::string("DROP DATABASE");
+    }
+    TRY(require_owner(*database, context));
+    if (database->is_template)
+        return Error(SqlState::kWrongObjectType, "cannot drop a template database");
+    if (database->oid == context.database())
+        return Error(SqlState::kObjectInUse, "cannot drop the currently open database");
+    // Outlives catalog refreshes
+    const DatabasePtr kept = context.catalog().databases().at(database->oid);
+    const Oid oid = kept->oid;
+    if (statement.force) TRY(context.terminate_sessions_in(oid));
+    const auto count_sessions = [&]() -> Result<int> {
+        TRY(cancel_expiry_jobs(oid, context));
+        return context.sessions_in(oid);
+    };
+    TRY(await_unused(*kept, "database", count_sessions, context));
+    CatalogStore inside(context.transaction(), oid);
+    std::shared_ptr<Catalog> contents =
+        TRY(inside.load(context.storage().transactions().visible()));
+    for (const auto& [relation_oid, relation] : contents->relations())
+        TRY(erase_relation(*relation, inside, context));
+    std::vector<SchemaObject> made;
+    contents->for_each_object([&](const auto& each) {
+        if (!is_system_domain(each.oid)) made.push_back(object_of(each, context));
+    });
+    for (const SchemaObject& object : made) TRY(erase_object(object, inside));
+    LargeObjectStore objects(context, oid);
+    TRY(objects.for_each(
+        [&](const LargeObjectDescriptor& object) { return objects.erase(object.oid); }));
+    for (const auto& [schema_oid, schema] : contents->schemas()) {
+        TRY(inside.release_name(ObjectClass::kSchema, kInvalidOid, schema->name));
+        TRY(inside.erase(ObjectClass::kSchema, schema_oid));
+    }
+    TRY(forget_role_settings(oid, context));
+    TRY(context.store().release_name(ObjectClass::kDatabase, kInvalidOid, statement.name));
+    TRY(context.store().erase(ObjectClass::kDatabase, oid));
+    TRY(context.catalog_changed());
+    return std::string("DROP DATABASE");
+}
+
+}  // namespace aerolith

@@ -1,0 +1,26 @@
+#pragma once
+
+#include "ddl/statement_context.h"
+#include "parser/ast/database.h"
+
+namespace aerolith {
+
+/// A checked CREATE DATABASE statement.
+struct NewDatabase {
+    DatabaseDescriptor database;  ///< has no OID yet
+    DatabasePtr source;           ///< the template
+};
+
+/// Checks the options, and that the current role may create the database from its template.
+Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& statement,
+                                          StatementContext& context);
+
+/// Waits up to five seconds, as PostgreSQL does, for `count_sessions` to return 0. Fails with 55006 if the database
+/// still has sessions or prepared transactions. `noun` is "database" or "source database" and is used in the message.
+Status await_unused(const DatabaseDescriptor& database, std::string_view noun,
+                    const std::function<Result<int>()>& count_sessions, StatementContext& context);
+
+/// Returns the 42P04 error "database ... already exists".
+Error database_exists(std::string_view name);
+
+}  // namespace aerolith

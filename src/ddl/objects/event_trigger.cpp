@@ -1,0 +1,86 @@
+#include "ddl/access/authorize.h"
+#include "ddl/command_tag.h"
+#include "ddl/handlers.h"
+#include "ddl/objects/definitions.h"
+#include "functions/text/text_functions.h"
+#include "parser/ast/trigger.h"
+#include "types/type_info.h"
+
+/// CREATE and ALTER EVENT TRIGGER; session/event_triggers fires them.
+namespace aerolith {
+namespace {
+
+Result<std::vector<std::string>> tags_of(const ast::CreateEventTriggerStatement& statement) {
+    std::vector<std::string> tags;
+    for (const auto& filter : statement.filters) {
+        if (filter.variable != "tag")
+            return error(SqlState::kSyntaxError, "unrecognized filter variable \"{}\"",
+                         filter.variable);
+        if (!tags.empty())
+            return Error(SqlState::kSyntaxError,
+                         "filter variable \"tag\" specified more than once");
+        for (std::string_view value : filter.values) {
+            std::string& tag = tags.emplace_back();
+            upper_text(value, tag);
+            if (is_event_tag(tag)) continue;
+            for (std::string_view object : {" DATABASE", " ROLE", " TABLESPACE", " EVENT TRIGGER"})
+                if (tag.ends_with(object))
+                    return error(SqlState::kFeatureNotSupported,
+                                 "event triggers are not supported for {}", value);
+            return error(SqlState::kSyntaxError,
+                         "filter value \"{}\" not recognized for filter variable \"tag\"", value);
+        }
+    }
+    return tags;
+}
+
+}  // namespace
+
+SchemaObject object_of(const EventTriggerDescriptor& trigger, StatementContext&) {
+    return {class_of(trigger), trigger, "event trigger", trigger.name, trigger.name};
+}
+
+Result<std::string> execute_create_event_trigger(const ast::Statement& syntax,
+                                                 StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateEventTriggerStatement>();
+    if (!authority_of(context).is_superuser(context.current_role()))
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied to create event trigger \"{}\"", statement.name)
+            .hint("Must be superuser to create an event trigger.");
+    EventTriggerDescriptor trigger;
+    trigger.name = statement.name;
+    trigger.owner = context.current_role();
+    trigger.event = statement.event;
+    if (trigger.event == "table_rewrite") return not_supported("the event table_rewrite");
+    if (trigger.event != "ddl_command_start" && trigger.event != "ddl_command_end" &&
+        trigger.event != "sql_drop")
+        return error(SqlState::kSyntaxError, "unrecognized event name \"{}\"", trigger.event);
+    trigger.tags = TRY(tags_of(statement));
+    const ScalarFunction* function =
+        TRY(exact_function(QualifiedName(statement.function), {}, context));
+    if (type_info(function->signature.result).name != "event_trigger")
+        return error(SqlState::kInvalidObjectDefinition,
+                     "function {} must return type event_trigger",
+                     written_name(statement.function));
+    trigger.function = function->spec->oid;
+    if (!TRY(put_new_object(trigger, context)))
+        return error(SqlState::kDuplicateObject, "event trigger \"{}\" already exists",
+                     trigger.name);
+    return std::string("CREATE EVENT TRIGGER");
+}
+
+Result<std::string> execute_alter_event_trigger(const ast::Statement& syntax,
+                                                StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterEventTriggerStatement>();
+    const SchemaObject object =
+        TRY(get_object(ast::ObjectType::kEventTrigger, statement.trigger, context));
+    TRY(require_owner_of(object.head, object.kind, context));
+    EventTriggerDescriptor changed =
+        *context.catalog().objects<EventTriggerDescriptor>().find(object.head.oid);
+    changed.enabled = statement.enabled;
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    return alter_tag(ast::ObjectType::kEventTrigger);
+}
+
+}  // namespace aerolith

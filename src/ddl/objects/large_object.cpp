@@ -1,0 +1,24 @@
+#include "ddl/objects/large_object.h"
+
+#include <charconv>
+
+#include "ddl/access/authorize.h"
+
+namespace aerolith {
+
+Result<LargeObjectDescriptor> lock_large_object(const ast::ObjectReference& named,
+                                                StatementContext& context) {
+    const std::string_view text = named.name.base();
+    Oid oid = kInvalidOid;
+    if (std::from_chars(text.begin(), text.end(), oid).ptr != text.end())
+        return error(SqlState::kInvalidTextRepresentation,
+                     "invalid input syntax for type oid: \"{}\"", text);
+    return LargeObjectStore(context).lock(oid);
+}
+
+Status require_owner(const LargeObjectDescriptor& object, StatementContext& context) {
+    if (authority_of(context).owns(context.current_role(), object.owner)) return {};
+    return error(SqlState::kInsufficientPrivilege, "must be owner of large object {}", object.oid);
+}
+
+}  // namespace aerolith

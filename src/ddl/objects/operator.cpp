@@ -1,0 +1,183 @@
+#include "ddl/access/authorize.h"
+#include "ddl/handlers.h"
+#include "ddl/names.h"
+#include "ddl/objects/definitions.h"
+#include "functions/type_functions.h"
+#include "parser/ast/definition.h"
+#include "planner/bind/resolve.h"
+#include "planner/deparse/catalog_names.h"
+
+/// CREATE and ALTER OPERATOR.
+namespace aerolith {
+namespace {
+
+Error wrong_operator(std::string message) {
+    return Error(SqlState::kInvalidFunctionDefinition, std::move(message));
+}
+
+/// Sets the RESTRICT or JOIN estimator, or clears it if the option has no value.
+Status set_estimator(const ast::Option& option, OperatorDescriptor& op, StatementContext& context) {
+    constexpr Oid kInternal = 2281;
+    const bool is_join = option.name == "join";
+    Oid& estimator = is_join ? op.join : op.restriction;
+    estimator = kInvalidOid;
+    if (option.type == ast::Option::Type::kNone) return {};
+    std::vector<Oid> arguments{kInternal, type_oid::kOid, kInternal,
+                               is_join ? type_oid::kInt2 : type_oid::kInt4};
+    if (is_join) arguments.push_back(kInternal);
+    const QualifiedName name = TRY(option_name(option));
+    const TypeFunction* found = find_type_function(name.name);
+    if (!found || found->arguments != fmt::format("{}", fmt::join(arguments, " ")))
+        return no_such_function(name, arguments, context);
+    estimator = found->oid;
+    return {};
+}
+
+Status check_hints(const OperatorDescriptor& op) {
+    const struct {
+        bool is_given, needs_two, needs_truth;
+        std::string_view what;
+    } hints[] = {
+        {!op.commutator.name.empty(), true, false, "have commutators"},
+        {!op.negator.name.empty(), false, true, "have negators"},
+        {op.restriction != kInvalidOid, false, true, "have restriction selectivity"},
+        {op.join != kInvalidOid, true, true, "have join selectivity"},
+        {op.merges, true, true, "merge join"},
+        {op.hashes, true, true, "hash"},
+    };
+    for (const auto& hint : hints)
+        if (hint.is_given && hint.needs_two && op.left == kInvalidOid)
+            return wrong_operator(fmt::format("only binary operators can {}", hint.what));
+    for (const auto& hint : hints)
+        if (hint.is_given && hint.needs_truth && op.result != type_oid::kBool)
+            return wrong_operator(fmt::format("only boolean operators can {}", hint.what));
+    if (op.negator == OperatorName{op.schema, op.name})
+        return wrong_operator("operator cannot be its own negator or sort operator");
+    return {};
+}
+
+/// Resolves a commutator or negator. If it does not exist yet, uses the schema where it would be created.
+Result<OperatorName> partner(const ast::Option* option, Oid left, Oid right,
+                             StatementContext& context) {
+    if (!option) return OperatorName();
+    const QualifiedName name = TRY(option_name(*option));
+    if (const OperatorSpec* found = exact_operator(name, left, right, context)) {
+        const auto own = context.catalog().operators().find(found->oid);
+        return OperatorName{own ? own->descriptor.schema : kPgCatalogSchema, name.name};
+    }
+    return OperatorName{TRY(creation_schema({{}, name.schema, name.name}, context)), name.name};
+}
+
+Result<Oid> operand_type(const ast::Option& option, StatementContext& context) {
+    if (option.type_name && option.type_name->set_of)
+        return wrong_operator("SETOF type not allowed for operator argument");
+    return option_type(option, context);
+}
+
+}  // namespace
+
+SchemaObject object_of(const OperatorDescriptor& op, StatementContext& context) {
+    const CatalogNames names{context.catalog(), context.search_path()};
+    return {class_of(op), op, "operator",
+            names.operator_signature({op.oid, op.name, op.left, op.right, op.result, op.function}),
+            fmt::format("{}({},{}", op.name, op.left, op.right)};
+}
+
+const OperatorSpec* exact_operator(const QualifiedName& name, Oid left, Oid right,
+                                   StatementContext& context) {
+    const RoutineScope scope{context.catalog(), context.search_path()};
+    for (const OperatorSpec* spec : scope.operators(name.schema, name.name))
+        if (spec->left == left && spec->right == right) return spec;
+    return nullptr;
+}
+
+Result<std::optional<SchemaObject>> find_operator_object(const ast::ObjectReference& reference,
+                                                         StatementContext& context) {
+    const std::vector<Oid> types = TRY(types_named(reference.argument_types, context));
+    if (types[1] == kInvalidOid)
+        return Error(SqlState::kSyntaxError, "postfix operators are not supported");
+    const OperatorSpec* found =
+        exact_operator(QualifiedName(reference.name), types[0], types[1], context);
+    if (!found) return std::optional<SchemaObject>();
+    if (found->oid < kFirstUserOid) return not_supported("changing a built-in operator");
+    return std::optional(object_of(found->oid, context));
+}
+
+Result<std::string> execute_create_operator(const ast::Statement& syntax,
+                                            StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateOperatorStatement>();
+    OperatorDescriptor op;
+    op.schema = TRY(creation_schema(relation_name(statement.name), context));
+    op.name = statement.name.base();
+    op.owner = context.current_role();
+    const ast::Option *function_name = nullptr, *commutator = nullptr, *negator = nullptr;
+    for (const ast::Option& option : statement.options) {
+        if (option.name == "leftarg")
+            op.left = TRY(operand_type(option, context));
+        else if (option.name == "rightarg")
+            op.right = TRY(operand_type(option, context));
+        else if (option.name == "function" || option.name == "procedure")
+            function_name = &option;
+        else if (option.name == "commutator")
+            commutator = &option;
+        else if (option.name == "negator")
+            negator = &option;
+        else if (option.name == "restrict" || option.name == "join")
+            TRY(set_estimator(option, op, context));
+        else if (option.name == "hashes")
+            op.hashes = TRY(option_truth(option));
+        else if (option.name == "merges")
+            op.merges = TRY(option_truth(option));
+        else if (option.name == "sort1" || option.name == "sort2" || option.name == "ltcmp" ||
+                 option.name == "gtcmp")
+            op.merges = true;
+        else
+            warn_of_option("operator", option, context);
+    }
+    if (!function_name) return wrong_operator("operator function must be specified");
+    if (op.right == kInvalidOid)
+        return op.left == kInvalidOid
+                   ? wrong_operator("operator argument types must be specified")
+                   : wrong_operator("operator right argument type must be specified")
+                         .detail("Postfix operators are not supported.");
+    std::vector<Oid> arguments{op.left, op.right};
+    std::erase(arguments, kInvalidOid);
+    for (Oid type : arguments) TRY(require_usage(type, context));
+    const ScalarFunction* function =
+        TRY(exact_function(TRY(option_name(*function_name)), arguments, context));
+    if (function->signature.returns_set) return not_supported("an operator that returns a set");
+    TRY(check_usable(*function, context));
+    TRY(require_usage(function->signature.result, context));
+    op.function = function->spec->oid;
+    op.result = function->signature.result;
+    op.commutator = TRY(partner(commutator, op.right, op.left, context));
+    op.negator = TRY(partner(negator, op.left, op.right, context));
+    TRY(check_hints(op));
+    if (!TRY(put_new_object(op, context)))
+        return error(SqlState::kDuplicateFunction, "operator {} already exists", op.name);
+    return std::string("CREATE OPERATOR");
+}
+
+Result<std::string> execute_alter_operator(const ast::Statement& syntax,
+                                           StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterOperatorStatement>();
+    const SchemaObject object =
+        TRY(get_object(ast::ObjectType::kOperator, statement.object, context));
+    OperatorDescriptor op = context.catalog().operators().find(object.head.oid)->descriptor;
+    constexpr std::string_view kFixed[] = {"leftarg",    "rightarg", "function", "procedure",
+                                           "commutator", "negator",  "hashes",   "merges"};
+    for (const ast::Option& option : statement.options) {
+        if (option.name != "restrict" && option.name != "join")
+            return error(SqlState::kSyntaxError, "operator attribute \"{}\" {}", option.name,
+                         std::ranges::count(kFixed, option.name) > 0 ? "cannot be changed"
+                                                                     : "not recognized");
+        TRY(set_estimator(option, op, context));
+    }
+    TRY(require_owner_of(op, object.kind, context));
+    TRY(check_hints(op));
+    TRY(context.store().put(op));
+    TRY(context.catalog_changed());
+    return std::string("ALTER OPERATOR");
+}
+
+}  // namespace aerolith

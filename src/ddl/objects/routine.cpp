@@ -1,0 +1,451 @@
+#include "parser/ast/routine.h"
+
+#include "catalog/trigger_types.h"
+#include "ddl/access/authorize.h"
+#include "ddl/access/default_privileges.h"
+#include "ddl/handlers.h"
+#include "ddl/indexes/function_indexes.h"
+#include "ddl/names.h"
+#include "ddl/objects/definitions.h"
+#include "ddl/objects/objects.h"
+#include "ddl/objects/stored_settings.h"
+#include "ddl/tables/stored_expressions.h"
+#include "planner/bind/polymorphic.h"
+#include "types/type_info.h"
+#include "types/user_defined/own_types.h"
+
+/// CREATE and ALTER of functions and procedures.
+namespace aerolith {
+namespace {
+
+using OptionKind = ast::RoutineOptionKind;
+
+/// Returns the routine that `function` would replace, or null.
+RoutinePtr same_signature(const FunctionDescriptor& function, StatementContext& context) {
+    for (const RoutinePtr& known :
+         context.catalog().routines().named(function.schema, function.name))
+        if (known->descriptor.input_types() == function.input_types()) return known;
+    return nullptr;
+}
+
+/// Returns true only if the definitions are certain to give the same results.
+bool computes_the_same(const FunctionDescriptor& before, const FunctionDescriptor& after) {
+    const auto has_trees = [](const FunctionDescriptor& function) {
+        return std::ranges::any_of(function.trees(),
+                                   [](const StoredTree& tree) { return tree != nullptr; });
+    };
+    return !has_trees(before) && !has_trees(after) && before.body == after.body &&
+           before.language == after.language && before.strict == after.strict &&
+           before.settings == after.settings;
+}
+
+Status invalid(std::string message) {
+    return Error(SqlState::kInvalidFunctionDefinition, std::move(message));
+}
+
+/// Rejects the pseudo-types that the routine's language cannot represent.
+Status check_pseudo_types(const FunctionDescriptor& function) {
+    const bool is_sql = function.language == "sql";
+    const auto is_unusable = [](Oid type) {
+        return type_info(type).kind == 'p' && !is_polymorphic(type) && type != type_oid::kRecord;
+    };
+    const auto refuse = [&](std::string_view verb, Oid type) {
+        return error(is_sql ? SqlState::kInvalidFunctionDefinition : SqlState::kFeatureNotSupported,
+                     "{} functions cannot {} type {}", is_sql ? "SQL" : "PL/pgSQL", verb,
+                     format_type({type}));
+    };
+    const Oid result = function.result;
+    const bool is_trigger = result == kTriggerType || result == kEventTriggerType;
+    if (is_unusable(result) && result != type_oid::kVoid && (is_sql || !is_trigger))
+        return refuse("return", result);
+    for (const FunctionParameter& parameter : function.parameters) {
+        const Oid type = parameter.type;
+        if (is_sql && !parameter.is_input()) {
+            if (is_unusable(type) && type != type_oid::kVoid &&
+                type_info(type).element != type_oid::kRecord)
+                return refuse("return", type);
+        } else if (is_unusable(type) || (is_sql && type == type_oid::kRecord)) {
+            return refuse(is_sql ? "have arguments of" : "accept", type);
+        }
+    }
+    return {};
+}
+
+class RoutineMaker {
+  public:
+    RoutineMaker(const ast::CreateRoutineStatement& statement, StatementContext& context)
+        : statement_(statement),
+          context_(context),
+          environment_(context.bind_environment()),
+          binder_(environment_, parameters_) {}
+
+    Result<FunctionDescriptor> make() {
+        function_.name = statement_.name.base();
+        function_.kind = statement_.is_procedure ? 'p' : 'f';
+        for (const ast::RoutineParameter& parameter : statement_.parameters)
+            TRY(add_parameter(parameter));
+        TRY(settle_result());
+        const std::vector<Oid> inputs = function_.input_types();
+        TRY(check_polymorphic_result(function_.result, inputs));
+        for (const FunctionParameter& output : function_.outputs())
+            TRY(check_polymorphic_result(output.type, inputs));
+        if (statement_.has_standard_body && std::ranges::any_of(inputs, is_polymorphic))
+            return invalid(
+                       "SQL function with unquoted function body cannot have polymorphic arguments")
+                .take_error();
+        for (const ast::RoutineOption& option : statement_.options)
+            TRY(apply_routine_option(option, function_, statement_.is_procedure, context_));
+        if (statement_.has_standard_body) {
+            if (!function_.language.empty() && function_.language != "sql")
+                return invalid("inline SQL function body only valid for language SQL").take_error();
+            if (!function_.body.empty())
+                return invalid("duplicate function body specified").take_error();
+            function_.language = "sql";
+            function_.body = statement_.standard_body;
+        }
+        if (function_.language.empty()) return invalid("no language specified").take_error();
+        TRY(require_language(function_.language, context_));
+        if (function_.language != "sql" && function_.language != "plpgsql") {
+            return error(SqlState::kUndefinedObject, "language \"{}\" does not exist",
+                         function_.language)
+                .hint("Use CREATE EXTENSION to load the language into the database.");
+        }
+        TRY(check_pseudo_types(function_));
+        const bool has_body = std::ranges::any_of(
+            statement_.options, [](const auto& option) { return option.kind == OptionKind::kAs; });
+        if (!has_body && !statement_.has_standard_body)
+            return invalid("no function body specified").take_error();
+        if (function_.returns_set && function_.rows == 0) function_.rows = 1000;
+        return std::move(function_);
+    }
+
+    Result<std::vector<FunctionParameter>> parameters() {
+        for (const ast::RoutineParameter& parameter : statement_.parameters)
+            TRY(add_parameter(parameter));
+        return std::move(function_.parameters);
+    }
+
+  private:
+    Result<Type> type_of(const ast::RoutineType& type) {
+        if (!type.is_reference) {
+            ast::TypeName plain = *type.name;
+            plain.set_of = false;
+            Type found = TRY(binder_.bind_type_name(plain));
+            return Type{found.oid};
+        }
+        ast::ObjectName relation = type.name->name;
+        const std::string_view column = relation.base();
+        relation.parts = relation.parts.first(relation.parts.size() - 1);
+        const RelationPtr table = TRY(find_relation(relation_name(relation), context_));
+        const ColumnDescriptor* found = table->find_column(column);
+        if (!found)
+            return error(SqlState::kUndefinedColumn,
+                         "column \"{}\" of relation \"{}\" does not exist", column, table->name);
+        context_.notice(Severity::kNotice,
+                        fmt::format("type reference {}.{}%TYPE converted to {}", table->name,
+                                    column, format_type({found->type.oid})));
+        return Type{found->type.oid};
+    }
+
+    bool is_plpgsql() const {
+        return std::ranges::any_of(statement_.options, [](const ast::RoutineOption& option) {
+            return option.kind == OptionKind::kLanguage && option.text == "plpgsql";
+        });
+    }
+
+    Status add_parameter(const ast::RoutineParameter& parameter) {
+        FunctionParameter made;
+        made.name = parameter.name;
+        made.mode = static_cast<char>(parameter.mode);
+        made.type = TRY(type_of(parameter.type)).oid;
+        const TypeInfo& type = type_info(made.type);
+        if (made.mode == 'v' && type.element == kInvalidOid && made.type != type_oid::kAny &&
+            made.type != type_oid::kAnyArray && made.type != type_oid::kAnyCompatibleArray)
+            return invalid("VARIADIC parameter must be an array");
+        for (const FunctionParameter& other : function_.parameters) {
+            if (other.mode == 'v' && (made.is_input() || statement_.is_procedure))
+                return invalid(fmt::format("VARIADIC parameter must be the last {}parameter",
+                                           made.is_input() ? "input " : ""));
+            if (statement_.is_procedure && !made.is_input() && other.default_value)
+                return invalid(
+                    "procedure OUT parameters cannot appear after one with a default value");
+            // In SQL functions, an input and an output parameter may share a name.
+            const bool meet = (made.is_input() && other.is_input()) ||
+                              (made.is_output() && other.is_output()) || is_plpgsql();
+            if (meet && !made.name.empty() && other.name == made.name)
+                return error(SqlState::kInvalidFunctionDefinition,
+                             "parameter name \"{}\" used more than once", made.name);
+        }
+        if (parameter.default_value) {
+            if (!made.is_input()) return invalid("only input parameters can have default values");
+            const bool is_fixed = type.kind != 'p';
+            made.default_value =
+                TRY(define_expression(*parameter.default_value, BoundTree::Kind::kDefault, nullptr,
+                                      environment_, Type{is_fixed ? made.type : kInvalidOid}));
+        } else if (made.is_input()) {
+            for (const FunctionParameter& before : function_.parameters)
+                if (before.is_input() && before.default_value)
+                    return invalid(
+                        "input parameters after one with a default value must also have defaults");
+        }
+        function_.parameters.push_back(std::move(made));
+        return {};
+    }
+
+    Status settle_result() {
+        const std::vector<FunctionParameter> outputs = function_.outputs();
+        const Oid of_outputs = outputs.empty()       ? type_oid::kVoid
+                               : outputs.size() == 1 ? outputs[0].type
+                                                     : type_oid::kRecord;
+        function_.returns_set = statement_.returns_table;
+        function_.result = of_outputs;
+        if (statement_.is_procedure) {
+            if (outputs.size() == 1) function_.result = type_oid::kRecord;
+            return {};
+        }
+        if (!statement_.returns.name) {
+            if (outputs.empty()) return invalid("function result type must be specified");
+            return {};
+        }
+        const Oid said = TRY(type_of(statement_.returns)).oid;
+        function_.returns_set = statement_.returns.name->set_of;
+        if (!outputs.empty() && said != of_outputs)
+            return error(SqlState::kInvalidFunctionDefinition,
+                         "function result type must be {} because of OUT parameters",
+                         format_type({of_outputs}));
+        function_.result = said;
+        return {};
+    }
+
+    const ast::CreateRoutineStatement& statement_;
+    StatementContext& context_;
+    BindEnvironment environment_;
+    ParameterTypes parameters_;
+    Binder binder_;
+    FunctionDescriptor function_;
+};
+
+/// Builds the name-index key from the name and input types, which identify an overload in PostgreSQL.
+std::string key_of(const FunctionDescriptor& function) {
+    std::string key = function.name + "(";
+    for (Oid type : function.input_types()) key += fmt::format("{},", type);
+    return key;
+}
+
+/// Maps the position of an error in a routine body to a position in the CREATE statement, if possible.
+Error in_statement(Error failure, const std::string& body, int body_location) {
+    Diagnostic& diagnostic = failure.diagnostic();
+    if (diagnostic.position >= 0) {
+        diagnostic.internal_query = body;
+        diagnostic.internal_position = std::exchange(diagnostic.position, -1);
+    }
+    const std::size_t part = body.find(diagnostic.internal_query);
+    if (body_location < 0 || diagnostic.internal_position < 0 || part == std::string::npos)
+        return failure;
+    diagnostic.position =
+        body_location + static_cast<int>(part) + std::exchange(diagnostic.internal_position, -1);
+    diagnostic.internal_query.clear();
+    return failure;
+}
+
+Status check_replaced(const FunctionDescriptor& before, const FunctionDescriptor& after) {
+    if (before.kind != after.kind) {
+        return error(SqlState::kWrongObjectType, "cannot change routine kind")
+            .detail(fmt::format("\"{}\" is {}.", before.name,
+                                before.kind == 'p'   ? "a procedure"
+                                : before.kind == 'a' ? "an aggregate function"
+                                                     : "a function"));
+    }
+    if (before.result != after.result || before.returns_set != after.returns_set) {
+        return Error(SqlState::kInvalidFunctionDefinition,
+                     before.kind == 'p' ? "cannot change whether a procedure has output parameters"
+                                        : "cannot change return type of existing function")
+            .hint(fmt::format("Use DROP {} {} first.",
+                              before.kind == 'p'   ? "PROCEDURE"
+                              : before.kind == 'a' ? "AGGREGATE"
+                                                   : "FUNCTION",
+                              describe_routine(before)));
+    }
+    const std::vector<FunctionParameter> old_outputs = before.outputs(), outputs = after.outputs();
+    const bool same_row = std::ranges::equal(
+        old_outputs, outputs,
+        [](const auto& a, const auto& b) { return a.name == b.name && a.type == b.type; });
+    if (!same_row && after.result == type_oid::kRecord)
+        return Error(SqlState::kInvalidFunctionDefinition,
+                     "cannot change return type of existing function")
+            .detail("Row type defined by OUT parameters is different.")
+            .hint(fmt::format("Use DROP FUNCTION {} first.", describe_routine(before)));
+    std::size_t at = 0;
+    for (const FunctionParameter& old : before.parameters) {
+        if (!old.is_input()) continue;
+        while (!after.parameters[at].is_input()) ++at;
+        const FunctionParameter& now = after.parameters[at++];
+        if (!old.name.empty() && old.name != now.name)
+            return error(SqlState::kInvalidFunctionDefinition,
+                         "cannot change name of input parameter \"{}\"", old.name)
+                .hint(fmt::format("Use DROP FUNCTION {} first.", describe_routine(before)));
+        if (old.default_value && !now.default_value)
+            return Error(SqlState::kInvalidFunctionDefinition,
+                         "cannot remove parameter defaults from existing function")
+                .hint(fmt::format("Use DROP FUNCTION {} first.", describe_routine(before)));
+    }
+    return {};
+}
+
+/// Replaces the text of a SQL-standard body by stored trees. As in PostgreSQL, the body is bound
+/// before the routine exists.
+Status bind_standard_body(FunctionDescriptor& function, StatementContext& context) {
+    const std::string text = std::exchange(function.body, {});
+    // The parser ends each statement of BEGIN ATOMIC with a semicolon.
+    function.standard_body = text.empty() || text.ends_with(';') ? 'a' : 'r';
+    for (const RawStatement& raw : TRY(Parser().parse(text)))
+        function.statements.push_back(
+            TRY(define_routine_statement(*raw.statement, function, context.bind_environment())));
+    return {};
+}
+
+}  // namespace
+
+std::string routine_key(const FunctionDescriptor& function) {
+    return key_of(function);
+}
+
+Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor& function,
+                            bool is_procedure, StatementContext& context) {
+    if (is_procedure && option.kind != OptionKind::kAs && option.kind != OptionKind::kLanguage &&
+        option.kind != OptionKind::kSecurity && option.kind != OptionKind::kSetting)
+        return Error(SqlState::kInvalidFunctionDefinition,
+                     "invalid attribute in procedure definition")
+            .at(option.location);
+    switch (option.kind) {
+        case OptionKind::kAs:
+            function.body = option.text;
+            return {};
+        case OptionKind::kLanguage:
+            function.language.clear();
+            for (char c : option.text)
+                function.language += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+            return {};
+        case OptionKind::kVolatility:
+            function.volatility = option.text[0];
+            return {};
+        case OptionKind::kLeakproof:
+            if (option.flag && !authority_of(context).is_superuser(context.current_role()))
+                return Error(SqlState::kInsufficientPrivilege,
+                             "only superuser can define a leakproof function");
+            function.leakproof = option.flag;
+            return {};
+        case OptionKind::kStrict:
+            function.strict = option.flag;
+            return {};
+        case OptionKind::kSecurity:
+            function.security_definer = option.flag;
+            return {};
+        case OptionKind::kCost:
+        case OptionKind::kRows: {
+            const float number = std::strtof(std::string(option.text).c_str(), nullptr);
+            const bool is_cost = option.kind == OptionKind::kCost;
+            if (number <= 0)
+                return error(SqlState::kInvalidParameterValue, "{} must be positive",
+                             is_cost ? "COST" : "ROWS");
+            if (!is_cost && !function.returns_set)
+                return Error(SqlState::kInvalidParameterValue,
+                             "ROWS is not applicable when function does not return a set");
+            (is_cost ? function.cost : function.rows) = number;
+            return {};
+        }
+        case OptionKind::kParallel:
+            if (option.text != "safe" && option.text != "restricted" && option.text != "unsafe")
+                return Error(SqlState::kSyntaxError,
+                             "parameter \"parallel\" must be SAFE, RESTRICTED, or UNSAFE");
+            function.parallel = option.text[0];
+            return {};
+        case OptionKind::kSetting:
+            if (option.set->name == "role") return not_supported("SET role for a function");
+            return change_settings(function.settings, *option.set, context);
+        case OptionKind::kTransform:
+            return not_supported("TRANSFORM");
+        case OptionKind::kWindow:
+            return not_supported("a user-defined window function");
+        case OptionKind::kSupport:
+            return not_supported("SUPPORT");
+    }
+    return {};
+}
+
+Result<std::vector<FunctionParameter>> make_parameters(ast::List<ast::RoutineParameter> parameters,
+                                                       StatementContext& context) {
+    ast::CreateRoutineStatement statement;
+    statement.parameters = parameters;
+    return RoutineMaker(statement, context).parameters();
+}
+
+Status put_routine(FunctionDescriptor& function, bool replace, StatementContext& context) {
+    for (const FunctionParameter& parameter : function.parameters)
+        TRY(require_usage(parameter.type, context));
+    TRY(require_usage(function.result, context));
+    function.owner = context.current_role();
+    function.acl = initial_acl(AclKind::kFunction, function.owner, function.schema, context);
+    if (const RoutinePtr replaced = same_signature(function, context)) {
+        const FunctionDescriptor& before = replaced->descriptor;
+        if (!replace)
+            return error(SqlState::kDuplicateFunction,
+                         "function \"{}\" already exists with same argument types", function.name);
+        TRY(require_owner_of(before, "function", context));
+        TRY(check_replaced(before, function));
+        function.oid = before.oid;
+        function.owner = before.owner;
+        function.acl = before.acl;
+        function.comment = before.comment;
+    } else {
+        function.oid = TRY(context.new_oid());
+        if (!TRY(context.store().claim_name(ObjectClass::kFunction, function.schema,
+                                            key_of(function), function.oid)))
+            return error(SqlState::kDuplicateFunction,
+                         "function \"{}\" already exists with same argument types", function.name);
+    }
+    TRY(context.store().put(function));
+    return context.catalog_changed();
+}
+
+Result<std::string> execute_create_routine(const ast::Statement& syntax,
+                                           StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateRoutineStatement>();
+    const Oid schema = TRY(creation_schema(relation_name(statement.name), context));
+    FunctionDescriptor function = TRY(RoutineMaker(statement, context).make());
+    function.schema = schema;
+    if (Status bound =
+            statement.has_standard_body ? bind_standard_body(function, context) : Status();
+        !bound.ok())
+        return without_position(bound.take_error());
+    const RoutinePtr replaced = same_signature(function, context);
+    TRY(put_routine(function, statement.replace, context));
+    // Validate the body after storing the routine, because it may be recursive.
+    if (Status checked = context.check_routine(function); !checked.ok())
+        return in_statement(checked.take_error(), function.body, statement.body_location);
+    if (replaced && !computes_the_same(replaced->descriptor, function))
+        TRY(rebuild_indexes_that_call(function.oid, context));
+    return std::string(statement.is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION");
+}
+
+Result<std::string> execute_alter_routine(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterRoutineStatement>();
+    const RoutinePtr routine = TRY(find_routine(statement.routine, statement.object_type, context));
+    TRY(require_owner_of(routine->descriptor, "function", context));
+    if (routine->descriptor.aggregate)
+        return error(SqlState::kWrongObjectType, "\"{}\" is an aggregate function",
+                     written_name(statement.routine.name));
+    FunctionDescriptor changed = routine->descriptor;
+    for (const ast::RoutineOption& option : statement.options)
+        TRY(apply_routine_option(option, changed, routine->is_procedure(), context));
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    if (changed.strict != routine->descriptor.strict ||
+        changed.settings != routine->descriptor.settings)
+        TRY(rebuild_indexes_that_call(changed.oid, context));
+    return std::string(statement.object_type == ast::ObjectType::kProcedure ? "ALTER PROCEDURE"
+                       : statement.object_type == ast::ObjectType::kRoutine ? "ALTER ROUTINE"
+                                                                            : "ALTER FUNCTION");
+}
+
+}  // namespace aerolith

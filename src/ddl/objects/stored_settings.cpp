@@ -1,0 +1,98 @@
+#include "ddl/objects/stored_settings.h"
+
+#include "common/wait_event.h"
+#include "ddl/access/authorize.h"
+#include "ddl/access/role_rights.h"
+#include "ddl/handlers.h"
+#include "parser/ast/database.h"
+#include "parser/ast/role.h"
+
+namespace aerolith {
+namespace {
+
+Status check_may_set(const RoleDescriptor& role, StatementContext& context) {
+    const Authority authority = authority_of(context);
+    const Oid self = context.current_role();
+    TRY(check_not_predefined(role));
+    if (authority.is_superuser(self)) return {};
+    if (role.superuser)
+        return Error(SqlState::kInsufficientPrivilege, "must be superuser to alter superusers");
+    if (authority.has_attribute(self, &RoleDescriptor::create_role) || self == role.oid) return {};
+    return Error(SqlState::kInsufficientPrivilege, "permission denied");
+}
+
+/// ALTER ROLE ALL
+Status set_for_all(const ast::AlterRoleSetStatement& statement, StatementContext& context) {
+    if (statement.database.empty()) return not_supported("ALTER ROLE ALL without IN DATABASE");
+    ast::AlterDatabaseStatement alter;
+    alter.name = statement.database;
+    alter.set = statement.set;
+    TRY(execute_alter_database(alter, context));
+    return {};
+}
+
+Status set_for_role(const ast::AlterRoleSetStatement& statement, StatementContext& context) {
+    RoleDescriptor role = *TRY(role_of(statement.role, context));
+    TRY(check_may_set(role, context));
+    Oid database = kInvalidOid;
+    if (!statement.database.empty()) {
+        const DatabaseDescriptor* named = context.catalog().find_database(statement.database);
+        if (!named)
+            return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist",
+                         statement.database);
+        database = named->oid;
+    }
+    auto entry = std::ranges::lower_bound(role.settings, database, {}, &RoleSettings::database);
+    if (entry == role.settings.end() || entry->database != database)
+        entry = role.settings.insert(entry, {database, {}});
+    TRY(change_settings(entry->settings, *statement.set, context));
+    if (entry->settings.empty()) role.settings.erase(entry);
+    TRY(context.store().put(role));
+    return context.catalog_changed();
+}
+
+}  // namespace
+
+Status change_settings(std::vector<std::string>& settings, const ast::SetStatement& statement,
+                       StatementContext& context) {
+    auto name_of = [](std::string_view setting) { return setting.substr(0, setting.find('=')); };
+    if (statement.set_kind == ast::SetKind::kResetAll) {
+        // Keep the settings that the current role lacks the privilege to change.
+        std::erase_if(settings, [&](const std::string& setting) {
+            ast::SetStatement reset;
+            reset.set_kind = ast::SetKind::kReset;
+            reset.name = name_of(setting);
+            const Result<SettingChange> change = context.read_setting(reset);
+            return change.ok() || change.error().state() != SqlState::kInsufficientPrivilege;
+        });
+        return {};
+    }
+    const SettingChange change = TRY(context.read_setting(statement));
+    const auto found = std::ranges::find(settings, change.name, name_of);
+    if (!change.value) {
+        if (found != settings.end()) settings.erase(found);
+    } else if (found != settings.end()) {
+        *found = change.name + "=" + *change.value;
+    } else {
+        settings.push_back(change.name + "=" + *change.value);
+    }
+    return {};
+}
+
+Status forget_role_settings(Oid database, StatementContext& context) {
+    for (const auto& [oid, known] : context.catalog().roles()) {
+        RoleDescriptor role = *known;
+        auto is_of_it = [&](const RoleSettings& entry) { return entry.database == database; };
+        if (std::erase_if(role.settings, is_of_it) > 0) TRY(context.store().put(role));
+    }
+    return {};
+}
+
+Result<std::string> execute_alter_role_set(const ast::Statement& syntax,
+                                           StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterRoleSetStatement>();
+    TRY(statement.all_roles ? set_for_all(statement, context) : set_for_role(statement, context));
+    return std::string("ALTER ROLE");
+}
+
+}  // namespace aerolith

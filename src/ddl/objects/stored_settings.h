@@ -1,0 +1,13 @@
+#pragma once
+
+#include "ddl/statement_context.h"
+
+namespace aerolith {
+
+/// Applies SET or RESET to the stored "name=value" settings of a database, role or function.
+Status change_settings(std::vector<std::string>& settings, const ast::SetStatement& statement,
+                       StatementContext& context);
+/// Removes every role's settings for a database that is being dropped.
+Status forget_role_settings(Oid database, StatementContext& context);
+
+}  // namespace aerolith

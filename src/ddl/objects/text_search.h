@@ -1,0 +1,23 @@
+#pragma once
+
+#include "ddl/objects/objects.h"
+#include "parser/ast/text_search.h"
+
+/// CREATE and ALTER TEXT SEARCH DICTIONARY and CONFIGURATION.
+namespace aerolith {
+
+// text_search.cpp
+/// Like find_object(), for a text search dictionary or configuration. Fails with 0A000 for a built-in one.
+Result<std::optional<SchemaObject>> find_own_text_search(ast::ObjectType type,
+                                                         const ast::ObjectName& name,
+                                                         StatementContext& context);
+
+// dictionary_source.cpp
+/// Adds `options` to a dictionary's definition and rereads its files. If `replaces` is true, each option overrides its
+/// old value, and an option without a value is removed. Fails if the dictionary cannot be built.
+Status set_dictionary_options(fts::DictionarySource& source, std::span<const ast::Option> options,
+                              bool replaces, StatementContext& context);
+/// Resolves the value of the TEMPLATE option. Fails with 42704 for an unknown template.
+Result<Oid> dictionary_template(const ast::Option& option, StatementContext& context);
+
+}  // namespace aerolith

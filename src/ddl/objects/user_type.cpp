@@ -1,0 +1,433 @@
+#include "parser/ast/user_type.h"
+
+#include "ddl/access/authorize.h"
+#include "ddl/access/default_privileges.h"
+#include "ddl/drop/drop_plan.h"
+#include "ddl/handlers.h"
+#include "ddl/names.h"
+#include "ddl/objects/objects.h"
+#include "ddl/tables/stored_expressions.h"
+#include "ddl/tables/stored_type.h"
+#include "executor/foreign_keys/foreign_keys.h"
+#include "planner/bind/stored/stored_trees.h"
+#include "types/type_info.h"
+#include "types/user_defined/own_types.h"
+
+/// CREATE and ALTER of enums, composite types and domains.
+namespace aerolith {
+namespace {
+
+/// The gap between the sort keys of adjacent enum labels, which leaves space to insert more.
+constexpr std::int64_t kLabelStep = std::int64_t{1} << 40;
+constexpr std::size_t kLongestLabel = 63;
+
+Status check_label(std::string_view label) {
+    if (label.size() <= kLongestLabel) return {};
+    return error(SqlState::kInvalidName, "invalid enum label \"{}\"", label)
+        .detail("Labels must be 63 bytes or less.");
+}
+
+/// Reserves the type's name, assigns OIDs to the type and its array type, and stores it.
+Result<std::string> put_new_type(TypeDescriptor type, const ast::ObjectName& name,
+                                 std::string_view tag, StatementContext& context) {
+    type.name = name.base();
+    type.schema = TRY(creation_schema(relation_name(name), context));
+    type.owner = context.current_role();
+    type.acl = initial_acl(AclKind::kType, type.owner, type.schema, context);
+    if (type.oid == kInvalidOid) type.oid = TRY(context.new_oid());
+    type.array = TRY(context.new_oid());
+    if (context.catalog().find_relation(type.schema, type.name) ||
+        !TRY(context.store().claim_name(ObjectClass::kType, type.schema, type.name, type.oid)))
+        return error(SqlState::kDuplicateObject, "type \"{}\" already exists", type.name);
+    TRY(context.store().put(type));
+    TRY(context.catalog_changed());
+    return std::string(tag);
+}
+
+Result<Type> type_named(const ast::TypeName& name, StatementContext& context) {
+    BindEnvironment environment = context.bind_environment();
+    ParameterTypes parameters;
+    const Type type = TRY(Binder(environment, parameters).bind_type_name(name));
+    TRY(require_usage(type.oid, context));
+    return type;
+}
+
+Result<ColumnDescriptor> attribute_of(const ast::ColumnDefinition& definition, std::size_t position,
+                                      StatementContext& context) {
+    ColumnDescriptor attribute;
+    attribute.number = static_cast<std::int16_t>(position);
+    attribute.name = definition.name;
+    attribute.type = TRY(type_named(*definition.type, context));
+    return attribute;
+}
+
+/// Adds constraints and defaults to a domain.
+class DomainChange {
+  public:
+    DomainChange(TypeDescriptor& domain, StatementContext& context)
+        : domain_(domain), context_(context) {}
+
+    Status add(const ast::Constraint& constraint) {
+        using Kind = ast::ConstraintKind;
+        switch (constraint.kind) {
+            case Kind::kNull:
+                domain_.not_null = false;
+                return {};
+            case Kind::kNotNull:
+                domain_.not_null = true;
+                return {};
+            case Kind::kDefault:
+                return set_default(*constraint.expr);
+            case Kind::kCheck:
+                return add_check(constraint);
+            default:
+                return Error(SqlState::kSyntaxError,
+                             constraint.kind == Kind::kForeignKey
+                                 ? "foreign key constraints not possible for domains"
+                             : constraint.kind == Kind::kPrimaryKey
+                                 ? "primary key constraints not possible for domains"
+                             : constraint.kind == Kind::kUnique
+                                 ? "unique constraints not possible for domains"
+                                 : "specifying constraint deferrability not supported for domains");
+        }
+    }
+
+    Status set_default(const ast::Expr& value) {
+        const auto* constant = value.try_as<ast::Constant>();
+        domain_.default_value =
+            constant && constant->type == ast::Constant::Type::kNull
+                ? StoredTree()
+                : TRY(define_expression(value, BoundTree::Kind::kDefault, nullptr,
+                                        context_.bind_environment(), domain_.base));
+        return {};
+    }
+
+  private:
+    Status add_check(const ast::Constraint& constraint) {
+        const RelationDescriptor row = domain_row(domain_.base);
+        DomainCheck check;
+        check.name = constraint.name.empty() ? free_name() : std::string(constraint.name);
+        for (const DomainCheck& other : domain_.checks) {
+            if (other.name == check.name)
+                return error(SqlState::kDuplicateObject,
+                             "constraint \"{}\" for domain \"{}\" already exists", check.name,
+                             domain_.name);
+        }
+        check.condition = TRY(define_expression(*constraint.expr, BoundTree::Kind::kCheck, &row,
+                                                context_.bind_environment()));
+        check.oid = TRY(context_.new_oid());
+        check.validated = !constraint.not_valid;
+        domain_.checks.push_back(std::move(check));
+        return {};
+    }
+    std::string free_name() const {
+        for (int number = 0;; ++number) {
+            std::string name = domain_.name + "_check" + (number ? std::to_string(number) : "");
+            if (std::ranges::find(domain_.checks, name, &DomainCheck::name) == domain_.checks.end())
+                return name;
+        }
+    }
+
+    TypeDescriptor& domain_;
+    StatementContext& context_;
+};
+
+class TypeChange {
+  public:
+    TypeChange(TypeDescriptor type, StatementContext& context)
+        : type_(std::move(type)), context_(context) {}
+
+    Status apply(const ast::AlterTypeAction& action) {
+        using Kind = ast::AlterTypeKind;
+        switch (action.kind) {
+            case Kind::kAddValue:
+                return add_value(action);
+            case Kind::kRenameValue:
+                return rename_value(action);
+            case Kind::kAddAttribute:
+            case Kind::kDropAttribute:
+            case Kind::kChangeAttribute:
+            case Kind::kRenameAttribute:
+                return change_attribute(action);
+            case Kind::kSetDefault:
+                type_.default_value.reset();
+                return action.constraint.expr
+                           ? DomainChange(type_, context_).set_default(*action.constraint.expr)
+                           : Status();
+            case Kind::kSetNotNull:
+            case Kind::kDropNotNull:
+                type_.not_null = action.kind == Kind::kSetNotNull;
+                return {};
+            case Kind::kAddConstraint:
+                return DomainChange(type_, context_).add(action.constraint);
+            case Kind::kDropConstraint:
+            case Kind::kValidateConstraint:
+            case Kind::kRenameConstraint:
+                return change_check(action);
+        }
+        return {};
+    }
+    const TypeDescriptor& type() const { return type_; }
+
+  private:
+    Status add_value(const ast::AlterTypeAction& action) {
+        TRY(check_label(action.text));
+        auto& labels = type_.labels;
+        if (std::ranges::find(labels, action.text, &EnumLabel::name) != labels.end()) {
+            if (!action.missing_ok)
+                return error(SqlState::kDuplicateObject, "enum label \"{}\" already exists",
+                             action.text);
+            context_.notice(Severity::kNotice,
+                            fmt::format("enum label \"{}\" already exists, skipping", action.text));
+            return {};
+        }
+        auto at = labels.end();
+        if (!action.text2.empty()) {
+            at = std::ranges::find(labels, action.text2, &EnumLabel::name);
+            if (at == labels.end())
+                return error(SqlState::kInvalidParameterValue,
+                             "\"{}\" is not an existing enum label", action.text2);
+            at += action.after;
+        }
+        const std::int64_t before = labels.empty()         ? 0
+                                    : at == labels.begin() ? at->place - 2 * kLabelStep
+                                                           : std::prev(at)->place;
+        const std::int64_t behind = at == labels.end() ? before + 2 * kLabelStep : at->place;
+        const std::int64_t place = before + (behind - before) / 2;
+        if (place == before || place == behind)
+            return error(
+                SqlState::kProgramLimitExceeded,
+                "cannot add another enum label between \"{}\" and \"{}\": no sort position is left",
+                std::prev(at)->name, at->name);
+        labels.insert(at, {TRY(context_.new_oid()), std::string(action.text), place});
+        return {};
+    }
+
+    Status rename_value(const ast::AlterTypeAction& action) {
+        TRY(check_label(action.text2));
+        const auto label = std::ranges::find(type_.labels, action.text, &EnumLabel::name);
+        if (label == type_.labels.end())
+            return error(SqlState::kInvalidParameterValue, "\"{}\" is not an existing enum label",
+                         action.text);
+        if (std::ranges::find(type_.labels, action.text2, &EnumLabel::name) != type_.labels.end())
+            return error(SqlState::kDuplicateObject, "enum label \"{}\" already exists",
+                         action.text2);
+        label->name = action.text2;
+        return {};
+    }
+
+    /// Stored values keep the attributes that they were written with.
+    Status check_unused(bool adds) const {
+        const std::string column =
+            (adds ? column_beyond_widening : column_storing)(type_.oid, context_.catalog());
+        if (!column.empty())
+            return error(SqlState::kFeatureNotSupported,
+                         "cannot alter type \"{}\" because column \"{}\" uses it", type_.name,
+                         column);
+        return {};
+    }
+
+    Status change_attribute(const ast::AlterTypeAction& action) {
+        using Kind = ast::AlterTypeKind;
+        if (action.kind != Kind::kRenameAttribute)
+            TRY(check_unused(action.kind == Kind::kAddAttribute));
+        auto& attributes = type_.attributes;
+        if (action.kind == Kind::kAddAttribute) {
+            if (std::ranges::find(attributes, action.definition.name, &ColumnDescriptor::name) !=
+                attributes.end())
+                return error(SqlState::kDuplicateColumn,
+                             "column \"{}\" of relation \"{}\" already exists",
+                             action.definition.name, type_.name);
+            attributes.push_back(
+                TRY(attribute_of(action.definition, attributes.size() + 1, context_)));
+            return {};
+        }
+        const auto found = std::ranges::find(attributes, action.text, &ColumnDescriptor::name);
+        if (found == attributes.end()) {
+            if (!action.missing_ok)
+                return error(SqlState::kUndefinedColumn,
+                             "column \"{}\" of relation \"{}\" does not exist", action.text,
+                             type_.name);
+            context_.notice(Severity::kNotice,
+                            fmt::format("column \"{}\" of relation \"{}\" does not exist, skipping",
+                                        action.text, type_.name));
+            return {};
+        }
+        if (action.kind == Kind::kDropAttribute) return drop_attribute(*found, action.behavior);
+        if (action.kind == Kind::kRenameAttribute) {
+            if (std::ranges::count(attributes, action.text2, &ColumnDescriptor::name) > 0)
+                return error(SqlState::kDuplicateColumn,
+                             "column \"{}\" of relation \"{}\" already exists", action.text2,
+                             type_.name);
+            found->name = action.text2;
+            return {};
+        }
+        TRY(check_type_may_change({type_.relation, found->number}, found->name, context_));
+        found->type = TRY(type_named(*action.definition.type, context_));
+        return {};
+    }
+
+    /// The attribute keeps its place, because stored trees refer to attributes by number.
+    Status drop_attribute(ColumnDescriptor& attribute, ast::DropBehavior behavior) {
+        const std::string what =
+            fmt::format("column {} of composite type {}", quoted_name(attribute.name),
+                        CatalogNames{context_.catalog(), context_.search_path()}.type({type_.oid}));
+        DropPlan plan(context_);
+        plan.add_readers({type_.relation, attribute.number}, what);
+        TRY(plan.settle(behavior == ast::DropBehavior::kCascade, what));
+        if (!plan.is_empty()) TRY(plan.execute());
+        attribute = {attribute.number,
+                     fmt::format("........pg.dropped.{}........", attribute.number),
+                     {type_oid::kInt4}};
+        attribute.dropped = true;
+        return {};
+    }
+
+    Status change_check(const ast::AlterTypeAction& action) {
+        using Kind = ast::AlterTypeKind;
+        const auto check = std::ranges::find(type_.checks, action.text, &DomainCheck::name);
+        if (check == type_.checks.end()) {
+            const std::string text = fmt::format(
+                "constraint \"{}\" of domain \"{}\" does not exist", action.text, type_.name);
+            if (!action.missing_ok) return Error(SqlState::kUndefinedObject, text);
+            context_.notice(Severity::kNotice, text + ", skipping");
+            return {};
+        }
+        if (action.kind == Kind::kDropConstraint)
+            type_.checks.erase(check);
+        else if (action.kind == Kind::kRenameConstraint)
+            check->name = action.text2;
+        else
+            check->validated = true;
+        return {};
+    }
+
+    TypeDescriptor type_;
+    StatementContext& context_;
+};
+
+/// Returns true if values of `type` belong to `domain` or, with `as_parts`, contain such values.
+bool has_values_of(Oid domain, Oid type, bool as_parts, const Catalog& catalog) {
+    if (type == domain || type < kFirstUserOid) return type == domain;
+    const TypeInfo& info = type_info(type);
+    auto has = [&](Oid inner) { return has_values_of(domain, inner, as_parts, catalog); };
+    if (info.kind == 'd') return has(catalog.types().find(type)->base.oid);
+    return as_parts &&
+           (has(info.element) || std::ranges::any_of(row_type_fields(info), [&](const auto& field) {
+                return has(field.type.oid);
+            }));
+}
+
+/// Checks the stored values for NULLs, or else against the validated constraints.
+Status check_stored_values(const TypeDescriptor& domain, bool nulls, StatementContext& context) {
+    const RelationDescriptor value = domain_row(domain.base);
+    for (const auto& [oid, relation] : context.catalog().relations()) {
+        for (const ColumnDescriptor& column : relation->columns) {
+            if (column.dropped || !relation->has_rows()) continue;
+            if (!has_values_of(domain.oid, column.type.oid, true, context.catalog())) continue;
+            if (!has_values_of(domain.oid, column.type.oid, false, context.catalog()))
+                return error(SqlState::kFeatureNotSupported,
+                             "cannot alter type \"{}\" because column \"{}.{}\" uses it",
+                             domain.name, relation->name, column.name);
+
+            const std::string table =
+                quoted_name(context.catalog().schema(relation->schema)->name) + "." +
+                quoted_name(relation->name);
+            const std::string name = quoted_name(column.name);
+            std::string broken = nulls ? name + " IS NOT DISTINCT FROM NULL" : "false";
+            for (const DomainCheck& check : domain.checks)
+                if (!nulls && check.validated)
+                    broken += fmt::format(
+                        " OR (SELECT NOT ({}) FROM (SELECT x.{}::{} AS value) v)",
+                        TRY(print_tree(*check.condition, &value, portable_sql(context))), name,
+                        portable_sql(context).names.type(domain.base));
+            const std::string sql =
+                fmt::format("SELECT 1 FROM ONLY {} x WHERE {} LIMIT 1", table, broken);
+            if (TRY(context.internal_queries().inspect({relation->oid}, sql, {})) == 0) continue;
+            return error(nulls ? SqlState::kNotNullViolation : SqlState::kCheckViolation,
+                         "column \"{}\" of table \"{}\" contains {}", column.name, relation->name,
+                         nulls ? "null values" : "values that violate the new constraint");
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<std::string> execute_create_type(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateTypeStatement>();
+    if (statement.form == ast::UserTypeForm::kOther)
+        return not_supported("a user-defined range, base or shell type");
+    TypeDescriptor type;
+    type.kind = statement.form == ast::UserTypeForm::kEnum ? 'e' : 'c';
+    for (std::string_view label : statement.labels) {
+        TRY(check_label(label));
+        if (std::ranges::find(type.labels, label, &EnumLabel::name) != type.labels.end())
+            return error(SqlState::kUniqueViolation,
+                         "duplicate key value violates unique constraint "
+                         "\"pg_enum_typid_label_index\"");
+        const auto place = static_cast<std::int64_t>(type.labels.size() + 1) * kLabelStep;
+        type.labels.push_back({TRY(context.new_oid()), std::string(label), place});
+    }
+    for (const ast::ColumnDefinition& definition : statement.attributes) {
+        if (std::ranges::find(type.attributes, definition.name, &ColumnDescriptor::name) !=
+            type.attributes.end())
+            return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
+                         definition.name);
+        type.attributes.push_back(
+            TRY(attribute_of(definition, type.attributes.size() + 1, context)));
+    }
+    if (type.kind == 'c') type.relation = TRY(context.new_oid());
+    return put_new_type(std::move(type), statement.name, "CREATE TYPE", context);
+}
+
+Result<std::string> execute_create_domain(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateDomainStatement>();
+    TypeDescriptor domain;
+    domain.name = statement.name.base();
+    domain.kind = 'd';
+    domain.base = TRY(type_named(*statement.definition.type, context));
+    const TypeInfo& base = type_info(domain.base.oid);
+    if (base.kind == 'p')
+        return error(SqlState::kDatatypeMismatch, "\"{}\" is not a valid base type for a domain",
+                     base.name);
+    if (const TypePtr inner = context.catalog().types().find(domain.base.oid))
+        domain.default_value = inner->default_value;
+    DomainChange change(domain, context);
+    for (const ast::Constraint& constraint : statement.definition.constraints)
+        TRY(change.add(constraint));
+    return put_new_type(std::move(domain), statement.name, "CREATE DOMAIN", context);
+}
+
+Result<std::string> execute_alter_type(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterTypeStatement>();
+    ast::ObjectReference reference;
+    reference.name = statement.name;
+    const ast::ObjectType kind =
+        statement.is_domain ? ast::ObjectType::kDomain : ast::ObjectType::kType;
+    const SchemaObject object = TRY(get_object(kind, reference, context));
+    TRY(require_owner_of(object.head, object.kind, context));
+    const TypeDescriptor before = *context.catalog().types().find(object.head.oid);
+    using Kind = ast::AlterTypeKind;
+    TypeChange change(before, context);
+    for (const ast::AlterTypeAction& action : statement.actions) {
+        const bool of_enum = action.kind == Kind::kAddValue || action.kind == Kind::kRenameValue;
+        if (of_enum && before.kind != 'e')
+            return error(SqlState::kWrongObjectType, "{} is not an enum", before.name);
+        TRY(change.apply(action));
+    }
+    const TypeDescriptor& after = change.type();
+    auto validated = [](const TypeDescriptor& type) {
+        return std::ranges::count(type.checks, true, &DomainCheck::validated);
+    };
+    if (after.not_null && !before.not_null) TRY(check_stored_values(after, true, context));
+    if (validated(after) > validated(before)) TRY(check_stored_values(after, false, context));
+    TRY(context.store().put(after));
+    TRY(context.catalog_changed());
+    if (after.attributes.size() > before.attributes.size())
+        TRY(widen_stored_values(after.oid, before.attributes,
+                                after.attributes.size() - before.attributes.size(), context));
+    return alter_tag(kind);
+}
+
+}  // namespace aerolith

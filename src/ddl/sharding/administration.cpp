@@ -1,0 +1,139 @@
+// ALTER NODE, ALTER SHARD and ALTER CLUSTER: see cluster/membership/cluster_administration.h.
+#include "parser/ast/administration.h"
+
+#include "catalog/authority.h"
+#include "ddl/handlers.h"
+#include "ddl/sharding/row_places.h"
+#include "ddl/tables/storage_clauses.h"
+#include "txn/node/cluster_node.h"
+
+namespace aerolith {
+namespace {
+
+using Verb = ast::AdministrationVerb;
+
+std::string_view tag_of(Verb verb) {
+    switch (verb) {
+        case Verb::kLead:
+        case Verb::kMoveReplica:
+            return "ALTER SHARD";
+        case Verb::kSetReplication:
+        case Verb::kUpgrade:
+            return "ALTER CLUSTER";
+        default:
+            return "ALTER NODE";
+    }
+}
+
+Result<ClusterNode*> cluster_to_administer(std::string_view tag, StatementContext& context) {
+    // These statements are not transactional: ROLLBACK could not undo them.
+    if (context.in_transaction_block())
+        return error(SqlState::kActiveSqlTransaction, "{} cannot run inside a transaction block",
+                     tag);
+    if (!Authority(context.catalog(), context.database()).is_superuser(context.current_role()))
+        return Error(SqlState::kInsufficientPrivilege, "must be superuser to administer a cluster");
+    ClusterNode* cluster = context.storage().cluster();
+    if (!cluster)
+        return Error(SqlState::kObjectNotInPrerequisiteState, "this node is not a member of a cluster").hint("Run `aerolith cluster init` to create a cluster from this node's data.");
+    return cluster;
+}
+
+Result<Shard> shard_of(const ast::AdministrationStatement& statement, StatementContext& context) {
+    const auto shards = context.storage().shard_map().shards();
+    for (const Shard& shard : *shards)
+        if (shard.id.value == static_cast<std::uint64_t>(statement.shard)) return shard;
+    return error(SqlState::kUndefinedObject, "shard {} does not exist", statement.shard)
+        .at(statement.target_location);
+}
+
+void warn_unless(bool done, StatementContext& context, std::string what) {
+    if (done) return;
+    Diagnostic warning;
+    warning.severity = Severity::kWarning;
+    warning.state = SqlState::kWarning;
+    warning.message = std::move(what);
+    warning.hint = "The operation continues in the background. Check its progress in aerolith.raft_groups.";
+    context.notice(std::move(warning));
+}
+
+Status lead(const ast::AdministrationStatement& statement, RaftNode node,
+            ClusterAdministration& administration, StatementContext& context) {
+    const std::uint64_t group = TRY(shard_of(statement, context)).group;
+    if (TRY(administration.transfer_leadership(group, node, &context.cancel_token()))) return {};
+    return error(SqlState::kCannotConnectNow, "node {} has not yet become the leader of shard {}", node, statement.shard).hint("Try again.");
+}
+
+/// Sets the replication mode. Nodes restart to switch to it.
+Status replicate(const std::string_view mode, ClusterNode& cluster, StatementContext& context) {
+    ClusterAdministration administration = cluster.administration();
+    if (!TRY(administration.set_replication(mode, &context.cancel_token()))) return {};
+    context.notice(Severity::kNotice,
+                   "all nodes will restart in the new replication mode; client connections will be closed within a second");
+    if (mode == name_of(ReplicationMode::kUnsigned))
+        context.notice(Severity::kWarning, "switching to this replication mode cannot be undone");
+    const std::size_t voters = count_voters(cluster.replica().status().configuration);
+    if (mode == name_of(ReplicationMode::kByzantine) && voters < 4)
+        context.notice(Severity::kWarning,
+                       fmt::format("a cluster with {} voting nodes cannot tolerate a Byzantine node: at least four are required", voters));
+    return {};
+}
+
+/// RESET is represented by an empty label value.
+Result<NodeLabels> label_changes(const ast::AdministrationStatement& statement) {
+    const bool resets = statement.verb == Verb::kResetLabels;
+    if (resets) TRY(check_reset(statement.labels));
+    NodeLabels changes;
+    for (const ast::Option& option : statement.labels) {
+        const std::string_view dot = option.name_space.empty() ? "" : ".";
+        TRY(add_label(changes, fmt::format("{}{}{}", option.name_space, dot, option.name),
+                      resets ? std::string() : option_text(option)));
+    }
+    return changes;
+}
+
+Status administer(const ast::AdministrationStatement& statement, ClusterNode& cluster,
+                  StatementContext& context) {
+    ClusterAdministration administration = cluster.administration();
+    CancelToken* cancel = &context.cancel_token();
+    const auto node = static_cast<RaftNode>(statement.node);
+    switch (statement.verb) {
+        case Verb::kDrain:
+            warn_unless(TRY(administration.drain_node(node, cancel)), context,
+                        fmt::format("node {} is still the leader of at least one Raft group", node));
+            return {};
+        case Verb::kResume:
+            return administration.resume_node(node, cancel);
+        case Verb::kQuarantine:
+            return administration.quarantine_node(node, cancel);
+        case Verb::kEndQuarantine:
+            return administration.end_quarantine(node, cancel);
+        case Verb::kRemove:
+            return administration.remove_node(node, cancel);
+        case Verb::kSetLabels:
+        case Verb::kResetLabels:
+            return administration.label_node(node, TRY(label_changes(statement)), cancel);
+        case Verb::kLead:
+            return lead(statement, node, administration, context);
+        case Verb::kMoveReplica:
+            return move_rows(TRY(shard_of(statement, context)), node,
+                             static_cast<RaftNode>(statement.to_node), context);
+        case Verb::kSetReplication:
+            return replicate(statement.mode, cluster, context);
+        case Verb::kUpgrade:
+            return administration.upgrade(cancel);
+    }
+    UNREACHABLE();
+}
+
+}  // namespace
+
+Result<std::string> execute_administration(const ast::Statement& syntax,
+                                           StatementContext& context) {
+    const auto& statement = syntax.as<ast::AdministrationStatement>();
+    const std::string_view tag = tag_of(statement.verb);
+    ClusterNode* cluster = TRY(cluster_to_administer(tag, context));
+    TRY(administer(statement, *cluster, context));
+    return std::string(tag);
+}
+
+}  // namespace aerolith

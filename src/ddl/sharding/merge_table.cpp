@@ -1,0 +1,57 @@
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/sharding/sharding.h"
+#include "executor/rows/table_format.h"
+#include "runtime/jobs.h"
+#include "txn/leader/merge_plan.h"
+#include "txn/node/cluster_node.h"
+#include "txn/transaction_manager.h"
+
+namespace aerolith {
+namespace {
+
+/// Returns the width of the span in hash space, in units of 2^16 hash values.
+std::uint64_t hashes_in(const KeySpan& span) {
+    auto place = [](std::string_view key) {
+        key.remove_prefix(std::min(key.size(), sizeof(IndexId)));
+        std::string hash(key.substr(0, sizeof(std::uint64_t)));
+        hash.resize(sizeof(std::uint64_t));
+        return load_big<std::uint64_t>(hash.data());
+    };
+    constexpr std::uint64_t kUnit = 1u << 16;  // keeps sums from overflowing
+    return (place(span.end) - place(span.start)) / kUnit;
+}
+
+}  // namespace
+
+Status TableAlteration::merge_into(const ast::AlterTableCommand& command) {
+    if (context_.in_transaction_block())
+        return Error(SqlState::kActiveSqlTransaction,
+                     "ALTER TABLE ... MERGE INTO cannot run inside a transaction block");
+    if (command.number < 1)
+        return Error(SqlState::kInvalidParameterValue, "number of shards must be at least 1")
+            .at(command.location);
+    TRY(require_cluster());
+    const std::vector<RelationPtr> tables = TRY(lock_colocated());
+    const RelationDescriptor& table = *tables.front();
+    NodeStorage& storage = context_.storage();
+    const auto count = static_cast<std::size_t>(command.number);
+    const MergePlan plan = plan_merge(
+        *storage.shard_map().shards(), index_prefix(table.storage), count,
+        [&](const KeySpan& span) {
+            return table.sharding.is_hashed() ? hashes_in(span) : storage.approximate_bytes(span);
+        });
+    if (plan.ended.empty()) {
+        context_.notice(Severity::kNotice,
+                        fmt::format("table \"{}\" has {} shards", table.name, plan.before));
+        return {};
+    }
+    std::vector<ShardStart> starts;
+    starts.reserve(plan.ended.size());
+    for (const std::string& key : plan.ended) starts.push_back({ShardStart::Group::kNone, key, {}});
+    TRY(run_as_job("shard merge", table.name, [&](Job&) {
+        return storage.cluster()->transactions().place_shards(starts, context_.cancel_token());
+    }));
+    return remember_shards(tables, count);
+}
+
+}  // namespace aerolith

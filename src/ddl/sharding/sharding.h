@@ -1,0 +1,25 @@
+#pragma once
+
+#include "ddl/statement_context.h"
+#include "parser/ast/option.h"
+
+namespace aerolith {
+
+/// Returns a new table's sharding from the options `sharding`, `shards` and `colocated_with`. The method defaults to
+/// aerolith.default_sharding.
+Result<Sharding> table_sharding(ast::List<ast::Option> options, bool temporary,
+                                StatementContext& context);
+/// Makes a new table default to the shard count of the table it is colocated with. Call it once the primary key is
+/// known. Fails with 42P17 if the two tables cannot be sharded identically.
+Status adopt_colocation(RelationDescriptor& table, StatementContext& context);
+/// Creates the shards of a new table. Takes effect immediately and is not undone by a rollback. Does nothing in
+/// single-node mode. `catalog` must contain the table that `table` is colocated with, if any.
+Status place_new_table(const RelationDescriptor& table, const Catalog& catalog,
+                       StatementContext& context);
+/// Shards a table's new storage like its old storage `before`, with the same boundaries and Raft groups.
+Status place_renewed_table(const RelationDescriptor& table, IndexId before,
+                           StatementContext& context);
+/// Returns `table` followed by all tables colocated with it, which share its Raft groups.
+std::vector<RelationPtr> colocated_tables(const RelationPtr& table, const Catalog& catalog);
+
+}  // namespace aerolith

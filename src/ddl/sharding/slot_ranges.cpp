@@ -1,0 +1,125 @@
+#include "ddl/sharding/slot_ranges.h"
+
+#include <algorithm>
+
+#include "executor/rows/table_format.h"
+#include "storage/encoding/key_slot.h"
+#include "txn/node/cluster_node.h"
+#include "txn/transaction_manager.h"
+
+namespace aerolith {
+namespace {
+
+using Group = ShardStart::Group;
+
+std::string slot_key(IndexId storage, std::uint32_t slot) {
+    std::string key = index_prefix(storage);
+    if (slot > 0) append_big(key, static_cast<std::uint16_t>(slot));
+    return key;
+}
+
+/// Halves the widest range until there are `count` ranges.
+std::vector<std::uint32_t> finer(std::vector<std::uint32_t> slots, std::size_t count) {
+    while (slots.size() < count) {
+        std::size_t widest = 0;
+        std::uint32_t width = 0;
+        for (std::size_t i = 0; i < slots.size(); ++i) {
+            const std::uint32_t end = i + 1 < slots.size() ? slots[i + 1] : kSlotCount;
+            if (end - slots[i] > width) widest = i, width = end - slots[i];
+        }
+        slots.insert(slots.begin() + static_cast<std::ptrdiff_t>(widest) + 1,
+                     slots[widest] + width / 2);
+    }
+    return slots;
+}
+
+std::vector<std::uint32_t> even_slots(std::size_t count) {
+    std::vector<std::uint32_t> slots;
+    slots.reserve(count);
+    for (std::size_t i = 0; i < count; ++i)
+        slots.push_back(static_cast<std::uint32_t>(i * kSlotCount / count));
+    return slots;
+}
+
+}  // namespace
+
+SlotRanges::SlotRanges(StatementContext& context)
+    : context_(context), shards_(context.storage().shard_map().shards()) {}
+
+bool SlotRanges::has_cluster() const {
+    return context_.storage().cluster() != nullptr;
+}
+
+std::uint64_t SlotRanges::group_of(IndexId storage) const {
+    return (*shards_)[shard_at(*shards_, index_prefix(storage))].group;
+}
+
+bool SlotRanges::begins_at(IndexId storage) const {
+    const std::string key = index_prefix(storage);
+    return (*shards_)[shard_at(*shards_, key)].start == key;
+}
+
+std::vector<std::uint32_t> SlotRanges::slots_of(IndexId storage) const {
+    const std::string prefix = index_prefix(storage);
+    std::vector<std::uint32_t> slots{0};
+    for (std::size_t i = shard_at(*shards_, prefix) + 1; i < shards_->size(); ++i) {
+        std::string_view start = (*shards_)[i].start;
+        if (!start.starts_with(prefix)) break;
+        start.remove_prefix(prefix.size());
+        // Longer start keys come from size-based splits within a slot.
+        if (start.size() == sizeof(std::uint16_t))
+            slots.push_back(load_big<std::uint16_t>(start.data()));
+    }
+    return slots;
+}
+
+std::string_view SlotRanges::key_of(IndexId storage, std::uint32_t slot) {
+    return keys_.emplace_back(slot_key(storage, slot));
+}
+
+/// Adds a boundary at the end of the table, so that its last shard holds no other table's keys.
+void SlotRanges::fence(IndexId storage) {
+    starts_.push_back({Group::kSame, key_of(storage + 1, 0), {}});
+}
+
+void SlotRanges::lay_evenly(const RelationDescriptor& table, std::size_t count) {
+    fence(table.storage);
+    for (std::uint32_t slot : even_slots(count))
+        starts_.push_back({Group::kOwn, key_of(table.storage, slot), {}});
+}
+
+void SlotRanges::lay_like(const RelationDescriptor& table, IndexId other) {
+    const std::vector<std::uint32_t> slots =
+        table.sharding.is_hashed() ? slots_of(other) : std::vector<std::uint32_t>{0};
+    if (slots.size() == 1 && group_of(table.storage) == group_of(other)) return;
+    fence(table.storage);
+    for (std::uint32_t slot : slots)
+        starts_.push_back({Group::kLike, key_of(table.storage, slot), key_of(other, slot)});
+}
+
+std::size_t SlotRanges::divide(const std::vector<RelationPtr>& tables, std::size_t count) {
+    const IndexId first = tables.front()->storage;
+    std::vector<std::uint32_t> slots = slots_of(first);
+    slots = slots.size() == 1 ? even_slots(count) : finer(std::move(slots), count);
+    fence(first);
+    for (std::uint32_t slot : slots) {
+        const std::string_view key = key_of(first, slot);
+        const bool is_placed = (*shards_)[shard_at(*shards_, key)].group != kLocalGroup;
+        starts_.push_back({is_placed ? Group::kNew : Group::kOwn, key, {}});
+    }
+    for (const RelationPtr& table : tables) {
+        if (table->storage == first || !table->sharding.is_hashed()) continue;
+        fence(table->storage);
+        for (std::uint32_t slot : slots)
+            starts_.push_back({Group::kLike, key_of(table->storage, slot), key_of(first, slot)});
+    }
+    return slots.size();
+}
+
+Status SlotRanges::place() {
+    if (starts_.empty()) return {};
+    return context_.storage().cluster()->transactions().place_shards(starts_,
+                                                                     context_.cancel_token());
+}
+
+}  // namespace aerolith

@@ -1,0 +1,132 @@
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/sharding/key_value.h"
+#include "ddl/sharding/sharding.h"
+#include "ddl/sharding/slot_ranges.h"
+#include "executor/rows/table_format.h"
+#include "planner/bind/binder.h"
+#include "runtime/jobs.h"
+#include "storage/encoding/key_codec.h"
+#include "storage/mvcc/mvcc_store.h"
+#include "txn/node/cluster_node.h"
+#include "txn/transaction_manager.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+
+Status TableAlteration::require_cluster() {
+    if (context_.storage().cluster()) return {};
+    return Error(SqlState::kObjectNotInPrerequisiteState,
+                 "cannot split or merge shards in single-node mode").hint("Run `aerolith cluster init` to create a cluster from this node's data.");
+}
+
+Status TableAlteration::split(const std::vector<std::string>& boundaries) {
+    TRY(require_cluster());
+    // Add a boundary at the end of the table, so that its last shard holds no other table's keys.
+    const std::string behind = index_prefix(table_->storage + 1);
+    std::vector<ShardStart> starts{{ShardStart::Group::kSame, behind, {}}};
+    for (const std::string& boundary : boundaries)
+        starts.push_back({ShardStart::Group::kNew, boundary, {}});
+    return run_as_job("shard split", table_->name, [&](Job&) {
+        return context_.storage().cluster()->transactions().place_shards(starts,
+                                                                         context_.cancel_token());
+    });
+}
+
+Result<std::vector<RelationPtr>> TableAlteration::lock_colocated() {
+    const Oid oid = table_->oid;
+    for (const RelationPtr& table : colocated_tables(table_, context_.catalog()))
+        TRY(context_.transaction().lock_relation(table->oid,
+                                                 RelationLockMode::kShareUpdateExclusive));
+    TRY(context_.refresh_catalog());
+    return colocated_tables(context_.catalog().relation(oid), context_.catalog());
+}
+
+Status TableAlteration::remember_shards(const std::vector<RelationPtr>& tables, std::size_t count) {
+    const Oid oid = table_->oid;
+    for (const RelationPtr& table : tables) {
+        if (!table->sharding.is_hashed()) continue;
+        RelationDescriptor changed = *table;
+        changed.sharding.shards = static_cast<std::uint16_t>(count);
+        TRY(context_.store().put(changed));
+    }
+    TRY(context_.catalog_changed());
+    table_ = context_.catalog().relation(oid);
+    return {};
+}
+
+/// Splits the hash slot ranges of the table and of the tables colocated with it.
+Status TableAlteration::split_slots(std::size_t count) {
+    TRY(require_cluster());
+    const std::vector<RelationPtr> tables = TRY(lock_colocated());
+    SlotRanges ranges(context_);
+    const std::size_t reached = ranges.divide(tables, count);
+    TRY(run_as_job("shard split", table_->name, [&](Job&) { return ranges.place(); }));
+    if (reached > count)
+        context_.notice(Severity::kNotice,
+                        fmt::format("table \"{}\" already has {} shards", table_->name, reached));
+    return remember_shards(tables, reached);
+}
+
+/// Returns the smallest row key whose leading key columns have these values.
+Result<std::string> TableAlteration::boundary(const ast::ExprList& values) {
+    if (values.size() > table_->key_columns.size())
+        return Error(SqlState::kSyntaxError, "SPLIT AT specifies more values than the primary key has columns")
+            .at(values[table_->key_columns.size()]->location);
+    BindEnvironment environment = context_.bind_environment();
+    std::string key = index_prefix(table_->storage);
+    for (std::size_t i = 0; i < values.size(); ++i) {
+        const auto number = static_cast<std::size_t>(table_->key_columns[i]);
+        const ColumnDescriptor& column = table_->columns[number - 1];
+        ParameterTypes parameters({}, false);
+        Binder binder(environment, parameters);
+        ExprPtr value =
+            TRY(binder.bind_table_expression(*values[i], nullptr, {}, ExprPlace::kDefault));
+        if (!binder.coercer().can_coerce(value->type.oid, column.type.oid,
+                                         CastContext::kAssignment))
+            return error(SqlState::kDatatypeMismatch,
+                         "column \"{}\" is of type {} but expression is of type {}", column.name,
+                         format_type({column.type.oid}), format_type({value->type.oid}))
+                .at(values[i]->location);
+        const Value result = TRY(
+            evaluate_key_value(std::move(value), column.type, *table_, binder.coercer(), context_));
+        if (result.is_null())
+            return error(SqlState::kNullValueNotAllowed, "SPLIT AT value for column \"{}\" must not be null", column.name)
+                .at(values[i]->location);
+        append_key_column({KeyNulls::kNotNull, false}, column.type.oid, false, result.datum(), key);
+    }
+    return key;
+}
+
+Status TableAlteration::split_at(const ast::AlterTableCommand& command) {
+    if (table_->sharding.is_hashed())
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot use SPLIT AT on hash-sharded table \"{}\"", table_->name).hint("Use ALTER TABLE ... SPLIT INTO to increase the number of shards.");
+    if (table_->key_columns.empty())
+        return error(SqlState::kObjectNotInPrerequisiteState, "cannot use SPLIT AT because table \"{}\" has no primary key", table_->name).hint("Use ALTER TABLE ... SPLIT INTO, which chooses split points from the existing rows.");
+    std::vector<std::string> boundaries{index_prefix(table_->storage)};
+    for (const ast::ExprList& values : command.query->values)
+        boundaries.push_back(TRY(boundary(values)));
+    return split(boundaries);
+}
+
+Status TableAlteration::split_into(const ast::AlterTableCommand& command) {
+    const std::size_t most = table_->sharding.is_hashed() ? kMostHashShards : kMaxShards;
+    if (command.number < 1 || static_cast<std::size_t>(command.number) > most)
+        return error(SqlState::kInvalidParameterValue, "number of shards must be between 1 and {}", most)
+            .at(command.location);
+    if (table_->sharding.is_hashed()) return split_slots(static_cast<std::size_t>(command.number));
+    const KeySpan span = KeySpan::of_prefix(index_prefix(table_->storage));
+    std::vector<std::string> boundaries{span.start};
+    if (command.number > 1) {
+        const std::vector<KeySpan> spans =
+            TRY(context_.transaction().divide(span, static_cast<std::size_t>(command.number)));
+        for (std::size_t i = 1; i < spans.size(); ++i) boundaries.push_back(spans[i].start);
+        if (spans.size() < static_cast<std::size_t>(command.number))
+            context_.notice(Severity::kNotice,
+                            fmt::format("table \"{}\" has enough rows for only {} shards", table_->name,
+                                        spans.size()));
+    }
+    return split(boundaries);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,121 @@
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "ddl/catalog/catalog_store.h"
+#include "ddl/catalog/catalog_view.h"
+#include "parser/ast/object.h"
+#include "parser/ast/setting.h"
+#include "parser/parser.h"
+#include "planner/physical/plan_fwd.h"
+#include "txn/node/node_storage.h"
+
+namespace aerolith {
+
+class InternalQueries;
+class PushTarget;
+class RowIdSource;
+class TransactionCounts;
+class WorkerPool;
+struct ExecContext;
+struct JobOrigin;
+
+/// A validated SET or RESET that is stored in the catalog for other sessions to apply.
+struct SettingChange {
+    std::string name;
+    std::optional<std::string> value;  ///< nullopt for RESET
+};
+
+/// The services that DDL and utility statements use. Implemented by the session. An instance lives for one statement.
+class StatementContext : public CatalogView {
+  public:
+    virtual RowIdSource& row_ids() = 0;
+    virtual WorkerPool& workers() = 0;
+    virtual CatalogStore& store() = 0;
+    virtual TransactionCounts& counts() = 0;
+    /// Must be called after changing catalog rows. Reloads catalog(), and invalidates other sessions' cached catalogs
+    /// at commit.
+    virtual Status catalog_changed() = 0;
+    /// Reloads the catalog. Call it after a lock wait, during which other transactions may have changed it.
+    virtual Status refresh_catalog() = 0;
+
+    virtual const std::string& data_directory() = 0;
+    virtual Oid session_role() = 0;
+    virtual Result<Oid> new_oid() = 0;
+    virtual void notice(Diagnostic diagnostic) = 0;
+    /// Returns true inside BEGIN ... COMMIT or a multi-statement query string.
+    virtual bool in_transaction_block() = 0;
+    /// Returns true if the statement is the only one in its transaction, so that it may commit midway.
+    virtual bool is_whole_transaction() = 0;
+    /// Runs `work` as a dry run: rolls back its catalog changes, releases its locks and suppresses its notices.
+    virtual Status try_out(const std::function<Status()>& work) = 0;
+    /// A change to the latest catalog, passed to commit_beside().
+    using CatalogChange =
+        std::function<Status(const Catalog& now, CatalogStore& store, Transaction& transaction)>;
+    /// Applies `change` and commits it in a separate transaction, independent of the statement's. `cancel` interrupts
+    /// its waits. If `cancel` is nullptr, they end only by timeout.
+    virtual Status commit_beside(const CatalogChange& change, CancelToken* cancel) = 0;
+    /// Commits the statement's work so far and continues in a new READ COMMITTED transaction. REQUIRES:
+    /// !in_transaction_block().
+    virtual Status next_transaction() = 0;
+    /// Like next_transaction(), but rolls the current transaction back instead of committing it.
+    virtual Status restart_transaction() = 0;
+    /// Runs a plan to completion and pushes its result rows into `target`. Returns the number of rows changed.
+    /// REQUIRES: the plan's tables are locked.
+    virtual Result<std::uint64_t> run_plan(const PhysicalPlanPtr& plan, PushTarget& target) = 0;
+    /// Returns a context for evaluating expressions and for reading or writing rows without a plan.
+    virtual std::unique_ptr<ExecContext> make_exec_context() = 0;
+    virtual InternalQueries& internal_queries() = 0;
+    /// Returns the session's temporary schema, creating it if necessary.
+    virtual Result<Oid> temporary_schema() = 0;
+    /// Discards the state of a dropped or restarted sequence once the transaction commits.
+    virtual void forget_sequence_on_commit(Oid sequence, std::uint32_t generation) = 0;
+    /// Validates a SET or RESET statement without applying it to this session. Fails as executing it would.
+    virtual Result<SettingChange> read_setting(const ast::SetStatement& statement) = 0;
+    /// Sets CURRENT_USER to `role` until the next call.
+    virtual void become(Oid role) = 0;
+    /// Returns the reason why the session may not change its role, as worded in errors, or an empty string if it may.
+    /// Assigned by ActingAs.
+    virtual std::string_view& role_pinned_by() = 0;
+    /// Returns the roles that chose this snapshot with AS OF SYSTEM TIME in the transaction.
+    virtual std::vector<Oid> history_readers(Timestamp snapshot) = 0;
+    /// Returns the number of setting changes in this transaction so far, for use with undo_settings().
+    virtual std::size_t setting_changes() = 0;
+    /// Undoes all setting changes after the first `kept`.
+    virtual void undo_settings(std::size_t kept) = 0;
+    /// Returns the origin to record for a job that this statement starts.
+    virtual JobOrigin job_origin() = 0;
+    /// Returns the number of sessions connected to `database`.
+    virtual int sessions_in(Oid database) = 0;
+    /// Signals all sessions of `database` to terminate. Fails with 42501, and terminates none, unless the current role
+    /// may terminate all of them.
+    virtual Status terminate_sessions_in(Oid database) = 0;
+
+    /// Validates the body of a routine, subject to check_function_bodies.
+    virtual Status check_routine(const FunctionDescriptor& function) = 0;
+
+    /// Claims a table for a change of its definition or storage. Returns false if an unfinished statement of this
+    /// session is using it.
+    virtual bool take_table(Oid table) = 0;
+
+    void notice(Severity severity, std::string message) {
+        Diagnostic diagnostic;
+        diagnostic.severity = severity;
+        diagnostic.state =
+            severity == Severity::kWarning ? SqlState::kWarning : SqlState::kSuccessfulCompletion;
+        diagnostic.message = std::move(message);
+        notice(std::move(diagnostic));
+    }
+};
+
+/// Executes a utility statement and returns its command tag.
+using UtilityHandler = Result<std::string> (*)(const ast::Statement& statement,
+                                               StatementContext& context);
+
+/// Returns the handler for a statement kind, or nullptr if it has none. The session itself executes queries and
+/// transaction, cursor and setting statements.
+UtilityHandler find_utility(ast::StatementKind kind);
+
+}  // namespace aerolith

@@ -1,0 +1,183 @@
+#include "ddl/access/acting_as.h"
+#include "ddl/access/default_privileges.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/handlers.h"
+#include "ddl/inner_query.h"
+#include "ddl/objects/foreign_data.h"
+#include "ddl/sharding/row_places.h"
+#include "ddl/sharding/sharding.h"
+#include "ddl/tables/expiry_options.h"
+#include "ddl/tables/filled_table.h"
+#include "ddl/tables/materialized_view.h"
+#include "ddl/tables/parents.h"
+#include "ddl/tables/partition_parts.h"
+#include "ddl/tables/relation_oids.h"
+#include "ddl/tables/storage_clauses.h"
+#include "ddl/tables/table_builder.h"
+#include "ddl/tables/table_like.h"
+#include "planner/bind/variables.h"
+
+namespace aerolith {
+namespace {
+
+Status refuse_unsupported(const ast::CreateTableStatement& statement) {
+    if (statement.of_type) return not_supported("a typed table");
+    if (!statement.server.empty() && (statement.bound || statement.partition_by))
+        return not_supported("a foreign table that is partitioned or is a partition");
+    if (statement.partition_by && !statement.inherits.empty())
+        return Error(SqlState::kInvalidObjectDefinition,
+                     "cannot create partitioned table as inheritance child");
+    return {};
+}
+
+Status mark_temporary(RelationDescriptor& table, ast::OnCommit on_commit,
+                      StatementContext& context) {
+    const SchemaDescriptor* schema = context.catalog().schema(table.schema);
+    table.temporary = schema && schema->name == context.temporary_schema_name();
+    if (on_commit != ast::OnCommit::kNone && !table.temporary)
+        return Error(SqlState::kInvalidTableDefinition,
+                     "ON COMMIT can only be used on temporary tables");
+    if (on_commit == ast::OnCommit::kDeleteRows) table.on_commit = 'd';
+    if (on_commit == ast::OnCommit::kDrop) table.on_commit = 'c';
+    return {};
+}
+
+Result<RelationDescriptor> new_table(const ast::RelationName& name, Oid schema,
+                                     StatementContext& context) {
+    RelationDescriptor table;
+    table.schema = schema;
+    table.name = name.name;
+    table.owner = context.current_role();
+    table.acl = initial_acl(AclKind::kTable, table.owner, table.schema, context);
+    TRY(take_oids(table, context));
+    table.storage = TRY(context.new_oid());
+    return table;
+}
+
+/// Returns true if the relation exists and IF NOT EXISTS was specified.
+Result<bool> exists_already(const ast::RelationName& name, Oid schema, bool if_not_exists,
+                            StatementContext& context) {
+    if (!context.catalog().find_relation(schema, name.name) &&
+        !context.catalog().find_index(schema, name.name).index)
+        return false;
+    if (!if_not_exists)
+        return error(SqlState::kDuplicateTable, "relation \"{}\" already exists", name.name);
+    Diagnostic notice;
+    notice.severity = Severity::kNotice;
+    notice.state = SqlState::kDuplicateTable;
+    notice.message = fmt::format("relation \"{}\" already exists, skipping", name.name);
+    context.notice(std::move(notice));
+    return true;
+}
+
+}  // namespace
+
+Result<std::string> execute_create_table(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateTableStatement>();
+    const bool is_foreign = !statement.server.empty();
+    const std::string tag = is_foreign ? "CREATE FOREIGN TABLE" : "CREATE TABLE";
+    TRY(refuse_unsupported(statement));
+    std::vector<std::string> parameters = TRY(table_storage(
+        {statement.options, statement.tablespace, statement.access_method, statement.persistence},
+        context));
+    Oid schema = TRY(creation_schema(statement.relation, statement.persistence, context));
+    if (TRY(exists_already(statement.relation, schema, statement.if_not_exists, context)))
+        return tag;
+    RelationDescriptor table = TRY(new_table(statement.relation, schema, context));
+    TRY(mark_temporary(table, statement.on_commit, context));
+    table.sharding = TRY(table_sharding(statement.options, table.temporary, context));
+    TRY(choose_places(statement.options, table, context));
+    TRY(claim_relation_name(table.schema, table.name, table.oid, context));
+    table.options = std::move(parameters);
+    TableBuilder builder(table, context);
+    NewChild child(table, context);
+    for (const ast::RelationName& parent : statement.inherits) TRY(child.add_parent(parent));
+    if (statement.bound) TRY(child.become_partition(statement.partition_of, *statement.bound));
+    std::vector<TableLike> models;
+    for (const ast::TableElement& element : statement.elements) {
+        if (element.column) TRY(builder.add_column(*element.column));
+        if (element.like.name.empty()) continue;
+        models.push_back(TRY(TableLike::find(element, table, context)));
+        TRY(models.back().add_columns(builder));
+    }
+    TRY(child.complete_columns(builder.null_defaults()));
+    TRY(builder.finish_columns());
+    const auto add_constraints = [&](bool foreign_keys) -> Status {
+        for (const ast::TableElement& element : statement.elements) {
+            if (element.constraint &&
+                (element.constraint->kind == ast::ConstraintKind::kForeignKey) == foreign_keys)
+                TRY(builder.add_constraint(*element.constraint));
+        }
+        return {};
+    };
+    TRY(add_constraints(false));
+    for (TableLike& model : models) TRY(model.add_constraints(builder));
+    TRY(inherit_checks(table, context));
+    TRY(builder.finish_references());
+    TRY(add_constraints(true));
+    if (statement.partition_by) TRY(set_partition_key(table, *statement.partition_by, context));
+    if (statement.bound) TRY(take_parts(table, context));
+    TRY(check_partitioned(table));
+    builder.place_rows();
+    TRY(adopt_colocation(table, context));
+    if (is_foreign) TRY(become_foreign_table(table, statement, context));
+    TRY(change_expiry(statement.options, false, table, context));
+    TRY(provide_overflow(table, context));
+    TRY(context.store().put(table));
+    TRY(context.catalog_changed());
+    if (!is_foreign) TRY(place_new_table(table, context.catalog(), context));
+    return tag;
+}
+
+Result<std::string> execute_create_table_as(const ast::Statement& syntax,
+                                            StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateTableAsStatement>();
+    if (statement.query->kind != ast::StatementKind::kSelect)
+        return not_supported("CREATE TABLE AS EXECUTE");
+    const std::string tag =
+        statement.materialized_view ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
+    const ast::IntoClause& into = *statement.into;
+    std::vector<std::string> parameters = TRY(table_storage(
+        {into.options, into.tablespace, into.access_method, into.persistence}, context));
+    Oid schema = TRY(creation_schema(into.relation, into.persistence, context));
+    if (TRY(exists_already(into.relation, schema, statement.if_not_exists, context))) return tag;
+    const auto bind = [&] {
+        BindEnvironment environment = context.bind_environment();
+        if (!statement.materialized_view) environment.past_reads = PastReads::kQueries;
+        const bool has_parameters = environment.variables && !statement.materialized_view;
+        return bind_statement(
+            *statement.query, environment,
+            has_parameters ? environment.variables->parameter_types() : std::vector<Oid>());
+    };
+    BoundStatement bound =
+        TRY(into.with_data ? prepare_query(bind, context) : bind_and_lock(bind, context));
+    RelationDescriptor table = TRY(new_table(into.relation, schema, context));
+    TRY(mark_temporary(table, into.on_commit, context));
+    table.sharding = TRY(table_sharding(into.options, table.temporary, context));
+    TRY(choose_places(into.options, table, context));
+    table.options = std::move(parameters);
+    if (into.columns.size() > bound.fields.size())
+        return Error(SqlState::kSyntaxError, "too many column names were specified");
+    TableBuilder builder(table, context);
+    for (std::size_t i = 0; i < bound.fields.size(); ++i) {
+        const ResultField& field = bound.fields[i];
+        const std::string name(i < into.columns.size() ? into.columns[i].name : field.name);
+        TRY(builder.place_column({0, name, field.type}))->collation = field.collation;
+    }
+    if (statement.materialized_view)
+        TRY(become_materialized_view(table, statement, bound, context));
+    TRY(claim_relation_name(table.schema, table.name, table.oid, context));
+    TRY(adopt_colocation(table, context));
+    TRY(change_expiry(into.options, false, table, context));
+    TRY(provide_overflow(table, context));
+    TRY(context.store().put(table));
+    TRY(context.catalog_changed());
+    TRY(place_new_table(table, context.catalog(), context));
+    if (!into.with_data) return tag;
+    const RelationPtr made = context.catalog().relation(table.oid);
+    std::optional<ActingAs> restricted;  // as in REFRESH, so that both fail alike
+    if (statement.materialized_view) restricted.emplace(made->owner, context);
+    return fmt::format("SELECT {}", TRY(fill_table(made, std::move(bound), context)));
+}
+
+}  // namespace aerolith

@@ -1,0 +1,257 @@
+#include "ddl/tables/parents.h"
+
+#include "catalog/inheritance.h"
+#include "ddl/access/authorize.h"
+#include "ddl/names.h"
+#include "ddl/tables/partition_bound.h"
+#include "ddl/tables/partition_parts.h"
+#include "ddl/tables/stored_expressions.h"
+#include "ddl/tables/table_builder.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+
+Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDescriptor& child,
+                                StatementContext& context) {
+    const RelationPtr named = TRY(find_relation(name, context));
+    if (named->kind == RelationKind::kForeignTable)
+        return not_supported("a foreign table as a parent", name.location);
+    if (named->kind != RelationKind::kTable)
+        return error(SqlState::kWrongObjectType,
+                     "inherited relation \"{}\" is not a table or foreign table", named->name);
+    TRY(require_owner(*named, context));
+    RelationPtr parent =
+        TRY(lock_other_table(name, RelationLockMode::kShareUpdateExclusive, context));
+    if (parent->partition_key || parent->partition_bound)
+        return error(SqlState::kWrongObjectType, "cannot inherit from {} \"{}\"",
+                     parent->partition_key ? "partitioned table" : "partition", parent->name);
+    if (parent->temporary && !child.temporary)
+        return error(SqlState::kWrongObjectType, "cannot inherit from temporary relation \"{}\"",
+                     parent->name);
+    if (std::ranges::count(child.parents, parent->oid) > 0)
+        return error(SqlState::kDuplicateTable,
+                     "relation \"{}\" would be inherited from more than once", parent->name);
+    return parent;
+}
+
+Result<std::vector<RelationPtr>> lock_descendants(Oid table, RelationLockMode mode,
+                                                  StatementContext& context) {
+    // Repeat until stable: descendants may have been added during a lock wait.
+    for (std::set<Oid> locked;;) {
+        std::vector<RelationPtr> all = descendants_of(table, context.catalog());
+        const std::size_t known = locked.size();
+        for (const RelationPtr& descendant : all)
+            if (locked.insert(descendant->oid).second)
+                TRY(context.transaction().lock_relation(descendant->oid, mode));
+        if (locked.size() > known) {
+            TRY(context.refresh_catalog());
+            continue;
+        }
+        std::ranges::stable_sort(all, {}, [&](const RelationPtr& descendant) {
+            return generation_of(*descendant, context.catalog());
+        });
+        return all;
+    }
+}
+
+Status lock_family(Oid table, RelationLockMode mode, StatementContext& context) {
+    TRY(context.transaction().lock_relation(table, mode));
+    TRY(context.refresh_catalog());
+    TRY(lock_descendants(table, mode, context));
+    return {};
+}
+
+Status check_same_type(const ColumnDescriptor& first, const ColumnDescriptor& second,
+                       std::string_view which) {
+    if (first.type == second.type && first.collation == second.collation) return {};
+    if (first.type == second.type)
+        return error(SqlState::kCollationMismatch, "{} \"{}\" has a collation conflict", which,
+                     first.name);
+    return error(SqlState::kDatatypeMismatch, "{} \"{}\" has a type conflict", which, first.name)
+        .detail(fmt::format("{} versus {}", format_type(first.type), format_type(second.type)));
+}
+
+Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
+                                          StatementContext& context) {
+    ColumnDescriptor copy{0, column.name, column.type, column.not_null};
+    copy.is_local = false;
+    copy.collation = column.collation;
+    copy.storage = column.storage;
+    copy.compression = column.compression;
+    if (column.identity || !column.default_value) return copy;
+    copy.generated = column.generated;
+    copy.default_value = column.default_value;
+    copy.default_oid = TRY(context.new_oid());
+    return copy;
+}
+
+Status check_merges(const ConstraintDescriptor& own, const RelationDescriptor& table,
+                    const ConstraintDescriptor& inherited, const RelationDescriptor& parent,
+                    CatalogView& session) {
+    if (!TRY(same_expression(own.check, table, inherited.check, parent, session)))
+        return error(SqlState::kDuplicateObject,
+                     "constraint \"{}\" for relation \"{}\" already exists", own.name, table.name);
+    if (!own.no_inherit && (own.validated || !inherited.validated)) return {};
+    return error(SqlState::kInvalidObjectDefinition,
+                 "constraint \"{}\" conflicts with {} constraint on relation \"{}\"", own.name,
+                 own.no_inherit ? "inherited" : "NOT VALID", table.name);
+}
+
+Error has_other_type(const RelationDescriptor& child, const ColumnDescriptor& column) {
+    return error(SqlState::kDatatypeMismatch,
+                 "child table \"{}\" has different type for column \"{}\"", child.name,
+                 column.name);
+}
+
+Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent,
+                  CatalogView& session) {
+    constexpr SqlState kMismatch = SqlState::kDatatypeMismatch;
+    for (const ColumnDescriptor& column : parent.columns) {
+        if (column.dropped) continue;
+        const ColumnDescriptor* own = child.find_column(column.name);
+        if (!own) return error(kMismatch, "child table is missing column \"{}\"", column.name);
+        if (own->type != column.type) return has_other_type(child, column);
+        if (own->collation != column.collation)
+            return error(SqlState::kCollationMismatch,
+                         "child table \"{}\" has different collation for column \"{}\"", child.name,
+                         own->name);
+        if (column.not_null && !own->not_null)
+            return error(kMismatch, "column \"{}\" in child table must be marked NOT NULL",
+                         own->name);
+        if (column.generated && !own->generated)
+            return error(kMismatch, "column \"{}\" in child table must be a generated column",
+                         own->name);
+        if (column.generated &&
+            !TRY(same_expression(own->default_value, child, column.default_value, parent, session)))
+            return error(kMismatch,
+                         "column \"{}\" in child table has a conflicting generation expression",
+                         own->name);
+    }
+    for (const TriggerDescriptor& trigger : child.triggers)
+        if (trigger.each_row && trigger.has_transition_table())
+            return error(SqlState::kFeatureNotSupported,
+                         "trigger \"{}\" prevents table \"{}\" from becoming {}", trigger.name,
+                         child.name, parent.partition_key ? "a partition" : "an inheritance child");
+    for (const ConstraintDescriptor& check : parent.constraints) {
+        if (!check.is_inheritable()) continue;
+        const ConstraintDescriptor* own = child.find_constraint(check.name);
+        if (!own) return error(kMismatch, "child table is missing constraint \"{}\"", check.name);
+        if (!TRY(same_expression(own->check, child, check.check, parent, session)))
+            return error(kMismatch,
+                         "child table \"{}\" has different definition for check constraint \"{}\"",
+                         child.name, check.name);
+        TRY(check_merges(*own, child, check, parent, session));
+    }
+    return {};
+}
+
+Error circular_inheritance(const RelationDescriptor& parent, const RelationDescriptor& child) {
+    return Error(SqlState::kDuplicateTable, "circular inheritance not allowed")
+        .detail(fmt::format("\"{}\" is already a child of \"{}\".", parent.name, child.name));
+}
+
+Status inherit_checks(RelationDescriptor& table, StatementContext& context) {
+    for (Oid oid : table.parents) {
+        const RelationPtr parent = context.catalog().relation(oid);
+        for (const ConstraintDescriptor& check : parent->constraints) {
+            if (!check.is_inheritable()) continue;
+            if (const ConstraintDescriptor* own = table.find_constraint(check.name)) {
+                TRY(check_merges(*own, table, check, *parent, context));
+                continue;
+            }
+            ConstraintDescriptor& copy = table.constraints.emplace_back(check);
+            copy.oid = TRY(context.new_oid());
+            copy.is_local = false;
+            copy.validated |= !context.catalog().relation(table.oid);  // it has no rows yet
+            copy.comment.clear();
+            copy.check = renumbered(check.check, *parent, table);
+            for (std::int16_t& number : copy.columns)
+                number = table.find_column(parent->column(number).name)->number;
+        }
+    }
+    return {};
+}
+
+Status NewChild::add_parent(const ast::RelationName& name) {
+    return add_columns(*TRY(lock_parent(name, table_, context_)));
+}
+
+Status NewChild::become_partition(const ast::RelationName& name, const ast::PartitionBound& bound) {
+    TRY(require_owner(*TRY(find_relation(name, context_)), context_));
+    const RelationPtr parent = TRY(lock_table(name, RelationLockMode::kAccessExclusive, context_));
+    if (!parent->partition_key)
+        return error(SqlState::kInvalidObjectDefinition, "\"{}\" is not partitioned", parent->name);
+    TRY(check_same_persistence(table_, *parent, "create"));
+    TRY(require_unused(*parent, "CREATE TABLE .. PARTITION OF", context_));
+    table_.partition_bound = TRY(admit_bound(bound, table_.name, *parent, context_));
+    return add_columns(*parent);
+}
+
+Status NewChild::add_columns(const RelationDescriptor& parent) {
+    table_.parents.push_back(parent.oid);
+    for (const ColumnDescriptor& column : parent.columns) {
+        if (column.dropped) continue;
+        if (const ColumnDescriptor* known = table_.find_column(column.name)) {
+            context_.notice(Severity::kNotice,
+                            fmt::format("merging multiple inherited definitions of column \"{}\"",
+                                        column.name));
+            TRY(check_same_type(*known, column, "inherited column"));
+            continue;
+        }
+        if (table_.columns.size() >= kMaxColumns) return too_many_columns();
+        table_.columns.push_back({table_.next_column++, column.name, column.type});
+        table_.columns.back().is_local = false;
+        table_.columns.back().collation = column.collation;
+    }
+    return {};
+}
+
+Status NewChild::complete_columns(std::span<const std::int16_t> null_defaults) {
+    for (ColumnDescriptor& column : table_.columns)
+        TRY(complete(column, std::ranges::count(null_defaults, column.number) > 0));
+    return {};
+}
+
+Status NewChild::complete(ColumnDescriptor& column, bool has_null_default) {
+    const bool has_own = column.default_value || column.generated;
+    std::optional<char> generated;  // of the parents so far
+    for (Oid parent : table_.parents) {
+        const ColumnDescriptor* source =
+            context_.catalog().relation(parent)->find_column(column.name);
+        if (!source) continue;
+        ColumnDescriptor given = TRY(inherited_column(*source, context_));
+        given.default_value =
+            renumbered(given.default_value, *context_.catalog().relation(parent), table_);
+        if (std::exchange(generated, given.generated).value_or(given.generated) != given.generated)
+            return error(SqlState::kDatatypeMismatch,
+                         "inherited column \"{}\" has a generation conflict", column.name);
+        column.not_null |= given.not_null;
+        if (!column.storage) column.storage = given.storage;
+        if (!column.compression) column.compression = given.compression;
+        if (has_own && given.generated && column.generated)
+            return error(SqlState::kInvalidColumnDefinition,
+                         "child column \"{}\" specifies generation expression", column.name)
+                .hint(
+                    "Omit the generation expression in the definition of the child table column "
+                    "to inherit the generation expression from the parent table.");
+        if (has_own && given.generated)
+            return error(SqlState::kInvalidColumnDefinition,
+                         "column \"{}\" inherits from generated column but specifies {}",
+                         column.name, column.identity ? "identity" : "default");
+        if (has_own || !given.default_value || (has_null_default && !given.generated)) continue;
+        if (column.default_value && (!TRY(same_expression(column.default_value, table_,
+                                                          given.default_value, table_, context_)) ||
+                                     column.generated != given.generated))
+            return error(SqlState::kInvalidColumnDefinition,
+                         "column \"{}\" inherits conflicting {}", column.name,
+                         given.generated ? "generation expressions" : "default values")
+                .hint(given.generated ? ""
+                                      : "To resolve the conflict, specify a default explicitly.");
+        column.generated = given.generated;
+        column.default_value = given.default_value;
+        column.default_oid = given.default_oid;
+    }
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,64 @@
+#pragma once
+
+#include "ddl/statement_context.h"
+#include "parser/ast/create_table.h"
+
+/// Table inheritance: the columns and constraints that a table takes from its parents.
+namespace aerolith {
+
+/// Locks the table `name` and checks that `child` may inherit from it.
+Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDescriptor& child,
+                                StatementContext& context);
+/// Locks all descendants of `table` and returns them, parents before their children.
+Result<std::vector<RelationPtr>> lock_descendants(Oid table, RelationLockMode mode,
+                                                  StatementContext& context);
+/// Locks `table` and all of its descendants.
+Status lock_family(Oid table, RelationLockMode mode, StatementContext& context);
+
+/// Returns the child's version of a parent column, without a column number. A generation expression still uses the
+/// parent's column numbers.
+Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
+                                          StatementContext& context);
+/// Checks that the table's CHECK constraint `own` can be merged with the inherited constraint of the same name. Fails
+/// with 42710 if the expressions differ, and with 42P17 if NO INHERIT or NOT VALID conflicts.
+Status check_merges(const ConstraintDescriptor& own, const RelationDescriptor& table,
+                    const ConstraintDescriptor& inherited, const RelationDescriptor& parent,
+                    CatalogView& session);
+/// Adds the parents' CHECK constraints that the table lacks. Fails with 42710 if it has a different constraint of the
+/// same name. REQUIRES: the table has its parents' columns.
+Status inherit_checks(RelationDescriptor& table, StatementContext& context);
+
+/// Checks that the existing table `child` already has all columns and constraints that it would inherit from `parent`.
+Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent,
+                  CatalogView& session);
+Error has_other_type(const RelationDescriptor& child, const ColumnDescriptor& column);
+Error circular_inheritance(const RelationDescriptor& parent, const RelationDescriptor& child);
+
+/// Implements INHERITS and PARTITION OF for CREATE TABLE. Call add_parent() or become_partition() before adding the
+/// table's own columns, and complete_columns() afterwards.
+class NewChild {
+  public:
+    NewChild(RelationDescriptor& table, StatementContext& context)
+        : table_(table), context_(context) {}
+
+    /// Adds a parent with the names and types of its columns. The table's own columns may later be merged with them.
+    Status add_parent(const ast::RelationName& name);
+    Status become_partition(const ast::RelationName& parent, const ast::PartitionBound& bound);
+    /// Inherits NOT NULL, defaults, generation expressions and storage settings. The columns in `null_defaults` inherit
+    /// no default.
+    Status complete_columns(std::span<const std::int16_t> null_defaults);
+
+  private:
+    Status add_columns(const RelationDescriptor& parent);
+    Status complete(ColumnDescriptor& column, bool has_null_default);
+
+    RelationDescriptor& table_;
+    StatementContext& context_;
+};
+
+/// Checks two columns that are being merged. Fails with 42804 if their types differ, and with 42P21 if their collations
+/// differ. `which` starts the message, e.g. "inherited column".
+Status check_same_type(const ColumnDescriptor& first, const ColumnDescriptor& second,
+                       std::string_view which);
+
+}  // namespace aerolith

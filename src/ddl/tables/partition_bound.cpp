@@ -1,0 +1,210 @@
+#include "ddl/tables/partition_bound.h"
+
+#include "catalog/partitions.h"
+#include "catalog/value_bytes.h"
+#include "ddl/access/acting_as.h"
+#include "ddl/sharding/key_value.h"
+#include "ddl/tables/parents.h"
+#include "ddl/tables/stored_expressions.h"
+#include "executor/expression/evaluator.h"
+#include "planner/bind/binder.h"
+#include "planner/deparse/catalog_names.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+class BoundReader {
+  public:
+    BoundReader(std::string_view name, const RelationDescriptor& parent, StatementContext& context)
+        : name_(name), parent_(parent), key_(*parent.partition_key), context_(context) {}
+
+    Result<PartitionBound> read(const ast::PartitionBound& syntax) {
+        using Form = ast::PartitionBound::Kind;
+        location_ = syntax.location;
+        const Form form = key_.strategy == 'l'   ? Form::kList
+                          : key_.strategy == 'r' ? Form::kRange
+                                                 : Form::kHash;
+        if (syntax.kind == Form::kDefault && form == Form::kHash)
+            return Error(SqlState::kInvalidTableDefinition,
+                         "a hash-partitioned table may not have a default partition");
+        if (syntax.kind == Form::kDefault) return PartitionBound{.is_default = true};
+        if (syntax.kind != form)
+            return error(SqlState::kInvalidTableDefinition,
+                         "invalid bound specification for a {} partition",
+                         form == Form::kList    ? "list"
+                         : form == Form::kRange ? "range"
+                                                : "hash")
+                .at(location_);
+        return form == Form::kList    ? read_list(syntax)
+               : form == Form::kRange ? read_range(syntax)
+                                      : read_hash(syntax);
+    }
+
+    Status check_apart(const PartitionBound& bound, const RelationDescriptor& partition) const {
+        const PartitionBound& other = *partition.partition_bound;
+        if (bound.is_default && other.is_default)
+            return error(SqlState::kInvalidObjectDefinition,
+                         "partition \"{}\" conflicts with existing default partition \"{}\"", name_,
+                         partition.name)
+                .at(location_);
+        if (bound.is_default || other.is_default || !TRY(overlap(bound, other))) return {};
+        return error(SqlState::kInvalidObjectDefinition,
+                     "partition \"{}\" would overlap partition \"{}\"", name_, partition.name)
+            .at(location_);
+    }
+
+  private:
+    using Kind = BoundValue::Kind;
+
+    Result<BoundValue> read_value(const ast::Expr& syntax, const IndexColumn& column) {
+        if (const auto* word = syntax.try_as<ast::ColumnRef>()) {
+            if (key_.strategy == 'r' && word->parts.size() == 1) {
+                if (word->parts[0] == "minvalue") return BoundValue{Kind::kMinimum};
+                if (word->parts[0] == "maxvalue") return BoundValue{Kind::kMaximum};
+            }
+            return Error(SqlState::kFeatureNotSupported,
+                         "cannot use column reference in partition bound expression")
+                .at(syntax.location);
+        }
+        BindEnvironment environment = context_.bind_environment();
+        ParameterTypes parameters({}, false);
+        Binder binder(environment, parameters);
+        ExprPtr expr = TRY(binder.bind_table_expression(syntax, nullptr, {}, ExprPlace::kDefault));
+        if (!binder.coercer().can_coerce(expr->type.oid, column.type.oid, CastContext::kAssignment))
+            return error(SqlState::kDatatypeMismatch,
+                         "specified value cannot be cast to type {} for column \"{}\"",
+                         format_type({column.type.oid}),
+                         column.number ? parent_.column(column.number).name
+                                       : TRY(print_key(column, parent_, portable_sql(context_))))
+                .at(syntax.location);
+        const Value value = TRY(
+            evaluate_key_value(std::move(expr), column.type, parent_, binder.coercer(), context_));
+        if (value.is_null()) return BoundValue{Kind::kNull};
+        return BoundValue{Kind::kValue, value_bytes(value)};
+    }
+
+    Result<PartitionBound> read_list(const ast::PartitionBound& syntax) {
+        PartitionBound bound;
+        std::set<std::pair<Kind, std::string>> seen;
+        for (const ast::Expr* expr : syntax.values)
+            if (BoundValue value = TRY(read_value(*expr, key_.columns[0]));
+                seen.emplace(value.kind, value.bytes).second)
+                bound.values.push_back(std::move(value));
+        return bound;
+    }
+
+    Result<std::vector<BoundValue>> read_end(ast::ExprList syntax, std::string_view word) {
+        if (syntax.size() != key_.columns.size())
+            return error(SqlState::kInvalidTableDefinition,
+                         "{} must specify exactly one value per partitioning column", word);
+        std::vector<BoundValue> end;
+        for (const ast::Expr* expr : syntax) {
+            BoundValue value = TRY(read_value(*expr, key_.columns[end.size()]));
+            if (value.kind == Kind::kNull)
+                return Error(SqlState::kInvalidObjectDefinition,
+                             "cannot specify NULL in range bound");
+            if (!end.empty() && end.back().kind != Kind::kValue && end.back().kind != value.kind)
+                return error(SqlState::kDatatypeMismatch,
+                             "every bound following {0} must also be {0}",
+                             end.back().kind == Kind::kMinimum ? "MINVALUE" : "MAXVALUE")
+                    .at(expr->location);
+            end.push_back(std::move(value));
+        }
+        return end;
+    }
+
+    Result<PartitionBound> read_range(const ast::PartitionBound& syntax) {
+        PartitionBound bound;
+        bound.values = TRY(read_end(syntax.values, "FROM"));
+        bound.upper = TRY(read_end(syntax.upper, "TO"));
+        location_ = syntax.values[0]->location;
+        if (TRY(ordered(bound.values)) < TRY(ordered(bound.upper))) return bound;
+        return error(SqlState::kInvalidObjectDefinition,
+                     "empty range bound specified for partition \"{}\"", name_)
+            .detail(
+                fmt::format("Specified lower bound {} is greater than or equal to upper bound {}.",
+                            values_text(bound.values, key_), values_text(bound.upper, key_)))
+            .at(location_);
+    }
+
+    static Result<PartitionBound> read_hash(const ast::PartitionBound& syntax) {
+        if (syntax.modulus <= 0)
+            return Error(SqlState::kInvalidTableDefinition,
+                         "modulus for hash partition must be an integer value greater than zero");
+        if (syntax.remainder >= syntax.modulus)
+            return Error(SqlState::kInvalidTableDefinition,
+                         "remainder for hash partition must be less than modulus");
+        return PartitionBound{.modulus = syntax.modulus, .remainder = syntax.remainder};
+    }
+
+    /// Encodes the values of the key columns as an order-preserving byte string.
+    Result<std::string> ordered(std::span<const BoundValue> values) const {
+        std::string key;
+        for (std::size_t i = 0; i < values.size(); ++i) {
+            key += static_cast<char>(values[i].kind);
+            if (values[i].kind != Kind::kValue) continue;
+            const Type type = key_.columns[i].type;
+            type_info(type.oid).encode_key(value_from_bytes(type, values[i].bytes).datum(), key);
+        }
+        return key;
+    }
+
+    Result<bool> overlap(const PartitionBound& one, const PartitionBound& other) const {
+        if (key_.strategy == 'r')
+            return TRY(ordered(one.values)) < TRY(ordered(other.upper)) &&
+                   TRY(ordered(other.values)) < TRY(ordered(one.upper));
+        if (key_.strategy == 'h') {
+            const auto [smaller, larger] = std::minmax(one.modulus, other.modulus);
+            if (larger % smaller == 0) return one.remainder % smaller == other.remainder % smaller;
+            return Error(
+                SqlState::kInvalidObjectDefinition,
+                "every hash partition modulus must be a factor of the next larger modulus");
+        }
+        std::set<std::string> listed;
+        for (const BoundValue& value : one.values) listed.insert(TRY(ordered({&value, 1})));
+        for (const BoundValue& value : other.values)
+            if (listed.contains(TRY(ordered({&value, 1})))) return true;
+        return false;
+    }
+
+    const std::string_view name_;
+    const RelationDescriptor& parent_;
+    const PartitionKey& key_;
+    StatementContext& context_;
+    int location_ = -1;
+};
+
+}  // namespace
+
+Result<RelationPtr> find_row_where(const RelationDescriptor& table, const std::string& condition,
+                                   StatementContext& context) {
+    const std::string sql =
+        fmt::format("SELECT tableoid FROM {} WHERE {} LIMIT 1",
+                    CatalogNames{context.catalog(), {}}.relation(table.oid), condition);
+    const ActingAs owner(table.owner, context);
+    std::vector<Value> row;
+    if (TRY(context.internal_queries().inspect({table.oid}, sql, {}, &row)) == 0)
+        return RelationPtr();
+    return context.catalog().relation(static_cast<Oid>(row[0].as<std::int32_t>()));
+}
+
+Result<PartitionBound> admit_bound(const ast::PartitionBound& syntax, std::string_view name,
+                                   const RelationDescriptor& parent, StatementContext& context) {
+    BoundReader reader(name, parent, context);
+    PartitionBound bound = TRY(reader.read(syntax));
+    for (Oid other : context.catalog().children(parent.oid))
+        TRY(reader.check_apart(bound, *context.catalog().relation(other)));
+    const RelationPtr rest = default_partition(parent, context.catalog());
+    if (!rest) return bound;
+    TRY(lock_family(rest->oid, RelationLockMode::kAccessExclusive, context));
+    const RelationPtr holder = TRY(find_row_where(
+        *rest, TRY(print_bound_condition(bound, parent, portable_sql(context))), context));
+    if (!holder) return bound;
+    return error(SqlState::kCheckViolation,
+                 "updated partition constraint for default partition \"{}\" would be violated by "
+                 "some row",
+                 holder->name);
+}
+
+}  // namespace aerolith

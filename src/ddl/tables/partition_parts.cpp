@@ -1,0 +1,252 @@
+#include "ddl/tables/partition_parts.h"
+
+#include "catalog/partitions.h"
+#include "catalog/system_columns.h"
+#include "ddl/tables/stored_expressions.h"
+#include "ddl/tables/table_builder.h"
+#include "ddl/tables/table_like.h"
+#include "types/text/collation.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+using Numbers = std::vector<std::int16_t>;
+
+/// Maps column numbers of `from` to the numbers of the same-named columns of `to`.
+Numbers renumbered(Numbers numbers, const RelationDescriptor& from, const RelationDescriptor& to) {
+    for (std::int16_t& number : numbers)
+        if (number != 0) number = to.find_column(from.column(number).name)->number;
+    return numbers;
+}
+
+Result<IndexColumn> key_column(const ast::PartitionElement& element, RelationDescriptor& table,
+                               StatementContext& context) {
+    if (!element.collation.empty() || !element.operator_class.empty())
+        return not_supported("a collation or operator class in a partition key", element.location);
+    if (element.expr) {
+        TableBuilder builder(table, context);
+        if (TRY(builder.is_constant(*element.expr)))
+            return Error(SqlState::kInvalidObjectDefinition,
+                         "cannot use constant expression as partition key");
+        return builder.index_expression({.expr = element.expr});
+    }
+    if (const ColumnDescriptor* column = table.find_column(element.column))
+        return IndexColumn{column->number, nullptr, column->type};
+    if (find_system_column(element.column))
+        return error(SqlState::kInvalidObjectDefinition,
+                     "cannot use system column \"{}\" in partition key", element.column)
+            .at(element.location);
+    return error(SqlState::kUndefinedColumn, "column \"{}\" named in partition key does not exist",
+                 element.column)
+        .at(element.location);
+}
+
+Status check_includes_key(const IndexDescriptor& index, const RelationDescriptor& table) {
+    const std::string_view word = index.primary ? "PRIMARY KEY" : "UNIQUE";
+    for (const IndexColumn& column : table.partition_key->columns) {
+        if (column.number == 0)
+            return error(SqlState::kFeatureNotSupported,
+                         "unsupported {} constraint with partition key definition", word)
+                .detail(fmt::format(
+                    "{} constraints cannot be used when partition keys include expressions.",
+                    word));
+        if (std::ranges::count(index.columns, column.number, &IndexColumn::number) == 0)
+            return Error(SqlState::kFeatureNotSupported,
+                         "unique constraint on partitioned table must include all partitioning "
+                         "columns")
+                .detail(
+                    fmt::format("{} constraint on table \"{}\" lacks column \"{}\" which is part "
+                                "of the partition key.",
+                                word, table.name, table.column(column.number).name));
+    }
+    return {};
+}
+
+Status take_index(const IndexDescriptor& index, const RelationPtr& parent,
+                  RelationDescriptor& partition, StatementContext& context) {
+    if (!index.valid || partition_of_index(partition, index.oid)) return {};
+    for (IndexDescriptor& own : partition.indexes) {
+        if (!own.valid || own.parent ||
+            !TRY(index_matches(own, partition, index, *parent, context)))
+            continue;
+        attach_index(own, partition, index);
+        return {};
+    }
+    attach_index(*TRY(TableLike::copy_index(parent, index, partition, context)), partition, index);
+    return {};
+}
+
+Status take_foreign_key(const ConstraintDescriptor& key, const RelationDescriptor& parent,
+                        RelationDescriptor& partition, StatementContext& context) {
+    ConstraintDescriptor copy = key;
+    copy.parent = key.oid;
+    copy.is_local = false;
+    copy.columns = renumbered(key.columns, parent, partition);
+    copy.set_columns = renumbered(key.set_columns, parent, partition);
+    const auto meaning = [](const ConstraintDescriptor& of) {
+        return std::tie(of.referenced_table, of.columns, of.referenced_columns, of.match_type,
+                        of.on_update, of.on_delete, of.set_columns, of.deferrable, of.deferred,
+                        of.validated);
+    };
+    auto own = std::ranges::find(partition.constraints, key.oid, &ConstraintDescriptor::parent);
+    if (own == partition.constraints.end())
+        own = std::ranges::find_if(partition.constraints, [&](const ConstraintDescriptor& other) {
+            return !other.parent && meaning(other) == meaning(copy);
+        });
+    if (own != partition.constraints.end()) {
+        std::tie(copy.oid, copy.name, copy.comment) = std::tie(own->oid, own->name, own->comment);
+        *own = std::move(copy);
+        return {};
+    }
+    copy.oid = TRY(context.new_oid());
+    copy.comment.clear();
+    if (partition.find_constraint(copy.name))
+        copy.name =
+            choose_name(partition.name, partition.column(copy.columns[0]).name, "fkey",
+                        partition.schema, context, TableBuilder(partition, context).own_names());
+    partition.constraints.push_back(std::move(copy));
+    return {};
+}
+
+Status take_trigger(const TriggerDescriptor& trigger, const RelationDescriptor& parent,
+                    RelationDescriptor& partition, StatementContext& context) {
+    TriggerDescriptor copy = trigger;
+    copy.parent = trigger.oid;
+    copy.columns = renumbered(trigger.columns, parent, partition);
+    copy.when = renumbered(trigger.when, parent, partition);
+    copy.comment.clear();
+    if (const auto own =
+            std::ranges::find(partition.triggers, trigger.oid, &TriggerDescriptor::parent);
+        own != partition.triggers.end()) {
+        std::tie(copy.oid, copy.constraint, copy.enabled, copy.comment) =
+            std::tie(own->oid, own->constraint, own->enabled, own->comment);
+        partition.triggers.erase(own);
+    } else {
+        copy.oid = TRY(context.new_oid());
+        if (copy.constraint) copy.constraint = TRY(context.new_oid());
+    }
+    const auto place =
+        std::ranges::lower_bound(partition.triggers, copy.name, {}, &TriggerDescriptor::name);
+    if (place != partition.triggers.end() && place->name == copy.name)
+        return error(SqlState::kDuplicateObject,
+                     "trigger \"{}\" for relation \"{}\" already exists", copy.name,
+                     partition.name);
+    partition.triggers.insert(place, std::move(copy));
+    return {};
+}
+
+}  // namespace
+
+Status set_partition_key(RelationDescriptor& table, const ast::PartitionBy& syntax,
+                         StatementContext& context) {
+    if (syntax.strategy != "list" && syntax.strategy != "range" && syntax.strategy != "hash")
+        return error(SqlState::kInvalidParameterValue, "unrecognized partitioning strategy \"{}\"",
+                     syntax.strategy);
+    if (syntax.strategy == "list" && syntax.elements.size() > 1)
+        return Error(SqlState::kInvalidObjectDefinition,
+                     "cannot use \"list\" partition strategy with more than one column");
+    PartitionKey& key = table.partition_key.emplace(PartitionKey{syntax.strategy[0]});
+    for (const ast::PartitionElement& element : syntax.elements) {
+        key.columns.push_back(TRY(key_column(element, table, context)));
+        if (const Oid type = key.columns.back().type.oid; !type_info(type).encode_key)
+            return error(SqlState::kUndefinedObject,
+                         "data type {} has no default operator class for access method \"{}\"",
+                         format_type({type}), key.strategy == 'h' ? "hash" : "btree");
+    }
+    for (const ColumnDescriptor& column : table.columns) {
+        const bool has_language = key.strategy == 'r' && !column.collation.empty() &&
+                                  !find_collation(column.collation)->locale.empty();
+        if (!(column.generated || has_language) ||
+            !TRY(is_in_partition_key(table, column.number, context)))
+            continue;
+        if (has_language)
+            return not_supported("range partitioning with a locale-specific collation");
+        return Error(SqlState::kInvalidObjectDefinition,
+                     "cannot use generated column in partition key")
+            .detail(fmt::format("Column \"{}\" is a generated column.", column.name));
+    }
+    return {};
+}
+
+Status check_partitioned(const RelationDescriptor& table) {
+    if (!table.partition_key) return {};
+    for (const ConstraintDescriptor& constraint : table.constraints) {
+        if (constraint.kind == 'x')
+            return Error(SqlState::kFeatureNotSupported,
+                         "exclusion constraints are not supported on partitioned tables");
+        if (constraint.no_inherit)
+            return error(SqlState::kInvalidTableDefinition,
+                         "cannot add NO INHERIT constraint to partitioned table \"{}\"",
+                         table.name);
+        if (constraint.kind == 'f' && !constraint.validated)
+            return error(SqlState::kWrongObjectType,
+                         "cannot add NOT VALID foreign key on partitioned table \"{}\"",
+                         table.name);
+    }
+    for (const IndexDescriptor& index : table.indexes)
+        if (index.unique || index.constraint) TRY(check_includes_key(index, table));
+    return {};
+}
+
+Result<bool> is_in_partition_key(const RelationDescriptor& table, std::int16_t column,
+                                 StatementContext& context) {
+    if (!table.partition_key) return false;
+    const IndexDescriptor key{.columns = table.partition_key->columns};
+    RelationDescriptor read = table;
+    return std::ranges::count(TRY(TableBuilder(read, context).columns_read_by(key)), column) > 0;
+}
+
+Status check_same_persistence(const RelationDescriptor& partition, const RelationDescriptor& parent,
+                              std::string_view verb) {
+    if (partition.temporary == parent.temporary) return {};
+    const auto word = [](bool temporary) { return temporary ? "temporary" : "permanent"; };
+    return error(SqlState::kWrongObjectType,
+                 "cannot {} a {} relation as partition of {} relation \"{}\"", verb,
+                 word(partition.temporary), word(parent.temporary), parent.name);
+}
+
+Result<bool> index_matches(const IndexDescriptor& own, const RelationDescriptor& partition,
+                           const IndexDescriptor& index, const RelationDescriptor& parent,
+                           CatalogView& session) {
+    const ConstraintDescriptor *key = parent.constraint_of(index),
+                               *own_key = partition.constraint_of(own);
+    if (key && (!own_key || own_key->kind == 'x' || own_key->deferrable != key->deferrable))
+        return false;
+    if (own.unique != index.unique || own.method != index.method ||
+        own.nulls_not_distinct != index.nulls_not_distinct ||
+        own.included != renumbered(index.included, parent, partition) ||
+        own.columns.size() != index.columns.size())
+        return false;
+    const PrintOptions options = portable_sql(session);
+    for (std::size_t i = 0; i < own.columns.size(); ++i) {
+        const std::string own_sql = TRY(print_key(own.columns[i], partition, options));
+        if (own_sql != TRY(print_key(index.columns[i], parent, options)) ||
+            own.columns[i].operator_class != index.columns[i].operator_class)
+            return false;
+    }
+    return same_expression(own.predicate, partition, index.predicate, parent, session);
+}
+
+void attach_index(IndexDescriptor& own, RelationDescriptor& partition,
+                  const IndexDescriptor& index) {
+    own.parent = index.oid;
+    if (index.constraint == kInvalidOid) return;
+    ConstraintDescriptor& key =
+        *std::ranges::find(partition.constraints, own.constraint, &ConstraintDescriptor::oid);
+    key.parent = index.constraint;
+    key.is_local = false;
+}
+
+Status take_parts(RelationDescriptor& partition, StatementContext& context) {
+    const RelationPtr parent = context.catalog().relation(partition.parents[0]);
+    for (const IndexDescriptor& index : parent->indexes)
+        TRY(take_index(index, parent, partition, context));
+    for (const ConstraintDescriptor& key : parent->constraints)
+        if (key.kind == 'f') TRY(take_foreign_key(key, *parent, partition, context));
+    for (const TriggerDescriptor& trigger : parent->triggers)
+        if (trigger.each_row) TRY(take_trigger(trigger, *parent, partition, context));
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,240 @@
+#include "ddl/tables/storage_clauses.h"
+
+#include <charconv>
+#include <optional>
+
+#include "ddl/catalog/retention_option.h"
+#include "ddl/objects/extension.h"
+#include "types/boolean/boolean.h"
+
+namespace aerolith {
+namespace {
+
+/// Bounds and default of one storage parameter; PostgreSQL 15 manual, CREATE TABLE and CREATE
+/// INDEX, "Storage Parameters".
+struct Parameter {
+    enum class Kind : std::uint8_t {
+        kInteger,
+        kReal,
+        kBoolean,
+        kSharding,
+        kSegments,
+        kRetention,
+        kExpiry,  // validated by change_expiry()
+        kOther
+    };
+    std::string_view name;
+    Kind kind;
+    std::int64_t lowest = 0, highest = 0;
+    std::int64_t standard = 0;
+    bool has_effect = false;
+};
+
+constexpr Parameter kTableParameters[] = {
+    {"fillfactor", Parameter::Kind::kInteger, 10, 100, 100},
+    {"parallel_workers", Parameter::Kind::kInteger, 0, 1024, -1},
+    {"toast_tuple_target", Parameter::Kind::kInteger, 128, 8160, 2032},
+    {"autovacuum_enabled", Parameter::Kind::kBoolean, 0, 1, 1, true},
+    {"user_catalog_table", Parameter::Kind::kBoolean, 0, 1, 0},
+    {"vacuum_truncate", Parameter::Kind::kBoolean, 0, 1, 1},
+    {"vacuum_index_cleanup", Parameter::Kind::kOther},
+    {"log_autovacuum_min_duration", Parameter::Kind::kOther},
+    {"autovacuum_vacuum_threshold", Parameter::Kind::kOther},
+    {"autovacuum_vacuum_scale_factor", Parameter::Kind::kOther},
+    {"autovacuum_vacuum_insert_threshold", Parameter::Kind::kOther},
+    {"autovacuum_vacuum_insert_scale_factor", Parameter::Kind::kOther},
+    {"autovacuum_analyze_threshold", Parameter::Kind::kInteger, 0, INT32_MAX, -1, true},
+    {"autovacuum_analyze_scale_factor", Parameter::Kind::kReal, 0, 100, -1, true},
+    {"autovacuum_vacuum_cost_delay", Parameter::Kind::kOther},
+    {"autovacuum_vacuum_cost_limit", Parameter::Kind::kOther},
+    {"autovacuum_freeze_min_age", Parameter::Kind::kOther},
+    {"autovacuum_freeze_max_age", Parameter::Kind::kOther},
+    {"autovacuum_freeze_table_age", Parameter::Kind::kOther},
+    {"sharding", Parameter::Kind::kSharding},
+    {"shards", Parameter::Kind::kSharding},
+    {"colocated_with", Parameter::Kind::kSharding},
+    {"replicas", Parameter::Kind::kSharding},
+    {"placement", Parameter::Kind::kSharding},
+    {"segments", Parameter::Kind::kSegments},
+    {"retention", Parameter::Kind::kRetention},
+    {"ttl", Parameter::Kind::kExpiry},
+    {"ttl_expiration_expression", Parameter::Kind::kExpiry},
+    {"ttl_expire_after", Parameter::Kind::kExpiry},
+    {"ttl_job_cron", Parameter::Kind::kExpiry},
+    {"ttl_select_batch_size", Parameter::Kind::kInteger, 1, 100'000, 0, true},
+    {"ttl_delete_batch_size", Parameter::Kind::kInteger, 1, 100'000, 0, true},
+    {"ttl_delete_rate_limit", Parameter::Kind::kInteger, 0, INT32_MAX, 0, true},
+    {"ttl_pause", Parameter::Kind::kBoolean, 0, 1, 0, true},
+    {"autovacuum_multixact_freeze_min_age", Parameter::Kind::kOther},
+    {"autovacuum_multixact_freeze_max_age", Parameter::Kind::kOther},
+    {"autovacuum_multixact_freeze_table_age", Parameter::Kind::kOther},
+};
+constexpr Parameter kBtreeParameters[] = {
+    {"fillfactor", Parameter::Kind::kInteger, 10, 100, 90},
+    {"deduplicate_items", Parameter::Kind::kBoolean, 0, 1, 1},
+};
+constexpr Parameter kHashParameters[] = {{"fillfactor", Parameter::Kind::kInteger, 10, 100, 75}};
+constexpr Parameter kGinParameters[] = {
+    {"fastupdate", Parameter::Kind::kBoolean, 0, 1, 1, true},
+    {"gin_pending_list_limit", Parameter::Kind::kInteger, 64, INT32_MAX, 0, true},
+};
+constexpr Parameter kGistParameters[] = {
+    {"fillfactor", Parameter::Kind::kInteger, 10, 100, 90},
+    {"buffering", Parameter::Kind::kOther},
+};
+constexpr Parameter kBloomParameters[] = {{"length", Parameter::Kind::kInteger, 1, 4096, 80}};
+constexpr Parameter kBrinParameters[] = {
+    {"pages_per_range", Parameter::Kind::kInteger, 1, 131072, 128},
+    {"autosummarize", Parameter::Kind::kBoolean, 0, 1, 0},
+};
+
+template <class Number>
+Result<Number> number_value(const Parameter& parameter, const std::string& text) {
+    constexpr bool kIsInteger = std::is_integral_v<Number>;
+    Number value = 0;
+    auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
+    if (problem != std::errc{} || end != text.data() + text.size() || value != value) {
+        return error(SqlState::kInvalidParameterValue, "invalid value for {} option \"{}\": {}",
+                     kIsInteger ? "integer" : "floating point", parameter.name, text);
+    }
+    if (value < parameter.lowest || value > parameter.highest) {
+        return error(SqlState::kInvalidParameterValue, "value {} out of bounds for option \"{}\"",
+                     text, parameter.name)
+            .detail(fmt::format("Valid values are between \"{0}{2}\" and \"{1}{2}\".",
+                                parameter.lowest, parameter.highest, kIsInteger ? "" : ".000000"));
+    }
+    return value;
+}
+
+/// Validates the value. Returns true if it needs no warning, for example because it is the default.
+Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
+    switch (parameter.kind) {
+        case Parameter::Kind::kInteger:
+            return TRY(number_value<std::int64_t>(parameter, text)) == parameter.standard;
+        case Parameter::Kind::kReal:
+            return TRY(number_value<double>(parameter, text)) == parameter.standard;
+        case Parameter::Kind::kBoolean: {
+            std::optional<bool> value = parse_boolean_word(text);
+            if (!value) {
+                return error(SqlState::kInvalidParameterValue,
+                             "invalid value for boolean option \"{}\": {}", parameter.name, text);
+            }
+            return *value == (parameter.standard != 0);
+        }
+        case Parameter::Kind::kSegments:
+            if (text == "auto" || parse_boolean_word(text)) return true;
+            return error(SqlState::kInvalidParameterValue,
+                         "invalid value for enum option \"{}\": {}", parameter.name, text)
+                .detail("Valid values are \"on\", \"off\", and \"auto\".");
+        case Parameter::Kind::kRetention:
+            TRY(parse_retention(text));
+            return true;
+        case Parameter::Kind::kSharding:
+        case Parameter::Kind::kExpiry:
+            return true;
+        case Parameter::Kind::kOther:
+            return false;
+    }
+    return false;
+}
+
+/// The sharding of hashed tables and the expiration expression are members of the descriptor.
+bool is_kept(const Parameter& parameter, std::string_view text) {
+    if (parameter.kind == Parameter::Kind::kExpiry) return parameter.name == "ttl_job_cron";
+    return parameter.kind != Parameter::Kind::kSharding || text == "range";
+}
+
+Result<std::vector<std::string>> read_parameters(ast::List<ast::Option> options,
+                                                 std::span<const Parameter> known,
+                                                 StatementContext& context) {
+    std::vector<std::string> texts;
+    for (std::size_t i = 0; i < options.size(); ++i) {
+        const ast::Option& option = options[i];
+        if (!option.name_space.empty() && option.name_space != "toast")
+            return error(SqlState::kInvalidParameterValue,
+                         "unrecognized parameter namespace \"{}\"", option.name_space);
+        auto parameter = std::ranges::find(known, option.name, &Parameter::name);
+        if (parameter == known.end())
+            return error(SqlState::kInvalidParameterValue, "unrecognized parameter \"{}\"",
+                         option.name);
+        for (std::size_t other = 0; other < i; ++other) {
+            if (options[other].name == option.name &&
+                options[other].name_space == option.name_space)
+                return error(SqlState::kInvalidParameterValue,
+                             "parameter \"{}\" specified more than once", option.name);
+        }
+        std::string text = option_text(option);
+        if (!TRY(is_standard(*parameter, text)) && !parameter->has_effect) {
+            context.notice(Severity::kWarning,
+                           fmt::format("storage parameter \"{}\" has no effect", option.name));
+        }
+        if (option.name_space.empty() && is_kept(*parameter, text))
+            texts.push_back(fmt::format("{}={}", option.name, text));
+    }
+    return texts;
+}
+
+Status check_tablespace(std::string_view tablespace) {
+    if (tablespace.empty() || tablespace == "pg_default") return {};
+    return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist", tablespace);
+}
+
+}  // namespace
+
+bool option_is_on(const ast::Option& option) {
+    return option.type == ast::Option::Type::kNone || option.integer != 0 ||
+           option.text == "true" || option.text == "on";
+}
+
+std::string option_text(const ast::Option& option) {
+    if (option.type == ast::Option::Type::kNone) return "true";
+    return option.type == ast::Option::Type::kInteger ? std::to_string(option.integer)
+                                                      : std::string(option.text);
+}
+
+Status check_integer_option(std::string_view name, const std::string& text, int min, int max) {
+    TRY(number_value<int>({name, Parameter::Kind::kInteger, min, max}, text));
+    return {};
+}
+
+Status check_reset(ast::List<ast::Option> options) {
+    for (const ast::Option& option : options) {
+        if (option.type != ast::Option::Type::kNone)
+            return Error(SqlState::kSyntaxError, "RESET must not include values for parameters");
+    }
+    return {};
+}
+
+Result<std::vector<std::string>> table_storage(const StorageClauses& clauses,
+                                               StatementContext& context) {
+    if (clauses.persistence == ast::Persistence::kUnlogged)
+        context.notice(Severity::kWarning, "UNLOGGED has no effect: every table is logged");
+    if (!clauses.access_method.empty() && clauses.access_method != "heap") {
+        return error(SqlState::kUndefinedObject, "access method \"{}\" does not exist",
+                     clauses.access_method);
+    }
+    TRY(check_tablespace(clauses.tablespace));
+    return read_parameters(clauses.parameters, kTableParameters, context);
+}
+
+Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
+                                               StatementContext& context) {
+    TRY(check_tablespace(clauses.tablespace));
+    if (clauses.access_method == "hash")
+        return read_parameters(clauses.parameters, kHashParameters, context);
+    if (clauses.access_method == "gin")
+        return read_parameters(clauses.parameters, kGinParameters, context);
+    if (clauses.access_method == "gist" || clauses.access_method == "spgist")
+        return read_parameters(clauses.parameters, kGistParameters, context);
+    if (clauses.access_method == "bloom" && has_extension("bloom", context))
+        return read_parameters(clauses.parameters, kBloomParameters, context);
+    if (clauses.access_method == "brin")
+        return read_parameters(clauses.parameters, kBrinParameters, context);
+    if (!clauses.access_method.empty() && clauses.access_method != "btree") {
+        return error(SqlState::kUndefinedObject, "access method \"{}\" does not exist",
+                     clauses.access_method);
+    }
+    return read_parameters(clauses.parameters, kBtreeParameters, context);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "ddl/statement_context.h"
+#include "parser/ast/create_table.h"
+
+namespace aerolith {
+
+/// The storage-related clauses of CREATE TABLE, CREATE TABLE AS and CREATE INDEX.
+struct StorageClauses {
+    ast::List<ast::Option> parameters;  ///< WITH (...)
+    std::string_view tablespace;
+    std::string_view access_method;
+    ast::Persistence persistence = ast::Persistence::kPermanent;
+};
+
+/// Returns the value of an option as text, or "true" if it has no value.
+std::string option_text(const ast::Option& option);
+/// Returns true if a Boolean option is on. An option without a value is on.
+bool option_is_on(const ast::Option& option);
+/// Fails with 22023 unless `text`, the value of the option `name`, is an integer from `min` to `max`.
+Status check_integer_option(std::string_view name, const std::string& text, int min, int max);
+/// Fails with 42601 if an option of RESET (...) has a value.
+Status check_reset(ast::List<ast::Option> options);
+
+/// Validates a table's storage clauses and returns the parameters as "name=value" strings, as in pg_class.reloptions.
+/// Most of PostgreSQL's parameters tune pages and autovacuum, which this storage engine does not have. A non-default
+/// value for those, like UNLOGGED, raises a warning that it has no effect. Sharding is stored in the descriptor instead
+/// (see sharding.h). Unknown names and out-of-range values fail with PostgreSQL's errors.
+Result<std::vector<std::string>> table_storage(const StorageClauses& clauses,
+                                               StatementContext& context);
+/// Like table_storage(), for the parameters of an index access method.
+Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
+                                               StatementContext& context);
+
+}  // namespace aerolith

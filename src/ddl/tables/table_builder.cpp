@@ -1,0 +1,378 @@
+#include "ddl/tables/table_builder.h"
+
+#include "catalog/column_type.h"
+#include "catalog/system_columns.h"
+#include "ddl/access/authorize.h"
+#include "ddl/access/default_privileges.h"
+#include "ddl/alter_table/alter_identity.h"
+#include "ddl/tables/parents.h"
+#include "ddl/tables/storage_clauses.h"
+#include "ddl/tables/stored_expressions.h"
+#include "executor/overflow/compression.h"
+#include "planner/bind/collations.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+
+std::vector<ScanColumn> table_columns(const RelationDescriptor& table) {
+    std::vector<ScanColumn> columns;
+    for (const ColumnDescriptor& column : table.columns) {
+        if (!column.dropped)
+            columns.push_back(
+                {column.number, static_cast<ColumnId>(column.number), column.name, column.type});
+    }
+    return columns;
+}
+
+namespace {
+
+/// serial is a type in the grammar of column definitions only.
+Oid serial_type(const ast::TypeName& name) {
+    std::string_view base = name.name.base();
+    if (name.name.qualified() || !name.array_bounds.empty()) return kInvalidOid;
+    if (base == "serial" || base == "serial4") return type_oid::kInt4;
+    if (base == "bigserial" || base == "serial8") return type_oid::kInt8;
+    if (base == "smallserial" || base == "serial2") return type_oid::kInt2;
+    return kInvalidOid;
+}
+
+}  // namespace
+
+Result<ColumnDescriptor*> TableBuilder::column_named(std::string_view name, int location) {
+    for (ColumnDescriptor& column : table_.columns) {
+        if (!column.dropped && column.name == name) return &column;
+    }
+    return error(SqlState::kUndefinedColumn, "column \"{}\" named in key does not exist", name)
+        .at(location);
+}
+
+Result<std::string> TableBuilder::constraint_name(std::string_view given, std::string_view columns,
+                                                  std::string_view kind) const {
+    std::string name(given);
+    if (name.empty()) {
+        // As in PostgreSQL, no constraint of the schema has the name, such as a copy made by LIKE.
+        std::vector<std::string> taken = own_names();
+        for (const auto& [oid, other] : context_.catalog().relations())
+            for (const ConstraintDescriptor& constraint : other->constraints)
+                if (other->schema == table_.schema && oid != table_.oid &&
+                    constraint.name.starts_with(table_.name))
+                    taken.push_back(constraint.name);
+        name = choose_name(table_.name, columns, kind, table_.schema, context_, taken);
+    }
+    if (table_.find_constraint(name)) {
+        return error(SqlState::kDuplicateObject,
+                     "constraint \"{}\" for relation \"{}\" already exists", name, table_.name);
+    }
+    return name;
+}
+
+std::vector<std::string> TableBuilder::own_names() const {
+    std::vector<std::string> names{table_.name};
+    for (const IndexDescriptor& index : table_.indexes) names.push_back(index.name);
+    for (const ConstraintDescriptor& constraint : table_.constraints)
+        names.push_back(constraint.name);
+    for (const RelationDescriptor& sequence : sequences_) names.push_back(sequence.name);
+    return names;
+}
+
+Result<std::string> stored_collation(const ast::ObjectName& name, Type type) {
+    if (name.empty()) return std::string();
+    const Collation& collation = *TRY(collation_named(name, type, name.location));
+    if (collation.provider == 'd') return std::string();
+    return collation.name;
+}
+
+Error too_many_columns() {
+    return error(SqlState::kTooManyColumns, "tables can have at most {} columns", kMaxColumns);
+}
+
+Result<ColumnDescriptor*> TableBuilder::place_column(ColumnDescriptor column) {
+    if (find_system_column(column.name)) {
+        return error(SqlState::kDuplicateColumn,
+                     "column name \"{}\" conflicts with a system column name", column.name);
+    }
+    TRY(require_usage(column.type.oid, context_));
+    const ColumnDescriptor* known = table_.find_column(column.name);
+    if (!known) {
+        if (table_.columns.size() >= kMaxColumns) return too_many_columns();
+        column.number = table_.next_column++;
+        ++own_columns_;
+        return &table_.columns.emplace_back(std::move(column));
+    }
+    if (known->is_local)
+        return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
+                     column.name);
+    column.number = known->number;
+    Diagnostic notice;
+    notice.severity = Severity::kNotice;
+    notice.state = SqlState::kSuccessfulCompletion;
+    notice.message = fmt::format("merging column \"{}\" with inherited definition", column.name);
+    if (++own_columns_ != column.number) {
+        notice.message.insert(0, "moving and ");
+        notice.detail = "User-specified column moved to the position of the inherited column.";
+    }
+    context_.notice(std::move(notice));
+    TRY(check_same_type(*known, column, "column"));
+    return &(table_.columns[static_cast<std::size_t>(column.number) - 1] = column);
+}
+
+Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
+    if (!syntax.type) {  // a partition's column already exists
+        if (!table_.find_column(syntax.name))
+            return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", syntax.name);
+        return add_column_constraints(*TRY(column_named(syntax.name, -1)), syntax.constraints);
+    }
+    ColumnDescriptor column;
+    column.name = syntax.name;
+    Oid serial = serial_type(*syntax.type);
+    BindEnvironment environment = context_.bind_environment();
+    ParameterTypes parameters;
+    column.type = serial != kInvalidOid
+                      ? Type{serial}
+                      : TRY(Binder(environment, parameters).bind_type_name(*syntax.type));
+    TRY(check_column_type(column.name, column.type));
+    column.collation = TRY(stored_collation(syntax.collation, column.type));
+    if (!syntax.compression.empty())
+        column.compression = TRY(column_compression(syntax.compression, column.type));
+    ColumnDescriptor& current = *TRY(place_column(std::move(column)));
+    if (serial != kInvalidOid) {
+        SequenceDescriptor options = TRY(sequence_options({}, nullptr, {serial}, context_));
+        TRY(add_owned_sequence(current, options));
+        current.not_null = true;
+    }
+    return add_column_constraints(current, syntax.constraints);
+}
+
+Status TableBuilder::add_column_constraints(ColumnDescriptor& current,
+                                            ast::List<ast::Constraint> constraints) {
+    for (const ast::Constraint& constraint : constraints) {
+        switch (constraint.kind) {
+            case ast::ConstraintKind::kNull:
+                if (current.not_null) {
+                    return error(SqlState::kSyntaxError,
+                                 "conflicting NULL/NOT NULL declarations for column \"{}\" of "
+                                 "table \"{}\"",
+                                 current.name, table_.name)
+                        .at(constraint.location);
+                }
+                break;
+            case ast::ConstraintKind::kNotNull:
+                for (const ast::Constraint& other : constraints) {
+                    if (other.kind != ast::ConstraintKind::kNull) continue;
+                    return error(SqlState::kSyntaxError,
+                                 "conflicting NULL/NOT NULL declarations for column \"{}\" of "
+                                 "table \"{}\"",
+                                 current.name, table_.name)
+                        .at(constraint.location);
+                }
+                current.not_null = true;
+                break;
+            case ast::ConstraintKind::kDefault:
+                if (current.default_value) {
+                    return error(SqlState::kSyntaxError,
+                                 "multiple default values specified for column \"{}\" of table "
+                                 "\"{}\"",
+                                 current.name, table_.name)
+                        .at(constraint.location);
+                }
+                TRY(set_default(current, *constraint.expr));
+                break;
+            case ast::ConstraintKind::kIdentity:
+                TRY(add_identity(current, constraint));
+                break;
+            case ast::ConstraintKind::kGenerated:
+                if (current.generated) {
+                    return error(SqlState::kSyntaxError,
+                                 "multiple generation clauses specified for column \"{}\" of "
+                                 "table \"{}\"",
+                                 current.name, table_.name)
+                        .at(constraint.location);
+                }
+                if (current.identity || current.default_value) {
+                    return error(SqlState::kSyntaxError,
+                                 "both {} and generation expression specified for column \"{}\" of "
+                                 "table \"{}\"",
+                                 current.identity ? "identity" : "default", current.name,
+                                 table_.name)
+                        .at(constraint.location);
+                }
+                current.generated = 's';
+                pending_generated_.push_back({&constraint, current.number});
+                break;
+            default:
+                pending_.push_back({&constraint, current.name});
+                break;
+        }
+    }
+    return {};
+}
+
+Status TableBuilder::finish_columns() {
+    // A generation expression may refer to columns that are defined later.
+    for (const PendingGeneration& pending : pending_generated_) {
+        TRY(set_generation(table_.columns[static_cast<std::size_t>(pending.column) - 1],
+                           *pending.syntax));
+    }
+    pending_generated_.clear();
+    for (const PendingConstraint& pending : pending_) {
+        if (pending.syntax->kind != ast::ConstraintKind::kForeignKey)
+            TRY(add_constraint(*pending.syntax, pending.column));
+    }
+    return {};
+}
+
+Status TableBuilder::finish_references() {
+    for (const PendingConstraint& pending : pending_) {
+        if (pending.syntax->kind == ast::ConstraintKind::kForeignKey)
+            TRY(add_constraint(*pending.syntax, pending.column));
+    }
+    pending_.clear();
+    return {};
+}
+
+BindEnvironment TableBuilder::expression_environment() const {
+    BindEnvironment environment = context_.bind_environment();
+    environment.purpose = BindPurpose::kDescribe;
+    if (is_new()) environment.new_table = &table_;
+    return environment;
+}
+
+Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr) {
+    BindEnvironment environment = expression_environment();
+    ParameterTypes parameters({}, false);
+    Binder binder(environment, parameters);
+    ExprPtr bound = TRY(binder.bind_table_expression(expr, nullptr, {}, ExprPlace::kDefault));
+    if (!binder.coercer().can_coerce(bound->type.oid, column.type.oid, CastContext::kAssignment)) {
+        return error(SqlState::kDatatypeMismatch,
+                     "column \"{}\" is of type {} but default expression is of type {}",
+                     column.name, format_type({column.type.oid}), format_type({bound->type.oid}))
+            .hint("You will need to rewrite or cast the expression.");
+    }
+    // A default that is too long for the column fails only when it is used.
+    const Type type{column.type.oid,
+                    column.type.oid == type_oid::kInterval ? column.type.typmod : -1};
+    bound = TRY(binder.coercer().coerce(std::move(bound), type, CastContext::kAssignment));
+    // PostgreSQL stores DEFAULT NULL only if it needs a length coercion.
+    if (bound->is_null_constant() && type.typmod == column.type.typmod) {
+        null_defaults_.push_back(column.number);
+        column.default_value.reset();
+        column.default_oid = kInvalidOid;
+        return {};
+    }
+    column.default_value =
+        TRY(define_expression(expr, BoundTree::Kind::kDefault, nullptr, environment, column.type));
+    column.default_oid = TRY(context_.new_oid());
+    return {};
+}
+
+Result<RelationPtr> TableBuilder::add_owned_sequence(ColumnDescriptor& column,
+                                                     const SequenceDescriptor& options,
+                                                     std::string_view given_name) {
+    RelationDescriptor sequence;
+    sequence.oid = TRY(context_.new_oid());
+    sequence.schema = table_.schema;
+    sequence.name = given_name.empty() ? choose_name(table_.name, column.name, "seq", table_.schema,
+                                                     context_, own_names())
+                                       : std::string(given_name);
+    tell_of_sequence(sequence.name, column.name);
+    sequence.kind = RelationKind::kSequence;
+    sequence.owner = table_.owner;
+    sequence.acl = initial_acl(AclKind::kSequence, sequence.owner, sequence.schema, context_);
+    sequence.sequence = options;
+    sequence.sequence->owner_table = table_.oid;
+    sequence.sequence->owner_column = column.number;
+    TRY(require_create(table_.schema, context_));
+    TRY(claim_relation_name(table_.schema, sequence.name, sequence.oid, context_));
+    TRY(context_.store().put(sequence));
+    TRY(context_.catalog_changed());
+    column.default_value = define_next_value(sequence, context_.catalog());
+    column.default_oid = TRY(context_.new_oid());
+    sequences_.push_back(sequence);
+    return std::make_shared<const RelationDescriptor>(std::move(sequence));
+}
+
+void TableBuilder::tell_of_sequence(std::string_view sequence, std::string_view column) {
+    context_.notice(
+        Severity::kDebug,
+        fmt::format("{} will create implicit sequence \"{}\" for serial column \"{}.{}\"",
+                    is_new() ? "CREATE TABLE" : "ALTER TABLE", sequence, table_.name, column));
+}
+
+/// Parses SEQUENCE NAME, which pg_dump emits. The sequence must be in the table's schema.
+Result<std::string_view> TableBuilder::sequence_name(const ast::Option& option) const {
+    const ast::List<ast::Identifier>& names = option.names;
+    bool elsewhere = names.size() > 1 &&
+                     names[names.size() - 2].name != context_.catalog().schema(table_.schema)->name;
+    if (elsewhere) return not_supported("an identity sequence in another schema", option.location);
+    return names.back().name;
+}
+
+Status TableBuilder::add_identity(ColumnDescriptor& column, const ast::Constraint& syntax) {
+    TRY(check_identity_type(column));
+    if (column.default_value) {
+        return error(SqlState::kSyntaxError,
+                     "both default and identity specified for column \"{}\" of table \"{}\"",
+                     column.name, table_.name)
+            .at(syntax.location);
+    }
+    std::string_view name;
+    std::vector<ast::Option> listed;
+    for (const ast::Option& option : syntax.sequence_options) {
+        if (option.name == "sequence_name")
+            name = TRY(sequence_name(option));
+        else
+            listed.push_back(option);
+    }
+    SequenceDescriptor options =
+        TRY(sequence_options(listed, nullptr, {column.type.oid}, context_));
+    options.is_identity = true;
+    TRY(add_owned_sequence(column, options, name));
+    column.identity = syntax.generated_always ? 'a' : 'd';
+    column.not_null = true;
+    return {};
+}
+
+Status TableBuilder::add_constraint(const ast::Constraint& syntax, std::string_view column) {
+    switch (syntax.kind) {
+        case ast::ConstraintKind::kCheck:
+            return add_check(syntax);
+        case ast::ConstraintKind::kPrimaryKey:
+        case ast::ConstraintKind::kUnique:
+            return add_key(syntax, column);
+        case ast::ConstraintKind::kForeignKey:
+            return add_foreign_key(syntax, column);
+        case ast::ConstraintKind::kExclusion:
+            return add_exclusion(syntax);
+        default:
+            break;
+    }
+    return not_supported("this constraint", syntax.location);
+}
+
+Status TableBuilder::add_check(const ast::Constraint& syntax) {
+    BindEnvironment environment = expression_environment();
+    ParameterTypes parameters({}, false);
+    Binder binder(environment, parameters);
+    const ExprPtr bound = TRY(binder.bind_table_expression(
+        *syntax.expr, &table_, table_columns(table_), ExprPlace::kCheck));
+    ConstraintDescriptor constraint;
+    constraint.oid = TRY(context_.new_oid());
+    constraint.kind = 'c';
+    constraint.check =
+        TRY(define_expression(*syntax.expr, BoundTree::Kind::kCheck, &table_, environment));
+    constraint.no_inherit = syntax.no_inherit;
+    constraint.validated = !syntax.not_valid;
+    std::set<ColumnId> read;
+    collect_columns(*bound, read);
+    // Inlining a function drops the arguments that it does not use.
+    for (std::int16_t number : own_columns(constraint.check)) read.insert(number);
+    for (ColumnId id : read) constraint.columns.push_back(static_cast<std::int16_t>(id));
+    // The name depends on the columns that the check reads, not on where it was written.
+    const std::string only =
+        constraint.columns.size() == 1 ? table_.column(constraint.columns[0]).name : "";
+    constraint.name = TRY(constraint_name(syntax.name, only, "check"));
+    table_.constraints.push_back(std::move(constraint));
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,128 @@
+#pragma once
+
+#include "ddl/names.h"
+#include "parser/ast/create_index.h"
+#include "parser/ast/create_table.h"
+#include "planner/logical/operators.h"
+
+namespace aerolith {
+
+inline constexpr std::size_t kMaxColumns = 1600;
+Error too_many_columns();
+/// Resolves a COLLATE clause to the name that the column stores. Returns an empty string if `name` is empty or is the
+/// default collation.
+Result<std::string> stored_collation(const ast::ObjectName& name, Type type);
+
+/// Adds columns, constraints and indexes to a table's descriptor, for CREATE TABLE, ALTER TABLE and CREATE INDEX.
+/// Reserves the names that it uses. The caller stores the descriptor.
+class TableBuilder {
+  public:
+    TableBuilder(RelationDescriptor& table, StatementContext& context)
+        : table_(table), context_(context) {}
+
+    /// Adds a column. Its keys, checks, foreign keys and generation expression are deferred to finish_columns() and
+    /// finish_references().
+    Status add_column(const ast::ColumnDefinition& syntax);
+    /// Adds `column` with the next column number, or merges it with the inherited column of the same name and takes
+    /// that number.
+    Result<ColumnDescriptor*> place_column(ColumnDescriptor column);
+    Status add_constraint(const ast::Constraint& syntax, std::string_view column = {});
+    /// Adds the deferred column constraints except foreign keys. Call it once all columns are added.
+    Status finish_columns();
+    /// Adds the deferred foreign keys of columns. Call it once all keys that they may reference are added.
+    Status finish_references();
+    Status set_default(ColumnDescriptor& column, const ast::Expr& expr);
+    Status add_identity(ColumnDescriptor& column, const ast::Constraint& syntax);
+    Result<std::string_view> sequence_name(const ast::Option& option) const;
+    Status add_check(const ast::Constraint& syntax);
+    // table_indexes.cpp
+    Status add_key(const ast::Constraint& syntax, std::string_view column);
+    Status add_exclusion(const ast::Constraint& syntax);
+    // foreign_key.cpp
+    Status add_foreign_key(const ast::Constraint& syntax, std::string_view column);
+    Status check_key_types(const ConstraintDescriptor& constraint,
+                           const RelationDescriptor& referenced);
+    Status set_generation(ColumnDescriptor& column, const ast::Constraint& syntax);
+    Result<IndexDescriptor> make_index(const ast::CreateIndexStatement& syntax);
+    Result<IndexColumn> index_expression(const ast::IndexElement& element);
+    /// Returns whether a key expression has the same value for every row, after functions are inlined.
+    Result<bool> is_constant(const ast::Expr& syntax);
+    /// Returns the numbers of the columns that the index's keys, expressions and predicate read, in ascending order.
+    Result<std::vector<std::int16_t>> columns_read_by(const IndexDescriptor& index);
+    /// Validates the indexes that read the columns, which have new types, as CREATE INDEX would.
+    Status retype_indexes(std::span<const std::int16_t> columns, bool rewrites_rows);
+    /// Creates the sequence of a serial or identity column, owned by that column, and makes it the column's default.
+    Result<RelationPtr> add_owned_sequence(ColumnDescriptor& column,
+                                           const SequenceDescriptor& options,
+                                           std::string_view given_name = {});
+    /// Makes the table store its rows under the primary key, if it has one that is not deferrable.
+    void place_rows();
+    /// Returns the numbers of the columns that were written with DEFAULT NULL.
+    const std::vector<std::int16_t>& null_defaults() const { return null_defaults_; }
+    const std::vector<RelationDescriptor>& sequences() const { return sequences_; }
+    /// Returns the names used so far by the table and its indexes, constraints and sequences.
+    std::vector<std::string> own_names() const;
+
+  private:
+    Status add_column_constraints(ColumnDescriptor& column, ast::List<ast::Constraint> constraints);
+    Result<ColumnDescriptor*> column_named(std::string_view name, int location);
+    Result<IndexColumn> index_column(const ast::IndexElement& element,
+                                     const IndexDescriptor& index);
+    const IndexDescriptor* find_same_key(const IndexDescriptor& index,
+                                         const ast::Constraint& syntax) const;
+    Status remove_same_key(const IndexDescriptor& index, const ast::Constraint& syntax);
+    /// Checks that the index can have the column, and stores the operator class if it is not the default.
+    Status accept_column(IndexColumn& part, const IndexDescriptor& index,
+                         std::string_view operator_class);
+    /// Returns the exclusion operator of each column, or an empty list if the index does not belong to an exclusion
+    /// constraint.
+    std::vector<std::string> exclusion_operators(const IndexDescriptor& index) const;
+    Status check_exclusion_operators(const IndexDescriptor& index);
+    Status add_predicate(IndexDescriptor& index, const ast::Expr& where);
+    Result<std::vector<std::int16_t>> key_columns(const RelationDescriptor& table,
+                                                  ast::List<ast::Identifier> names);
+    Result<RelationPtr> referenced_table(const ast::Constraint& syntax);
+    struct PendingGeneration {
+        const ast::Constraint* syntax;
+        std::int16_t column;
+    };
+    std::vector<PendingGeneration> pending_generated_;
+    /// Returns `given`, or if it is empty a name generated from the table name, `columns` and `kind`. Fails with 42710
+    /// if the name is taken.
+    Result<std::string> constraint_name(std::string_view given, std::string_view columns,
+                                        std::string_view kind) const;
+    bool is_new() const { return !context_.catalog().relation(table_.oid); }
+    /// Returns the environment for binding the table's own expressions, which are analyzed but not executed.
+    BindEnvironment expression_environment() const;
+    /// Send PostgreSQL's DEBUG messages about implicitly created indexes and sequences.
+    void tell_of_index(std::string_view constraint, std::string_view index);
+    void tell_of_sequence(std::string_view sequence, std::string_view column);
+
+    RelationDescriptor& table_;
+    StatementContext& context_;
+    struct PendingConstraint {
+        const ast::Constraint* syntax;
+        std::string column;
+    };
+    std::vector<PendingConstraint> pending_;
+    std::vector<RelationDescriptor> sequences_;
+    std::vector<Oid> unnamed_keys_;  // indexes of keys that got a generated name
+    std::vector<std::int16_t> null_defaults_;
+    int own_columns_ = 0;  // placed so far
+};
+
+/// Returns the table's live columns for binding expressions outside a plan. Each column's id is its column number.
+std::vector<ScanColumn> table_columns(const RelationDescriptor& table);
+
+/// Parses the value of a numeric sequence option as a bigint.
+Result<std::int64_t> sequence_number(const ast::Option& option);
+/// Applies the options of ALTER SEQUENCE to `sequence` and stores it.
+Status change_sequence(ast::List<ast::Option> options, const RelationPtr& sequence,
+                       StatementContext& context);
+/// Validates the options of a sequence or identity column as PostgreSQL does, and returns the resulting descriptor.
+/// `existing` is nullptr for a new sequence, whose type defaults to `type`, or else to bigint.
+Result<SequenceDescriptor> sequence_options(ast::List<ast::Option> options,
+                                            const SequenceDescriptor* existing, Type type,
+                                            StatementContext& context);
+
+}  // namespace aerolith

@@ -1,0 +1,190 @@
+#include "parser/ast/trigger.h"
+
+#include "catalog/trigger_types.h"
+#include "ddl/access/authorize.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/handlers.h"
+#include "ddl/names.h"
+#include "ddl/objects/definitions.h"
+#include "ddl/objects/objects.h"
+#include "ddl/tables/stored_expressions.h"
+#include "planner/bind/binder.h"
+#include "planner/bind/stored/stored_trees.h"
+
+namespace aerolith {
+namespace {
+
+Result<Oid> trigger_function(const ast::ObjectName& name, StatementContext& context) {
+    const Result<const ScalarFunction*> known = exact_function(QualifiedName(name), {}, context);
+    if (known.ok() && !(*known)->routine && (*known)->signature.result == kTriggerType) {
+        return (*known)->spec->oid;
+    }
+    ast::ObjectReference reference;
+    reference.name = name;
+    reference.arguments_given = true;
+    const RoutinePtr routine = TRY(find_routine(reference, ast::ObjectType::kFunction, context));
+    if (routine->descriptor.result != kTriggerType)
+        return error(SqlState::kInvalidObjectDefinition, "function {} must return type trigger",
+                     routine->descriptor.name);
+    return routine->descriptor.oid;
+}
+
+Status check_form(const ast::CreateTriggerStatement& statement, const RelationDescriptor& table) {
+    const ast::TriggerEvents& events = statement.events;
+    const bool instead = statement.timing == ast::TriggerTiming::kInsteadOf;
+    auto wrong = [&](std::string_view what, std::string detail) {
+        return error(SqlState::kWrongObjectType, "\"{}\" is a {}", table.name, what)
+            .detail(std::move(detail));
+    };
+    if (table.kind == RelationKind::kTable && instead)
+        return wrong("table", "Tables cannot have INSTEAD OF triggers.");
+    if (table.kind == RelationKind::kView) {
+        if (!instead && statement.each_row)
+            return wrong("view", "Views cannot have row-level BEFORE or AFTER triggers.");
+        if (events.truncate) return wrong("view", "Views cannot have TRUNCATE triggers.");
+        if (!statement.old_table.empty() || !statement.new_table.empty())
+            return wrong("view", "Triggers on views cannot have transition tables.");
+        const char* fault = !statement.each_row          ? "must be FOR EACH ROW"
+                            : statement.when             ? "cannot have WHEN conditions"
+                            : !statement.columns.empty() ? "cannot have column lists"
+                                                         : nullptr;
+        return instead && fault
+                   ? error(SqlState::kFeatureNotSupported, "INSTEAD OF triggers {}", fault)
+                   : Status();
+    }
+    if (table.kind != RelationKind::kTable)
+        return error(SqlState::kWrongObjectType, "relation \"{}\" cannot have triggers", table.name)
+            .detail(fmt::format("This operation is not supported for {}s.",
+                                relation_kind_name(table.kind)));
+    if (events.truncate && statement.each_row)
+        return Error(SqlState::kFeatureNotSupported,
+                     "TRUNCATE FOR EACH ROW triggers are not supported");
+    if (!statement.old_table.empty() || !statement.new_table.empty()) {
+        if (statement.each_row && table.partition_key)
+            return error(SqlState::kFeatureNotSupported, "\"{}\" is a partitioned table",
+                         table.name)
+                .detail(
+                    "ROW triggers with transition tables are not supported on partitioned tables.");
+        if (statement.each_row && !table.parents.empty())
+            return error(SqlState::kFeatureNotSupported,
+                         "ROW triggers with transition tables are not supported on {}",
+                         table.partition_bound ? "partitions" : "inheritance children");
+        if (statement.timing != ast::TriggerTiming::kAfter)
+            return Error(SqlState::kInvalidObjectDefinition,
+                         "transition table name can only be specified for an AFTER trigger");
+        if (events.truncate)
+            return Error(SqlState::kInvalidObjectDefinition,
+                         "TRUNCATE triggers with transition tables are not supported");
+        if (events.insert + events.update + events.remove > 1)
+            return Error(SqlState::kFeatureNotSupported,
+                         "transition tables cannot be specified for triggers with more than one "
+                         "event");
+        if (!statement.columns.empty())
+            return Error(SqlState::kFeatureNotSupported,
+                         "transition tables cannot be specified for triggers with column lists");
+        if (!statement.new_table.empty() && events.remove)
+            return Error(SqlState::kInvalidObjectDefinition,
+                         "NEW TABLE can only be specified for an INSERT or UPDATE trigger");
+        if (!statement.old_table.empty() && events.insert)
+            return Error(SqlState::kInvalidObjectDefinition,
+                         "OLD TABLE can only be specified for a DELETE or UPDATE trigger");
+    }
+    return {};
+}
+
+Result<StoredTree> stored_condition(const ast::CreateTriggerStatement& statement,
+                                    const RelationDescriptor& table, StatementContext& context) {
+    BindEnvironment environment = context.bind_environment();
+    environment.purpose = BindPurpose::kDescribe;
+    const StoredTree tree = TRY(define_expression(
+        *statement.when, BoundTree::Kind::kTriggerCondition, &table, environment));
+    ParameterTypes parameters({}, false);
+    std::set<ColumnId> read;
+    collect_columns(*TRY(Binder(environment, parameters).bind_stored(*tree, &table, {})), read);
+    const bool reads_old = !read.empty() && *read.begin() < kNewRowOffset;
+    const bool reads_new = !read.empty() && *read.rbegin() > kNewRowOffset;
+    auto refused = [&](std::string_view why) {
+        return error(SqlState::kInvalidObjectDefinition, "{}", why).at(statement.when->location);
+    };
+    if (!statement.each_row && (reads_old || reads_new))
+        return refused("statement trigger's WHEN condition cannot reference column values");
+    if (statement.events.insert && reads_old)
+        return refused("INSERT trigger's WHEN condition cannot reference OLD values");
+    if (statement.events.remove && reads_new)
+        return refused("DELETE trigger's WHEN condition cannot reference NEW values");
+    return tree;
+}
+
+}  // namespace
+
+Result<std::string> execute_create_trigger(const ast::Statement& syntax,
+                                           StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateTriggerStatement>();
+    const RelationPtr relation = TRY(find_relation(statement.table, context));
+    TRY(check_form(statement, *relation));
+    TRY(require_privilege(*relation, privilege::kTrigger, context));
+    const RelationPtr table =
+        TRY(lock_table_or_view(statement.table, RelationLockMode::kShareRowExclusive, context));
+    if (table->partition_key && statement.each_row)
+        for (const RelationPtr& partition : descendants_of(table->oid, context.catalog()))
+            TRY(require_privilege(*partition, privilege::kTrigger, context));
+    TriggerDescriptor trigger;
+    trigger.name = statement.name;
+    trigger.function = TRY(trigger_function(statement.function, context));
+    TRY(authority_of(context).require(context.current_role(), AclKind::kFunction,
+                                      trigger.function));
+    trigger.timing = static_cast<char>(statement.timing);
+    trigger.each_row = statement.each_row;
+    trigger.events =
+        static_cast<std::uint8_t>((statement.events.insert ? TriggerDescriptor::kInsert : 0) |
+                                  (statement.events.update ? TriggerDescriptor::kUpdate : 0) |
+                                  (statement.events.remove ? TriggerDescriptor::kDelete : 0) |
+                                  (statement.events.truncate ? TriggerDescriptor::kTruncate : 0));
+    for (const ast::Identifier& name : statement.columns) {
+        const ColumnDescriptor* column = table->find_column(name.name);
+        if (!column)
+            return error(SqlState::kUndefinedColumn,
+                         "column \"{}\" of relation \"{}\" does not exist", name.name, table->name);
+        if (std::ranges::find(trigger.columns, column->number) != trigger.columns.end())
+            return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
+                         name.name);
+        trigger.columns.push_back(column->number);
+    }
+    if (statement.when) trigger.when = TRY(stored_condition(statement, *table, context));
+    for (std::string_view argument : statement.arguments) trigger.arguments.emplace_back(argument);
+    trigger.old_table = statement.old_table;
+    trigger.new_table = statement.new_table;
+    trigger.deferrable = statement.deferrable;
+    trigger.deferred = statement.initially_deferred;
+    if (!statement.referenced.name.empty()) {
+        const RelationPtr referenced = TRY(find_relation(statement.referenced, context));
+        TRY(require_privilege(*referenced, privilege::kTrigger, context));
+        trigger.referenced_table = referenced->oid;
+    }
+    RelationDescriptor changed = *table;
+    const auto known = std::ranges::find(changed.triggers, trigger.name, &TriggerDescriptor::name);
+    if (known != changed.triggers.end()) {
+        if (!statement.replace)
+            return error(SqlState::kDuplicateObject,
+                         "trigger \"{}\" for relation \"{}\" already exists", trigger.name,
+                         table->name);
+        if (known->parent)
+            return error(SqlState::kDuplicateObject,
+                         "trigger \"{}\" for relation \"{}\" is an internal or a child trigger",
+                         trigger.name, table->name);
+        trigger.oid = known->oid;
+        trigger.constraint = known->constraint;
+        *known = std::move(trigger);
+    } else {
+        trigger.oid = TRY(context.new_oid());
+        if (statement.is_constraint) trigger.constraint = TRY(context.new_oid());
+        changed.triggers.push_back(std::move(trigger));
+    }
+    std::ranges::sort(changed.triggers, {}, &TriggerDescriptor::name);
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    TRY(TableAlteration::pass_on(changed, RelationLockMode::kShareRowExclusive, context));
+    return std::string("CREATE TRIGGER");
+}
+
+}  // namespace aerolith

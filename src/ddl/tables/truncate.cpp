@@ -1,0 +1,121 @@
+#include "catalog/inheritance.h"
+#include "ddl/access/authorize.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/handlers.h"
+#include "ddl/names.h"
+#include "ddl/tables/parents.h"
+#include "ddl/tables/referencing.h"
+#include "executor/counts/transaction_counts.h"
+#include "executor/triggers/row_triggers.h"
+#include "parser/ast/truncate.h"
+
+namespace aerolith {
+
+namespace {
+
+/// Tables to empty: those named, their descendants and, with CASCADE, those that refer to them.
+Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement& statement,
+                                                    StatementContext& context) {
+    std::vector<RelationPtr> tables;
+    for (const ast::RelationRef* ref : statement.relations) {
+        // Check the privilege first, so that an unauthorized role cannot queue for the lock.
+        RelationPtr named = TRY(find_relation(ref->name, context));
+        if (named->kind == RelationKind::kTable)
+            TRY(require_privilege(*named, privilege::kTruncate, context));
+        tables.push_back(TRY(lock_table(ref->name, RelationLockMode::kAccessExclusive, context)));
+        TRY(require_privilege(*tables.back(), privilege::kTruncate, context));
+    }
+    auto listed = [&](Oid oid) {
+        return std::ranges::any_of(tables,
+                                   [&](const RelationPtr& table) { return table->oid == oid; });
+    };
+    for (std::size_t i = 0; i < statement.relations.size(); ++i) {
+        if (statement.relations[i]->only && tables[i]->partition_key)
+            return Error(SqlState::kWrongObjectType, "cannot truncate only a partitioned table")
+                .hint(
+                    "Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions "
+                    "directly.");
+        if (statement.relations[i]->only) continue;
+        TRY(lock_descendants(tables[i]->oid, RelationLockMode::kAccessExclusive, context));
+        for (RelationPtr& descendant :
+             descendants_of(tables[i]->oid, context.catalog(), Detaching::kLeftOut)) {
+            const bool is_of_another =
+                descendant->temporary && context.catalog().schema(descendant->schema)->name !=
+                                             context.temporary_schema_name();
+            if (!is_of_another && !listed(descendant->oid)) tables.push_back(std::move(descendant));
+        }
+    }
+    for (std::size_t i = 0; i < tables.size(); ++i) {
+        for (const ForeignKeyUse& use : references_to_rows(*tables[i], context.catalog())) {
+            if (listed(use.table->oid)) continue;
+            if (statement.behavior != ast::DropBehavior::kCascade) {
+                return Error(SqlState::kFeatureNotSupported,
+                             "cannot truncate a table referenced in a foreign key constraint")
+                    .detail(fmt::format("Table \"{}\" references \"{}\".", use.table->name,
+                                        tables[i]->name))
+                    .hint(fmt::format(
+                        "Truncate table \"{}\" at the same time, or use TRUNCATE ... CASCADE.",
+                        use.table->name));
+            }
+            context.notice(Severity::kNotice,
+                           fmt::format("truncate cascades to table \"{}\"", use.table->name));
+            TRY(context.transaction().lock_relation(use.table->oid,
+                                                    RelationLockMode::kAccessExclusive));
+            TRY(require_privilege(*use.table, privilege::kTruncate, context));
+            tables.push_back(use.table);
+        }
+    }
+    for (const RelationPtr& table : tables) TRY(require_unused(*table, "TRUNCATE", context));
+    return tables;
+}
+
+/// BEFORE or AFTER TRUNCATE.
+Status fire_triggers(const std::vector<RelationPtr>& tables,
+                     Status (Triggers::*at)(Triggers::Operation), StatementContext& context) {
+    const std::unique_ptr<ExecContext> exec = context.make_exec_context();
+    for (const RelationPtr& table : tables) {
+        if (table->triggers.empty()) continue;
+        std::vector<std::int16_t> row;
+        for (const ColumnDescriptor& column : table->columns)
+            if (!column.dropped) row.push_back(column.number);
+        Triggers triggers(table, std::move(row), *exec);
+        TRY((triggers.*at)(TriggerDescriptor::kTruncate));
+    }
+    while (!exec->foreign_key_events.empty())
+        for (const ForeignKeyEvent& event : TRY(exec->foreign_key_events.pop_batch()))
+            TRY(fire_trigger(*event.trigger, *exec->internal));
+    return {};
+}
+
+}  // namespace
+
+/// Gives the table and its indexes new storage. The old rows remain readable for older snapshots and are removed later.
+Result<std::string> execute_truncate(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::TruncateStatement>();
+    const std::vector<RelationPtr> tables = TRY(tables_to_truncate(statement, context));
+    TRY(fire_triggers(tables, &Triggers::before_statement, context));
+    for (const RelationPtr& table : tables) {
+        const TableStatisticsPtr known = context.catalog().statistics(table->oid);
+        context.counts().truncated(table->oid, known ? static_cast<std::int64_t>(known->rows) : 0);
+        drop_storage(*table, context);
+        RelationDescriptor changed = *table;
+        TRY(renew_storage(changed, context));
+        TRY(context.store().put(changed));
+        if (statement.restart_identity) {
+            for (const auto& [oid, sequence] : context.catalog().relations()) {
+                if (!sequence->sequence || sequence->sequence->owner_table != table->oid) continue;
+                TRY(require_owner(*sequence, context));
+                RelationDescriptor restarted = *sequence;
+                context.forget_sequence_on_commit(oid, restarted.sequence->generation);
+                restarted.sequence->generation = TRY(context.new_oid());
+                restarted.sequence->restart.reset();
+                TRY(context.store().put(restarted));
+            }
+        }
+    }
+    TRY(context.catalog_changed());
+    TRY(fire_triggers(tables, &Triggers::after_statement, context));
+    return std::string("TRUNCATE TABLE");
+}
+
+}  // namespace aerolith

@@ -1,0 +1,157 @@
+#include "ddl/access/authorize.h"
+#include "ddl/access/default_privileges.h"
+#include "ddl/handlers.h"
+#include "ddl/inner_query.h"
+#include "ddl/names.h"
+#include "ddl/tables/relation_oids.h"
+#include "ddl/tables/stored_expressions.h"
+#include "ddl/tables/view_options.h"
+#include "functions/text/text_functions.h"
+#include "parser/ast/create_table.h"
+#include "parser/ast/create_view.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+/// Replacing a view may only add columns at the end.
+Status check_replaceable(const RelationDescriptor& old, const RelationDescriptor& view) {
+    if (view.columns.size() < old.columns.size())
+        return Error(SqlState::kInvalidTableDefinition, "cannot drop columns from view");
+    for (std::size_t i = 0; i < old.columns.size(); ++i) {
+        if (old.columns[i].name != view.columns[i].name) {
+            return error(SqlState::kInvalidTableDefinition,
+                         "cannot change name of view column \"{}\" to \"{}\"", old.columns[i].name,
+                         view.columns[i].name)
+                .hint(
+                    "Use ALTER VIEW ... RENAME COLUMN ... to change name of view column instead.");
+        }
+        if (old.columns[i].type != view.columns[i].type) {
+            return error(SqlState::kInvalidTableDefinition,
+                         "cannot change data type of view column \"{}\" from {} to {}",
+                         old.columns[i].name, format_type(old.columns[i].type),
+                         format_type(view.columns[i].type));
+        }
+        const auto collation = [&](const RelationDescriptor& of) {
+            const char* of_type = of.columns[i].type.oid == type_oid::kName ? "C" : "default";
+            return of.columns[i].collation.empty() ? of_type : of.columns[i].collation;
+        };
+        if (collation(old) != collation(view))
+            return error(SqlState::kInvalidTableDefinition,
+                         "cannot change collation of view column \"{}\" from \"{}\" to \"{}\"",
+                         old.columns[i].name, collation(old), collation(view));
+    }
+    return {};
+}
+
+/// A view that reads a temporary relation is temporary too.
+Result<bool> is_temporary(const ast::CreateViewStatement& statement, const BoundStatement& bound,
+                          StatementContext& context) {
+    if (statement.persistence == ast::Persistence::kTemporary) return true;
+    const bool reads_temporary =
+        std::ranges::any_of(bound.tables, [](const TableUse& use) { return use.table->temporary; });
+    if (reads_temporary)
+        context.notice(Severity::kNotice,
+                       fmt::format("view \"{}\" will be a temporary view", statement.view.name));
+    return reads_temporary;
+}
+
+/// Rewrites CREATE RECURSIVE VIEW as a view over a recursive CTE of the same name.
+Result<std::string> create_recursive_view(ast::CreateViewStatement statement,
+                                          StatementContext& context) {
+    if (statement.columns.empty())
+        return Error(SqlState::kSyntaxError, "CREATE RECURSIVE VIEW requires a column list");
+    std::string columns;
+    for (const ast::Identifier& column : statement.columns)
+        columns += (columns.empty() ? "" : ", ") + quoted_name(column.name);
+    const std::string text =
+        fmt::format("WITH RECURSIVE {0}({1}) AS ({2}) SELECT {1} FROM {0}",
+                    quoted_name(statement.view.name), columns, statement.query_text);
+    const std::vector<RawStatement> parsed = TRY(Parser().parse(text));
+    statement.query = &parsed.front().statement->as<ast::SelectStatement>();
+    statement.recursive = false;
+    Result<std::string> tag = execute_create_view(statement, context);
+    if (!tag.ok()) return without_position(tag.take_error());
+    return tag;
+}
+
+}  // namespace
+
+Result<std::string> execute_create_view(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateViewStatement>();
+    if (statement.recursive) return create_recursive_view(statement, context);
+
+    if (statement.query->as<ast::SelectStatement>().into)
+        return Error(SqlState::kFeatureNotSupported, "views must not contain SELECT INTO");
+    if (const ast::WithClause* with = statement.query->as<ast::SelectStatement>().with) {
+        for (const ast::CommonTableExpr& item : with->expressions) {
+            if (item.query->kind == ast::StatementKind::kSelect) continue;
+            return Error(SqlState::kFeatureNotSupported,
+                         "views must not contain data-modifying statements in WITH");
+        }
+    }
+    const BoundStatement bound = TRY(bind_and_lock(
+        [&] {
+            BindEnvironment environment = context.bind_environment();
+            environment.purpose = BindPurpose::kDescribe;
+            return bind_statement(*statement.query, environment, {});
+        },
+        context));
+    RelationDescriptor view;
+    view.temporary = TRY(is_temporary(statement, bound, context));
+    view.schema = TRY(creation_schema(
+        statement.view,
+        view.temporary ? ast::Persistence::kTemporary : ast::Persistence::kPermanent, context));
+    view.temporary = context.catalog().schema(view.schema)->name == context.temporary_schema_name();
+    view.name = statement.view.name;
+    view.kind = RelationKind::kView;
+    view.owner = context.current_role();
+    view.acl = initial_acl(AclKind::kTable, view.owner, view.schema, context);
+    if (statement.columns.size() > bound.fields.size())
+        return Error(SqlState::kSyntaxError,
+                     "CREATE VIEW specifies more column names than columns");
+    for (std::size_t i = 0; i < bound.fields.size(); ++i) {
+        ColumnDescriptor column;
+        column.number = view.next_column++;
+        column.name = i < statement.columns.size() ? std::string(statement.columns[i].name)
+                                                   : bound.fields[i].name;
+        column.type = bound.fields[i].type;
+        column.collation = bound.fields[i].collation;
+        if (view.find_column(column.name))
+            return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
+                         column.name);
+        view.columns.push_back(std::move(column));
+    }
+    view.query =
+        TRY(define_query(statement.query->as<ast::SelectStatement>(), context.bind_environment()));
+    if (statement.check_option != ast::ViewCheckOption::kNone)
+        view.options = {statement.check_option == ast::ViewCheckOption::kLocal
+                            ? "check_option=local"
+                            : "check_option=cascaded"};
+    TRY(change_view_options(view, statement.options, false, context));
+    RelationPtr existing = context.catalog().find_relation(view.schema, view.name);
+    if (existing && statement.replace) {
+        if (existing->kind != RelationKind::kView)
+            return error(SqlState::kWrongObjectType, "\"{}\" is not a view", view.name);
+        TRY(require_owner(*existing, context));
+        TRY(check_replaceable(*existing, view));
+        std::ranges::copy(existing->columns, view.columns.begin());
+        view.triggers = existing->triggers;
+        view.rules = existing->rules;
+        view.owner = existing->owner;
+        view.acl = existing->acl;
+        view.comment = existing->comment;
+        view.oid = existing->oid;
+        view.row_type = existing->row_type;
+        view.row_array = existing->row_array;
+        TRY(context.transaction().lock_relation(view.oid, RelationLockMode::kAccessExclusive));
+    } else {
+        TRY(take_oids(view, context));
+        TRY(claim_relation_name(view.schema, view.name, view.oid, context));
+    }
+    TRY(context.store().put(view));
+    TRY(context.catalog_changed());
+    return std::string("CREATE VIEW");
+}
+
+}  // namespace aerolith

@@ -1,0 +1,7 @@
+aerolith_library(extensions DEPENDS aerolith_catalog pkg_crypt OpenSSL::Crypto)
+target_link_libraries(aerolith_extensions PRIVATE postgresql_facts)
+
+# list.cpp defines the functions that the two extension_points.h headers declare, so a program that links
+# aerolith_functions or aerolith_catalog needs this library too. CMake repeats static libraries that form a cycle.
+target_link_libraries(aerolith_functions INTERFACE $<LINK_ONLY:aerolith_extensions>)
+set_property(TARGET aerolith_extensions PROPERTY LINK_INTERFACE_MULTIPLICITY 3)

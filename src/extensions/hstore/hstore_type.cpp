@@ -1,0 +1,191 @@
+#include <strings.h>
+
+#include <map>
+
+#include "extensions/hstore/hstore.h"
+#include "types/behaviours.h"
+#include "types/json/jsonb.h"
+#include "types/user_defined/own_types.h"
+
+namespace aerolith {
+namespace {
+
+struct KeyOrder {
+    bool operator()(std::string_view left, std::string_view right) const {
+        return compare_jsonb_keys(left, right) < 0;
+    }
+};
+
+/// Collects key/value pairs. For duplicate keys, the first value is kept.
+class Pairs {
+  public:
+    void add(std::string_view key, std::optional<std::string_view> value) {
+        std::string item(1, static_cast<char>(value ? JsonKind::kString : JsonKind::kNull));
+        items_.try_emplace(std::string(key), item.append(value.value_or("")));
+    }
+    Datum finish(std::string& bytes) const {
+        std::vector<std::pair<std::string_view, JsonbView>> members;
+        members.reserve(items_.size());
+        for (const auto& [key, item] : items_) members.emplace_back(key, JsonbView(item));
+        encode_jsonb_object(members, bytes);
+        return {};
+    }
+
+  private:
+    std::map<std::string, std::string, KeyOrder> items_;
+};
+
+class HstoreReader {
+  public:
+    explicit HstoreReader(std::string_view text) : text_(text) {}
+
+    Status read(Pairs& pairs) {
+        for (skip_blanks(); at_ < text_.size(); skip_blanks()) {
+            const Word key = TRY(word('='));
+            skip_blanks();
+            TRY(expect('='));
+            TRY(expect('>'));
+            skip_blanks();
+            const Word value = TRY(word(','));
+            pairs.add(key.text,
+                      value.is_null ? std::nullopt : std::optional<std::string_view>(value.text));
+            skip_blanks();
+            if (at_ < text_.size()) TRY(expect(','));
+        }
+        return {};
+    }
+
+  private:
+    struct Word {
+        std::string text;
+        bool is_null = false;
+    };
+
+    bool at_blank() const { return std::string_view(" \t\n\r\f").find(text_[at_]) != text_.npos; }
+    void skip_blanks() {
+        while (at_ < text_.size() && at_blank()) ++at_;
+    }
+    Error unexpected() const {
+        if (at_ >= text_.size()) return Error(SqlState::kSyntaxError, "Unexpected end of string");
+        std::size_t end = at_ + 1;
+        while (end < text_.size() && (text_[end] & 0xC0) == 0x80) ++end;
+        return error(SqlState::kSyntaxError, "Syntax error near \"{}\" at position {}",
+                     text_.substr(at_, end - at_), at_);
+    }
+    Status expect(char wanted) {
+        if (at_ >= text_.size() || text_[at_] != wanted) return unexpected();
+        ++at_;
+        return {};
+    }
+
+    /// Reads a key or a value. An unquoted one ends at white space or at `end`.
+    Result<Word> word(char end) {
+        if (at_ >= text_.size() || (end == '=' && text_[at_] == end)) return unexpected();
+        const bool is_quoted = text_[at_] == '"';
+        const std::size_t first = at_ += is_quoted;
+        auto ends = [&] {
+            return is_quoted ? text_[at_] == '"' : at_ > first && (text_[at_] == end || at_blank());
+        };
+        Word word;
+        for (; at_ < text_.size() && !ends(); ++at_) {
+            // NOLINTNEXTLINE(bugprone-inc-dec-in-conditions): && orders the accesses
+            if (text_[at_] == '\\' && ++at_ == text_.size()) return unexpected();
+            word.text += text_[at_];
+        }
+        if (is_quoted) TRY(expect('"'));
+        word.is_null =
+            !is_quoted && word.text.size() == 4 && strcasecmp(word.text.c_str(), "null") == 0;
+        return word;
+    }
+
+    const std::string_view text_;
+    std::size_t at_ = 0;
+};
+
+Result<Datum> parse_hstore(std::string_view text, std::int32_t, const FormatSettings&,
+                           std::string& bytes) {
+    Pairs pairs;
+    TRY(HstoreReader(text).read(pairs));
+    return pairs.finish(bytes);
+}
+
+void print_quoted(std::string_view text, std::string& out) {
+    out += '"';
+    for (char c : text) {
+        if (c == '"' || c == '\\') out += '\\';
+        out += c;
+    }
+    out += '"';
+}
+
+void print_hstore(Datum value, const FormatSettings&, std::string& out) {
+    const JsonbView pairs(value.as<std::string_view>());
+    for (std::size_t at = 0; at < pairs.size(); ++at) {
+        if (at > 0) out += ", ";
+        print_quoted(pairs.key(at), out);
+        out += "=>";
+        if (pairs.member(at).kind() == JsonKind::kNull)
+            out += "NULL";
+        else
+            print_quoted(pairs.member(at).text(), out);
+    }
+}
+
+// Wire format, big-endian: count(i32), then two strings per pair, each as size(i32, -1 for NULL) and bytes.
+
+void send_hstore(Datum value, std::string& out) {
+    const JsonbView pairs(value.as<std::string_view>());
+    auto send_text = [&](std::string_view text) {
+        append_big(out, static_cast<std::uint32_t>(text.size()));
+        out += text;
+    };
+    append_big(out, static_cast<std::uint32_t>(pairs.size()));
+    for (std::size_t at = 0; at < pairs.size(); ++at) {
+        send_text(pairs.key(at));
+        if (pairs.member(at).kind() == JsonKind::kNull)
+            append_big(out, UINT32_MAX);
+        else
+            send_text(pairs.member(at).text());
+    }
+}
+
+Result<Datum> receive_hstore(std::string_view wire, std::int32_t, std::string& bytes) {
+    auto take = [&](std::size_t count) -> Result<std::string_view> {
+        if (wire.size() < count)
+            return Error(SqlState::kProtocolViolation, "insufficient data left in message");
+        return std::exchange(wire, wire.substr(count)).substr(0, count);
+    };
+    auto take_text = [&]() -> Result<std::optional<std::string_view>> {
+        const auto size = load_big<std::uint32_t>(TRY(take(4)).data());
+        if (size > INT32_MAX) return std::optional<std::string_view>();
+        const std::string_view text = TRY(take(size));
+        std::string checked;
+        TRY(type_info(type_oid::kText).receive(text, -1, checked));
+        return std::optional(text);
+    };
+    Pairs pairs;
+    for (auto left = load_big<std::uint32_t>(TRY(take(4)).data()); left > 0; --left) {
+        const std::optional<std::string_view> key = TRY(take_text());
+        if (!key)
+            return Error(SqlState::kNullValueNotAllowed, "null value not allowed for hstore key");
+        pairs.add(*key, TRY(take_text()));
+    }
+    if (!wire.empty())
+        return Error(SqlState::kInvalidBinaryRepresentation, "incorrect binary data format");
+    return pairs.finish(bytes);
+}
+
+}  // namespace
+
+std::unique_ptr<TypeInfo> make_hstore_type(Oid oid, std::string name, Oid array) {
+    auto type = std::make_unique<OwnType>(oid, std::move(name), array);
+    describe_jsonb(*type);
+    type->storage = 'x';
+    type->parse = parse_hstore;
+    type->print = print_hstore;
+    type->receive = receive_hstore;
+    type->send = send_hstore;
+    return type;
+}
+
+}  // namespace aerolith

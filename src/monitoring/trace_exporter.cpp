@@ -1,0 +1,94 @@
+#include "monitoring/trace_exporter.h"
+
+#include <curl/curl.h>
+
+#include "types/json/json_writer.h"
+
+namespace aerolith {
+namespace {
+
+void write_attributes(const std::vector<SpanRecord::Attribute>& attributes, JsonWriter& json) {
+    json.open('[', "attributes");
+    for (const auto& [key, value] : attributes) {
+        json.open('{').member("key", key).open('{', "value");
+        if (const auto* text = std::get_if<std::string>(&value))
+            json.member("stringValue", *text);
+        else
+            json.member("intValue", fmt::to_string(std::get<std::int64_t>(value)));
+        json.close('}').close('}');
+    }
+    json.close(']');
+}
+
+/// ExportTraceServiceRequest. Unlike other bytes in the JSON of Protocol Buffers, ids are in hex.
+std::string export_request(const std::vector<SpanRecord>& records, std::uint64_t node) {
+    constexpr int kStatusError = 2;
+    JsonWriter json;
+    json.open('{').open('[', "resourceSpans").open('{').open('{', "resource");
+    write_attributes({{"service.name", "aerolith"}, {"service.instance.id", fmt::to_string(node)}},
+                     json);
+    json.close('}').open('[', "scopeSpans").open('{').open('[', "spans");
+    for (const SpanRecord& span : records) {
+        const auto& [high, low, id] = span.context;
+        json.open('{').member("traceId", fmt::format("{:016x}{:016x}", high, low));
+        json.member("spanId", fmt::format("{:016x}", id));
+        json.member("parentSpanId", fmt::format("{:016x}", span.parent));
+        json.member("name", span.name).member("kind", static_cast<int>(span.kind));
+        json.member("startTimeUnixNano", fmt::to_string(span.begin * 1000));
+        json.member("endTimeUnixNano", fmt::to_string(span.end * 1000));
+        write_attributes(span.attributes, json);
+        if (span.has_failed) json.open('{', "status").member("code", kStatusError).close('}');
+        json.close('}');
+    }
+    return json.close(']').close('}').close(']').close('}').close(']').close('}').take();
+}
+
+Status post_json(const std::string& url, const std::string& body) {
+    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl(curl_easy_init(),
+                                                                   curl_easy_cleanup);
+    const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers(
+        curl_slist_append(curl_slist_append(nullptr, "Content-Type: application/json"), "Expect:"),
+        curl_slist_free_all);
+    if (!curl) return Error(SqlState::kOutOfMemory, "out of memory");
+    char reason[CURL_ERROR_SIZE] = "";
+    curl_easy_setopt(curl.get(), CURLOPT_URL, url.c_str());
+    curl_easy_setopt(curl.get(), CURLOPT_PROTOCOLS_STR, "http,https");
+    curl_easy_setopt(curl.get(), CURLOPT_HTTPHEADER, headers.get());
+    curl_easy_setopt(curl.get(), CURLOPT_POSTFIELDS, body.c_str());
+    curl_easy_setopt(curl.get(), CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(curl.get(), CURLOPT_TIMEOUT, 10L);
+    curl_easy_setopt(curl.get(), CURLOPT_ERRORBUFFER, reason);
+    curl_easy_setopt(
+        curl.get(), CURLOPT_WRITEFUNCTION,
+        +[](char*, std::size_t, std::size_t bytes, void*) { return bytes; });
+    if (curl_easy_perform(curl.get()) != CURLE_OK) {
+        return Error(SqlState::kConnectionFailure, "could not reach the OTLP collector").detail(reason);
+    }
+    long status = 0;
+    curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
+    if (status / 100 == 2) return {};
+    return error(SqlState::kConnectionFailure, "the OTLP collector responded with HTTP status {}", status);
+}
+
+}  // namespace
+
+Status TraceExporter::step(const std::string& endpoint, std::uint64_t node) {
+    Status sent;
+    if (sending_.valid()) {
+        if (sending_.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return {};
+        sent = sending_.get();
+        const std::string failure = sent.ok() ? "" : sent.error().message();
+        if (std::exchange(last_failure_, failure) == failure) sent = {};
+    }
+    std::vector<SpanRecord> records = spans().take();
+    if (records.empty() || endpoint.empty()) return sent;
+    const std::string url = endpoint + (endpoint.ends_with('/') ? "" : "/") + "v1/traces";
+    sending_ = std::async(std::launch::async, [url, node, records = std::move(records)] {
+        Status posted = post_json(url, export_request(records, node));
+        if (!posted.ok()) spans().count_lost(records.size());
+        return posted;
+    });
+    return sent;
+}
+
+}  // namespace aerolith

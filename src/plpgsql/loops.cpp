@@ -1,0 +1,325 @@
+#include "plpgsql/compiler.h"
+#include "types/array/array.h"
+#include "types/type_info.h"
+
+namespace aerolith::plpgsql {
+namespace {
+
+/// Base class of the loops. Handles EXIT and CONTINUE for this loop and for enclosing ones.
+class LoopStep : public Step {
+  public:
+    using Step::Step;
+    std::string label;
+    Steps body;
+
+  protected:
+    /// Runs one iteration. Returns nullopt if the loop continues, or else the flow with which it ends.
+    [[gnu::always_inline]] Result<std::optional<Flow>> turn(Activation& function) {
+        constexpr unsigned kTurnsBetween = 32;
+        if (++turns_ % kTurnsBetween == 0) TRY(function.sql.eval().check_interrupts());
+        const std::size_t done = function.take_shortcuts(body);
+        if (done == body.size()) return std::optional<Flow>();
+        const Flow flow = TRY(function.run(std::span(body).subspan(done)));
+        function.current = this;
+        if (flow == Flow::kNext) return std::optional<Flow>();
+        if (flow == Flow::kReturn) return std::optional(flow);
+        if (!function.exit_label.empty() && function.exit_label != label)
+            return std::optional(flow);
+        function.exit_label.clear();
+        return flow == Flow::kExit ? std::optional(Flow::kNext) : std::nullopt;
+    }
+
+  private:
+    unsigned turns_ = 0;
+};
+
+class PlainLoop final : public LoopStep {
+  public:
+    using LoopStep::LoopStep;
+    std::string_view name() const override { return condition ? "WHILE" : "LOOP"; }
+    Result<Flow> run(Activation& function) override {
+        while (!condition || TRY(condition->is_true(function)))
+            if (const std::optional<Flow> end = TRY(turn(function))) return *end;
+        return Flow::kNext;
+    }
+    SqlPtr condition;
+};
+
+class RangeLoop final : public LoopStep {
+  public:
+    using LoopStep::LoopStep;
+    std::string_view name() const override { return "FOR with integer loop variable"; }
+    Result<Flow> run(Activation& function) override {
+        std::int64_t at = TRY(bound(function, *from, "lower bound"));
+        const std::int64_t last = TRY(bound(function, *to, "upper bound"));
+        const std::int64_t by = step ? TRY(bound(function, *step, "BY value")) : 1;
+        if (by <= 0)
+            return Error(SqlState::kInvalidParameterValue,
+                         "BY value of FOR loop must be greater than zero");
+        bool found = false;
+        const std::uint32_t slot = function.program.variables[variable].slot;
+        for (; reverse ? at >= last : at <= last; at += reverse ? -by : by) {
+            found = true;
+            function.values[slot].set({type_oid::kInt4}, static_cast<std::int32_t>(at));
+            if (const std::optional<Flow> end = TRY(turn(function))) {
+                function.set_found(true);
+                return *end;
+            }
+        }
+        function.set_found(found);
+        return Flow::kNext;
+    }
+    std::uint32_t variable = 0;
+    bool reverse = false;
+    SqlPtr from, to, step;
+
+  private:
+    static Result<std::int64_t> bound(Activation& function, EmbeddedSql& sql,
+                                      std::string_view what) {
+        const Value value = TRY(sql.evaluate(function));
+        if (value.is_null())
+            return error(SqlState::kNullValueNotAllowed, "{} of FOR loop cannot be null", what);
+        return value.as<std::int32_t>();
+    }
+};
+
+/// Iterates over the rows of a query or a bound cursor, fetching them in batches.
+class QueryLoop final : public LoopStep {
+  public:
+    using LoopStep::LoopStep;
+    std::string_view name() const override {
+        return cursor             ? "FOR over cursor"
+               : query.is_dynamic ? "FOR over EXECUTE statement"
+                                  : "FOR over SELECT rows";
+    }
+    Result<Flow> run(Activation& function) override {
+        std::vector<RowTypeField> fields;
+        std::string portal;
+        if (open_cursor) {
+            portal = TRY(open_cursor(function, fields));
+        } else {
+            TRY(query.use(function, [&](EmbeddedSql& sql, Activation& values) -> Status {
+                fields = fields_of(*TRY(sql.prepare(values)));
+                portal = TRY(sql.open(values, "", false, false));
+                return {};
+            }));
+        }
+        function.sql.keep_beyond_transaction(portal);
+        Result<Flow> flow = each_row(function, portal, fields);
+        Status closed = function.sql.close(portal);
+        if (flow.ok()) TRY(std::move(closed));
+        return flow;
+    }
+
+    Places places;
+    QueryText query;
+    bool cursor = false;
+    CursorOpener open_cursor;
+
+  private:
+    Result<Flow> each_row(Activation& function, const std::string& portal,
+                          const std::vector<RowTypeField>& fields) {
+        bool found = false;
+        // Do not prefetch if the body may end the transaction or use the cursor's position.
+        const bool one_by_one = function.in_procedure || cursor;
+        for (std::uint64_t ahead = one_by_one ? 1 : 10;; ahead = one_by_one ? 1 : 50) {
+            const Chunk rows = TRY(function.sql.fetch(portal, ahead));
+            if (rows.size == 0) break;
+            for (std::size_t at = 0; at < rows.size; ++at) {
+                found = true;
+                std::vector<Value> row;
+                row.reserve(rows.columns.size());
+                for (const Vector& column : rows.columns) row.push_back(column.value(at));
+                TRY(places.assign(function, fields, std::move(row)));
+                if (const std::optional<Flow> end = TRY(turn(function))) {
+                    function.set_found(true);
+                    return *end;
+                }
+            }
+        }
+        if (!found) TRY(places.assign(function, fields, {}));
+        function.set_found(found);
+        return Flow::kNext;
+    }
+};
+
+class ArrayLoop final : public LoopStep {
+  public:
+    using LoopStep::LoopStep;
+    std::string_view name() const override { return "FOREACH over array"; }
+    Result<Flow> run(Activation& function) override {
+        const Value array = TRY(expression->evaluate(function));
+        const TypeInfo& type_of_array = type_info(base_type(array.type()).oid);
+        if (array.is_null())
+            return Error(SqlState::kNullValueNotAllowed, "FOREACH expression must not be null");
+        if (!type_of_array.is_array())
+            return error(SqlState::kDatatypeMismatch,
+                         "FOREACH expression must yield an array, not type {}",
+                         format_type(array.type()));
+        const ArrayView view(array.as<std::string_view>());
+        const auto dimensions = view.dimensions();
+        if (slice < 0 || static_cast<std::size_t>(slice) > dimensions.size())
+            return error(SqlState::kArraySubscriptError,
+                         "slice dimension ({}) is out of the valid range 0..{}", slice,
+                         dimensions.size());
+        const std::vector<ArrayDimension> part(dimensions.end() - slice, dimensions.end());
+        std::size_t size = 1;
+        for (const ArrayDimension& dimension : part)
+            size *= static_cast<std::size_t>(dimension.size);
+        const Type element{view.element_type(), -1};
+        bool found = false;
+        ArrayView::Cursor at = view.elements();
+        while (at.next()) {
+            found = true;
+            Value value = value_at(at, element);
+            if (slice > 0) {
+                ArrayBuilder builder(element.oid);
+                for (std::size_t i = 0; i < size; ++i) {
+                    if (i > 0) at.next();
+                    builder.add_value(value_at(at, element));
+                }
+                std::string bytes;
+                builder.finish(part, bytes);
+                value = Value::of<std::string_view>(array.type(), bytes);
+            }
+            const Type type = value.type();
+            TRY(places.assign(function, {{"", type}}, {std::move(value)}));
+            if (const std::optional<Flow> end = TRY(turn(function))) {
+                function.set_found(true);
+                return *end;
+            }
+        }
+        function.set_found(found);
+        return Flow::kNext;
+    }
+    Places places;
+    int slice = 0;
+    SqlPtr expression;
+
+  private:
+    static Value value_at(const ArrayView::Cursor& at, Type element) {
+        return at.is_null() ? Value::null(element)
+                            : Value::from(element, physical_of_type(element.oid), at.datum());
+    }
+};
+
+class ExitStep final : public Step {
+  public:
+    using Step::Step;
+    std::string_view name() const override { return flow == Flow::kExit ? "EXIT" : "CONTINUE"; }
+    Result<Flow> run(Activation& function) override {
+        if (condition && !TRY(condition->is_true(function))) return Flow::kNext;
+        function.exit_label = label;
+        return flow;
+    }
+    Flow flow = Flow::kExit;
+    std::string label;
+    SqlPtr condition;
+};
+
+template <class LoopKind>
+std::unique_ptr<LoopKind> new_loop(const Statement& statement) {
+    auto step = std::make_unique<LoopKind>(statement.line);
+    step->label = statement.label;
+    return step;
+}
+
+void fill_body(LoopStep& step, const Body& body, Compiler& compiler) {
+    compiler.loops.push_back(step.label.empty() ? "*" : step.label + "*");
+    step.body = compiler.steps(body);
+    compiler.loops.pop_back();
+}
+
+}  // namespace
+
+StepPtr make_loop(const Statement& statement, const Loop& loop, Compiler& compiler) {
+    auto step = new_loop<PlainLoop>(statement);
+    step->condition = compiler.expression(loop.condition, {type_oid::kBool});
+    fill_body(*step, loop.body, compiler);
+    return step;
+}
+
+StepPtr make_for_range(const Statement& statement, const ForRange& loop, Compiler& compiler) {
+    auto step = new_loop<RangeLoop>(statement);
+    const Type integer{type_oid::kInt4};
+    step->from = compiler.expression(loop.from, integer);
+    step->to = compiler.expression(loop.to, integer);
+    step->step = compiler.expression(loop.step, integer);
+    step->reverse = loop.reverse;
+    compiler.open_scope(statement.label);
+    step->variable = compiler.declare(loop.variable, integer);
+    fill_body(*step, loop.body, compiler);
+    compiler.close_scope();
+    return step;
+}
+
+StepPtr make_for_query(const Statement& statement, const ForQuery& loop, Compiler& compiler) {
+    auto step = new_loop<QueryLoop>(statement);
+    if (loop.cursor.name.empty()) {
+        step->places = compiler.places(loop.targets);
+        step->query = compiler.query_text(loop.query);
+        fill_body(*step, loop.body, compiler);
+        return step;
+    }
+    const Place place = compiler.place(loop.cursor);
+    const Variable& variable = compiler.program().variables[place.variable];
+    if (!variable.cursor)
+        compiler.fail(
+            Error(SqlState::kSyntaxError, "cursor FOR loop must use a bound cursor variable"),
+            loop.cursor.position);
+    step->cursor = true;
+    step->open_cursor = make_bound_opener(variable.name, *variable.cursor, loop.arguments,
+                                          loop.cursor.position, compiler);
+    compiler.open_scope(statement.label);
+    step->places.is_record = true;
+    step->places.places.emplace_back().variable =
+        compiler.declare(loop.targets[0].name[0], {type_oid::kRecord});
+    fill_body(*step, loop.body, compiler);
+    compiler.close_scope();
+    return step;
+}
+
+StepPtr make_for_each(const Statement& statement, const ForEach& loop, Compiler& compiler) {
+    auto step = new_loop<ArrayLoop>(statement);
+    step->places = compiler.places(loop.targets);
+    step->slice = loop.slice;
+    step->expression = compiler.expression(loop.array);
+    fill_body(*step, loop.body, compiler);
+    return step;
+}
+
+StepPtr make_exit(const Statement& statement, const Exit& exit, Compiler& compiler) {
+    auto step = std::make_unique<ExitStep>(statement.line);
+    step->flow = exit.continues ? Flow::kContinue : Flow::kExit;
+    step->label = exit.label;
+    step->condition = compiler.expression(exit.condition, {type_oid::kBool});
+    const std::string_view word = exit.continues ? "CONTINUE" : "EXIT";
+    const bool in_loop =
+        std::ranges::any_of(compiler.loops, [](const auto& name) { return name.ends_with('*'); });
+    if (exit.label.empty()) {
+        if (!in_loop)
+            compiler.fail(
+                Error(SqlState::kSyntaxError,
+                      exit.continues ? "CONTINUE cannot be used outside a loop"
+                                     : "EXIT cannot be used outside a loop, unless it has "
+                                       "a label"),
+                -1);
+        return step;
+    }
+    const bool names_loop =
+        std::ranges::find(compiler.loops, exit.label + "*") != compiler.loops.end();
+    const bool names_block = std::ranges::find(compiler.loops, exit.label) != compiler.loops.end();
+    if (!names_loop && !names_block)
+        compiler.fail(error(SqlState::kSyntaxError,
+                            "there is no label \"{}\" attached to any block or loop enclosing this "
+                            "statement",
+                            exit.label),
+                      -1);
+    if (!names_loop && exit.continues)
+        compiler.fail(error(SqlState::kSyntaxError, "block label \"{}\" cannot be used in {}",
+                            exit.label, word),
+                      -1);
+    return step;
+}
+
+}  // namespace aerolith::plpgsql

@@ -1,0 +1,2 @@
+aerolith_library(portal DEPENDS aerolith_executor
+  PCH catalog)

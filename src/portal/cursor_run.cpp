@@ -1,0 +1,119 @@
+#include "portal/cursor_run.h"
+
+#include <atomic>
+#include "common/metered.h"
+
+#include "common/scoped_value.h"
+#include "runtime/fiber.h"
+
+namespace aerolith {
+namespace {
+
+/// A fiber's stack takes two memory mappings, of which Linux allows a process 65,530 by default.
+constexpr int kMaxStartedCursors = 16000;
+std::atomic<int> started_cursors;
+
+}  // namespace
+
+/// One producer (the plan's fiber) and one consumer hand control to each other through two events.
+struct CursorRun::Shared {
+    Event produced;
+    Event wanted;
+    Chunk chunk;
+    std::uint64_t rows_wanted = 1;
+    bool stop = false;
+    bool finished = false;
+    bool started = false;
+    Status status;
+    FiberExecutor* executor = nullptr;
+    std::function<Status(PushTarget&)> body;
+    StatementMeter meter;
+
+    explicit Shared(StatementUse& use) : meter(use) {}
+};
+
+CursorRun::CursorRun(FiberExecutor& executor, StatementUse& use, std::string name,
+                     StatementFrame& frame, const Snapshot& snapshot,
+                     std::function<Status(PushTarget&)> body)
+    : shared_(std::make_shared<Shared>(use)),
+      name_(std::move(name)),
+      frame_(frame),
+      snapshot_(snapshot) {
+    shared_->executor = &executor;
+    shared_->body = std::move(body);
+}
+
+CursorRun::~CursorRun() {
+    if (!shared_->started || shared_->finished) return;
+    shared_->stop = true;
+    while (!shared_->finished) resume().ok();
+}
+
+Status CursorRun::resume() {
+    struct Target final : PushTarget {
+        explicit Target(Shared& to) : shared(to) {}
+        Result<bool> push(Chunk& chunk) override {
+            if (shared.stop) return false;
+            if (chunk.size == 0) return true;
+            shared.chunk = chunk;
+            shared.produced.set();
+            wait_uninterrupted(shared.wanted);
+            shared.wanted.reset();
+            // An error ends the plan at once, so that no plan code runs on behalf of the closing statement.
+            if (shared.stop) return Error(SqlState::kQueryCanceled, "the cursor was closed");
+            return true;
+        }
+        std::uint64_t wanted() const override { return shared.rows_wanted; }
+        Shared& shared;
+    };
+    const ScopedValue<std::optional<Snapshot>> innermost(frame_.snapshot, snapshot_);
+    const ScopedValue running(is_running_, true);
+    if (!shared_->started) {
+        if (started_cursors.fetch_add(1) >= kMaxStartedCursors) {
+            --started_cursors;
+            return error(SqlState::kInsufficientResources,
+                         "this node cannot run more than {} cursors at a time", kMaxStartedCursors);
+        }
+        shared_->started = true;
+        Fiber::start(*shared_->executor, [shared = shared_] {
+            Target target(*shared);
+            shared->status = metered(shared->meter, [&] { return shared->body(target); });
+            --started_cursors;
+            shared->finished = true;
+            shared->produced.set();
+        });
+    } else {
+        shared_->wanted.set();
+    }
+    wait_uninterrupted(shared_->produced);
+    shared_->produced.reset();
+    failed_ = shared_->finished && !shared_->status.ok();
+    if (failed_) return shared_->status.take_error();
+    return {};
+}
+
+Result<Chunk> CursorRun::fetch(std::uint64_t max_rows) {
+    if (failed_ || is_running_)
+        return error(SqlState::kObjectNotInPrerequisiteState, "portal \"{}\" cannot be run", name_);
+    if (rest_at_ >= rest_.size) {
+        if (shared_->finished) return Chunk{};
+        shared_->chunk = Chunk();
+        shared_->rows_wanted = std::max<std::uint64_t>(max_rows, 1);
+        TRY(resume());
+        if (shared_->finished) return Chunk{};
+        rest_ = std::move(shared_->chunk);
+        rest_at_ = 0;
+    }
+    std::size_t count = std::min<std::uint64_t>(max_rows, rest_.size - rest_at_);
+    Chunk out = rest_;
+    if (rest_at_ > 0 || count < rest_.size) {
+        auto rows = std::make_shared<Selection>();
+        for (std::size_t i = 0; i < count; ++i)
+            rows->push_back(static_cast<std::uint32_t>(rest_at_ + i));
+        out.select(rows);
+    }
+    rest_at_ += count;
+    return out;
+}
+
+}  // namespace aerolith

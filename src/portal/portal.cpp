@@ -1,0 +1,40 @@
+#include "portal/portal.h"
+
+namespace aerolith {
+
+bool is_query_kind(ast::StatementKind kind) {
+    return kind == ast::StatementKind::kSelect || kind == ast::StatementKind::kInsert ||
+           kind == ast::StatementKind::kUpdate || kind == ast::StatementKind::kDelete ||
+           kind == ast::StatementKind::kMerge;
+}
+
+std::string query_tag(ast::StatementKind kind, std::uint64_t rows) {
+    const fmt::format_int digits(rows);
+    const auto counted = [&](std::string_view words) {
+        return std::string(words).append(digits.data(), digits.size());
+    };
+    switch (kind) {
+        case ast::StatementKind::kInsert:
+            return counted("INSERT 0 ");
+        case ast::StatementKind::kUpdate:
+            return counted("UPDATE ");
+        case ast::StatementKind::kDelete:
+            return counted("DELETE ");
+        case ast::StatementKind::kMerge:
+            return counted("MERGE ");
+        default:
+            return counted("SELECT ");
+    }
+}
+
+Chunk& Portal::pass(Chunk& chunk) {
+    places.reset();
+    if (chunk.size == 0 || statement->positioned.empty()) return chunk;
+    places.emplace();
+    for (std::size_t i = statement->fields.size(); i < chunk.columns.size(); ++i)
+        places->push_back(chunk.columns[i].value(chunk.size - 1));
+    chunk.columns.resize(statement->fields.size());
+    return chunk;
+}
+
+}  // namespace aerolith

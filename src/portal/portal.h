@@ -1,0 +1,122 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "parser/parser.h"
+#include "planner/custom_plans.h"
+#include "planner/planner.h"
+#include "portal/client.h"
+#include "portal/cursor_rows.h"
+#include "portal/cursor_run.h"
+
+namespace aerolith {
+
+class PlanInstance;
+
+/// Describes a statement that the server wrote to enforce a constraint; see InternalQueries.
+struct GeneratedFor {
+    std::vector<Oid> tables;  ///< empty for a user's statement
+    /// True for a server-generated SELECT that the current role may run without privileges on `tables`.
+    bool only_inspects = false;
+};
+
+/// A parsed statement. For a query it also holds the result columns, the cached plan, and the catalog version and
+/// settings that the plan depends on.
+struct Prepared {
+    std::string name;
+    std::string text;
+    std::optional<RawStatement> raw;  // nullopt: the empty query
+    StoredTree stored;  // from a SQL-standard routine body; bound instead of `raw`
+    bool is_query = false;      // SELECT, INSERT, UPDATE, DELETE
+    bool fixed_result = false;  // columns were described; replanning must keep them
+    bool from_sql = false;  // created by PREPARE, for pg_prepared_statements
+    std::int64_t prepare_time = 0;
+    std::vector<Oid> parameters;
+    bool more_parameters = false;  // infer the types of undeclared parameters
+    std::vector<ResultField> fields;
+    bool returns_rows = false;
+    bool is_for_cursor = false;
+    std::string declaration;  // text of its PREPARE or DECLARE, if any
+    std::vector<Oid> positioned;  // see BoundStatement
+    ast::StatementKind kind = ast::StatementKind::kSelect;
+    PhysicalPlanPtr plan;  // the generic plan
+    std::shared_ptr<CustomPlans> custom_plans;  // null if parameter values cannot change the plan
+    ParameterOrigin parameter_origin = ParameterOrigin::kPrepared;
+    /// The plan may be reused for other messages with the same text (QueryCache). Replanning clears this.
+    bool is_reusable = false;
+    /// If set, the literals in `raw` may differ from those of the statement at this offset of `text`.
+    std::optional<int> parse_again_at;
+    /// Parameter values may exclude partitions that the plan has; see plan_for_values().
+    bool prunes_by_values = false, has_pruned_by_values = false;
+    std::vector<Value> known_values;  ///< if not empty, the plan is valid only for these parameters
+    std::int64_t generic_runs = 0, custom_runs = 0;
+    std::shared_ptr<PlanInstance> instance;  // from the last execution
+    std::vector<TableUse> tables;
+    std::vector<RelationAccess> accesses;
+    std::vector<ObjectAccess> objects;
+    /// The result of check_privileges(), valid as long as the plan. If it failed, the plan is empty.
+    std::optional<Error> denial;
+    GeneratedFor generated;
+    PastReads past_reads = PastReads::kStatement;
+    std::shared_ptr<const Expr> as_of;
+    std::vector<RoutinePtr> routines;  // called by the plan
+    /// For a statement inside a function: the function's variables, set only during planning and execution.
+    Variables* variables = nullptr;
+    /// For a statement inside a function: the type to which its only column is converted.
+    Type wanted;
+    std::uint64_t catalog_number = 0;  // of the catalog used for planning
+    std::uint64_t catalog_version = 0;
+    std::vector<Oid> search_path;
+    Oid role = kInvalidOid;
+    bool row_security = true;  // the setting at planning time
+};
+
+using PreparedPtr = std::shared_ptr<Prepared>;
+
+/// A prepared statement with bound parameters, ready to run or partly fetched. Also represents a cursor.
+struct Portal {
+    std::string name;
+    // Owns a cursor's syntax tree, which its plan may point into
+    std::shared_ptr<const ast::Statement> declaration;
+    PreparedPtr statement;
+    std::vector<Value> parameters;
+    std::vector<ValueFormat> formats;
+    std::unique_ptr<CursorRun> run;  // for cursors and suspended portals
+    std::unique_ptr<CursorRows>
+        rows;  // materialized result of a SCROLL cursor or a held cursor
+    bool no_scroll = false;
+    bool held = false;  // WITH HOLD, and its transaction has committed
+    bool started = false;
+    bool done = false;
+    // For a utility statement, set once it has run:
+    std::string tag;
+    bool answers_rows = false;
+    bool is_cursor = false;  // created by DECLARE
+    bool is_positioned = false;  // usable in WHERE CURRENT OF
+    bool holdable = false;
+    bool is_read_by_loop = false;  // read by a procedure's loop, whose body may end the transaction
+    bool scrollable = false;
+    std::uint64_t rows_sent = 0;
+    std::int64_t nanos = 0;  // execution time so far
+    std::uint64_t number = 0;  // increases in order of creation
+    std::int64_t creation_time = 0;
+    /// The current row's location in each table of `statement->positioned`, for WHERE CURRENT OF. nullopt if the cursor
+    /// is not on a row.
+    std::optional<std::vector<Value>> places;
+
+    /// Records the locations of the last row of `chunk` in `places`, removes the hidden location columns and returns
+    /// `chunk`. Must be called for every chunk that the plan produces.
+    Chunk& pass(Chunk& chunk);
+};
+
+using PortalPtr = std::shared_ptr<Portal>;
+
+/// Returns true for the statements that have a plan: SELECT, INSERT, UPDATE, DELETE and MERGE.
+bool is_query_kind(ast::StatementKind kind);
+/// Returns the CommandComplete tag of a query, such as "SELECT 5" or "INSERT 0 1".
+std::string query_tag(ast::StatementKind kind, std::uint64_t rows);
+
+}  // namespace aerolith

@@ -1,0 +1,63 @@
+#pragma once
+
+#include <atomic>
+#include <mutex>
+#include <set>
+
+#include "session/session.h"
+#include "storage/encoding/fields.h"
+
+namespace aerolith {
+
+/// The current state of one session, for pg_stat_activity. Only the session itself writes it. `mutex` protects every
+/// field except `fingerprint`.
+struct Activity {
+    std::mutex mutex;
+    SessionOptions options;
+    Oid database = kInvalidOid;
+    Oid role = kInvalidOid;
+    std::int64_t backend_start = 0;
+    std::int64_t transaction_start = 0;
+    std::int64_t query_start = 0;
+    std::int64_t state_change = 0;
+    std::string state = "idle";
+    std::string query;
+    std::set<std::string> exported_snapshots;  ///< exported by the open transaction
+    std::atomic<std::uint64_t> fingerprint{0};  ///< of the running statement; needs no mutex
+};
+
+/// One row of pg_stat_activity, in the form that nodes exchange. Times are microseconds since the Unix epoch, or 0 if
+/// not set.
+struct ActivityRecord {
+    std::int32_t process_id = 0;
+    Oid database = kInvalidOid;
+    Oid role = kInvalidOid;
+    std::string database_name, role_name, application_name, client_address;
+    std::int32_t client_port = -1;
+    std::int64_t backend_start = 0, transaction_start = 0, query_start = 0, state_change = 0;
+    std::string state, query;
+
+    /// Returns a copy of `activity`. Locks its mutex.
+    static ActivityRecord of(std::int32_t process_id, Activity& activity);
+
+    template <class Archive>
+    void fields(Archive& archive) {
+        archive(process_id, database, role, database_name, role_name, application_name,
+                client_address, client_port, backend_start, transaction_start, query_start,
+                state_change, state, query);
+    }
+};
+
+/// The TLS details of a session with an encrypted connection, in the form that nodes exchange.
+struct EncryptedSession {
+    std::int32_t process_id = 0;
+    std::string version, cipher;
+    std::int32_t bits = 0;
+
+    template <class Archive>
+    void fields(Archive& archive) {
+        archive(process_id, version, cipher, bits);
+    }
+};
+
+}  // namespace aerolith

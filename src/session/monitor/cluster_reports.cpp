@@ -1,0 +1,254 @@
+// The methods of ClusterSessions that collect monitoring data from all nodes.
+#include "jobs/job_table.h"
+#include "runtime/statement_cancel.h"
+#include "session/instance_parts.h"
+#include "session/monitor/cluster_sessions.h"
+
+namespace aerolith {
+namespace {
+
+/// The counters of one object. Nodes of other versions may send more or fewer values.
+struct CountRecord {
+    CountedObject object;
+    std::vector<std::int64_t> values;
+
+    template <class Archive>
+    void fields(Archive& archive) {
+        archive(object.database, object.relation, values);
+    }
+};
+
+std::vector<CountRecord> count_records(const CountTable& table) {
+    std::vector<CountRecord> records;
+    for (const auto& [object, counts] : table.read())
+        records.push_back({object, {counts.values.begin(), counts.values.end()}});
+    return records;
+}
+
+std::vector<TransactionRecord> transaction_records(NodeStorage& storage) {
+    std::vector<TransactionRecord> records;
+    for (const TransactionInfo& each : storage.transactions().transactions())
+        records.push_back({each});
+    return records;
+}
+
+}  // namespace
+
+template <class Record>
+ClusterSessions::FromNodes<Record> ClusterSessions::ask_all(SessionRequest what,
+                                                            std::vector<Record> own,
+                                                            CancelToken& cancel) {
+    FromNodes<Record> all;
+    all.emplace(node_ ? node_->configuration().node : 1, std::move(own));
+    for (RaftNode node : other_nodes()) {
+        ByteWriter request;
+        request.put(what);
+        const Result<std::string> answer = ask(*node_, node, request.take(), cancel);
+        if (!answer.ok()) continue;
+        FieldReader reader(*answer);
+        std::vector<Record> records;
+        reader(records);
+        if (reader.finish().ok()) all.emplace(node, std::move(records));
+    }
+    return all;
+}
+
+ClusterSessions::FromNodes<JobRecord> ClusterSessions::all_jobs(CancelToken& cancel) {
+    FromNodes<JobRecord> all = ask_all(SessionRequest::kJobs, jobs().list(), cancel);
+    Result<std::vector<StoredJob>> stored = JobTable(parts_.storage->transactions()).list();
+    if (!stored.ok()) return all;
+    for (StoredJob& job : *stored) {
+        for (auto& [node, listed] : all) {
+            const auto seen = std::ranges::find(listed, job.record.number, &JobRecord::number);
+            if (seen == listed.end()) continue;
+            if (node == job.node && job.record.state == JobState::kRunning && !seen->has_ended())
+                job.record = *seen;
+            listed.erase(seen);
+        }
+        all[job.node].push_back(std::move(job.record));
+    }
+    return all;
+}
+
+bool ClusterSessions::does_any_other(CancelToken& cancel, const auto&... fields) {
+    return std::ranges::any_of(other_nodes(), [&](RaftNode node) {
+        FieldWriter request;
+        request(fields...);
+        const Result<std::string> answer = ask(*node_, node, request.take(), cancel);
+        return answer.ok() && *answer == "\1";
+    });
+}
+
+bool ClusterSessions::own_has_exported(Oid database, const std::string& snapshot) {
+    const std::lock_guard lock(parts_.sessions_mutex);
+    return std::ranges::any_of(parts_.sessions, [&](const auto& session) {
+        Activity& activity = *session.second.activity;
+        const std::lock_guard inner(activity.mutex);
+        return activity.database == database && activity.exported_snapshots.contains(snapshot);
+    });
+}
+
+bool ClusterSessions::has_exported(Oid database, const std::string& snapshot, CancelToken& cancel) {
+    return own_has_exported(database, snapshot) ||
+           does_any_other(cancel, SessionRequest::kHasExported, database, snapshot);
+}
+
+bool ClusterSessions::cancel_job(std::uint64_t number, CancelToken& cancel) {
+    return jobs().cancel(number) || does_any_other(cancel, SessionRequest::kCancelJob, number);
+}
+
+bool ClusterSessions::steer_job(std::uint64_t number, JobState state, CancelToken& cancel) {
+    return jobs().steer(number, state) ||
+           does_any_other(cancel, SessionRequest::kSteerJob, number, state);
+}
+
+ClusterSessions::FromNodes<TransactionRecord> ClusterSessions::all_transactions(
+    CancelToken& cancel) {
+    return ask_all(SessionRequest::kTransactions, transaction_records(*parts_.storage), cancel);
+}
+
+ClusterSessions::FromNodes<NodeMetric> ClusterSessions::all_metrics(CancelToken& cancel) {
+    return ask_all(SessionRequest::kMetrics, node_metrics(parts_), cancel);
+}
+
+ClusterSessions::FromNodes<ProgressRecord> ClusterSessions::all_progress(CancelToken& cancel) {
+    return ask_all(SessionRequest::kProgress, CommandProgress::list(), cancel);
+}
+
+std::vector<EncryptedSession> ClusterSessions::own_encrypted() {
+    std::vector<EncryptedSession> sessions;
+    std::lock_guard lock(parts_.sessions_mutex);
+    for (const auto& [process_id, entry] : parts_.sessions) {
+        std::lock_guard session_lock(entry.activity->mutex);
+        if (const auto& encryption = entry.activity->options.encryption)
+            sessions.push_back(
+                {process_id, encryption->version, encryption->cipher, encryption->bits});
+    }
+    return sessions;
+}
+
+ClusterSessions::FromNodes<EncryptedSession> ClusterSessions::all_encrypted(CancelToken& cancel) {
+    return ask_all(SessionRequest::kEncrypted, own_encrypted(), cancel);
+}
+
+ClusterSessions::FromNodes<SessionSample> ClusterSessions::all_samples(CancelToken& cancel) {
+    return ask_all(SessionRequest::kSamples, parts_.sample_sessions(), cancel);
+}
+
+ClusterSessions::FromNodes<SessionSample> ClusterSessions::all_history(CancelToken& cancel) {
+    return ask_all(SessionRequest::kHistory, parts_.history.read(), cancel);
+}
+
+ClusterSessions::FromNodes<StatementRecord> ClusterSessions::all_statements(CancelToken& cancel) {
+    return ask_all(SessionRequest::kStatements, parts_.statements.read(), cancel);
+}
+
+CountsByObject ClusterSessions::summed_counts(CancelToken& cancel) {
+    CountsByObject sums;
+    for (const auto& [node, records] :
+         ask_all(SessionRequest::kCounts, count_records(parts_.counts), cancel)) {
+        for (const auto& [object, values] : records) {
+            Counts counts;
+            std::copy_n(values.begin(), std::min(values.size(), counts.values.size()),
+                        counts.values.begin());
+            sums[object].add(counts);
+            if (object.relation != kInvalidOid) sums[{object.database}].add(counts, kRowCounts);
+        }
+    }
+    return sums;
+}
+
+void ClusterSessions::tell_others(SessionRequest what, const auto& body) {
+    for (RaftNode node : other_nodes()) {
+        FieldWriter request;
+        request(what, body);
+        (void)ask(*node_, node, request.take(), statement_cancel_token());
+    }
+}
+
+void ClusterSessions::reset_counts_elsewhere(const std::vector<CountReset>& resets) {
+    if (!resets.empty()) tell_others(SessionRequest::kResetCounts, resets);
+}
+
+void ClusterSessions::reset_statements(const StatementRecord::Key& pattern) {
+    parts_.statements.reset(pattern);
+    tell_others(SessionRequest::kResetStatements, pattern);
+}
+
+Result<std::string> ClusterSessions::answer_report(SessionRequest what, std::string_view body) {
+    FieldReader request(body);
+    FieldWriter answer;
+    switch (what) {
+        case SessionRequest::kJobs:
+            answer(jobs().list());
+            break;
+        case SessionRequest::kCancelJob: {
+            std::uint64_t number = 0;
+            request(number);
+            answer(jobs().cancel(number));
+            break;
+        }
+        case SessionRequest::kHasExported: {
+            Oid database = kInvalidOid;
+            std::string snapshot;
+            request(database, snapshot);
+            answer(request.finish().ok() && own_has_exported(database, snapshot));
+            break;
+        }
+        case SessionRequest::kSteerJob: {
+            std::uint64_t number = 0;
+            JobState state{};
+            request(number, state);
+            answer(request.finish().ok() && jobs().steer(number, state));
+            break;
+        }
+        case SessionRequest::kMetrics:
+        case SessionRequest::kTransactions: {
+            const std::lock_guard lock(parts_.open_mutex);
+            if (!parts_.is_open) return Error(SqlState::kCannotConnectNow, "the node is starting up or shutting down");
+            if (what == SessionRequest::kMetrics)
+                answer(node_metrics(parts_));
+            else
+                answer(transaction_records(*parts_.storage));
+            break;
+        }
+        case SessionRequest::kProgress:
+            answer(CommandProgress::list());
+            break;
+        case SessionRequest::kEncrypted:
+            answer(own_encrypted());
+            break;
+        case SessionRequest::kSamples:
+            answer(parts_.sample_sessions());
+            break;
+        case SessionRequest::kHistory:
+            answer(parts_.history.read());
+            break;
+        case SessionRequest::kStatements:
+            answer(parts_.statements.read());
+            break;
+        case SessionRequest::kCounts:
+            answer(count_records(parts_.counts));
+            break;
+        case SessionRequest::kResetCounts: {
+            std::vector<CountReset> resets;
+            request(resets);
+            TRY(request.finish());
+            for (const CountReset& reset : resets)
+                parts_.counts.reset({reset.database, reset.relation}, reset.which);
+            break;
+        }
+        case SessionRequest::kResetStatements: {
+            StatementRecord::Key pattern;
+            request(pattern);
+            TRY(request.finish());
+            parts_.statements.reset(pattern);
+            break;
+        }
+        default:
+            return Error(SqlState::kProtocolViolation, "received an unknown session request from another node");
+    }
+    return answer.take();
+}
+
+}  // namespace aerolith

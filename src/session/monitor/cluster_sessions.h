@@ -1,0 +1,116 @@
+#pragma once
+
+#include <optional>
+
+#include "ddl/command_progress.h"
+#include "executor/counts/transaction_counts.h"
+#include "monitoring/session_history.h"
+#include "monitoring/statement_table.h"
+#include "runtime/jobs.h"
+#include "session/instance.h"
+#include "session/monitor/activity.h"
+#include "session/monitor/node_metrics.h"
+#include "txn/node/session_requests.h"
+#include "txn/transaction_manager.h"
+
+namespace aerolith {
+
+//   request = kind(u8) [process id(i32) of kCancel and kTerminate
+//                       | count(u32) CountReset* of kResetCounts
+//                       | StatementRecord::Key of kResetStatements | number(u64) of kCancelJob
+//                       | number(u64) JobState(u8) of kSteerJob
+//                       | database(u32) name of kHasExported]
+// Answer: found(u8) for kCancel, kTerminate, kHasExported, kCancelJob and kSteerJob; empty for the resets;
+// count(u32) and that many records for all other kinds.
+enum class SessionRequest : std::uint8_t {
+    kList = 1,
+    kCancel = 2,
+    kTerminate = 3,
+    kJobs = 4,
+    kMetrics = 5,
+    kEncrypted = 6,
+    kSamples = 7,
+    kHistory = 8,
+    kStatements = 9,
+    kCounts = 10,
+    kResetCounts = 11,
+    kResetStatements = 12,
+    kCancelJob = 13,
+    kSteerJob = 14,
+    kTransactions = 15,
+    kHasExported = 16,
+    kProgress = 17
+};
+
+struct TransactionRecord : TransactionInfo {
+    void fields(auto& archive) {
+        archive(process_id, transaction_id, start_wall_micros, isolation, oldest_snapshot,
+                write_bytes);
+    }
+};
+
+/// Lists, cancels and terminates the sessions of all nodes, collects their monitoring data, and serves the same
+/// requests from other nodes. A node that does not respond in time is left out of the results. In single-node mode only
+/// local sessions exist. Thread-safe.
+class ClusterSessions final : public SessionRequests {
+  public:
+    explicit ClusterSessions(Instance::Parts& parts) : parts_(parts) {}
+    /// Sets the cluster node, or nullptr in single-node mode.
+    /// REQUIRES: no session has started yet.
+    void set_node(ClusterNode* node) { node_ = node; }
+
+    /// Returns the sessions of all nodes, ordered by process id. Waits for the other nodes.
+    std::vector<ActivityRecord> list(CancelToken& cancel);
+    /// Returns the session with `process_id`, on any node, or nullopt if there is none.
+    std::optional<ActivityRecord> find(std::int32_t process_id, CancelToken& cancel);
+    /// Cancels the statement of a session on any node (kUserRequest) or terminates the session. Returns false if there
+    /// is no such session.
+    bool stop(std::int32_t process_id, CancelReason reason, CancelToken& cancel);
+    /// Returns whether an open transaction in the database has exported the snapshot of that name.
+    bool has_exported(Oid database, const std::string& snapshot, CancelToken& cancel);
+
+    // The all_*() methods return monitoring records grouped by node (see cluster_reports.cpp).
+    template <class Record>
+    using FromNodes = std::map<RaftNode, std::vector<Record>>;
+    /// Returns the jobs of all nodes, including durable jobs whose node is unreachable.
+    FromNodes<JobRecord> all_jobs(CancelToken& cancel);
+    /// Calls Jobs::cancel() on each node until it returns true. Returns false if it never does.
+    bool cancel_job(std::uint64_t number, CancelToken& cancel);
+    /// Calls Jobs::steer() on each node until it returns true. Returns false if it never does.
+    bool steer_job(std::uint64_t number, JobState state, CancelToken& cancel);
+    FromNodes<NodeMetric> all_metrics(CancelToken& cancel);
+    FromNodes<TransactionRecord> all_transactions(CancelToken& cancel);
+    FromNodes<ProgressRecord> all_progress(CancelToken& cancel);
+    FromNodes<EncryptedSession> all_encrypted(CancelToken& cancel);
+    FromNodes<SessionSample> all_samples(CancelToken& cancel);
+    FromNodes<SessionSample> all_history(CancelToken& cancel);
+    FromNodes<StatementRecord> all_statements(CancelToken& cancel);
+    /// Returns the statistics counters summed over all nodes. The entry of a database includes the kRowCounts of its
+    /// relations.
+    CountsByObject summed_counts(CancelToken& cancel);
+    /// Applies `resets` on all other nodes. Ignores nodes that do not respond.
+    void reset_counts_elsewhere(const std::vector<CountReset>& resets);
+    /// Resets the pg_stat_statements entries that match `pattern` on all nodes.
+    void reset_statements(const StatementRecord::Key& pattern);
+
+  private:
+    template <class Record>
+    FromNodes<Record> ask_all(SessionRequest what, std::vector<Record> own, CancelToken& cancel);
+    bool does_any_other(CancelToken& cancel, const auto&... fields);
+    void tell_others(SessionRequest what, const auto& body);
+    Result<std::string> answer_report(SessionRequest what, std::string_view body);
+    Result<std::string> answer(std::string_view request) override;
+    std::vector<ActivityRecord> own();
+    std::vector<EncryptedSession> own_encrypted();
+    bool own_has_exported(Oid database, const std::string& snapshot);
+    bool stop_own(std::int32_t process_id, CancelReason reason);
+    std::vector<ActivityRecord> ask_for_list(RaftNode node, CancelToken& cancel);
+    std::vector<RaftNode> other_nodes() const;
+    /// Returns the other nodes that may own the session with `process_id`.
+    std::vector<RaftNode> nodes_of(std::int32_t process_id) const;
+
+    Instance::Parts& parts_;
+    ClusterNode* node_ = nullptr;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,246 @@
+#include "session/monitor/node_metrics.h"
+
+#include <filesystem>
+
+#include "backup/backup.h"
+#include "common/fast_paths.h"
+#include "common/process_memory.h"
+#include "jobs/job_table.h"
+#include "runtime/io_counts.h"
+#include "runtime/jobs.h"
+#include "runtime/trace.h"
+#include "session/instance_parts.h"
+#include "txn/node/cluster_node.h"
+#include "txn/node/disk_space_guard.h"
+
+namespace aerolith {
+
+namespace {
+
+class MetricList {
+  public:
+    void add(std::string_view name, std::uint64_t value, std::string_view unit,
+             std::string_view help, std::string label = {}) {
+        metrics_.push_back({std::string(name), std::move(label), static_cast<std::int64_t>(value),
+                            std::string(unit), std::string(help)});
+    }
+    /// Adds a metric that only increases.
+    void count(std::string_view name, std::uint64_t value, std::string_view unit,
+               std::string_view help, std::string label = {},
+               NodeMetric::Kind kind = NodeMetric::Kind::kCounter) {
+        add(name, value, unit, help, std::move(label));
+        metrics_.back().kind = kind;
+    }
+    std::vector<NodeMetric> take() { return std::move(metrics_); }
+
+  private:
+    std::vector<NodeMetric> metrics_;
+};
+
+std::size_t open_sessions(Instance::Parts& parts) {
+    std::lock_guard lock(parts.sessions_mutex);
+    return parts.sessions.size();
+}
+
+void add_sessions(Instance::Parts& parts, MetricList& list) {
+    const NodeCounters& counters = parts.counters;
+    const std::int64_t up = system_clock().wall_micros() - parts.start_time;
+    list.add("uptime", static_cast<std::uint64_t>(std::max<std::int64_t>(up, 0) / 1000000), "s",
+             "Time since the node started. All counters start at zero with the node.");
+    list.add("sessions", open_sessions(parts), "", "Number of connected clients.");
+    const std::vector<SessionSample> active = parts.sample_sessions();
+    const auto is_blocked = [](const SessionSample& each) {
+        return name_of(each.wait_event).type == "Lock";
+    };
+    list.add("sessions_active", active.size(), "", "Number of sessions that are executing a statement.");
+    list.add("sessions_blocked",
+             static_cast<std::uint64_t>(std::ranges::count_if(active, is_blocked)), "",
+             "Number of sessions that are waiting for a lock.");
+    list.add("sessions_allowed", static_cast<std::uint64_t>(parts.options.max_connections), "",
+             "Maximum number of sessions (max_connections).");
+    list.count("sessions_opened", counters.sessions, "", "Number of client connections accepted.");
+    list.count("sessions_refused", counters.sessions_refused, "",
+               "Number of client connections rejected after successful authentication.");
+    list.count("statements", counters.statements, "", "Number of statements received from clients.");
+    list.count("reused_queries", counters.reused_queries, "",
+               "Unprepared queries that reused the parsing and binding of an earlier one.");
+    list.count("errors", counters.errors, "", "Number of errors reported to clients.");
+    list.count("transactions_committed", counters.commits, "", "Number of transactions committed by this node's clients.");
+    list.count("transactions_rolled_back", counters.rollbacks, "", "Number of transactions of this node's clients that were rolled back.");
+    const std::vector<JobRecord> all = jobs().list();
+    list.add(
+        "jobs_running",
+        static_cast<std::uint64_t>(std::ranges::count(all, JobState::kRunning, &JobRecord::state)),
+        "", "Number of jobs running on this node. See aerolith.jobs.");
+}
+
+void add_durations(const NodeCounters& counters, MetricList& list) {
+    std::uint64_t statements = 0;
+    for (std::size_t i = 0; i < counters.durations.size(); ++i) {
+        statements += counters.durations[i];
+        const std::string bound =
+            i < NodeCounters::kDurationMicros.size()
+                ? fmt::format("le {}", static_cast<double>(NodeCounters::kDurationMicros[i]) / 1e6)
+                : "le +Inf";
+        list.count("statement_duration", statements, "",
+                   "Histogram of statement durations. Bucket bounds are in seconds.", bound,
+                   NodeMetric::Kind::kBucket);
+    }
+    list.count("statement_duration_sum", counters.duration_nanos / 1000, "us",
+               "Total duration of all finished statements.");
+}
+
+void add_machine(Instance::Parts& parts, MetricList& list) {
+    list.add("memory_bytes", static_cast<std::uint64_t>(process_memory::resident_bytes()), "B",
+             "Resident memory of the server process.");
+    list.add("memory_limit_bytes", static_cast<std::uint64_t>(process_memory::limit_bytes()), "B",
+             "Memory limit of the server process.");
+    std::error_code failure;
+    const auto disk = std::filesystem::space(parts.options.data_directory, failure);
+    if (failure) return;
+    list.add("disk_bytes", disk.capacity, "B", "Size of the file system of the data directory.");
+    list.add("disk_free_bytes", disk.available, "B", "Free space on the file system of the data directory.");
+    DiskSpaceGuard& guard = parts.storage->disk_space();
+    list.add("disk_full", guard.is_full(), "",
+             "1 if writes are rejected because the disk of the data directory is full.");
+    list.add("disk_reserved_bytes", guard.reserved_bytes(), "B",
+             "Space that is reserved for DROP, TRUNCATE, VACUUM and a restart on a full disk.");
+}
+
+/// Returns the seconds since the start of the newest successful BACKUP job on record, for any destination, or nullopt
+/// if there is none.
+std::optional<std::int64_t> age_of_last_backup_job(NodeStorage& storage) {
+    const Result<std::vector<StoredJob>> stored = JobTable(storage.transactions()).list();
+    if (!stored.ok()) return std::nullopt;
+    std::int64_t started = 0;
+    for (const StoredJob& job : *stored)
+        if (job.record.kind == BackupTask::kJob && job.record.state == JobState::kDone)
+            started = std::max(started, job.record.started);
+    if (started == 0) return std::nullopt;
+    return std::max<std::int64_t>(system_clock().wall_micros() - started, 0) / 1'000'000;
+}
+
+void add_backups(Instance::Parts& parts, MetricList& list) {
+    if (const auto age = age_of_last_backup_job(*parts.storage))
+        list.add("last_backup_age", static_cast<std::uint64_t>(*age), "s",
+                 "Time since the last successful backup began, scheduled or manual.");
+    if (const auto age = parts.backups->backup_age())
+        list.add("backup_age", static_cast<std::uint64_t>(*age), "s",
+                 "Age of the newest backup in aerolith.backup_to. Only the leader reports it.");
+    if (const auto age = parts.backups->archive_age())
+        list.add("archive_age", static_cast<std::uint64_t>(*age), "s",
+                 "Time since the archive last had all commits. Only the leader reports it.");
+}
+
+void add_members(ClusterNode& cluster, MetricList& list) {
+    const RaftStatus status = cluster.replica().status();
+    std::uint64_t voters = 0, reached = 0;
+    for (const RaftMember& member : status.configuration) {
+        if (member.role != RaftRole::kVoter) continue;
+        ++voters;
+        reached += member.id == cluster.configuration().node || cluster.connected(member.id);
+    }
+    list.add("leader", status.leader, "", "Id of the cluster leader known to this node, or 0 if there is none.");
+    list.add("voters", voters, "", "Number of voting nodes. A majority of them forms a quorum.");
+    list.add("voters_reached", reached, "", "Number of voting nodes that this node can reach, including itself.");
+}
+
+void add_storage(Instance::Parts& parts, MetricList& list) {
+    const NodeStorage::Statistics statistics = parts.storage->statistics();
+    list.add("log_bytes", statistics.log_bytes, "B", "Size of the write-ahead log that crash recovery would read.");
+    list.add("log_segments", statistics.log_segments, "", "Number of write-ahead log segment files.");
+    list.count("log_syncs", statistics.log_syncs, "", "Number of times the write-ahead log was synced to disk.");
+    list.count("index_folds", parts.folder ? parts.folder->folds() : 0, "",
+               "Number of GIN pending-list merges, including merges of empty lists.");
+    list.add("log_replayed", statistics.replayed_entries, "", "Number of log entries replayed at the last startup.");
+    list.count("commits_ordered", statistics.commits, "",
+               "Number of commits that this node has sequenced, as leader or in single-node mode.");
+    list.add("store_table_bytes", statistics.table_file_bytes, "B", "Size of RocksDB's table (SST) files.");
+    list.add("spill_file_bytes", statistics.spill_file_bytes, "B",
+             "Size of the files with the uncommitted writes and row locks of large transactions.");
+    list.count("tombstones_read", statistics.tombstones_read, "",
+               "Deleted rows and index entries that scans have had to step over.");
+    list.add("store_memtable_bytes", statistics.memtable_bytes, "B", "Size of RocksDB's memtables.");
+    list.add("store_cache_bytes", statistics.block_cache_bytes, "B", "Size of RocksDB's block cache.");
+}
+
+void add_io(MetricList& list) {
+    constexpr const char* kSources[] = {"rows", "upkeep", "log", "temporary"};
+    constexpr const char* kOperations[] = {"read", "write", "sync"};
+    for (std::size_t source = 0; source < std::size(kSources); ++source) {
+        const std::string label = fmt::format("source {}", kSources[source]);
+        for (std::size_t operation = 0; operation < std::size(kOperations); ++operation) {
+            const IoCount& count = io_count(IoSource(source), IoOperation(operation));
+            const std::string name = fmt::format("io_{}", kOperations[operation]);
+            list.count(name + "s", count.calls, "", "Number of system calls for this I/O operation. See pg_stat_io.", label);
+            list.count(name + "_time", count.nanos / 1000, "us", "Total time spent in this I/O operation.", label);
+            if (IoOperation(operation) != IoOperation::kSync)
+                list.count(name + "_bytes", count.bytes, "B", "Bytes transferred by this I/O operation.", label);
+        }
+    }
+}
+
+void add_fast_paths(MetricList& list) {
+    for (std::size_t path = 0; path < std::size(kFastPathNames); ++path)
+        list.count("fast_path_hits", hits_of(FastPath(path)), "",
+                   "Uses of a cache or shortcut that aerolith.disabled_fast_paths can disable.",
+                   fmt::format("path {}", kFastPathNames[path]));
+}
+
+void add_groups(ClusterNode& cluster, MetricList& list) {
+    std::uint64_t groups = 0, led = 0, resting = 0, committed = 0, applied = 0, proposed = 0;
+    for (const auto& replica : cluster.groups().all()) {
+        const RaftStatus status = replica->status();
+        ++groups;
+        led += status.leader == replica->self();
+        resting += replica->is_resting();
+        committed += status.commit;
+        applied += std::min(replica->applied_index(), status.commit);
+        proposed += replica->proposed();
+    }
+    list.add("groups", groups, "", "Number of Raft groups with a replica on this node.");
+    list.add("groups_led", led, "", "Number of Raft groups that this node leads.");
+    list.add("groups_resting", resting, "", "Number of quiesced (idle) Raft groups on this node.");
+    list.add("entries_proposed", proposed, "", "Number of Raft log entries that this node has proposed as leader.");
+    list.add("entries_committed", committed, "",
+             "Sum of the commit indexes of all Raft groups on this node.");
+    list.add("entries_unapplied", committed - applied, "", "Number of committed Raft log entries that this node has not applied yet.");
+}
+
+void add_peers(ClusterNode& cluster, MetricList& list) {
+    for (const auto& [node, traffic] : cluster.traffic()) {
+        const std::string label = fmt::format("node {}", node);
+        list.add("peer_connected", cluster.connected(node), "", "1 if this node is connected to the peer node.", label);
+        list.count("peer_frames_sent", traffic.frames_sent, "", "Number of messages sent to the peer node.", label);
+        list.count("peer_bytes_sent", traffic.bytes_sent, "B", "Bytes sent to the peer node, before encryption.", label);
+        list.count("peer_frames_received", traffic.frames_received, "", "Number of messages received from the peer node.", label);
+        list.count("peer_bytes_received", traffic.bytes_received, "B", "Bytes received from the peer node, after decryption.", label);
+        list.add("peer_round_trip", traffic.round_trip_micros, "us", "Round-trip time of the last ping to the peer node.", label);
+    }
+}
+
+}  // namespace
+
+std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
+    MetricList list;
+    add_sessions(parts, list);
+    add_durations(parts.counters, list);
+    add_machine(parts, list);
+    add_storage(parts, list);
+    add_io(list);
+    add_fast_paths(list);
+    list.count("spans_lost", spans().lost(), "", "Number of trace spans that were not delivered to the collector.");
+    list.add("backup_configured", !parts.setting_files->value("aerolith.backup_to").empty(), "",
+             "1 if aerolith.backup_to is set, so that this node takes scheduled backups while it is the leader.");
+    add_backups(parts, list);
+    if (ClusterNode* cluster = parts.storage->cluster()) {
+        list.add("removed", !parts.check_member().ok(), "",
+                 "1 if this node has been removed from its cluster.");
+        add_members(*cluster, list);
+        add_groups(*cluster, list);
+        add_peers(*cluster, list);
+    }
+    return list.take();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,195 @@
+#include "session/routines/session_sql.h"
+
+#include "catalog/tree_codec.h"
+#include "executor/foreign_keys/foreign_keys.h"
+#include "functions/text/text_functions.h"
+#include "planner/bind/stored/stored_trees.h"
+#include "planner/physical/plan.h"
+#include "planner/planner.h"
+#include "plpgsql/kept_rows.h"
+#include "session/backend/backend.h"
+#include "session/routines/routine_calls.h"
+#include "session/run/embedded_statements.h"
+#include "session/run/queries.h"
+#include "session/statements/session_statements.h"
+
+namespace aerolith {
+
+SessionSql::SessionSql(Backend& session, RoutineCalls& calls, const CatalogPtr& catalog)
+    : FunctionSql(session, catalog), session_(session), calls_(calls) {}
+
+std::optional<Snapshot> SessionSql::take_own_snapshot() {
+    const std::optional<Snapshot> before = session_.frame().snapshot;
+    if (const Result<Snapshot> now = session_.transaction_state().begin_statement({}, true);
+        now.ok())
+        session_.frame().snapshot = *now;
+    return before;
+}
+
+void SessionSql::restore_snapshot(const std::optional<Snapshot>& before) {
+    session_.frame().snapshot = before;
+}
+
+Result<Value> SessionSql::call(const Routine& routine, std::span<Value> arguments, Type result) {
+    return calls_.call_one(routine, arguments, result);
+}
+
+std::uint64_t SessionSql::epoch() const {
+    return session_.transaction_state().count();
+}
+
+Result<PreparedPtr> SessionSql::prepare(const std::string& text, Variables& variables,
+                                        Type wanted) {
+    std::vector<RawStatement> statements = TRY(Parser().parse(text));
+    if (statements.size() != 1)
+        return Error(SqlState::kSyntaxError,
+                     statements.empty() ? "missing expression"
+                                        : "cannot insert multiple commands into a statement");
+    PreparedPtr prepared =
+        TRY(make_embedded(statements.front(), text, variables, wanted, session_));
+    if (prepared->kind == ast::StatementKind::kExplain ||
+        prepared->kind == ast::StatementKind::kShow) {
+        Session::StatementDescription description;
+        describe_session_statement(*statements.front().statement, session_, description);
+        prepared->returns_rows = true;
+        prepared->fields = std::move(description.fields);
+    }
+    return prepared;
+}
+
+Result<PreparedPtr> SessionSql::prepare(const StoredTree& statement, Variables& variables) {
+    const std::shared_ptr<const ast::Statement> root = TRY(decode_statement(statement->nodes));
+    return make_embedded({root, root->kind}, {}, variables, {}, session_, statement);
+}
+
+Result<FunctionSql::Condition> SessionSql::prepare_condition(const BoundTree& tree,
+                                                             const RelationDescriptor& table) {
+    const SessionEval::Away away = session_.away();
+    BindEnvironment environment = bind_environment();
+    BoundStatement bound = TRY(bind_stored_condition(tree, table, environment));
+    Prepared prepared;
+    prepared.is_query = true;
+    prepared.plan = plan_statement(bound, eval());
+    if (prepared.plan->constant_error) return prepared.plan->constant_error->clone();
+    std::shared_ptr<const Expr> condition = lone_expression(prepared);
+    ASSERT(condition);
+    return Condition{std::make_shared<ReadyExpression>(std::move(condition)),
+                     std::move(bound.routines)};
+}
+
+std::unique_ptr<ExecContext> SessionSql::expression_context() {
+    return std::make_unique<ExecContext>(session_.exec_context(session_.transaction().snapshot()));
+}
+
+Result<std::uint64_t> SessionSql::run(Prepared& prepared, const std::vector<Value>& variables,
+                                      bool reads_as_caller, PushTarget& target,
+                                      const RowsByNumber* rows) {
+    TRY(may_act());
+    if (!prepared.is_query && prepared.returns_rows)
+        return push_answer(prepared, variables, target);
+    return run_embedded(prepared, variables, reads_as_caller, target, rows, session_);
+}
+
+Result<std::string> SessionSql::run_other(Prepared& prepared, Variables& names,
+                                          const std::vector<Value>& variables, Client& client) {
+    TRY(may_act());
+    return run_embedded_utility(prepared, {&names, &variables}, client, session_);
+}
+
+Result<std::string> SessionSql::open(PreparedPtr prepared, std::vector<Value> variables,
+                                     std::string name, std::optional<bool> scroll,
+                                     bool is_positioned) {
+    TRY(may_act());
+    if (name.empty()) name = session_.portals().new_name();
+    if (session_.portals().contains(name))
+        return error(SqlState::kDuplicateCursor, "cursor \"{}\" already in use", name);
+    auto portal = std::make_shared<Portal>();
+    portal->name = name;
+    portal->statement = std::move(prepared);
+    portal->parameters = std::move(variables);
+    portal->is_cursor = true;
+    portal->is_positioned = is_positioned;
+    portal->scrollable = scroll.value_or(false);
+    portal->no_scroll = scroll && !*scroll;
+    portal->creation_time = session_.eval().clock_time();
+    if (portal->statement->is_query)
+        TRY(open_cursor(*portal, session_));
+    else
+        TRY(keep_answer(*portal));
+    session_.portals().add(std::move(portal));
+    return name;
+}
+
+Status SessionSql::keep_answer(Portal& portal) {
+    portal.rows = session_.new_cursor_rows();
+    CollectTarget answer;
+    TRY(push_answer(*portal.statement, portal.parameters, answer));
+    for (const Chunk& chunk : answer.chunks) TRY(portal.rows->add(chunk));
+    return portal.rows->finish();
+}
+
+void SessionSql::keep_beyond_transaction(const std::string& cursor) {
+    session_.portals().all().at(cursor)->is_read_by_loop = true;
+}
+
+Result<Chunk> SessionSql::fetch(const std::string& cursor, std::uint64_t rows) {
+    TRY(may_act());
+    const PortalPtr portal = TRY(session_.portals().find(cursor));  // it may be closed meanwhile
+    if (portal->run) {
+        Chunk next = TRY(fetch_rows(*portal->run, rows, session_));
+        return std::move(portal->pass(next));
+    }
+    // The cursor was materialized when its transaction ended.
+    CursorRows& kept = *portal->rows;
+    const std::uint64_t first = kept.position() + 1;
+    rows = std::min(rows, kept.size() - std::min(kept.position(), kept.size()));
+    Chunk all;
+    TRY(kept.send(first, 1, std::min<std::uint64_t>(rows, kVectorSize), [&](Chunk& chunk) {
+        if (all.size > 0) return Status();  // of the next page: another time
+        all = chunk;
+        portal->pass(all);
+        kept.move_to(kept.position() + chunk.size);
+        return Status();
+    }));
+    return all;
+}
+
+Status SessionSql::close(const std::string& cursor) {
+    TRY(may_act());
+    return session_.portals().close_cursor(cursor);
+}
+
+Result<FunctionSql::Fetched> SessionSql::move(const std::string& cursor, std::string_view verb,
+                                              const std::string& direction) {
+    TRY(may_act());
+    const std::string text =
+        fmt::format("{} {} FROM {}", verb, direction, quoted_name(cursor, true));
+    const std::vector<RawStatement> parsed = TRY(Parser().parse(text));
+    Prepared prepared;
+    prepared.raw = parsed.front();
+    prepared.text = text;
+    KeptRows kept;
+    const std::string tag = TRY(run_embedded_utility(prepared, {}, kept, session_));
+    Fetched fetched;
+    fetched.fields = std::move(kept.fields);
+    fetched.count = std::stoull(tag.substr(tag.rfind(' ') + 1));
+    if (!kept.rows.empty()) fetched.row = std::move(kept.rows.front());
+    return fetched;
+}
+
+std::size_t SessionSql::begin_subtransaction() {
+    return session_.transaction_state().add_savepoint("");
+}
+
+Status SessionSql::end_subtransaction(std::size_t subtransaction, bool undo) {
+    Status undone = undo ? session_.transaction_state().roll_back_to(subtransaction) : Status();
+    session_.transaction_state().release(subtransaction);
+    return undone;
+}
+
+Status SessionSql::end_transaction(bool commit, bool chain) {
+    TRY(may_act());
+    return end_transaction_of_procedure(commit, chain, session_);
+}
+
+}  // namespace aerolith

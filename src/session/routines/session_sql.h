@@ -1,0 +1,52 @@
+#pragma once
+
+#include "plpgsql/function_sql.h"
+
+namespace aerolith {
+
+class Backend;
+class RoutineCalls;
+
+/// Implements FunctionSql for a session: runs the statements, cursors and subtransactions of
+/// user-defined functions in the session's transaction. Not thread-safe.
+class SessionSql final : public FunctionSql {
+  public:
+    /// `catalog` is the session's pointer to its current catalog. All three arguments must outlive
+    /// this object.
+    SessionSql(Backend& session, RoutineCalls& calls, const CatalogPtr& catalog);
+
+    std::uint64_t epoch() const override;
+    Result<PreparedPtr> prepare(const std::string& text, Variables& variables,
+                                Type wanted = {}) override;
+    Result<PreparedPtr> prepare(const StoredTree& statement, Variables& variables) override;
+    Result<Condition> prepare_condition(const BoundTree& tree,
+                                        const RelationDescriptor& table) override;
+    std::unique_ptr<ExecContext> expression_context() override;
+    Result<Value> call(const Routine& routine, std::span<Value> arguments, Type result) override;
+    Result<std::uint64_t> run(Prepared& prepared, const std::vector<Value>& variables,
+                              bool reads_as_caller, PushTarget& target,
+                              const RowsByNumber* rows = nullptr) override;
+    Result<std::string> run_other(Prepared& prepared, Variables& names,
+                                  const std::vector<Value>& variables, Client& client) override;
+    Result<std::string> open(PreparedPtr prepared, std::vector<Value> variables, std::string name,
+                             std::optional<bool> scroll, bool is_positioned) override;
+    void keep_beyond_transaction(const std::string& cursor) override;
+    Result<Chunk> fetch(const std::string& cursor, std::uint64_t rows) override;
+    Status close(const std::string& cursor) override;
+    Result<Fetched> move(const std::string& cursor, std::string_view verb,
+                         const std::string& direction) override;
+    std::size_t begin_subtransaction() override;
+    Status end_subtransaction(std::size_t subtransaction, bool undo) override;
+    Status end_transaction(bool commit, bool chain) override;
+
+  private:
+    std::optional<Snapshot> take_own_snapshot() override;
+    void restore_snapshot(const std::optional<Snapshot>& before) override;
+    /// Runs the EXPLAIN or SHOW of `portal` to its end and stores the rows in the portal.
+    Status keep_answer(Portal& portal);
+
+    Backend& session_;
+    RoutineCalls& calls_;
+};
+
+}  // namespace aerolith

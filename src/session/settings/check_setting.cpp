@@ -1,0 +1,52 @@
+#include "backup/object_store.h"
+#include "common/fast_paths.h"
+#include "common/name_list.h"
+#include "planner/rules/rule.h"
+#include "session/settings/settings.h"
+#include "txn/node/cluster_node.h"
+#include "types/text/encoding.h"
+
+namespace aerolith {
+
+namespace {
+
+Status check_encoding(const SettingSpec& spec, std::string_view value) {
+    const Encoding* encoding = find_encoding(value);
+    if (encoding && encoding->is_convertible()) return {};
+    Error refused =
+        error(encoding ? SqlState::kFeatureNotSupported : SqlState::kInvalidParameterValue,
+              "invalid value for parameter \"{}\": \"{}\"", spec.name, value);
+    if (!encoding) return refused;
+    return std::move(refused).detail(
+        fmt::format("Conversion between {} and UTF8 is not supported.", encoding->name));
+}
+
+/// Checks a list of key words. Case and surrounding spaces are ignored.
+Status check_relation_kinds(const SettingSpec& spec, std::string_view value) {
+    for (const std::string_view word : split_names(value)) {
+        if (same_setting_word(word, "view") || same_setting_word(word, "foreign-table")) continue;
+        return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
+                     spec.name, value)
+            .detail(fmt::format("Unrecognized key word: \"{}\".", word));
+    }
+    return {};
+}
+
+}  // namespace
+
+Status check_setting(const SettingSpec& spec, std::string_view value) {
+    if (spec.name == "client_encoding") return check_encoding(spec, value);
+    if (spec.name == "backslash_quote" && same_setting_word(value, "off"))
+        return not_supported("backslash_quote = off");
+    if (spec.name == "restrict_nonsystem_relation_kind") return check_relation_kinds(spec, value);
+    if (spec.name == "log_destination" && value != "stderr" && value != "jsonlog")
+        return not_supported(fmt::format("log_destination = '{}'", value))
+            .hint("Set log_destination to either stderr (plain text) or jsonlog.");
+    if (spec.name == "aerolith.backup_to" && !value.empty()) return check_place(value);
+    if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));
+    if (spec.name == "aerolith.disabled_fast_paths") TRY(parse_fast_paths(value));
+    if (spec.name == "aerolith.disabled_rules") TRY(parse_rules(value));
+    return {};
+}
+
+}  // namespace aerolith

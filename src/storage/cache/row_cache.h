@@ -1,0 +1,121 @@
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+
+#include "storage/cache/index_summary.h"
+#include "storage/cache/region_cache.h"
+
+namespace aerolith {
+
+/// Caches the newest versions of rows read by point lookups, in the format of the `rows` family. A hit takes three
+/// memory accesses, compared with a dozen in the engine. Writers must call written() after writing to the storage
+/// engine and before the commit becomes visible. Thread-safe.
+class RowCache {
+  public:
+    /// `most_bytes` is the capacity; 0 disables the cache.
+    RowCache(OrderedStore& engine, std::size_t most_bytes)
+        : engine_(engine), shard_bytes_(most_bytes / kShards) {}
+
+    /// Like OrderedStore::get() on the rows family. With Caching::kSpare, a miss does not add the row to the cache.
+    Result<bool> get(std::string_view key, std::string& value, Caching caching = Caching::kKeep);
+    /// Reports that `key` now has the concatenation of `value` and `more` as its value.
+    void written(std::string_view key, std::string_view value, std::string_view more);
+    /// Invalidates all cached rows in `span`, and possibly others. An empty `span.end` means no upper bound.
+    void forget(const KeySpan& span);
+    /// Returns false only if no row of the key's index is cached, so that invalidating the index loses nothing.
+    bool may_have_index_of(std::string_view key) const {
+        return indexes_[slot_of(key)].was_asked();
+    }
+
+    /// Enables read-ahead. `wake` is called when read_ahead() has work. Must be called before any get().
+    void enable_read_ahead(std::function<void()> wake) { wake_ = std::move(wake); }
+    /// Caches the rows adjacent to recent misses, which is cheaper per row than point lookups. Applies only to indexes
+    /// that miss often and appear to fit in the cache. Returns whether any misses were pending. Call it from a
+    /// background thread.
+    bool read_ahead();
+    /// Frees invalidated rows, if there are enough to justify scanning the whole cache. Call it from a background
+    /// thread.
+    void sweep();
+
+    /// Returns the cache for short scans. written() and forget() update it too.
+    RegionCache& regions() { return regions_; }
+    std::size_t bytes() const;
+
+  private:
+    static constexpr std::size_t kShards = 64, kSlots = 1021, kLongestRow = 8192;
+    /// Once the cache is full, only one in this many misses is admitted. Hot rows still get in, and a working set
+    /// larger than the cache does not cause a copy and an eviction on every miss.
+    static constexpr std::size_t kMissesPerKept = 8;
+
+    /// Stores the hash so that rehashing need not access the key's bytes.
+    struct Key {
+        explicit Key(std::string_view bytes);
+        bool operator==(const Key&) const = default;
+        friend std::size_t hash_value(const Key& key) { return key.hash; }
+
+        std::size_t hash;
+        std::string_view bytes;
+    };
+    struct Entry {
+        std::unique_ptr<char[]> bytes;  // key and value
+        std::uint32_t epoch;  // epoch of indexes_[slot] when read
+        std::uint16_t slot;
+        std::uint16_t value_bytes : 15;
+        bool was_used : 1;  // CLOCK reference bit
+    };
+    using Entries = boost::unordered_flat_map<Key, Entry>;
+    struct alignas(64) Shard {
+        mutable std::mutex mutex;
+        Entries entries;
+        std::size_t bytes = 0;
+        std::size_t hand = 0;  // CLOCK hand; 0 until the shard is full
+        std::uint64_t misses = 0;
+        std::uint64_t last_write = 0;
+    };
+    /// Captured before reading from the engine, to detect changes that make the result stale.
+    struct Moment {
+        std::uint32_t epoch;
+        std::uint64_t writes;
+    };
+
+    Shard& shard_of(const Key& key) { return shards_[key.hash % kShards]; }
+    static std::uint16_t slot_of(std::string_view key) { return index_of_key(key) % kSlots; }
+    bool is_forgotten(const Entry& entry) const {
+        return entry.epoch != indexes_[entry.slot].epoch();
+    }
+    /// Looks up `key`. An invalidated entry is removed and reported as not found.
+    Entries::iterator find(Shard& shard, const Key& key) const;
+    static void drop(Shard& shard, Entries::iterator entry);
+    static void drop_if(Shard& shard, const auto& goes);
+    void make_room(Shard& shard, std::size_t bytes) const;
+    bool keep(Shard& shard, Key key, std::uint32_t epoch, std::string_view value,
+              std::string_view more) const;
+    Moment now(std::string_view key) const {
+        return {indexes_[slot_of(key)].epoch(), writes_.load()};
+    }
+    /// Tries to cache a row read from the engine. Returns false if it is already cached, may be stale or is too large.
+    bool offer(const Key& key, std::string_view value, Moment read_at);
+    Result<bool> read_through(IndexSummary& index, std::string_view key, std::string& value);
+    void want_rows_around(std::string_view key);
+    /// Caches the rows on both sides of `key` and returns the last key read.
+    std::string read_rows_around(std::string_view key);
+
+    OrderedStore& engine_;
+    const std::size_t shard_bytes_;
+    std::array<IndexSummary, kSlots> indexes_;
+    std::atomic<std::uint64_t> forgotten_misses_{0};
+    std::function<void()> wake_;
+    std::mutex missed_mutex_;
+    std::vector<std::string> missed_;
+    alignas(64) std::atomic<std::uint64_t> writes_{0};
+    std::array<Shard, kShards> shards_;
+    RegionCache regions_{engine_};
+};
+
+}  // namespace aerolith

@@ -1,0 +1,334 @@
+#include "storage/mvcc/mvcc_store.h"
+
+#include <algorithm>
+
+#include "common/assert.h"
+#include "common/fast_paths.h"
+#include "storage/cache/row_cache.h"
+#include "storage/mvcc/change_watch.h"
+#include "storage/mvcc/deleted_ranges.h"
+#include "storage/mvcc/garbage_collector.h"
+#include "storage/mvcc/history_reader.h"
+#include "storage/mvcc/newest_writes.h"
+#include "storage/mvcc/staged_commit.h"
+#include "storage/segments/segment_store.h"
+#include "storage/segments/watched_store.h"
+
+namespace aerolith {
+namespace {
+
+void raise_to(std::atomic<std::uint64_t>& greatest, Timestamp to) {
+    std::uint64_t old = greatest.load();
+    while (old < to.value && !greatest.compare_exchange_weak(old, to.value)) {
+    }
+}
+
+void tell_cache(RowCache& cache, std::span<const RowChange> changes) {
+    for (const RowChange& change : changes) {
+        char head[VersionHead::kBytes];
+        VersionHead{change.commit, change.deleted, change.keeps_keys}.store(head);
+        cache.written(change.key, {head, sizeof head}, change.row);
+    }
+}
+
+}  // namespace
+
+MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()> sync_log,
+                     std::size_t row_cache_bytes)
+    : sync_log_(std::move(sync_log)),
+      engine_(std::move(engine)),
+      rows_(std::make_unique<RowCache>(*engine_, row_cache_bytes)),
+      segments_(std::make_unique<SegmentStore>(*engine_)),
+      deleted_(std::make_unique<DeletedRanges>(*engine_)),
+      newest_writes_(std::make_unique<NewestWrites>()),
+      garbage_(std::make_unique<GarbageCollector>(
+          *engine_, [this](std::uint32_t index) { return horizon_of(index); })),
+      watched_(watch_store(*engine_,
+                           [this](const KeySpan& span) {
+                               ++rewrites_;
+                               newest_writes_->invalidate();
+                               forget(span);
+                           })),
+      watch_(std::make_unique<ChangeWatch>()) {
+    engine_->set_hooks({std::bind_front(&MvccStore::is_garbage, this), sync_log_});
+}
+
+MvccStore::~MvccStore() = default;
+
+bool MvccStore::is_garbage(Family family, std::string_view key, std::string_view value) {
+    const Result<VersionHead> head = read_version_head(value);
+    if (!head.ok() || !(family == Family::kHistory || (family == Family::kRows && head->deleted)) ||
+        head->timestamp > horizon_of(key))
+        return false;
+    if (family == Family::kRows) raise_to(collected_of(key), head->timestamp);
+    return true;
+}
+
+std::atomic<std::uint64_t>& MvccStore::collected_of(std::string_view key) {
+    return collected_[index_of_key(key) % collected_.size()];
+}
+
+Result<bool> MvccStore::scan_written(const KeySpan& span, Timestamp since, Timestamp at,
+                                     const ChangeVisitor& each) {
+    // Create the iterator before the check: it still sees any tombstone that is collected afterwards.
+    const auto rows = engine_->iterate_newer(span.start, span.end, since.value);
+    if (collected_of(span.start).load() > since.value) return false;
+    RowBuffer older;
+    for (rows->seek(span.start); rows->valid(); rows->next()) {
+        const VersionHead head = TRY(read_version_head(rows->value()));
+        if (head.timestamp <= since) continue;
+        std::optional<std::string_view> row;
+        if (head.timestamp > at) {
+            if (TRY(get(rows->key(), at, older))) row = older.view();
+        } else if (!head.deleted) {
+            row = rows->value().substr(VersionHead::kBytes);
+        }
+        if (!each(rows->key(), row)) return false;
+    }
+    TRY(rows->status());
+    return true;
+}
+
+void MvccStore::forget(const KeySpan& span) {
+    rows_->forget(span);
+    segments_->forget(span);
+    deleted_->invalidate(span);
+}
+
+std::size_t MvccStore::row_cache_bytes() const {
+    return rows_->bytes();
+}
+
+Result<bool> MvccStore::get(std::string_view key, Timestamp at, RowBuffer& out) {
+    if (!TRY(rows_->get(key, out.bytes()))) return false;
+    VersionHead head = TRY(read_version_head(out.bytes()));
+    if (head.timestamp <= at) [[likely]] {
+        out.set_from_bytes(VersionHead::kBytes);
+        return !head.deleted;
+    }
+    HistoryReader history(*engine_);
+    std::string_view row;
+    if (!TRY(history.get(key, at, row))) return false;
+    out.assign(row);
+    return true;
+}
+
+Result<MvccStore::Version> MvccStore::latest(std::string_view key, RowBuffer& out) {
+    if (!TRY(rows_->get(key, out.bytes()))) return Version{};
+    VersionHead head = TRY(read_version_head(out.bytes()));
+    if (head.timestamp.value > ahead_above_.load()) sync_log_();
+    out.set_from_bytes(VersionHead::kBytes);
+    return Version{true, head.deleted, head.timestamp};
+}
+
+bool MvccStore::may_have_changed(std::string_view key, Timestamp snapshot) const {
+    if (!is_enabled(FastPath::kUnchangedIndex) || newest_writes_->may_have_changed(key, snapshot))
+        return true;
+    count_hit(FastPath::kUnchangedIndex);
+    return false;
+}
+
+void MvccStore::note_new_placement() {
+    newest_writes_->invalidate();
+}
+
+void MvccStore::await_log() {
+    if (ahead_above_.load() == kNotAhead) return;
+    sync_log_();
+    ahead_above_.store(kNotAhead);
+}
+
+Result<bool> MvccStore::keys_kept_since(std::string_view key, Timestamp at) {
+    std::string newest;
+    if (!TRY(rows_->get(key, newest))) return false;
+    VersionHead head = TRY(read_version_head(newest));
+    if (head.timestamp <= at) return true;
+    if (!head.keeps_keys) return false;
+    std::string first(key), end(key);
+    append_history_suffix(first, Timestamp{UINT64_MAX});
+    append_history_suffix(end, at);
+    std::unique_ptr<StoreIterator> between = engine_->iterate(Family::kHistory, first, end);
+    for (between->seek(first); between->valid(); between->next()) {
+        if (!TRY(read_version_head(between->value())).keeps_keys) return false;
+    }
+    TRY(between->status());
+    return true;
+}
+
+Result<std::vector<KeySpan>> MvccStore::divide(const KeySpan& span, std::size_t parts) {
+    if (span.start >= span.end) return std::vector<KeySpan>{span};
+    std::vector<KeySpan> spans;
+    std::string start = span.start;
+    for (std::string& cut : TRY(engine_->split_keys(Family::kRows, span.start, span.end, parts))) {
+        spans.push_back({std::move(start), cut});
+        start = std::move(cut);
+    }
+    spans.push_back({std::move(start), span.end});
+    return spans;
+}
+
+void MvccStore::set_horizon(Timestamp horizon) {
+    raise_to(horizon_, horizon);
+}
+
+void MvccStore::set_index_horizons(std::map<std::uint32_t, Timestamp> horizons) {
+    const std::lock_guard lock(horizons_mutex_);
+    index_horizons_ = std::move(horizons);
+    has_index_horizons_.store(!index_horizons_.empty());
+}
+
+Timestamp MvccStore::horizon_of(std::uint32_t index) const {
+    const Timestamp general = horizon();
+    if (!has_index_horizons_.load()) return general;
+    const std::lock_guard lock(horizons_mutex_);
+    const auto found = index_horizons_.find(index);
+    return found == index_horizons_.end() ? general : found->second;
+}
+
+Timestamp MvccStore::horizon_of(std::string_view key) const {
+    return key.size() < sizeof(std::uint32_t) ? horizon()
+                                              : horizon_of(load_big<std::uint32_t>(key.data()));
+}
+
+Status MvccStore::collect_garbage(std::string_view prefix, std::atomic<bool>* cancelled) {
+    std::string end = prefix_end(prefix);
+    TRY(engine_->compact(Family::kHistory, prefix, end, cancelled));
+    return engine_->compact(Family::kRows, prefix, end, cancelled);
+}
+
+ApplyBatch::ApplyBatch(MvccStore& store, bool several)
+    : store_(store), batch_(store.engine_->new_batch()), several_(several) {}
+
+ApplyBatch::~ApplyBatch() = default;
+
+// Ingested rows are durable immediately, so the log must be durable first. So must all earlier writes, which ingest()
+// flushes; otherwise log replay would write them over the new rows.
+Status ApplyBatch::ingest(const StagedCommit& staged, Timestamp commit) {
+    DEBUG_ASSERT(!several_);
+    if (store_.sync_log_) store_.sync_log_();
+    for (const KeySpan& span : staged.spans) store_.newest_writes_->note(span.start, commit);
+    TRY(store_.engine_->ingest(staged.id, commit.value));
+    for (const KeySpan& span : staged.spans) {
+        store_.forget(span);
+        const auto differs = std::ranges::mismatch(span.start, span.end).in1;
+        store_.watch_->note_row({span.start.begin(), differs}, commit);
+    }
+    return {};
+}
+
+Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_view row,
+                         Timestamp commit) {
+    store_.watch_->note_row(key, commit);
+    store_.newest_writes_->note(key, commit);
+    if (effect != WriteEffect::kInsertNew) {
+        TRY(supersede(key, commit));
+        garbage_expiry_ = std::min(garbage_expiry_, commit);
+    }
+    VersionHead head{commit, effect == WriteEffect::kDelete || effect == WriteEffect::kMove,
+                     effect == WriteEffect::kReplaceKeepingKeys};
+    changes_.push_back({key, row, commit, head.deleted, head.keeps_keys});
+    if (several_)
+        pending_[key] = {head, row};
+    else
+        put(Family::kRows, key, {head, row});
+    return {};
+}
+
+Status ApplyBatch::supersede(std::string_view key, Timestamp commit) {
+    if (several_) {
+        auto found = pending_.find(key);
+        if (found != pending_.end()) {
+            if (!found->second.head.deleted) move_to_history(key, found->second, commit);
+            return {};
+        }
+    }
+    if (!TRY(store_.rows_->get(key, old_value_, Caching::kSpare))) return {};
+    VersionHead head = TRY(read_version_head(old_value_));
+    // The version is from this same transaction, which was partly persisted before a crash.
+    if (head.timestamp == commit) return {};
+    if (!head.deleted) {
+        std::string_view row = std::string_view(old_value_).substr(VersionHead::kBytes);
+        move_to_history(key, {head, several_ ? arena_.copy(row) : row}, commit);
+    }
+    return {};
+}
+
+void ApplyBatch::move_to_history(std::string_view key, const Version& old, Timestamp superseded) {
+    history_key_.assign(key);
+    append_history_suffix(history_key_, old.head.timestamp);
+    const Version version{{superseded, false, old.head.keeps_keys}, old.row};
+    if (several_)
+        superseded_.emplace_back(arena_.copy(history_key_), version);
+    else
+        put(Family::kHistory, history_key_, version);
+}
+
+void ApplyBatch::put(Family family, std::string_view key, const Version& version) {
+    char head[VersionHead::kBytes];
+    version.head.store(head);
+    batch_->put(family, key, {head, sizeof head}, version.row);
+}
+
+void ApplyBatch::put_gathered() {
+    std::vector<std::pair<std::string_view, Version>> rows(pending_.begin(), pending_.end());
+    auto by_key = [](const auto& entry) { return entry.first; };
+    std::ranges::sort(rows, {}, by_key);
+    std::ranges::sort(superseded_, {}, by_key);
+    for (const auto& [key, version] : rows) put(Family::kRows, key, version);
+    for (const auto& [key, version] : superseded_) put(Family::kHistory, key, version);
+    pending_.clear();
+    superseded_.clear();
+}
+
+void ApplyBatch::put_watched_state(std::string_view name, std::string_view value, Timestamp after) {
+    store_.watch_->note_state(name, value, after);
+    put_state(name, value);
+}
+
+Result<bool> ApplyBatch::get_state(std::string_view name, std::string& value) const {
+    return store_.get_state(name, value);
+}
+
+void ApplyBatch::drop_prefix(std::string_view prefix) {
+    erase_span(dropped_for_good_.emplace_back(KeySpan::of_prefix(prefix)));
+}
+
+void ApplyBatch::drop_span(const KeySpan& span) {
+    ++store_.rewrites_;
+    erase_span(span);
+}
+
+void ApplyBatch::erase_span(const KeySpan& span) {
+    if (several_) {
+        // The other versions stay pending: a later transaction of the batch may supersede them.
+        const auto is_erased = [&](const auto& entry) { return span.contains(entry.first); };
+        boost::unordered::erase_if(pending_, is_erased);
+        std::erase_if(superseded_, is_erased);
+    }
+    batch_->erase_range(Family::kRows, span.start, span.end);
+    batch_->erase_range(Family::kHistory, span.start, span.end);
+    dropped_.push_back(span);
+    garbage_expiry_ = {};
+}
+
+Status ApplyBatch::commit() {
+    put_gathered();
+    TRY(store_.engine_->write(*batch_));
+    store_.segments_->note(changes_);
+    store_.deleted_->written(changes_);
+    // Until the log is durable, snapshots need the older versions that are still in the cache.
+    store_.await_log();
+    tell_cache(*store_.rows_, changes_);
+    for (const KeySpan& span : dropped_) store_.forget(span);
+    // If this fails, a compaction frees the space later.
+    for (const KeySpan& span : std::exchange(dropped_for_good_, {}))
+        for (const Family family : {Family::kRows, Family::kHistory})
+            (void)store_.engine_->drop_files(family, span.start, span.end);
+    changes_.clear();
+    dropped_.clear();
+    batch_ = store_.engine_->new_batch();
+    store_.garbage_->note_unflushed(std::exchange(garbage_expiry_, {UINT64_MAX}));
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,69 @@
+#include "storage/mvcc/version_scan.h"
+
+#include <doctest/doctest.h>
+
+#include "storage/memory_store.h"
+#include "storage/mvcc/change_watch.h"
+
+namespace aerolith {
+namespace {
+
+std::unique_ptr<OrderedStore> memory_store() {
+    return std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>());
+}
+
+void write(MvccStore& store, WriteEffect effect, std::string_view row, std::uint64_t commit) {
+    ApplyBatch batch(store, false);
+    REQUIRE(batch.write(effect, "k", row, {commit}).ok());
+    REQUIRE(batch.commit().ok());
+}
+
+TEST_CASE("version scan: a copy knows whether the last change kept the row's keys") {
+    for (WriteEffect effect : {WriteEffect::kReplaceKeepingKeys, WriteEffect::kReplace}) {
+        MvccStore from(memory_store()), to(memory_store());
+        write(from, WriteEffect::kInsertNew, "one", 10);
+        write(from, effect, "two", 20);
+        write(from, WriteEffect::kReplace, "three", 30);
+        bool more = true;
+        // As of 20 it lies in the history, as of 30 among the rows.
+        const auto versions = scan_versions(from, {"a", "z"}, {20}, 1000, more).value();
+        CHECK_FALSE(more);
+        REQUIRE(add_missing_versions(to, versions).ok());
+        RowBuffer row;
+        REQUIRE(to.get("k", {20}, row).value());
+        CHECK(row.view() == "two");
+        CHECK(to.latest("k", row).value().commit == Timestamp{20});
+        CHECK(to.keys_kept_since("k", {15}).value() ==
+              (effect == WriteEffect::kReplaceKeepingKeys));
+    }
+}
+
+TEST_CASE("version scan: changes go on in a store that has applied less") {
+    MvccStore ahead(memory_store()), behind(memory_store());
+    for (MvccStore* store : {&ahead, &behind}) {
+        store->watch().turn(true);
+        for (std::uint64_t commit = 1; commit <= (store == &ahead ? 7 : 5); ++commit)
+            write(*store, WriteEffect::kReplace, std::to_string(commit), commit);
+    }
+    for (int steps = 0; steps < 7; ++steps) {
+        std::string told;
+        KeySpan rest{"a", "z"};
+        int left = steps;
+        const auto tell = [&](const VersionLife& version) {
+            told += version.row;
+            return Status();
+        };
+        const auto goes_on = [&](std::string_view next) -> Result<bool> {
+            if (left-- == 0) rest.start = next;
+            return left != -1;
+        };
+        for (MvccStore* store : {&ahead, &behind}) {
+            const auto spans = store->watch().spans(std::exchange(rest, {"z", "z"}), {2}, {5});
+            REQUIRE(scan_changes(*store, spans, {2}, {5}, tell, goes_on).ok());
+        }
+        CHECK(told == "5432");
+    }
+}
+
+}  // namespace
+}  // namespace aerolith

@@ -1,0 +1,97 @@
+#include "storage/rocksdb/rocks_options.h"
+
+#include <rocksdb/cache.h>
+#include <rocksdb/filter_policy.h>
+#include <rocksdb/statistics.h>
+#include <rocksdb/table.h>
+#include <rocksdb/write_buffer_manager.h>
+
+#include "common/machine.h"
+#include "storage/rocksdb/block_cuts.h"
+#include "storage/rocksdb/rocks_memtable.h"
+
+namespace aerolith {
+
+/// The indexes and filters of some 400 million keys fit in a cache of this size.
+static constexpr std::size_t kMinCacheForPinning = 1u << 30;
+
+std::size_t block_cache_bytes(std::size_t asked) {
+    return asked > 0 ? asked : machine_memory_bytes() / 4;
+}
+
+std::shared_ptr<rocksdb::Cache> new_block_cache(const RocksStoreOptions& options) {
+    return rocksdb::NewLRUCache(block_cache_bytes(options.block_cache_bytes));
+}
+
+rocksdb::DBOptions rocks_database_options(const RocksStoreOptions& options,
+                                          const std::shared_ptr<rocksdb::Cache>& cache) {
+    rocksdb::DBOptions result;
+    result.create_if_missing = true;
+    result.create_missing_column_families = true;
+    result.atomic_flush = true;  // keeps rows and the applied index consistent after a crash
+    // One flush and two compactions: a long compaction after a large commit must not hold up the others.
+    result.max_background_jobs = 3;
+    result.allow_concurrent_memtable_write = false;
+    result.max_open_files = -1;
+    result.write_buffer_manager =
+        std::make_shared<rocksdb::WriteBufferManager>(options.write_buffer_bytes, cache);
+    result.allow_mmap_reads = false;
+    result.use_direct_reads = false;
+    return result;
+}
+
+rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStoreOptions& options,
+                                                  const std::shared_ptr<rocksdb::Cache>& cache) {
+    rocksdb::BlockBasedTableOptions table;
+    table.block_cache = cache;
+    table.block_size = 16 * 1024;
+    table.flush_block_policy_factory = cut_blocks_at(table.block_size);
+    table.format_version = 5;
+    table.checksum = rocksdb::kXXH3;
+    table.cache_index_and_filter_blocks = true;
+    table.pin_l0_filter_and_index_blocks_in_cache = true;
+    if (family != Family::kHistory) {
+        // A point lookup then costs one block cache lookup and few comparisons within the block.
+        table.metadata_cache_options.unpartitioned_pinning = rocksdb::PinningTier::kAll;
+        table.data_block_index_type = rocksdb::BlockBasedTableOptions::kDataBlockBinaryAndHash;
+        table.block_restart_interval = 4;
+        table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
+        table.whole_key_filtering = true;
+    }
+    if (block_cache_bytes(options.block_cache_bytes) < kMinCacheForPinning) {
+        // Indexes and filters grow with the data. Partitioned, only their top level has to stay in memory.
+        table.metadata_cache_options.unpartitioned_pinning = rocksdb::PinningTier::kFallback;
+        table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
+        table.partition_filters = table.filter_policy != nullptr;
+    }
+    rocksdb::ColumnFamilyOptions result;
+    result.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+    result.memtable_factory = btree_memtables();
+    result.write_buffer_size = options.memtable_bytes;
+    if (family == Family::kRows) {
+        // Most keys that are looked up are not in the memtable.
+        result.memtable_prefix_bloom_size_ratio = 0.01;
+        result.memtable_whole_key_filtering = true;
+    }
+    result.level_compaction_dynamic_level_bytes = true;
+    // Flushes happen every few megabytes of log and span all tables. Each one rewrites the base level, so that level is
+    // kept about as small as a flush.
+    result.max_bytes_for_level_base = 32u << 20;
+    result.target_file_size_base = 8u << 20;
+    result.target_file_size_multiplier = 2;
+    // History is rarely read and soon expires, so compacting it often would be wasted work.
+    if (family == Family::kHistory) result.level0_file_num_compaction_trigger = 10;
+    // A large commit adds a few dozen files to level 0 at once. That must not stall other writers.
+    result.level0_slowdown_writes_trigger = 120;
+    result.level0_stop_writes_trigger = 200;
+    if (family == Family::kState) {
+        // The chunks of large commits are written once and read once. Compactions do not rewrite blobs.
+        result.enable_blob_files = true;
+        result.min_blob_size = 64u << 10;
+        result.blob_compression_type = rocksdb::kLZ4Compression;
+    }
+    result.compression = rocksdb::kLZ4Compression;
+    return result;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,81 @@
+#include "txn/cleanup/maintenance.h"
+
+#include "cluster/commands/drop_index.h"
+#include "storage/cache/row_cache.h"
+#include "storage/mvcc/garbage_collector.h"
+#include "txn/cleanup/dropped_indexes.h"
+#include "txn/cleanup/retention.h"
+
+namespace aerolith {
+
+void Maintenance::run() {
+    (void)transactions_.advance_horizon();
+    (void)flush_if_due();
+    (void)recycle_log();
+    (void)log_.prepare();
+    (void)remove_dropped_indexes();
+    store_.row_cache().sweep();
+}
+
+Status Maintenance::flush_if_due() {
+    std::lock_guard lock(flush_mutex_);
+    LogStatistics statistics = log_.statistics();
+    if (!store_.engine().health().ok())
+        return store_.engine().flush();  // commits are rejected until a flush succeeds
+    if (!schedule_.is_due(statistics)) return {};
+    TRY(store_.engine().flush());
+    schedule_.flushed(statistics.appended_bytes);
+    return {};
+}
+
+Status Maintenance::recycle_log() {
+    return log_.drop_below(TRY(droppable_(log_.statistics().appended_bytes)));
+}
+
+Status Maintenance::checkpoint() {
+    {
+        std::lock_guard lock(flush_mutex_);
+        std::uint64_t appended = log_.statistics().appended_bytes;
+        TRY(store_.engine().flush());
+        schedule_.flushed(appended);
+    }
+    return recycle_log();
+}
+
+Status Maintenance::remove_dropped_indexes() {
+    for (const auto& [index, dropped_at] : TRY(read_dropped_indexes(store_))) {
+        if (dropped_at > store_.horizon_of(index)) continue;
+        TRY(replica_.propose_and_wait(encode_entry(DropIndex{dropped_at, index})));
+        TRY(forget_retention(index));
+    }
+    return {};
+}
+
+Status Maintenance::forget_retention(std::uint32_t index) {
+    for (const Retention& retention : TRY(read_retentions(store_))) {
+        if (retention.index != index) continue;
+        const std::unique_ptr<SessionSlot> slot = transactions_.attach_session(0);
+        const std::unique_ptr<Transaction> transaction = transactions_.begin(*slot);
+        TRY(transaction->begin_statement());
+        TRY(set_retention(*transaction, retention.database, index, {}));
+        TRY(transaction->commit());
+    }
+    return {};
+}
+
+Status Maintenance::vacuum(bool keep_history, std::span<const std::string> prefixes,
+                           std::atomic<bool>* cancelled, bool is_full) {
+    (void)transactions_.advance_horizon(keep_history);
+    TRY(remove_dropped_indexes());
+    if (!is_full) {
+        TRY(store_.garbage().collect(prefixes, SIZE_MAX, cancelled));
+        return {};
+    }
+    if (prefixes.empty()) return store_.collect_garbage({}, cancelled);
+    for (const std::string& prefix : prefixes) {
+        if (!cancelled || !*cancelled) TRY(store_.collect_garbage(prefix, cancelled));
+    }
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,224 @@
+#include "txn/commit/commit_pipeline.h"
+
+#include "cluster/commands/checked_commit.h"
+#include "cluster/commands/commit_staged.h"
+#include "cluster/commands/notify.h"
+#include "cluster/commands/parts.h"
+#include "cluster/commands/timestamp_advance.h"
+#include "cluster/commands/write_transaction.h"
+#include "runtime/statement_cancel.h"
+#include "txn/commit/large_commit.h"
+#include "txn/commit/read_spans.h"
+#include "txn/leader/leader_errors.h"
+
+namespace aerolith {
+
+namespace {
+
+std::shared_ptr<const ReadSpans> copy_of(const ReadSpans& reads) {
+    auto copy = std::make_shared<ReadSpans>();
+    copy->add_all(reads);
+    return copy;
+}
+
+/// Returns the offset of the WriteTransaction within a commit's entry.
+Result<std::size_t> inner_at(std::string_view entry) {
+    std::string_view inner = TRY(without_origin(entry));
+    if (load_little<CommandKind>(inner.data()) == CommandKind::kCommitParts) {
+        ByteReader body(inner.substr(sizeof(CommandKind)));
+        inner = TRY(CommitParts::decode(body)).inner;
+    } else if (load_little<CommandKind>(inner.data()) == CommandKind::kCommitStaged) {
+        ByteReader body(inner.substr(sizeof(CommandKind)));
+        inner = TRY(CommitStaged::decode(body)).inner;
+    }
+    inner = TRY(Notify::transaction_of(inner));
+    return static_cast<std::size_t>(inner.data() - entry.data());
+}
+
+/// Returns the keys that the request writes. `inner` is the offset of the entry's WriteTransaction.
+std::shared_ptr<const WrittenKeys> written_by(const CommitRequest& request, std::size_t inner) {
+    if (request.written) return request.written;
+    auto keys = std::make_shared<WrittenKeys>();
+    const Result<std::string_view> writes = writes_of(
+        request.effects.empty() ? std::string_view(request.entry).substr(inner) : request.effects);
+    if (!writes.ok()) return keys;
+    (void)for_each_write(*writes, [&](WriteEffect, std::string_view key, std::string_view) {
+        keys->add(key);
+        return Status();
+    });
+    return keys;
+}
+
+}  // namespace
+
+Status CommitPipeline::commit(LockOwner& owner, CommitRequest request) {
+    if (request.large_writes) return commit_through_files(owner, std::move(request), *store_, *this);
+    TRY(commit_entry(owner, std::move(request)));
+    return {};
+}
+
+Result<Timestamp> CommitPipeline::commit_entry(LockOwner& owner, CommitRequest request) {
+    std::optional<std::string> prepares, ends;
+    if (request.prepares) prepares = request.prepares->id;
+    if (!request.ends_prepared.empty()) ends = request.ends_prepared;
+    if (prepares) TRY(prepared_.keep(*request.prepares));
+    Result<Proposed> proposed = put_in_order(request);
+    if (proposed.ok() && request.lends_thread) replica_.lend_thread();
+    std::optional<Status> outcome =
+        proposed.ok()
+            ? proposed->proposal.await(request.cancel ? *request.cancel : statement_cancel_token())
+            : Status(proposed.take_error());
+    if (!outcome) {
+        undecided_.adopt(proposed->proposal, owner, [this, prepares, ends](const Status& late) {
+            finish_commit(late, prepares, ends);
+        });
+        return commit_wait_cancelled();
+    }
+    finish_commit(*outcome, prepares, ends);
+    TRY(std::move(*outcome));
+    if (request.proposed_at) *request.proposed_at = proposed->proposal.index();
+    return proposed->commit;
+}
+
+void CommitPipeline::finish_commit(const Status& outcome,
+                                   const std::optional<std::string>& prepares,
+                                   const std::optional<std::string>& ends) {
+    if (prepares && !outcome.ok()) prepared_.release(*prepares);
+    if (ends && outcome.ok()) prepared_.release(*ends);
+    if (outcome.ok()) commits_.fetch_add(1, std::memory_order_relaxed);
+}
+
+Result<CommitPipeline::Proposed> CommitPipeline::put_in_order(CommitRequest& request) {
+    const std::size_t inner = TRY(inner_at(request.entry));
+    std::lock_guard lock(mutex_);
+    const bool records = recording();
+    RecentCommits::Ended ended;
+    if (records || request.read_spans) ended.writes = written_by(request, inner);
+    if (request.read_spans) ended.overwritten_at = TRY(check_serializable(request, *ended.writes));
+    const Timestamp commit = ended.at = ended.horizon = oracle_.next();
+    WriteTransactionBuilder::set_timestamp(request.entry, commit, inner);
+    if (records) {
+        // A prepared transaction's read set is discarded with its locks, so assume that it read everything.
+        if (!request.ends_prepared.empty())
+            ended.reads = RecentCommits::all_keys();
+        else if (judges_reads_ && request.read_spans)
+            ended.reads = copy_of(*request.read_spans);
+        recent_.add(std::move(ended));
+        forget_old();
+    }
+    const ProposeOptions options{
+        .sync = request.sync, .quiet = request.quiet, .lends_thread = request.lends_thread};
+    return Proposed{commit, PendingProposal(replica_, std::move(request.entry), options)};
+}
+
+bool CommitPipeline::recording() {
+    if (record_until_ == 0) return false;
+    if (!serializable_.empty() || clock_.monotonic_nanos() < record_until_) return true;
+    record_until_ = 0;
+    recent_.clear();
+    return false;
+}
+
+/// Drops the recorded commits that no transaction needs. Future snapshots are at or above visible().
+void CommitPipeline::forget_old() {
+    Timestamp needed = replica_.visible();
+    if (!serializable_.empty()) needed = std::min(needed, *serializable_.begin());
+    recent_.forget_up_to(needed);
+}
+
+Result<std::optional<Timestamp>> CommitPipeline::check_serializable(
+    const CommitRequest& request, const WrittenKeys& writes) const {
+    const std::optional<Timestamp> overwritten_at = TRY(recent_.check(
+        {request.snapshot, *request.read_spans, &writes, judges_reads_ && prepared_.empty()}));
+    if (prepared_.empty()) return overwritten_at;
+    WrittenKeys to_come;
+    if (request.prepares) {
+        for (const std::string& key : request.prepares->writes) to_come.add(key);
+    }
+    if (prepared_.comes_too_late(*request.read_spans, request.prepares ? to_come : writes,
+                                 request.prepares))
+        return no_serial_order();
+    return overwritten_at;
+}
+
+Status CommitPipeline::commit_reads(Timestamp snapshot, const ReadSpans& reads) {
+    std::lock_guard lock(mutex_);
+    TRY(recent_.check({snapshot, reads, nullptr, true}));
+    // Only a transaction that began earlier can be a pivot for this reader.
+    if (*serializable_.begin() < snapshot)
+        recent_.add({oracle_.last(), nullptr, copy_of(reads), snapshot});
+    return {};
+}
+
+Result<Timestamp> CommitPipeline::begin_deferrable(const std::function<Status()>& outwait_writers) {
+    for (;;) {
+        const Timestamp snapshot = TRY(begin_serializable());
+        Status waited = outwait_writers();
+        if (waited.ok() && commit_reads(snapshot, *RecentCommits::all_keys()).ok()) return snapshot;
+        end_serializable(snapshot);
+        TRY(std::move(waited));
+        // One of the writers was a pivot and may not be applied yet. Wait for the log, so that the next snapshot
+        // includes it.
+        TRY(replica_.propose_and_wait(encode_entry(TimestampAdvance{snapshot})));
+    }
+}
+
+Result<bool> CommitPipeline::foresee(Timestamp snapshot, const ReadSpans& reads,
+                                     const WrittenKeys* writes) {
+    constexpr std::size_t kMostCommits = 64;
+    std::lock_guard lock(mutex_);
+    if (recent_.count_after(snapshot) > kMostCommits) return false;
+    return TRY(recent_.check({snapshot, reads, writes, true})).has_value();
+}
+
+Status CommitPipeline::close(Timestamp timestamp) {
+    if (timestamp <= visible()) return {};
+    if (timestamp.wall_micros() > clock_.wall_micros()) {
+        return Error(SqlState::kInvalidParameterValue, "cannot read at a timestamp in the future");
+    }
+    std::unique_lock lock(mutex_);
+    oracle_.advance_to(timestamp);
+    PendingProposal advance(replica_, encode_entry(TimestampAdvance{oracle_.last()}));
+    lock.unlock();
+    return advance.await_or_fail(statement_cancel_token());
+}
+
+Result<Timestamp> CommitPipeline::begin_serializable() {
+    bool wait_for_applied = false;
+    Timestamp last;
+    {
+        std::lock_guard lock(mutex_);
+        if (!recording()) {
+            record_until_ = clock_.monotonic_nanos() + kLingerNanos;
+            recorded_from_ = oracle_.last();
+        } else if (const Timestamp snapshot = visible(); snapshot >= recorded_from_) {
+            serializable_.insert(snapshot);
+            return snapshot;
+        }
+        last = recorded_from_;
+        wait_for_applied = last > visible();
+        serializable_.insert(last);  // keeps recording enabled
+    }
+    // In-flight commits were not recorded, so the snapshot must include them.
+    if (wait_for_applied) {
+        Status closed = replica_.propose_and_wait(encode_entry(TimestampAdvance{last}));
+        if (!closed.ok()) {
+            end_serializable(last);
+            return closed.take_error();
+        }
+    }
+    std::lock_guard lock(mutex_);
+    serializable_.erase(serializable_.find(last));
+    Timestamp snapshot = visible();
+    serializable_.insert(snapshot);
+    return snapshot;
+}
+
+void CommitPipeline::end_serializable(Timestamp snapshot) {
+    std::lock_guard lock(mutex_);
+    serializable_.erase(serializable_.find(snapshot));
+    if (serializable_.empty()) record_until_ = clock_.monotonic_nanos() + kLingerNanos;
+    forget_old();
+}
+
+}  // namespace aerolith

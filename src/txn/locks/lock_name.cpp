@@ -1,0 +1,33 @@
+#include "txn/locks/lock_name.h"
+
+#include <algorithm>
+#include <bit>
+
+namespace aerolith {
+
+std::vector<std::vector<LockName>> acquired_locks(const LockOwner& owner) {
+    constexpr auto kForUpdate = static_cast<std::uint8_t>(RowLockMode::kUpdate);
+    std::vector<std::vector<LockName>> result;
+    auto next_claim = owner.claimed_.in_order.begin();
+    for (const LockOwner::Held& held : owner.held_) {
+        std::vector<LockName>& locks = result.emplace_back();
+        if (held.place == LockOwner::Place::kClaims) {
+            for (std::uint64_t left = held.tag.low; left > 0; --left)
+                locks.emplace_back(LockTag{LockClass::kRow, held.tag.high, *next_claim++},
+                                   kForUpdate);
+        } else {
+            locks.emplace_back(held.tag,
+                               static_cast<std::uint8_t>(std::countr_zero(unsigned{held.added})));
+        }
+    }
+    return result;
+}
+
+std::vector<LockName> held_locks(const LockOwner& owner) {
+    std::vector<LockName> result;
+    for (const std::vector<LockName>& acquisition : acquired_locks(owner))
+        result.insert(result.end(), acquisition.begin(), acquisition.end());
+    return result;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,16 @@
+#include "txn/locks/lock_owner.h"
+
+namespace aerolith {
+
+void LockOwner::join_since(std::size_t position) {
+    for (auto held = held_.rbegin(); held != held_.rend() && held->position >= position; ++held)
+        held->position = position;
+    position_ = position + 1;
+}
+
+void LockOwner::remove_row_locks() {
+    std::erase_if(held_, [](const Held& held) { return held.tag.lock_class == LockClass::kRow; });
+    row_entries_ = 0;
+}
+
+}  // namespace aerolith

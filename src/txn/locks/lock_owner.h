@@ -1,0 +1,141 @@
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <boost/unordered/unordered_flat_set.hpp>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include "common/oid.h"
+#include "runtime/wait.h"
+#include "txn/locks/lock_modes.h"
+
+namespace aerolith {
+
+/// Identifies a lockable object. A row is identified by a 64-bit hash of its key; see LockManager::row_tag().
+struct LockTag {
+    LockClass lock_class = LockClass::kRow;
+    std::uint32_t high = 0;  ///< rows: the id of the index
+    std::uint64_t low = 0;   ///< rows: hash of the key; relations: the oid
+    bool operator==(const LockTag&) const = default;
+};
+
+struct LockTagHash {
+    std::size_t operator()(const LockTag& tag) const {
+        return (tag.low ^ tag.high * std::size_t{0x9E3779B97F4A7C15u}) +
+               static_cast<std::size_t>(tag.lock_class);
+    }
+};
+
+struct LockName;
+struct LockWaiter;
+struct GatewaySession;
+
+/// The rows that one owner has claimed; see RowClaims, whose mutex guards modifications.
+struct ClaimedRows {
+    std::vector<std::uint64_t> in_order;
+    boost::unordered_flat_set<std::uint64_t> rows;  ///< excludes claims moved to the lock table
+};
+
+/// The locks held by one session and its current transaction. Lives as long as the session. Modified by the session's
+/// fiber; other users of the lock table access it under the table's mutexes.
+class LockOwner {
+  public:
+    explicit LockOwner(std::int32_t process_id) : process_id_(process_id) {}
+    LockOwner(const LockOwner&) = delete;
+    LockOwner& operator=(const LockOwner&) = delete;
+
+    std::int32_t process_id() const { return process_id_; }
+    /// Returns the id of the current transaction, or 0 if none has been assigned.
+    std::uint32_t transaction_id() const { return transaction_id_.load(std::memory_order_relaxed); }
+    void set_transaction_id(std::uint32_t id) {
+        transaction_id_.store(id, std::memory_order_relaxed);
+    }
+    /// Returns the number of acquisitions so far, to be passed to LockManager::release_after().
+    std::size_t position() const { return position_; }
+    /// Merges all acquisitions since `position` into one. They count as one acquisition even if there were none.
+    /// REQUIRES: no lock has spilled since then.
+    void join_since(std::size_t position);
+    /// Returns the approximate memory that the owner's row locks use, in this object and in the lock table.
+    std::size_t row_lock_bytes() const {
+        return row_entries_ * kLockBytes + claimed_.in_order.size() * kClaimBytes;
+    }
+
+    /// The session's database, shown in the detail of a deadlock error.
+    Oid database = kInvalidOid;
+    std::chrono::milliseconds lock_timeout{0};
+    std::chrono::milliseconds deadlock_timeout{1000};
+
+  private:
+    friend class LockTable;
+    friend class LockGraph;
+    friend class RowClaims;
+    friend class GatewayLocks;
+    friend struct GatewaySession;
+    friend std::vector<std::vector<LockName>> acquired_locks(const LockOwner& owner);
+
+    static constexpr std::size_t kLockBytes = 144;
+    static constexpr std::size_t kClaimBytes = 64;
+
+    enum class Place : std::uint8_t { kTable, kFastPath, kClaims };
+    /// One acquisition, recorded so that a rollback to a savepoint can restore the earlier locks. A batch of row claims
+    /// is one acquisition, whose `tag.low` is the number of claims.
+    struct Held {
+        LockTag tag;
+        std::uint16_t added;  ///< the modes that were not held before
+        Place place;
+        std::uint64_t position;
+    };
+    /// A session-level advisory lock and its reference count.
+    struct SessionHeld {
+        LockTag tag;
+        std::uint8_t mode;
+        std::uint32_t count;
+    };
+    struct FastSlot {
+        std::uint64_t relation = 0;
+        std::uint16_t mask = 0;  // 0: free
+    };
+
+    void push_held(const LockTag& tag, std::uint16_t added, Place place) {
+        held_.push_back({tag, added, place, position_++});
+        row_entries_ += tag.lock_class == LockClass::kRow;
+    }
+    /// Removes and returns the last entry of held_ if it was acquired at or after `position`; otherwise returns
+    /// nullopt.
+    std::optional<Held> pop_held(std::uint64_t position) {
+        if (held_.empty() || held_.back().position < position) {
+            position_ = std::min(position_, position);
+            return std::nullopt;
+        }
+        const Held last = held_.back();
+        held_.pop_back();
+        row_entries_ -= last.tag.lock_class == LockClass::kRow;
+        return last;
+    }
+    void remove_row_locks();
+
+    std::int32_t process_id_;
+    std::atomic<std::uint32_t> transaction_id_{0};
+    std::mutex fast_mutex_;
+    std::array<FastSlot, 16> fast_;
+    /// Relations on which this owner has an entry in the shared lock table. They bypass the fast path until the end of
+    /// the transaction, so that each mode is recorded in one place only.
+    std::vector<std::uint64_t> in_table_;
+    std::vector<Held> held_;  // by position
+    std::uint64_t position_ = 0;
+    std::size_t row_entries_ = 0;  // number of row entries in held_
+    /// Row locks before this position may be missing from held_; see LockManager::bound_memory().
+    std::uint64_t spilled_below_ = 0;
+    ClaimedRows claimed_;
+    std::vector<SessionHeld> session_held_;
+    /// In a cluster, the session's state for lock requests to the leader.
+    std::shared_ptr<GatewaySession> gateway_;
+    LockWaiter* waiting_ = nullptr;  // guarded by the mutex of the awaited partition
+};
+
+}  // namespace aerolith

@@ -1,0 +1,113 @@
+// Builds receipts, which prove that an entry is in the replicated log.
+#include "cluster/commands/list.h"
+#include "cluster/groups/part_transfer.h"
+#include "runtime/timeout_scale.h"
+#include "storage/mvcc/mvcc_store.h"
+#include "txn/node/cluster_node.h"
+
+namespace aerolith {
+
+namespace {
+
+constexpr std::chrono::seconds kReceiptLimit{5};
+constexpr std::chrono::milliseconds kAskAgain{20};
+constexpr std::size_t kMostParts = 16u << 20;  // bytes; twice as many as JSON
+
+/// Makes a request to a replica and waits for the callback, which runs on the replica's thread.
+template <class T>
+Result<T> await_answer(const std::function<void(std::function<void(Result<T>)>)>& ask,
+                       const Deadline& deadline, CancelToken& cancel) {
+    struct Answer {
+        Event arrived;
+        std::optional<Result<T>> result;
+    };
+    auto answer = std::make_shared<Answer>();
+    ask([answer](Result<T> result) {
+        answer->result.emplace(std::move(result));
+        answer->arrived.set();
+    });
+    if (wait(answer->arrived, deadline, &cancel) == WaitResult::kCancelled) return cancel.error();
+    if (!answer->arrived.is_set()) return Error(SqlState::kAdminShutdown, "could not build the receipt: the node is shutting down or did not respond in time");
+    return std::move(*answer->result);
+}
+
+Error too_large(std::string_view what, std::size_t limit) {
+    return error(SqlState::kProgramLimitExceeded,
+                 "the transaction that last changed the row is too large for a receipt")
+        .detail(fmt::format("There are more than {} bytes in {}.", limit, what));
+}
+
+}  // namespace
+
+Result<Receipt> ClusterNode::receipt(RaftIndex index, CancelToken& cancel) {
+    const Deadline deadline = Deadline::after(kReceiptLimit * failure_timeout_scale);
+    for (;;) {
+        Result<Receipt> receipt = await_answer<Receipt>(
+            [&](auto then) { replica().receipt(index, std::move(then)); }, deadline, cancel);
+        const bool may_come = !receipt.ok() &&
+                              receipt.error().state() == SqlState::kCannotConnectNow &&
+                              !deadline.passed();
+        if (!may_come) return receipt;
+        Event never;
+        (void)wait(never, Deadline::after(kAskAgain), &cancel);
+    }
+}
+
+Result<std::string> ClusterNode::writes_of_part(RaftReplica& group, const PartName& part,
+                                                CancelToken& cancel) {
+    if (group.is_outside()) {
+        const std::string bytes = TRY(membership_->fetch_state(
+            group.status().leader, PartsRequest{part.group, part.index, part.index, 0}.encode()));
+        const PartsAnswer answer = TRY(PartsAnswer::decode(bytes));
+        if (answer.parts.empty())
+            return Error(SqlState::kObjectNotInPrerequisiteState,
+                         "could not build the receipt: some writes of the transaction are no longer in the in-memory log")
+                .hint("Request the receipt soon after the commit.");
+        ByteReader reader(answer.parts[0].body);
+        return std::string(TRY(StagePart::decode(reader)).writes);
+    }
+    const RaftBytes bytes = TRY(
+        await_answer<RaftBytes>([&](auto then) { group.entry(part.index, std::move(then)); },
+                                Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
+    ByteReader reader(*bytes);
+    if (TRY(reader.get<CommandKind>()) != CommandKind::kStagePart)
+        return Error(SqlState::kDataCorrupted, "could not build the receipt: a log entry that should hold writes of the transaction has a different type");
+    return std::string(TRY(StagePart::decode(reader)).writes);
+}
+
+Status ClusterNode::add_parts(RowProof& proof, std::string_view entry, CancelToken& cancel) {
+    std::map<std::uint64_t, std::string> begun;  // by group, the writes read so far
+    for (const PartName& part : TRY(named_parts(entry))) {
+        const std::shared_ptr<RaftReplica> group = groups_->find(part.group);
+        if (!group)
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "could not build the receipt: Raft group {} no longer exists on this node", part.group);
+        begun[part.group].append(TRY(writes_of_part(*group, part, cancel)));
+        if (begun[part.group].size() > kMostParts) return too_large("its staged writes", kMostParts);
+        proof.group = part.group;
+        proof.writes = begun[part.group];
+        if (proven_write(entry, proof).ok()) return {};
+    }
+    return {};
+}
+
+Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table,
+                                         CancelToken& cancel) {
+    RowBuffer row;
+    const MvccStore::Version version = TRY(store_.latest(key, row));
+    if (!version.found) return Error(SqlState::kUndefinedObject, "there is no row with this key");
+    const auto index = TRY(await_answer<RaftIndex>(
+        [&](auto then) { replica().find_commit(version.commit, std::move(then)); },
+        Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
+    Receipt receipt = TRY(this->receipt(index, cancel));
+    if (receipt.data.empty()) return too_large("its log entry", Receipt::kMaxData);
+    receipt.row = RowProof{std::move(table), std::string(key), 0, {}};
+    if (!proven_write(receipt.data, *receipt.row).ok())
+        TRY(add_parts(*receipt.row, receipt.data, cancel));
+    const Result<RowWrite> written = row_of_receipt(receipt);
+    if (!written.ok() || written->deleted != version.deleted || written->row != row.view())
+        return Error(SqlState::kDataCorrupted, "could not build the receipt: the stored row differs from the write in the log");
+    return receipt;
+}
+
+}  // namespace aerolith
