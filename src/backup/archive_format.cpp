@@ -20,7 +20,8 @@ Status read_versions(std::string_view versions, const ArchiveWindow& window,
         std::uint64_t begin = 0, end = 0;
         if (!take_sized(versions, version.key) || !take_varint(versions, begin) ||
             !take_varint(versions, end) || (begin > 0 && !take_sized(versions, version.row)))
-            return Error(SqlState::kDataCorrupted, "could not read the commit archive: row data is corrupt");
+            return Error(SqlState::kDataCorrupted,
+                         "could not read the commit archive: row data is corrupt");
         if (begin > 0) version.begin = {window.from.value + begin};
         version.end = end > 0 ? Timestamp{window.from.value + end} : VersionLife::kOpenEnd;
         TRY(each(version));
@@ -28,9 +29,9 @@ Status read_versions(std::string_view versions, const ArchiveWindow& window,
     return {};
 }
 
-std::vector<ArchiveWindow> windows_behind(const Manifest& backup,
-                                          const std::vector<ArchiveWindow>& windows,
-                                          Timestamp until) {
+std::vector<ArchiveWindow> windows_after(const Manifest& backup,
+                                         const std::vector<ArchiveWindow>& windows,
+                                         Timestamp until) {
     std::vector<ArchiveWindow> chain;
     Timestamp reach = backup.snapshot;
     for (const ArchiveWindow& window : windows) {

@@ -20,8 +20,8 @@ Status read_versions(std::string_view versions, const ArchiveWindow& window,
 /// window that reaches `until`. The windows may overlap, because two nodes can archive at the same time for a short
 /// while.
 /// REQUIRES: `windows` is sorted.
-std::vector<ArchiveWindow> windows_behind(const Manifest& backup,
-                                          const std::vector<ArchiveWindow>& windows,
-                                          Timestamp until = VersionLife::kOpenEnd);
+std::vector<ArchiveWindow> windows_after(const Manifest& backup,
+                                         const std::vector<ArchiveWindow>& windows,
+                                         Timestamp until = VersionLife::kOpenEnd);
 
 }  // namespace aerolith

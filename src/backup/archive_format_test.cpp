@@ -12,7 +12,7 @@ TEST_CASE("archive: windows lead on from a backup as far as there is no gap") {
                                              {2, {41}, {50}}};
     const auto ends = [&](Timestamp until) {
         std::string text;
-        for (const ArchiveWindow& window : windows_behind(backup, windows, until))
+        for (const ArchiveWindow& window : windows_after(backup, windows, until))
             text += std::to_string(window.to.value) + " ";
         return text;
     };

@@ -29,20 +29,23 @@ Status Archiver::hold(Timestamp moment) {
 
 Status Archiver::check_versions() const {
     if (storage_.store().replacements() == replacements_) return {};
-    return Error(SqlState::kSnapshotTooOld, "cannot continue the commit archive: this node's data was replaced by a snapshot from another node");
+    return Error(SqlState::kSnapshotTooOld,
+                 "cannot continue the commit archive: this node's data was replaced by a snapshot "
+                 "from another node");
 }
 
 Status Archiver::archive() {
     const Timestamp to = storage_.transactions().visible();
     if (to > reach_) TRY(archive_up_to(to));
-    storage_.store().watch().forget(reach_);
+    storage_.store().watch().discard_up_to(reach_);
     return {};
 }
 
 Status Archiver::archive_up_to(Timestamp to) {
     TRY(check_versions());
     if (TRY(timeline_of(storage_)) != timeline_)
-        return Error(SqlState::kSnapshotTooOld, "cannot continue the commit archive: a backup was restored into this cluster");
+        return Error(SqlState::kSnapshotTooOld,
+                     "cannot continue the commit archive: a backup was restored into this cluster");
     TRY(write({timeline_, reach_, to}));
     has_written_ = true;
     return hold(to);
@@ -52,7 +55,7 @@ Status Archiver::write(const ArchiveWindow& window) const {
     MvccStore& store = storage_.store();
     ArchiveFile file{window, TRY(written_version(storage_))};
     file.sequences = store.watch().states(window.from, window.to);
-    const bool known = store.watch().knows_since(window.from);
+    const bool known = store.watch().is_complete_since(window.from);
     if (!known || !has_written_) {
         // The current sequence states cover every value that the window's commits have used. If changes were missed,
         // they go last so that they override the recorded states.

@@ -5,8 +5,8 @@
 
 #include "backup/restore_point.h"
 #include "catalog/catalog.h"
-#include "executor/parallel/crew.h"
-#include "jobs/lasting_job.h"
+#include "executor/parallel/worker_group.h"
+#include "jobs/durable_job.h"
 #include "txn/node/node_storage.h"
 
 // Backup, verification and restore. All functions block the calling thread. The caller must ensure that there is no
@@ -17,7 +17,7 @@ namespace aerolith {
 struct BackupRun {
     const Repository& repository;
     NodeStorage& storage;
-    const Crew crew;
+    const WorkerGroup crew;
     CancelToken& cancel;
     Job& job;
     double busy_share = 1;  ///< minimum share of the CPUs; see Pace
@@ -38,7 +38,7 @@ Status lock_repository(Transaction& transaction, std::string_view place, bool wr
 /// The objects that a backup includes. Every backup includes the roles, and a backup of tables includes all definitions
 /// in their database.
 struct BackupScope {
-    std::string text;  ///< e.g. "DATABASE a, b"; empty for the whole cluster
+    std::string text;         ///< e.g. "DATABASE a, b"; empty for the whole cluster
     std::set<Oid> databases;  ///< empty for all databases
     /// Tables of the single database, with their descendants. Empty for all tables.
     std::vector<Oid> tables;
@@ -71,7 +71,7 @@ struct BackupTask {
 /// are found by reading and comparing both.
 /// The backup resumes from the job's checkpoint if the row versions at its snapshot and its files still exist and no
 /// other backup has been taken since. Otherwise it starts over.
-Result<Manifest> take_backup(BackupRun& run, const BackupTask& task, LastingJob& job);
+Result<Manifest> take_backup(BackupRun& run, const BackupTask& task, DurableJob& job);
 
 /// Reads and checks every file that a restore to `point` would read.
 Status verify_backup(BackupRun& run, const RestorePoint& point);
@@ -109,7 +109,7 @@ struct RestoreTask {
 /// Restores a backup into an empty cluster of any size and returns the point that was restored. Fails with 55000 if any
 /// object was ever created in the cluster. The rows are written first and stay invisible until a single commit writes
 /// the catalog and completes the job. Resumes from the job's checkpoint.
-Result<RestorePoint> restore_backup(BackupRun& run, const RestoreTask& task, LastingJob& job,
+Result<RestorePoint> restore_backup(BackupRun& run, const RestoreTask& task, DurableJob& job,
                                     const RestoreHost& host);
 
 /// Copies the rows that the storages had at `point` into new storages that no other transaction can see yet. `storages`

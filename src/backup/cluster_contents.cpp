@@ -21,7 +21,7 @@ Result<std::vector<CatalogPtr>> load_catalogs(Transaction& transaction, Timestam
     return catalogs;
 }
 
-std::vector<std::pair<RelationPtr, CatalogPtr>> lasting_relations(
+std::vector<std::pair<RelationPtr, CatalogPtr>> permanent_relations(
     const std::vector<CatalogPtr>& catalogs) {
     std::vector<std::pair<RelationPtr, CatalogPtr>> relations;
     for (const CatalogPtr& catalog : catalogs)
@@ -34,7 +34,7 @@ std::vector<std::pair<RelationPtr, CatalogPtr>> lasting_relations(
 std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& catalogs) {
     std::map<SequenceId, std::int64_t> starts{{kOidSequence, kOidOptions.start},
                                               {kRowIdSequence, kRowIdOptions.start}};
-    for (const auto& [relation, catalog] : lasting_relations(catalogs))
+    for (const auto& [relation, catalog] : permanent_relations(catalogs))
         if (const std::optional<SequenceDescriptor>& sequence = relation->sequence)
             starts[{relation->oid, sequence->generation}] =
                 sequence->restart.value_or(sequence->start);
@@ -44,7 +44,7 @@ std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& c
 std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs) {
     std::set<IndexId> storages{kDescriptorIndex, kNameIndex, kLargeObjectIndex,
                                kLargeObjectPageIndex, kRetentionIndex};
-    for (const auto& [relation, catalog] : lasting_relations(catalogs)) {
+    for (const auto& [relation, catalog] : permanent_relations(catalogs)) {
         if (!relation->has_rows()) continue;
         for (const IndexId storage : relation->storages()) storages.insert(storage);
         // A later commit may make it the table.

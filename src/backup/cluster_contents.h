@@ -4,7 +4,7 @@
 #include <set>
 
 #include "catalog/catalog.h"
-#include "storage/mvcc/change_watch.h"
+#include "storage/mvcc/change_tracker.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/node/node_storage.h"
 #include "txn/sequences/sequence_source.h"
@@ -17,7 +17,7 @@ namespace aerolith {
 Result<std::vector<CatalogPtr>> load_catalogs(Transaction& transaction, Timestamp moment,
                                               const std::set<Oid>& only = {});
 /// Returns the non-temporary relations of all `catalogs` in OID order, each with its catalog.
-std::vector<std::pair<RelationPtr, CatalogPtr>> lasting_relations(
+std::vector<std::pair<RelationPtr, CatalogPtr>> permanent_relations(
     const std::vector<CatalogPtr>& catalogs);
 
 /// Returns all non-temporary sequences, including the system sequences, each with its start value.

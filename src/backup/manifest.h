@@ -5,7 +5,7 @@
 
 #include "common/oid.h"
 #include "storage/encoding/fields.h"
-#include "storage/mvcc/change_watch.h"
+#include "storage/mvcc/change_tracker.h"
 
 // The metadata records of backups and of the commit archive. Changing a layout requires a new cluster version. Each
 // record starts with its version, so that any binary can check it.
@@ -13,8 +13,8 @@ namespace aerolith {
 
 /// A reference to a stored layer (see layer.h) or to a piece of an archive file.
 struct LayerFile {
-    std::string name;  ///< "FILE", or "FILE@n" for byte offset n within a bundle of layers
-    std::string checksum;  ///< SHA-256 of the stored bytes
+    std::string name;         ///< "FILE", or "FILE@n" for byte offset n within a bundle of layers
+    std::string checksum;     ///< SHA-256 of the stored bytes
     std::uint64_t bytes = 0;  ///< stored size
     std::uint64_t plain_bytes = 0;  ///< size before compression
 
@@ -48,10 +48,10 @@ struct Manifest {
     /// Unix time in microseconds. The backup includes every commit acknowledged before it.
     std::int64_t taken_at = 0;
     Timestamp snapshot;
-    std::uint32_t cluster_version = 0;      ///< see written_version()
+    std::uint32_t cluster_version = 0;  ///< see written_version()
     /// See timeline_of(). 0 if the backup cannot be rolled forward with the archive.
     std::int64_t timeline = 0;
-    std::string scope;  ///< e.g. "DATABASE a, b"; empty for the whole cluster
+    std::string scope;           ///< e.g. "DATABASE a, b"; empty for the whole cluster
     std::vector<Oid> databases;  ///< The databases that a backup with a `scope` contains in full.
     std::vector<BackupSequence> sequences;  ///< sorted by OID and generation
     /// The sequence states that crash recovery would see. Later commits may use values up to these without logging a
@@ -60,8 +60,7 @@ struct Manifest {
     /// In key order. The parts of a storage cover its whole key range.
     std::vector<BackupPart> parts;
     /// Identifies the process that took the backup and the state of its store. 0 if that node did not hold all rows.
-    std::uint64_t source =
-        0;
+    std::uint64_t source = 0;
     /// When all parts were last written in full or compared with the database, as Unix time in microseconds.
     std::int64_t compared_at = 0;
 

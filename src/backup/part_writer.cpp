@@ -7,14 +7,14 @@ namespace {
 
 /// Returns the maximum size of the next layer in bytes. All incremental layers together may be half the size of the
 /// first.
-std::int64_t room_for_changes(const BackupPart& part) {
-    constexpr std::size_t kMostLayers = 32;
+std::int64_t remaining_delta_bytes(const BackupPart& part) {
+    constexpr std::size_t kMaxLayers = 32;
     std::int64_t room = 0;
     for (const LayerFile& layer : part.layers) {
         const auto bytes = static_cast<std::int64_t>(layer.plain_bytes);
         room += &layer == &part.layers.front() ? bytes / 2 : -bytes;
     }
-    return room < 0 || part.layers.size() >= kMostLayers ? 0 : room;
+    return room < 0 || part.layers.size() >= kMaxLayers ? 0 : room;
 }
 
 }  // namespace
@@ -25,7 +25,7 @@ Status PartWriter::add_layer(BackupPart& part, std::string_view layer) {
     return {};
 }
 
-Result<std::vector<BackupPart>> PartWriter::write_whole(const KeySpan& span) {
+Result<std::vector<BackupPart>> PartWriter::write_full(const KeySpan& span) {
     std::vector<BackupPart> parts{{span}};
     std::string layer;
     TRY(scan_entries(transaction_, snapshot_, span, cancel_,
@@ -46,7 +46,7 @@ Result<std::vector<BackupPart>> PartWriter::write_whole(const KeySpan& span) {
 
 Result<std::optional<BackupPart>> PartWriter::write_changes(BackupPart part,
                                                             const LayeredRows& rows) {
-    const std::int64_t room = room_for_changes(part);
+    const std::int64_t room = remaining_delta_bytes(part);
     std::string layer;
     auto old = rows.entries().begin();
     const auto end = rows.entries().end();
@@ -71,10 +71,12 @@ Result<std::optional<BackupPart>> PartWriter::write_changes(BackupPart part,
     return std::optional(std::move(part));
 }
 
-Result<std::optional<BackupPart>> PartWriter::write_written(BackupPart part, CommittedRows& rows,
-                                                            Timestamp since, LayerBundle& bundle) {
+Result<std::optional<BackupPart>> PartWriter::write_changes_since(BackupPart part,
+                                                                  CommittedRows& rows,
+                                                                  Timestamp since,
+                                                                  LayerBundle& bundle) {
     constexpr std::size_t kBundleBytes = 1 << 20;
-    const std::int64_t room = room_for_changes(part);
+    const std::int64_t room = remaining_delta_bytes(part);
     // Limit deletions separately: they are small, but their rows remain in the older layers.
     auto deletions_left = static_cast<std::int64_t>(part.entries / 4);
     std::string layer;

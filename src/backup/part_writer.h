@@ -25,15 +25,15 @@ class PartWriter {
           layers_(std::uint64_t{run} << 32) {}
 
     /// Writes all rows of `span` and returns parts that cover it. Each part has one layer, or none if it has no rows.
-    Result<std::vector<BackupPart>> write_whole(const KeySpan& span);
+    Result<std::vector<BackupPart>> write_full(const KeySpan& span);
     /// Compares the snapshot with `rows`, the current contents of `part`, and returns the part with one more layer for
     /// the differences, if any. Returns `nullopt` if so much has changed that the part should be rewritten in full.
     Result<std::optional<BackupPart>> write_changes(BackupPart part, const LayeredRows& rows);
     /// Like write_changes(), but does not read the part: the changes are the keys written after `since`, according to
     /// CommittedRows::scan_written(). Adds the new layer to `bundle`. Also returns `nullopt` if the store cannot list
     /// the changes.
-    Result<std::optional<BackupPart>> write_written(BackupPart part, CommittedRows& rows,
-                                                    Timestamp since, LayerBundle& bundle);
+    Result<std::optional<BackupPart>> write_changes_since(BackupPart part, CommittedRows& rows,
+                                                          Timestamp since, LayerBundle& bundle);
     /// Writes `bundle` to the repository and clears it.
     Status flush(LayerBundle& bundle);
 

@@ -55,7 +55,7 @@ Result<CatalogPtr> PointCatalog::of_database(Oid database) const {
     for (const Oid scope : std::set{kInvalidOid, database}) {
         const KeySpan keys = keys_of_database(kDescriptorIndex, scope);
         for (auto row = rows_.lower_bound(keys.start); row != rows_.lower_bound(keys.end); ++row)
-            TRY(decode_apart(row->first, row->second, *catalog));
+            TRY(decode_foreign_catalog_row(row->first, row->second, *catalog));
     }
     return CatalogPtr(std::move(catalog));
 }

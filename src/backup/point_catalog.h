@@ -19,7 +19,7 @@ class PointCatalog {
     std::uint32_t cluster_version() const { return cluster_version_; }
     /// Returns the descriptor of a database. Fails with 3D000 if it did not exist at the restore point.
     Result<DatabaseDescriptor> find_database(std::string_view name) const;
-    /// Returns a catalog with the objects of `database` and the shared objects. See decode_apart().
+    /// Returns a catalog with the objects of `database` and the shared objects. See decode_foreign_catalog_row().
     Result<CatalogPtr> of_database(Oid database) const;
     /// Returns the state of a sequence, or `nullopt` if it was never used. For a point after the backup's snapshot,
     /// some values are skipped, as after a crash.

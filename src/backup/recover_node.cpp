@@ -10,7 +10,7 @@
 #include "executor/rows/table_format.h"
 #include "storage/rocksdb/rocks_store.h"
 #include "txn/node/data_directory.h"
-#include "txn/node/removal_note.h"
+#include "txn/node/removal_marker.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -54,7 +54,7 @@ Result<SalvagedLog> salvage_directory(RaftNode node, const std::string& path) {
 std::vector<std::string> tables_in(const std::vector<KeySpan>& spans,
                                    const std::vector<CatalogPtr>& catalogs) {
     std::vector<std::string> names;
-    for (const auto& [table, catalog] : lasting_relations(catalogs)) {
+    for (const auto& [table, catalog] : permanent_relations(catalogs)) {
         // The catalogs are in the order of the databases.
         const auto database = std::next(catalog->databases().begin(),
                                         std::ranges::find(catalogs, catalog) - catalogs.begin());
@@ -76,7 +76,8 @@ Result<Recovery> recover_into(const RecoveryOptions& options, RaftNode node,
     TRY(copy_node(options.survivor, path));
     Recovery recovery{node, TRY(salvage_directory(node, path))};
     if (recovery.log.commit == Timestamp())
-        return Error(SqlState::kObjectNotInPrerequisiteState, "cannot recover from this node: it has never had any data");
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot recover from this node: it has never had any data");
     const std::unique_ptr<NodeStorage> storage = TRY(NodeStorage::open(path));
     TRY(begin_timeline(*storage));
     const std::unique_ptr<SessionSlot> slot = storage->transactions().attach_session(0);
@@ -87,7 +88,9 @@ Result<Recovery> recover_into(const RecoveryOptions& options, RaftNode node,
     return Error(SqlState::kObjectNotInPrerequisiteState,
                  "cannot recover all data: some tables had rows stored only on other nodes")
         .detail(fmt::format("{}", fmt::join(recovery.incomplete_tables, ", ")))
-        .hint("Recover from another surviving node, restore a backup, or pass --accept-incomplete-tables.");
+        .hint(
+            "Recover from another surviving node, restore a backup, or pass "
+            "--accept-incomplete-tables.");
 }
 
 }  // namespace
@@ -97,19 +100,23 @@ Result<Recovery> recover_node(const RecoveryOptions& options) {
     Disk& disk = system_disk();
     const NodeIdentity identity(options.survivor);
     if (!TRY(identity.exists(disk)))
-        return error(SqlState::kObjectNotInPrerequisiteState, "\"{}\" is not the data directory of a cluster node",
-                     options.survivor);
-    if (const RemovalNote note(disk, options.survivor); note.exists())
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "\"{}\" is not the data directory of a cluster node", options.survivor);
+    if (const RemovalMarker note(disk, options.survivor); note.exists())
         return Error(SqlState::kObjectNotInPrerequisiteState,
-                     "cannot recover from this node: it has been removed from its cluster, so its data is out of date")
-            .hint(fmt::format("If the cluster and its backups are lost and outdated data is acceptable, remove \"{}\" and try again.",
+                     "cannot recover from this node: it has been removed from its cluster, so its "
+                     "data is out of date")
+            .hint(fmt::format("If the cluster and its backups are lost and outdated data is "
+                              "acceptable, remove \"{}\" and try again.",
                               note.path()));
     const DataDirectory survivor = TRY(DataDirectory::claim(disk, options.survivor));
     const std::string unfinished = options.target + ".unfinished";
     for (const std::string& path : {options.target, unfinished})
         if (TRY(disk.exists(path)) || path.starts_with(options.survivor + "/"))
             return error(SqlState::kObjectNotInPrerequisiteState,
-                         "cannot recover into \"{}\": it already exists or is inside the surviving node's data directory", path);
+                         "cannot recover into \"{}\": it already exists or is inside the surviving "
+                         "node's data directory",
+                         path);
     Result<Recovery> recovery = recover_into(options, TRY(identity.read(disk)).node, unfinished);
     if (!recovery.ok()) {
         std::error_code ignored;

@@ -18,7 +18,7 @@ namespace {
 constexpr char kHeadFile[] = "repository";
 constexpr std::string_view kHeadPrefix = "AerolithDB backups ";
 
-Error damaged_file(std::string_view file) {
+Error corrupt_file_error(std::string_view file) {
     return error(SqlState::kDataCorrupted, "backup file \"{}\" is corrupt", file);
 }
 
@@ -31,12 +31,12 @@ Status check_backup_format(std::uint32_t version, std::string_view subject) {
 
 /// Checks the format version in the first line of the head file. Returns the bytes after that line.
 Result<std::string_view> skip_format_line(std::string_view head) {
-    if (!head.starts_with(kHeadPrefix)) return damaged_file(kHeadFile);
+    if (!head.starts_with(kHeadPrefix)) return corrupt_file_error(kHeadFile);
     const char* end = head.data() + head.size();
     std::uint32_t version = 0;
     const std::string_view rest(std::from_chars(head.data() + kHeadPrefix.size(), end, version).ptr,
                                 end);
-    if (version == 0 || !rest.starts_with('\n')) return damaged_file(kHeadFile);
+    if (version == 0 || !rest.starts_with('\n')) return corrupt_file_error(kHeadFile);
     TRY(check_backup_format(version, "backup repository"));
     return rest.substr(1);
 }
@@ -53,7 +53,8 @@ Result<std::optional<std::string>> read_passphrase(const std::string& file) {
     std::string passphrase = TRY(system_disk().read_file(file));
     passphrase.resize(std::min(passphrase.find_first_of("\r\n"), passphrase.size()));
     if (passphrase.empty())
-        return error(SqlState::kInvalidParameterValue, "the first line of passphrase file \"{}\" is empty", file);
+        return error(SqlState::kInvalidParameterValue,
+                     "the first line of passphrase file \"{}\" is empty", file);
     return std::optional(std::move(passphrase));
 }
 
@@ -88,7 +89,7 @@ Result<Repository> Repository::open(std::string_view place, const RepositoryKeys
     Result<std::string> head = repository.store_->get(kHeadFile);
     if (head.ok()) {
         const std::string_view rest = TRY(skip_format_line(*head));
-        if (rest.size() < sizeof(PublicKey)) return damaged_file(kHeadFile);
+        if (rest.size() < sizeof(PublicKey)) return corrupt_file_error(kHeadFile);
         TRY(repository.check_signer(rest.substr(0, sizeof(PublicKey)), writes));
         TRY(repository.unlock(rest.substr(sizeof(PublicKey)), passphrase));
     } else if (head.error().state() != SqlState::kUndefinedFile) {
@@ -110,8 +111,8 @@ Status Repository::take_key(const std::string& key_file, bool writes) {
     if (!writes) return {};
     Result<SigningKey> key = SigningKey::from_pem(pem);
     if (!key.ok())
-        return error(SqlState::kInvalidPassword, "cannot sign backups: key file \"{}\" contains no private key",
-                     key_file);
+        return error(SqlState::kInvalidPassword,
+                     "cannot sign backups: key file \"{}\" contains no private key", key_file);
     key_ = *key;
     return {};
 }
@@ -121,10 +122,14 @@ Status Repository::check_signer(std::string_view signer, bool writes) {
     std::ranges::copy(signer, said.begin());
     if (said == signer_) return {};
     if (signer_ != PublicKey{})
-        return Error(SqlState::kInvalidPassword, said == PublicKey{}
-                                                     ? "a key file was given, but the backups in this repository are not signed" : "the backups in this repository are signed with another key");
+        return Error(SqlState::kInvalidPassword,
+                     said == PublicKey{}
+                         ? "a key file was given, but the backups in this repository are not signed"
+                         : "the backups in this repository are signed with another key");
     if (writes)
-        return Error(SqlState::kInvalidPassword, "a key file is required: the backups in this repository are signed").hint("Add WITH (key_file = '/path/on/the/server').");
+        return Error(SqlState::kInvalidPassword,
+                     "a key file is required: the backups in this repository are signed")
+            .hint("Add WITH (key_file = '/path/on/the/server').");
     signer_ = said;
     return {};
 }
@@ -143,10 +148,14 @@ Status Repository::create(const std::optional<std::string>& passphrase) {
 Status Repository::unlock(std::string_view head, const std::optional<std::string>& passphrase) {
     if (head.empty() && !passphrase) return {};
     if (head.empty())
-        return Error(SqlState::kInvalidPassword, "a passphrase was given, but the backups in this repository are not encrypted").hint("Omit the passphrase, or write encrypted backups to a new location.");
+        return Error(SqlState::kInvalidPassword,
+                     "a passphrase was given, but the backups in this repository are not encrypted")
+            .hint("Omit the passphrase, or write encrypted backups to a new location.");
     if (!passphrase)
-        return Error(SqlState::kInvalidPassword, "a passphrase is required: the backups in this repository are encrypted").hint("Add WITH (passphrase_file = '/path/on/the/server').");
-    if (head.size() < SecretBox::kSaltBytes) return damaged_file(kHeadFile);
+        return Error(SqlState::kInvalidPassword,
+                     "a passphrase is required: the backups in this repository are encrypted")
+            .hint("Add WITH (passphrase_file = '/path/on/the/server').");
+    if (head.size() < SecretBox::kSaltBytes) return corrupt_file_error(kHeadFile);
     box_ = TRY(SecretBox::derive(*passphrase, head.substr(0, SecretBox::kSaltBytes)));
     if (box_->open(head.substr(SecretBox::kSaltBytes), kHeadFile)) return {};
     return Error(SqlState::kInvalidPassword, "wrong passphrase for this backup repository");
@@ -158,22 +167,23 @@ Result<std::string> Repository::pack(std::string_view plain, const std::string& 
     const std::size_t size =
         ZSTD_compress(packed.data(), packed.size(), plain.data(), plain.size(), kLevel);
     if (ZSTD_isError(size))
-        return error(SqlState::kSystemError, "could not compress backup data: {}", ZSTD_getErrorName(size));
+        return error(SqlState::kSystemError, "could not compress backup data: {}",
+                     ZSTD_getErrorName(size));
     packed.resize(size);
     if (box_) return box_->seal(packed, file);
     return packed;
 }
 
 Result<std::string> Repository::unpack(std::string_view packed, const std::string& file) const {
-    constexpr unsigned long long kMostBytes = 4ull << 30;
+    constexpr unsigned long long kMaxBytes = 4ull << 30;
     const std::optional<std::string> opened = box_ ? box_->open(packed, file) : std::nullopt;
-    if (box_ && !opened) return damaged_file(file);
+    if (box_ && !opened) return corrupt_file_error(file);
     if (opened) packed = *opened;
     const unsigned long long size = ZSTD_getFrameContentSize(packed.data(), packed.size());
-    if (size > kMostBytes) return damaged_file(file);
+    if (size > kMaxBytes) return corrupt_file_error(file);
     std::string plain(size, '\0');
     if (ZSTD_decompress(plain.data(), plain.size(), packed.data(), packed.size()) != size)
-        return damaged_file(file);
+        return corrupt_file_error(file);
     return plain;
 }
 
@@ -192,22 +202,23 @@ Status Repository::read_record(const std::string& file, auto& record) const {
     Ed25519Signature signature;
     const bool is_signed = signer_ != PublicKey{};
     const std::size_t tail = kSha256Bytes + (is_signed ? signature.size() : 0);
-    if (bytes.size() < tail) return damaged_file(file);
+    if (bytes.size() < tail) return corrupt_file_error(file);
     const std::string_view packed(bytes.data(), bytes.size() - tail);
     const std::string checksum = sha256(packed);
-    if (bytes.compare(packed.size(), kSha256Bytes, checksum) != 0) return damaged_file(file);
+    if (bytes.compare(packed.size(), kSha256Bytes, checksum) != 0) return corrupt_file_error(file);
     if (is_signed) {
         std::copy(bytes.end() - signature.size(), bytes.end(), signature.begin());
         if (!is_signed_by(signer_, file + checksum, signature))
-            return damaged_file(file).detail("The file's signature does not match the repository's signing key.");
+            return corrupt_file_error(file).detail(
+                "The file's signature does not match the repository's signing key.");
     }
     const std::string plain = TRY(unpack(packed, file));
     const Result<std::uint32_t> version = ByteReader(plain).get<std::uint32_t>();
-    if (!version.ok()) return damaged_file(file);
+    if (!version.ok()) return corrupt_file_error(file);
     TRY(check_backup_format(*version, fmt::format("backup file \"{}\"", file)));
     FieldReader reader(plain);
     reader(record);
-    if (!reader.finish().ok()) return damaged_file(file);
+    if (!reader.finish().ok()) return corrupt_file_error(file);
     return {};
 }
 
@@ -226,7 +237,7 @@ Result<std::string> Repository::read_listed(std::string_view folder,
         packed = packed.substr(
             // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): checksummed below
             std::min<std::size_t>(std::atoll(&listed.name[at + 1]), bytes.size()), listed.bytes);
-    if (sha256(packed) != listed.checksum) return damaged_file(file);
+    if (sha256(packed) != listed.checksum) return corrupt_file_error(file);
     return unpack(packed, file);
 }
 
@@ -246,7 +257,7 @@ Result<Manifest> Repository::read_manifest(std::string name) const {
             .hint("Use SHOW BACKUPS IN to list the available backups.");
     Manifest manifest;
     TRY(read_record("backups/" + name, manifest));
-    if (manifest.name != name) return damaged_file("backups/" + name);
+    if (manifest.name != name) return corrupt_file_error("backups/" + name);
     return manifest;
 }
 
@@ -274,13 +285,13 @@ Result<LayeredRows> Repository::read_part(const BackupPart& part) const {
     std::string file;
     for (const LayerFile& layer : part.layers) {
         file = "layers/" + layer.file();
-        if (!rows.add(TRY(read_listed("layers/", layer))).ok()) return damaged_file(file);
+        if (!rows.add(TRY(read_listed("layers/", layer))).ok()) return corrupt_file_error(file);
     }
     const auto& entries = rows.entries();
     if (entries.size() > part.entries ||
         (!entries.empty() &&
          !(part.span.contains(entries.front().key) && part.span.contains(entries.back().key))))
-        return damaged_file(file);
+        return corrupt_file_error(file);
     return rows;
 }
 
@@ -296,7 +307,7 @@ Result<ArchiveFile> Repository::read_archive(const ArchiveWindow& window) const 
     const std::string file = "archive/" + window_name(window);
     ArchiveFile read;
     TRY(read_record(file, read));
-    if (read.window != window) return damaged_file(file);
+    if (read.window != window) return corrupt_file_error(file);
     return read;
 }
 

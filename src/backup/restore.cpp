@@ -21,7 +21,8 @@ Error not_pristine() {
     return Error(SqlState::kObjectNotInPrerequisiteState,
                  "cannot restore the backup: objects have already been created in this cluster")
         .hint(
-            "Start a node or cluster with new data directories and restore there. RESTORE DATABASE and RESTORE TABLE also work in a cluster that is in use.");
+            "Start a node or cluster with new data directories and restore there. RESTORE DATABASE "
+            "and RESTORE TABLE also work in a cluster that is in use.");
 }
 
 Error out_of_scope(const Manifest& backup) {
@@ -57,7 +58,7 @@ struct RestoreProgress {
 class Restorer {
   public:
     Restorer(BackupRun& run, const RestorePoint& point, const PointCatalog& catalog,
-             const RestoreHost& host, LastingJob& job, RestoreProgress progress)
+             const RestoreHost& host, DurableJob& job, RestoreProgress progress)
         : run_(run),
           point_(point),
           manifest_(point.backup),
@@ -78,7 +79,8 @@ class Restorer {
         Status done = fill();
         if (done.ok()) return {};
         return done.take_error().hint(
-            "No restored data is visible in this cluster. Restore the backup again using new data directories.");
+            "No restored data is visible in this cluster. Restore the backup again using new data "
+            "directories.");
     }
 
   private:
@@ -111,8 +113,9 @@ class Restorer {
             for (const auto& [known, database] : shared.databases())
                 if ((known == oid) != (database->name == name))
                     return error(SqlState::kDuplicateDatabase,
-                                 "cannot restore database \"{}\": it conflicts with existing database \"{}\"", name,
-                                 database->name)
+                                 "cannot restore database \"{}\": it conflicts with existing "
+                                 "database \"{}\"",
+                                 name, database->name)
                         .hint("Use RESTORE CLUSTER to restore it.");
         return {};
     }
@@ -174,7 +177,7 @@ class Restorer {
             TRY(write_catalog(transaction, snapshot));
             catalogs_ = TRY(load_catalogs(transaction, snapshot.timestamp));
             storages_ = storages_of(catalogs_);
-            tables_ = lasting_relations(catalogs_);
+            tables_ = permanent_relations(catalogs_);
             std::erase_if(tables_, [](const auto& each) { return !each.first->has_rows(); });
             return {};
         });
@@ -327,7 +330,7 @@ class Restorer {
     const Manifest& manifest_;
     const PointCatalog& catalog_;
     const RestoreHost& host_;
-    LastingJob& job_;
+    DurableJob& job_;
     RestoreProgress progress_;
     const KeySpan catalog_span_ = PointCatalog::span();
     std::map<Oid, std::string> databases_;  // empty for all
@@ -366,7 +369,7 @@ Result<DatabaseDescriptor> find_whole_database(const RestorePoint& point,
     return database;
 }
 
-Result<RestorePoint> restore_backup(BackupRun& run, const RestoreTask& task, LastingJob& job,
+Result<RestorePoint> restore_backup(BackupRun& run, const RestoreTask& task, DurableJob& job,
                                     const RestoreHost& host) {
     RestoreProgress progress{task.backup, task.until};
     TRY(job.read_progress(progress));

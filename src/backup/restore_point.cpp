@@ -26,7 +26,7 @@ std::optional<Timestamp> end_of_gap(const RestorePoint& point,
 
 }  // namespace
 
-std::string moment_text(std::int64_t time) {
+std::string format_unix_micros(std::int64_t time) {
     return fmt::format("{:%F %T}.{:03}+00", fmt::gmtime(std::time_t{time / 1'000'000}),
                        time / 1000 % 1000);
 }
@@ -34,7 +34,7 @@ std::string moment_text(std::int64_t time) {
 RestorePoint roll_forward(Manifest backup, const std::vector<ArchiveWindow>& windows,
                           Timestamp until) {
     RestorePoint point{std::move(backup)};
-    point.windows = windows_behind(point.backup, windows, until);
+    point.windows = windows_after(point.backup, windows, until);
     if (!point.windows.empty()) point.until = std::min(until, point.windows.back().to);
     return point;
 }
@@ -45,11 +45,13 @@ Result<RestorePoint> find_restore_point(const Repository& repository, const std:
                                                     : repository.read_manifest(backup));
     if (!until && !backup.empty()) return RestorePoint{std::move(manifest)};
     const auto missing = [&] {
-        return error(SqlState::kInvalidParameterValue, "cannot restore to {}: the backups and the archive do not cover that time",
-                     moment_text(until->wall_micros()));
+        return error(SqlState::kInvalidParameterValue,
+                     "cannot restore to {}: the backups and the archive do not cover that time",
+                     format_unix_micros(until->wall_micros()));
     };
     if (until && *until < manifest.snapshot)
-        return missing().detail(fmt::format("Backup \"{}\" was taken after that time.", manifest.name));
+        return missing().detail(
+            fmt::format("Backup \"{}\" was taken after that time.", manifest.name));
     RestorePoint point{std::move(manifest)};
     std::optional<Timestamp> gap_end;
     // A listing can miss a file that is being written, so a gap counts only if two listings show it.
@@ -67,16 +69,19 @@ Result<RestorePoint> find_restore_point(const Repository& repository, const std:
                                   "the archive has a gap after backup \"{}\"", point.backup.name);
         return std::move(gap)
             .detail(fmt::format("The commits between {} and {} are missing from the archive.",
-                                moment_text(point.time()), moment_text(gap_end->wall_micros())))
+                                format_unix_micros(point.time()),
+                                format_unix_micros(gap_end->wall_micros())))
             .hint(fmt::format("Put the missing files back into archive/, or give up all later "
                               "commits by adding WITH (until = '{}').",
-                              moment_text(point.time())));
+                              format_unix_micros(point.time())));
     }
     if (!until) return point;
     return missing()
-        .detail(fmt::format("The latest earlier restore point is {}.", moment_text(point.time())))
+        .detail(fmt::format("The latest earlier restore point is {}.",
+                            format_unix_micros(point.time())))
         .hint(
-            "Restore to that point instead. Either nothing was committed between the two times, or the commits have not been archived.");
+            "Restore to that point instead. Either nothing was committed between the two times, or "
+            "the commits have not been archived.");
 }
 
 Status replay_archive(const Repository& repository, const RestorePoint& point,

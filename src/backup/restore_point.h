@@ -41,6 +41,6 @@ Status replay_archive(const Repository& repository, const RestorePoint& point,
                       const ArchiveReader& reader, CancelToken& cancel);
 
 /// Formats Unix time in microseconds like "2026-12-27 03:15:00.123+00".
-std::string moment_text(std::int64_t time);
+std::string format_unix_micros(std::int64_t time);
 
 }  // namespace aerolith

@@ -29,7 +29,7 @@ std::uint64_t source_of(const MvccStore& store) {
 
 struct BackupProgress {
     std::string newest;  // the newest backup in the repository when this one began
-    Manifest manifest;  // holds the parts of the finished spans
+    Manifest manifest;   // holds the parts of the finished spans
     std::vector<Span> spans;
     std::uint64_t done = 0;
 
@@ -38,7 +38,7 @@ struct BackupProgress {
 
 class BackupTaker {
   public:
-    BackupTaker(BackupRun& run, const BackupTask& task, LastingJob& job)
+    BackupTaker(BackupRun& run, const BackupTask& task, DurableJob& job)
         : run_(run), scope_(task.scope), task_(task), job_(job) {}
 
     Result<Manifest> take() {
@@ -50,7 +50,7 @@ class BackupTaker {
         for (std::string& file : TRY(run_.repository.layers())) files_.insert(std::move(file));
         if (!newest.empty()) TRY(read_previous(newest, task_.is_full));
         TRY(failpoint("backup.started", run_.cancel));
-        if (!TRY(can_go_on(newest))) TRY(begin(newest));
+        if (!TRY(can_resume(newest))) TRY(begin(newest));
         manifest_.source = transactions_.rows().has_all(manifest_.snapshot) ? source_ : 0;
         TRY(failpoint("backup.snapshot_taken", run_.cancel));
         TRY(write_parts());
@@ -68,10 +68,13 @@ class BackupTaker {
         manifest_.scope = scope_.text;
         if (scope_.tables.empty())
             manifest_.databases.assign(scope_.databases.begin(), scope_.databases.end());
-        TRY(choose_moment());
+        TRY(choose_snapshot());
         if (manifest_.name <= newest)
             return error(SqlState::kObjectNotInPrerequisiteState,
-                         "cannot take a backup: existing backup \"{}\" is not older than the current time", newest).hint("Check the clocks of this node and of the node that took that backup.");
+                         "cannot take a backup: existing backup \"{}\" is not older than the "
+                         "current time",
+                         newest)
+                .hint("Check the clocks of this node and of the node that took that backup.");
         manifest_.compared_at = since_ ? compared_at_ : manifest_.taken_at;
         progress_.spans = TRY(plan_spans());
         return job_.save(progress_);
@@ -79,7 +82,7 @@ class BackupTaker {
 
     /// Returns whether the checkpoint is usable. A file:// path may now refer to another machine, and a later backup
     /// may have deleted this one's files.
-    Result<bool> can_go_on(const std::string& newest) {
+    Result<bool> can_resume(const std::string& newest) {
         if (progress_.spans.empty() || progress_.newest != newest) return false;
         for (const Span& span : progress_.spans)
             if (span.first_part + span.parts > previous_.size()) return false;
@@ -113,7 +116,9 @@ class BackupTaker {
             return read.take_error();  // unsupported format
         if (is_full) return {};
         if (!read.ok()) {
-            run_.warnings.push_back("taking a full backup because the previous backup is unreadable: " + read.error().message());
+            run_.warnings.push_back(
+                "taking a full backup because the previous backup is unreadable: " +
+                read.error().message());
             return {};
         }
         constexpr std::chrono::microseconds kTrusted = std::chrono::days(7);
@@ -125,7 +130,7 @@ class BackupTaker {
         return {};
     }
 
-    Status choose_moment() {
+    Status choose_snapshot() {
         constexpr int kAttempts = 100;
         for (int attempt = 0; attempt < kAttempts; ++attempt) {
             manifest_.taken_at = system_clock().wall_micros() / 1000 * 1000;
@@ -139,11 +144,13 @@ class BackupTaker {
             if (!TRY(read_sequences())) continue;
             if (!TRY(read_prepared_transactions(run_.storage.store())).empty())
                 run_.warnings.emplace_back(
-                    "the backup does not include prepared transactions that have not been committed");
+                    "the backup does not include prepared transactions that have not been "
+                    "committed");
             return {};
         }
         return Error(SqlState::kSerializationFailure,
-                     "could not take a backup: sequences were repeatedly dropped or restarted while being read");
+                     "could not take a backup: sequences were repeatedly dropped or restarted "
+                     "while being read");
     }
 
     /// Sequences are not versioned. They are read after the snapshot, so they are at least as far advanced as the rows
@@ -167,7 +174,9 @@ class BackupTaker {
     }
 
     static Error dropped_meanwhile() {
-        return Error(SqlState::kUndefinedObject, "could not take a backup: a database or table to be backed up has been dropped");
+        return Error(
+            SqlState::kUndefinedObject,
+            "could not take a backup: a database or table to be backed up has been dropped");
     }
 
     Result<std::set<IndexId>> storages_in_scope() const {
@@ -249,7 +258,7 @@ class BackupTaker {
     }
 
     Result<std::vector<BackupPart>> write_span(const Span& span, PartWriter& writer) {
-        if (span.parts == 0) return writer.write_whole(span.keys);
+        if (span.parts == 0) return writer.write_full(span.keys);
         std::vector<BackupPart> parts;
         LayerBundle bundle;
         for (const BackupPart& previous :
@@ -257,7 +266,8 @@ class BackupTaker {
             TRY(run_.cancel.check());
             std::optional<BackupPart> part;
             if (since_ && has_files(previous))
-                part = TRY(writer.write_written(previous, transactions_.rows(), *since_, bundle));
+                part = TRY(
+                    writer.write_changes_since(previous, transactions_.rows(), *since_, bundle));
             if (part)
                 parts.push_back(std::move(*part));
             else
@@ -274,16 +284,17 @@ class BackupTaker {
                 return std::vector{std::move(*part)};
         } else {
             const std::lock_guard lock(warnings_mutex_);
-            run_.warnings.push_back("could not reuse a part of the previous backup: " + rows.error().message());
+            run_.warnings.push_back("could not reuse a part of the previous backup: " +
+                                    rows.error().message());
         }
-        return writer.write_whole(previous.span);
+        return writer.write_full(previous.span);
     }
 
     BackupRun& run_;
     const BackupScope& scope_;
     const BackupTask& task_;
     const std::uint64_t source_ = source_of(run_.storage.store());
-    LastingJob& job_;
+    DurableJob& job_;
     TransactionManager& transactions_ = run_.storage.transactions();
     const std::unique_ptr<SessionSlot> slot_ = transactions_.attach_session(0, &run_.cancel);
     std::unique_ptr<Transaction> transaction_;
@@ -303,10 +314,14 @@ class BackupTaker {
 
 Status check_same_scope(const Manifest& there, const BackupScope& scope) {
     if (there.scope == scope.text) return {};
-    return error(SqlState::kObjectNotInPrerequisiteState, "cannot write a backup with a different scope to this location: it holds backups of {}", there.scope.empty() ? "a whole cluster" : there.scope).hint("Use a separate location for each scope.");
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "cannot write a backup with a different scope to this location: it holds backups "
+                 "of {}",
+                 there.scope.empty() ? "a whole cluster" : there.scope)
+        .hint("Use a separate location for each scope.");
 }
 
-Result<Manifest> take_backup(BackupRun& run, const BackupTask& task, LastingJob& job) {
+Result<Manifest> take_backup(BackupRun& run, const BackupTask& task, DurableJob& job) {
     Manifest taken = TRY(BackupTaker(run, task, job).take());
     if (task.kept != UINT64_MAX) expire_backups(run, task.kept);
     return taken;

@@ -2,7 +2,7 @@
 #include <thread>
 
 #include "backup/backup.h"
-#include "backup/pace.h"
+#include "backup/cpu_throttle.h"
 #include "security/hash.h"
 
 namespace aerolith {
@@ -13,7 +13,7 @@ Status BackupRun::for_each_part(std::size_t parts,
                                 const std::function<Status(std::size_t done)>& reached) {
     std::mutex job_mutex;
     job.progress(first, parts);
-    Pace pace(std::max(1u, std::thread::hardware_concurrency()), busy_share);
+    CpuThrottle pace(std::max(1u, std::thread::hardware_concurrency()), busy_share);
     std::atomic<std::size_t> next{first};
     // Work in rounds, so that no pool thread is held while the work is throttled. A throttled round handles one part,
     // and the first round handles one part per thread.

@@ -53,7 +53,7 @@ Acl default_acl(AclKind kind, Oid owner) {
     return acl;
 }
 
-Privileges privilege_named(std::string_view name) {
+Privileges privilege_from_name(std::string_view name) {
     std::string upper;
     for (char c : name) upper += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
     if (upper == "TEMP") return privilege::kTemporary;

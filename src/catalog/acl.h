@@ -79,7 +79,7 @@ inline Acl effective_acl(const std::optional<Acl>& acl, AclKind kind, Oid owner)
     return acl ? *acl : default_acl(kind, owner);
 }
 /// Returns the privilege with a name such as "SELECT" (case-insensitive), or 0 if there is none.
-Privileges privilege_named(std::string_view name);
+Privileges privilege_from_name(std::string_view name);
 /// Returns the SQL name of a single privilege, or an empty string if `one` is not exactly one privilege.
 std::string_view privilege_name(Privileges one);
 

@@ -9,22 +9,22 @@
 
 namespace aerolith {
 
-bool Authority::is_superuser(Oid role) const {
+bool AccessChecker::is_superuser(Oid role) const {
     const RoleDescriptor* found = catalog_.role(role);
     return found && found->superuser;
 }
 
-bool Authority::bypasses_row_security(Oid role) const {
+bool AccessChecker::bypasses_row_security(Oid role) const {
     const RoleDescriptor* found = catalog_.role(role);
     return found && (found->superuser || found->bypass_row_security);
 }
 
-bool Authority::has_attribute(Oid role, bool RoleDescriptor::*attribute) const {
+bool AccessChecker::has_attribute(Oid role, bool RoleDescriptor::*attribute) const {
     const RoleDescriptor* found = catalog_.role(role);
     return found && (found->superuser || found->*attribute);
 }
 
-bool Authority::reaches(Oid role, Oid group, bool inheriting, int depth) const {
+bool AccessChecker::reaches(Oid role, Oid group, bool inheriting, int depth) const {
     if (role == group) return true;
     const RoleDescriptor* found = catalog_.role(role);
     if (!found || depth > 100 || (inheriting && !found->inherit)) return false;
@@ -38,14 +38,14 @@ bool Authority::reaches(Oid role, Oid group, bool inheriting, int depth) const {
     return false;
 }
 
-bool Authority::acts_as(Oid role, Oid group) const {
+bool AccessChecker::acts_as(Oid role, Oid group) const {
     return is_superuser(role) || reaches(role, group, true, 0);
 }
-bool Authority::is_member(Oid role, Oid group) const {
+bool AccessChecker::is_member(Oid role, Oid group) const {
     return is_superuser(role) || reaches(role, group, false, 0);
 }
 
-bool Authority::is_admin_of(Oid role, Oid group) const {
+bool AccessChecker::is_admin_of(Oid role, Oid group) const {
     if (is_superuser(role)) return true;
     for (const auto& [oid, holder] : catalog_.roles()) {
         for (const Membership& membership : holder->member_of) {
@@ -55,7 +55,7 @@ bool Authority::is_admin_of(Oid role, Oid group) const {
     return false;
 }
 
-Privileges Authority::granted(Oid role, const Acl& acl, AclKind kind) const {
+Privileges AccessChecker::granted(Oid role, const Acl& acl, AclKind kind) const {
     if (is_superuser(role)) return all_privileges(kind);
     Privileges sum = 0;
     for (const AclItem& item : acl) {
@@ -70,7 +70,7 @@ Privileges Authority::granted(Oid role, const Acl& acl, AclKind kind) const {
     return sum & all_privileges(kind);
 }
 
-Privileges Authority::grantable(Oid role, const Acl& acl, Oid owner, AclKind kind) const {
+Privileges AccessChecker::grantable(Oid role, const Acl& acl, Oid owner, AclKind kind) const {
     if (owns(role, owner)) return all_privileges(kind);
     Privileges sum = 0;
     for (const AclItem& item : acl) {
@@ -79,16 +79,17 @@ Privileges Authority::grantable(Oid role, const Acl& acl, Oid owner, AclKind kin
     return sum;
 }
 
-Privileges Authority::on(Oid role, const RelationDescriptor& relation) const {
+Privileges AccessChecker::on(Oid role, const RelationDescriptor& relation) const {
     AclKind kind = acl_kind(relation);
     return granted(role, effective_acl(relation.acl, kind, relation.owner), kind);
 }
 
-bool Authority::has_any(Oid role, const std::optional<Acl>& acl, AclKind kind, Oid owner) const {
+bool AccessChecker::has_any(Oid role, const std::optional<Acl>& acl, AclKind kind,
+                            Oid owner) const {
     return granted(role, effective_acl(acl, kind, owner), kind) != 0;
 }
 
-Status Authority::require_execute(Oid role, Oid function) const {
+Status AccessChecker::require_execute(Oid role, Oid function) const {
     constexpr AclKind kKind = AclKind::kFunction;
     if (const RoutinePtr own = catalog_.routines().find(function)) {
         const FunctionDescriptor& routine = own->descriptor;
@@ -110,7 +111,7 @@ Status Authority::require_execute(Oid role, Oid function) const {
                  built_in->kind == 'a' ? "aggregate" : "function", built_in->signature->name);
 }
 
-Status Authority::require_type(Oid role, Oid type) const {
+Status AccessChecker::require_type(Oid role, Oid type) const {
     constexpr AclKind kKind = AclKind::kType;
     if (const TypeInfo* info = find_type(type); info && info->is_array()) type = info->element;
     const TypePtr own = catalog_.types().find(type);
@@ -121,7 +122,7 @@ Status Authority::require_type(Oid role, Oid type) const {
                  format_type({type}));
 }
 
-Status Authority::require(Oid role, AclKind kind, Oid object) const {
+Status AccessChecker::require(Oid role, AclKind kind, Oid object) const {
     if (is_superuser(role)) return {};
     if (kind == AclKind::kFunction) return require_execute(role, object);
     if (kind == AclKind::kType) return require_type(role, object);
@@ -140,36 +141,36 @@ Status Authority::require(Oid role, AclKind kind, Oid object) const {
                  language.name);
 }
 
-Privileges Authority::on_column(Oid role, const RelationDescriptor& relation,
-                                std::int16_t column) const {
+Privileges AccessChecker::on_column(Oid role, const RelationDescriptor& relation,
+                                    std::int16_t column) const {
     if (column <= 0) return 0;  // system columns have only the table's privileges
     const ColumnDescriptor& found = relation.column(column);
     return found.acl ? granted(role, *found.acl, AclKind::kColumn) : Privileges{0};
 }
 
-Privileges Authority::on(Oid role, const SchemaDescriptor& schema) const {
+Privileges AccessChecker::on(Oid role, const SchemaDescriptor& schema) const {
     return granted(role, effective_acl(schema.acl, AclKind::kSchema, schema.owner),
                    AclKind::kSchema);
 }
 
-Privileges Authority::on(Oid role, const SchemaDescriptor& schema,
-                         std::string_view temporary) const {
+Privileges AccessChecker::on(Oid role, const SchemaDescriptor& schema,
+                             std::string_view temporary) const {
     if (schema.name != temporary) return on(role, schema);
     const bool creates = on(role, *catalog_.databases().at(database_)) & privilege::kTemporary;
     return creates ? all_privileges(AclKind::kSchema) : privilege::kUsage;
 }
 
-bool Authority::reads_all_of(Oid role, const RelationDescriptor& table) const {
+bool AccessChecker::reads_all_of(Oid role, const RelationDescriptor& table) const {
     return (on(role, table) & privilege::kSelect) && !has_row_security(table, role, *this) &&
            require(role, AclKind::kSchema, table.schema).ok();
 }
 
-Privileges Authority::on(Oid role, const DatabaseDescriptor& database) const {
+Privileges AccessChecker::on(Oid role, const DatabaseDescriptor& database) const {
     return granted(role, effective_acl(database.acl, AclKind::kDatabase, database.owner),
                    AclKind::kDatabase);
 }
 
-void give_initial_rights(SchemaDescriptor& schema) {
+void set_initial_privileges(SchemaDescriptor& schema) {
     bool is_public = schema.oid == kPublicSchema;
     schema.owner = is_public ? kDatabaseOwnerRole : kBootstrapRole;
     schema.acl = Acl{{schema.owner, schema.owner, all_privileges(AclKind::kSchema), 0},
@@ -178,7 +179,7 @@ void give_initial_rights(SchemaDescriptor& schema) {
     if (schema.oid == kPgCatalogSchema) schema.comment = "system catalog schema";
 }
 
-std::string Authority::item_text(const AclItem& item) const {
+std::string AccessChecker::item_text(const AclItem& item) const {
     auto name = [&](Oid oid) -> std::string {
         const RoleDescriptor* role = catalog_.role(oid);
         if (!role) return std::to_string(oid);

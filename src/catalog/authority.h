@@ -9,9 +9,9 @@ namespace aerolith {
 
 /// Checks privileges and role membership against the catalog of one database. Superusers pass every check. The catalog
 /// must outlive this object.
-class Authority {
+class AccessChecker {
   public:
-    Authority(const Catalog& catalog, Oid database) : catalog_(catalog), database_(database) {}
+    AccessChecker(const Catalog& catalog, Oid database) : catalog_(catalog), database_(database) {}
 
     bool is_superuser(Oid role) const;
     bool bypasses_row_security(Oid role) const;
@@ -63,7 +63,7 @@ class Authority {
 };
 
 /// Sets the owner, ACL and comment of a schema that exists in every new database.
-void give_initial_rights(SchemaDescriptor& schema);
+void set_initial_privileges(SchemaDescriptor& schema);
 
 inline AclKind acl_kind(const RelationDescriptor& relation) {
     return relation.sequence ? AclKind::kSequence : AclKind::kTable;

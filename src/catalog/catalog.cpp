@@ -2,7 +2,7 @@
 
 #include <atomic>
 
-#include "catalog/own_schema.h"
+#include "catalog/aerolith_schema.h"
 #include "catalog/virtual_table.h"
 #include "functions/registry.h"
 
@@ -25,7 +25,7 @@ auto find_by_oid(const Map& map, Oid oid) -> decltype(map.begin()->second.get())
 
 }  // namespace
 
-ObjectNumber::ObjectNumber() {
+InstanceId::InstanceId() {
     static std::atomic<std::uint64_t> last{0};
     value_ = ++last;
 }
@@ -79,20 +79,20 @@ const CastSpec* Catalog::cast(Oid source, Oid target) const {
     return own ? &own->spec : nullptr;
 }
 
-Catalog::IndexPlace Catalog::find_index(Oid schema, std::string_view name) const {
+Catalog::IndexLocation Catalog::find_index(Oid schema, std::string_view name) const {
     auto found = index_names_.find(std::pair(schema, std::string(name)));
-    return found == index_names_.end() ? IndexPlace{} : index(found->second);
+    return found == index_names_.end() ? IndexLocation{} : index(found->second);
 }
 
-Catalog::IndexPlace Catalog::index(Oid oid) const {
+Catalog::IndexLocation Catalog::index(Oid oid) const {
     auto found = index_tables_.find(oid);
     if (found == index_tables_.end()) return {};
-    IndexPlace place{relation(found->second), nullptr};
+    IndexLocation place{relation(found->second), nullptr};
     place.index = place.table->find_index(oid);
     return place;
 }
 
-Catalog::IndexPlace Catalog::listed_index(Oid oid) const {
+Catalog::IndexLocation Catalog::listed_index(Oid oid) const {
     return (oid < kFirstUserOid ? VirtualTables::keys() : *this).index(oid);
 }
 

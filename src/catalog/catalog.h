@@ -25,11 +25,11 @@ inline constexpr Oid kPostgresDatabase = 5;
 
 /// A process-wide unique ID. A copy gets a new ID, so it distinguishes objects that occupy the same address at
 /// different times.
-class ObjectNumber {
+class InstanceId {
   public:
-    ObjectNumber();
-    ObjectNumber(const ObjectNumber&) : ObjectNumber() {}
-    ObjectNumber& operator=(const ObjectNumber&) { return *this; }
+    InstanceId();
+    InstanceId(const InstanceId&) : InstanceId() {}
+    InstanceId& operator=(const InstanceId&) { return *this; }
     std::uint64_t value() const { return value_; }
 
   private:
@@ -49,14 +49,14 @@ class Catalog {
     RelationPtr find_relation(Oid schema, std::string_view name) const;
     RelationPtr relation(Oid oid) const;
     /// An index and its table. Both are null if the index does not exist.
-    struct IndexPlace {
+    struct IndexLocation {
         RelationPtr table;
         const IndexDescriptor* index = nullptr;
     };
-    IndexPlace find_index(Oid schema, std::string_view name) const;
-    IndexPlace index(Oid oid) const;
+    IndexLocation find_index(Oid schema, std::string_view name) const;
+    IndexLocation index(Oid oid) const;
     /// Like index(), but also finds the indexes of system tables, which exist only to be listed in the system catalogs.
-    IndexPlace listed_index(Oid oid) const;
+    IndexLocation listed_index(Oid oid) const;
     /// Returns the statistics collected by ANALYZE, or null if there are none.
     TableStatisticsPtr statistics(Oid table) const;
     /// Returns the direct inheritance children or partitions of `table`, in OID order.
@@ -69,7 +69,7 @@ class Catalog {
     }
     const ObjectTable<Routine>& routines() const { return objects<Routine>(); }
     const ObjectTable<TypeDescriptor>& types() const { return objects<TypeDescriptor>(); }
-    const ObjectTable<OwnOperator>& operators() const { return objects<OwnOperator>(); }
+    const ObjectTable<UserOperator>& operators() const { return objects<UserOperator>(); }
     const ObjectTable<CastDescriptor>& casts() const { return objects<CastDescriptor>(); }
     /// Calls `visit(descriptor)` for every object of every kind in ObjectTables.
     void for_each_object(auto&& visit) const {
@@ -96,7 +96,7 @@ class Catalog {
     const std::map<Oid, DatabasePtr>& databases() const { return databases_; }
     const std::map<Oid, SchemaPtr>& schemas() const { return schemas_; }
     const std::map<Oid, RolePtr>& roles() const { return roles_; }
-    const SharedMap<Oid, RelationPtr>& relations() const { return relations_; }
+    const CopyOnWriteMap<Oid, RelationPtr>& relations() const { return relations_; }
 
     /// Mutators. They may be called only before the catalog is published.
     void add(DatabasePtr database);
@@ -137,15 +137,15 @@ class Catalog {
     std::map<Oid, DatabasePtr> databases_;
     std::map<Oid, SchemaPtr> schemas_;
     std::map<Oid, RolePtr> roles_;
-    SharedMap<Oid, RelationPtr> relations_;
-    SharedMap<std::pair<Oid, std::string>, Oid> relation_names_;
-    SharedMap<Oid, Oid> index_tables_;
-    SharedMap<std::pair<Oid, std::string>, Oid> index_names_;
-    SharedMap<Oid, Oid> row_types_;
-    SharedMap<Oid, std::vector<Oid>> children_;
+    CopyOnWriteMap<Oid, RelationPtr> relations_;
+    CopyOnWriteMap<std::pair<Oid, std::string>, Oid> relation_names_;
+    CopyOnWriteMap<Oid, Oid> index_tables_;
+    CopyOnWriteMap<std::pair<Oid, std::string>, Oid> index_names_;
+    CopyOnWriteMap<Oid, Oid> row_types_;
+    CopyOnWriteMap<Oid, std::vector<Oid>> children_;
     ObjectTables objects_;
-    SharedMap<Oid, TableStatisticsPtr> statistics_;
-    ObjectNumber number_;
+    CopyOnWriteMap<Oid, TableStatisticsPtr> statistics_;
+    InstanceId number_;
     std::uint64_t version_ = 0;
     std::uint64_t read_at_ = 0;
 };

@@ -75,7 +75,7 @@ struct Membership {
 
 /// Default settings for the sessions of a role (ALTER ROLE ... SET).
 struct RoleSettings {
-    Oid database = kInvalidOid;  // invalid: all databases
+    Oid database = kInvalidOid;         // invalid: all databases
     std::vector<std::string> settings;  // "name=value"
 };
 
@@ -112,10 +112,10 @@ struct ColumnDescriptor {
     std::optional<Acl> acl;  // in addition to the table's ACL
     std::string comment;
     std::int16_t statistics_target = -1;  // pg_attribute.attstattarget; -1: the default
-    char storage = 0;  // pg_attribute.attstorage; 0: the type's default
+    char storage = 0;                     // pg_attribute.attstorage; 0: the type's default
     char compression = 0;                 // pg_attribute.attcompression
-    bool is_local = true;  // false if the column is only inherited
-    std::string collation = {};  // see types/text/collation.h; empty: the type's default
+    bool is_local = true;                 // false if the column is only inherited
+    std::string collation = {};           // see types/text/collation.h; empty: the type's default
 };
 
 /// A key column of an index or a partition key.
@@ -130,7 +130,7 @@ struct IndexColumn {
 
     /// How a value is represented in index entries; see key_forms.h.
     enum class Form : std::uint8_t {
-        kPlain,  ///< the value, in its type's order; strings are ordered bytewise
+        kPlain,     ///< the value, in its type's order; strings are ordered bytewise
         kCollated,  ///< the ICU sort key of `sort_collation`, and then the value
         kSpatial,   ///< a SpatialKey
         kTerms,     ///< a GiST index that is stored as an inverted one
@@ -162,7 +162,7 @@ struct IndexDescriptor {
     /// maintain an invalid index, but queries do not read it.
     bool valid = true;
     Oid parent = kInvalidOid;  // the partitioned index that this index is a partition of
-    bool clustered = false;  // CLUSTER uses this index when none is specified
+    bool clustered = false;    // CLUSTER uses this index when none is specified
     /// True if the snapshot in use predates the index entries and cannot see them. Not persisted.
     bool too_new = false;
 };
@@ -196,7 +196,7 @@ struct ConstraintDescriptor {
 
     /// Returns whether the constraint is checked after the statement instead of by a unique index. True for deferrable
     /// keys and for exclusion constraints with `operators`.
-    bool is_checked_late() const {
+    bool is_checked_after_statement() const {
         return ((kind == 'p' || kind == 'u') && deferrable) || !operators.empty();
     }
     /// Returns whether child tables inherit the constraint.
@@ -336,10 +336,10 @@ struct RelationDescriptor : ObjectHead {
     std::vector<IndexDescriptor> indexes;   // the primary key's index first
     std::vector<ConstraintDescriptor> constraints;
     std::vector<TriggerDescriptor> triggers;  // sorted by name, which is the firing order
-    std::vector<PolicyDescriptor> policies;  // sorted by name
-    std::vector<RuleDescriptor> rules;  // sorted by name, which is the firing order
-    bool row_security = false;  // the policies are enforced
-    bool forces_row_security = false;  // they also apply to the owner
+    std::vector<PolicyDescriptor> policies;   // sorted by name
+    std::vector<RuleDescriptor> rules;        // sorted by name, which is the firing order
+    bool row_security = false;                // the policies are enforced
+    bool forces_row_security = false;         // they also apply to the owner
     std::vector<std::string> options;         // WITH (...), "name=value"
     /// ttl_expiration_expression: the time at which a row expires. Null if rows never expire.
     StoredTree expiry;
@@ -419,7 +419,7 @@ using RolePtr = std::shared_ptr<const RoleDescriptor>;
 using RelationPtr = std::shared_ptr<const RelationDescriptor>;
 
 /// Returns whether the table may be stored on only some of the nodes, so that its rows can be remote.
-inline bool may_be_away(const RelationDescriptor& table) {
+inline bool may_be_remote(const RelationDescriptor& table) {
     return table.replicas != 0 || !table.placement.empty();
 }
 

@@ -5,12 +5,12 @@
 
 namespace aerolith {
 
-bool is_included(const RelationDescriptor& child, Detaching detaching) {
-    return !child.detach_pending || detaching == Detaching::kIncluded ||
-           (detaching == Detaching::kBySnapshot && child.attached_for_snapshot);
+bool is_included(const RelationDescriptor& child, DetachPolicy detaching) {
+    return !child.detach_pending || detaching == DetachPolicy::kIncluded ||
+           (detaching == DetachPolicy::kBySnapshot && child.attached_for_snapshot);
 }
 
-std::vector<RelationPtr> descendants_of(Oid table, const Catalog& catalog, Detaching detaching) {
+std::vector<RelationPtr> descendants_of(Oid table, const Catalog& catalog, DetachPolicy detaching) {
     std::vector<RelationPtr> found;
     std::set<Oid> seen;
     const auto add_children = [&](Oid parent) {
@@ -23,7 +23,7 @@ std::vector<RelationPtr> descendants_of(Oid table, const Catalog& catalog, Detac
     return found;
 }
 
-std::size_t generation_of(const RelationDescriptor& table, const Catalog& catalog) {
+std::size_t inheritance_depth(const RelationDescriptor& table, const Catalog& catalog) {
     std::size_t steps = 0;
     for (std::set<Oid> level(table.parents.begin(), table.parents.end()); !level.empty(); ++steps) {
         std::set<Oid> above;

@@ -6,18 +6,18 @@
 namespace aerolith {
 
 /// How to treat a partition that is being detached concurrently.
-enum class Detaching : std::uint8_t {
-    kIncluded,  ///< for DDL: it follows its parent until the detach completes
+enum class DetachPolicy : std::uint8_t {
+    kIncluded,    ///< for DDL: it follows its parent until the detach completes
     kBySnapshot,  ///< for queries: included if the REPEATABLE READ snapshot predates the detach
     kLeftOut,
 };
-bool is_included(const RelationDescriptor& child, Detaching detaching);
+bool is_included(const RelationDescriptor& child, DetachPolicy detaching);
 
 /// Returns all direct and indirect children of `table`, each once, in breadth-first order.
 std::vector<RelationPtr> descendants_of(Oid table, const Catalog& catalog,
-                                        Detaching detaching = Detaching::kIncluded);
+                                        DetachPolicy detaching = DetachPolicy::kIncluded);
 /// Returns the inheritance depth: the length of the longest path to a table without parents.
-std::size_t generation_of(const RelationDescriptor& table, const Catalog& catalog);
+std::size_t inheritance_depth(const RelationDescriptor& table, const Catalog& catalog);
 /// Returns the number of parents from which `table` inherits the column (attinhcount).
 std::int32_t inherited_count(const RelationDescriptor& table, const ColumnDescriptor& column,
                              const Catalog& catalog);

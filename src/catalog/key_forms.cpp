@@ -4,7 +4,7 @@
 #include "catalog/spatial/spatial_key.h"
 #include "types/text/collation.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -61,10 +61,10 @@ void choose_key_forms(IndexDescriptor& index, const RelationDescriptor& table,
             column.sort_collation = collation->name;
         }
     }
-    renew_collation_versions(index);
+    refresh_collation_versions(index);
 }
 
-void renew_collation_versions(IndexDescriptor& index) {
+void refresh_collation_versions(IndexDescriptor& index) {
     for (IndexColumn& column : index.columns)
         column.collation_version =
             column.form == KeyForm::kCollated ? version_of(column.sort_collation) : std::string();

@@ -14,7 +14,7 @@ void choose_key_forms(IndexDescriptor& index, const RelationDescriptor& table,
                       std::span<const std::string> excluding = {});
 
 /// Records this server's collation versions in an index that is about to be rebuilt.
-void renew_collation_versions(IndexDescriptor& index);
+void refresh_collation_versions(IndexDescriptor& index);
 
 /// Fails with 55000 if the index was built with a different collation version than this server's ICU provides.
 Status check_collation_versions(const IndexDescriptor& index);

@@ -17,7 +17,7 @@ TEST_CASE("an index from another version of its collation is rejected until it i
     REQUIRE(!outdated.ok());
     CHECK(outdated.error().state() == SqlState::kObjectNotInPrerequisiteState);
 
-    renew_collation_versions(index);
+    refresh_collation_versions(index);
     CHECK(check_collation_versions(index).ok());
 }
 

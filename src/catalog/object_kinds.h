@@ -19,10 +19,10 @@ namespace aerolith {
 /// - kCatalog: the OID of the system catalog that lists it.
 /// - needs(): the functions, types and operators that it depends on. May include built-in and invalid OIDs.
 using ObjectTables =
-    std::tuple<ObjectTable<Routine>, ObjectTable<TypeDescriptor>, ObjectTable<OwnOperator>,
+    std::tuple<ObjectTable<Routine>, ObjectTable<TypeDescriptor>, ObjectTable<UserOperator>,
                ObjectTable<CastDescriptor>, ObjectTable<EventTriggerDescriptor>,
                ObjectTable<ForeignWrapperDescriptor>, ObjectTable<ForeignServerDescriptor>,
-               ObjectTable<OwnDictionary>, ObjectTable<ConfigurationDescriptor>>;
+               ObjectTable<UserDictionary>, ObjectTable<ConfigurationDescriptor>>;
 
 template <class Descriptor>
 concept ObjectDescriptor = requires {

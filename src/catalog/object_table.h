@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "catalog/copy_on_write_map.h"
 #include "catalog/descriptors.h"
-#include "catalog/shared_map.h"
 
 namespace aerolith {
 
@@ -70,8 +70,8 @@ class ObjectTable {
     bool empty() const { return by_oid_.empty(); }
 
   private:
-    SharedMap<Oid, Ptr> by_oid_;
-    SharedMap<std::tuple<Oid, std::string, Oid>, Ptr> by_name_;
+    CopyOnWriteMap<Oid, Ptr> by_oid_;
+    CopyOnWriteMap<std::tuple<Oid, std::string, Oid>, Ptr> by_name_;
 };
 
 }  // namespace aerolith

@@ -31,13 +31,13 @@ struct OperatorDescriptor : ObjectHead {
 
 /// A user-defined operator with the OperatorSpec that built-in operators have. Not copyable or movable, because `spec`
 /// points into `descriptor`.
-struct OwnOperator {
-    explicit OwnOperator(OperatorDescriptor made)
+struct UserOperator {
+    explicit UserOperator(OperatorDescriptor made)
         : descriptor(std::move(made)), spec{descriptor.oid,    descriptor.name,
                                             descriptor.left,   descriptor.right,
                                             descriptor.result, descriptor.function} {}
-    OwnOperator(const OwnOperator&) = delete;
-    OwnOperator& operator=(const OwnOperator&) = delete;
+    UserOperator(const UserOperator&) = delete;
+    UserOperator& operator=(const UserOperator&) = delete;
 
     const OperatorDescriptor descriptor;
     const OperatorSpec spec;

@@ -3,7 +3,7 @@
 #include "catalog/value_bytes.h"
 #include "functions/misc/hash_partition.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "catalog/extension_points.h"
 #include "types/text/collation.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -14,7 +14,7 @@ namespace {
 /// The definition last published under an OID, used to detect changes.
 struct Known {
     std::string name;
-    std::vector<EnumLabelPlace> labels;
+    std::vector<EnumLabelValue> labels;
     std::vector<RowTypeField> fields;
     Type base;
     bool is_settled = false;

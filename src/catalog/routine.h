@@ -26,7 +26,7 @@ struct Routine : std::enable_shared_from_this<Routine> {
     std::vector<std::pair<std::string_view, Oid>> columns;
     SetFunctionSpec set_spec;
     SetFunction set;  // for calls in FROM and set-returning calls
-    /// For an aggregate. The spec has no kernels; see executor/aggregate/own_aggregate.h.
+    /// For an aggregate. The spec has no kernels; see executor/aggregate/user_aggregate.h.
     AggregateSpec aggregate_spec;
     AggregateFunction aggregate;
 

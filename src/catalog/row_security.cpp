@@ -4,13 +4,13 @@
 
 namespace aerolith {
 
-bool has_row_security(const RelationDescriptor& table, Oid role, const Authority& authority) {
+bool has_row_security(const RelationDescriptor& table, Oid role, const AccessChecker& authority) {
     if (!table.row_security || authority.bypasses_row_security(role)) return false;
     return table.forces_row_security || !authority.acts_as(role, table.owner);
 }
 
 Policies policies_for(const RelationDescriptor& table, char command, Oid role,
-                      const Authority& authority) {
+                      const AccessChecker& authority) {
     Policies found;
     for (const PolicyDescriptor& policy : table.policies) {
         if (policy.command != '*' && policy.command != command) continue;

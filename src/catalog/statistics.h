@@ -17,7 +17,7 @@ struct CommonTerms {
     /// Pairs of a term and the fraction of rows that contain it, sorted by term.
     std::vector<std::pair<std::string, float>> shares;
     /// The estimated fraction for any other term. 0 if there are no statistics.
-    float of_others = 0;
+    float other_term_frequency = 0;
 };
 
 /// The statistics that ANALYZE collects for a column (PostgreSQL's pg_stats).

@@ -13,12 +13,12 @@ struct SystemColumn {
     std::string_view name;
     Oid type;
 };
-inline constexpr std::int16_t kPlaceColumn = -1, kWriterColumn = -2, kDeleterColumn = -4,
+inline constexpr std::int16_t kCtidColumn = -1, kXminColumn = -2, kXmaxColumn = -4,
                               kTableOidColumn = -6;
 inline constexpr SystemColumn kSystemColumns[] = {
-    {kPlaceColumn, "ctid", type_oid::kTid}, {kWriterColumn, "xmin", type_oid::kXid},
-    {-3, "cmin", type_oid::kCid},           {kDeleterColumn, "xmax", type_oid::kXid},
-    {-5, "cmax", type_oid::kCid},           {kTableOidColumn, "tableoid", type_oid::kOid},
+    {kCtidColumn, "ctid", type_oid::kTid}, {kXminColumn, "xmin", type_oid::kXid},
+    {-3, "cmin", type_oid::kCid},          {kXmaxColumn, "xmax", type_oid::kXid},
+    {-5, "cmax", type_oid::kCid},          {kTableOidColumn, "tableoid", type_oid::kOid},
 };
 
 /// Returns the system column with this name, or null if there is none.

@@ -16,13 +16,13 @@ Oid text_search_object_in(Oid type, Oid schema, std::string_view name, const Cat
             return is_configuration ? language.configuration : language.dictionary;
     auto oid_of = [](const auto& found) { return found ? descriptor_of(*found).oid : kInvalidOid; };
     return is_configuration ? oid_of(catalog.objects<ConfigurationDescriptor>().find(schema, name))
-                            : oid_of(catalog.objects<OwnDictionary>().find(schema, name));
+                            : oid_of(catalog.objects<UserDictionary>().find(schema, name));
 }
 
 }  // namespace
 
-Result<fts::DictionaryPtr> OwnDictionary::load(const fts::DictionaryPtr& inner,
-                                               EvalContext& context) const {
+Result<fts::DictionaryPtr> UserDictionary::load(const fts::DictionaryPtr& inner,
+                                                EvalContext& context) const {
     {
         std::lock_guard lock(mutex_);
         // Each thread has its own copy of a built-in dictionary, so those pointers cannot be compared.
@@ -66,15 +66,15 @@ std::optional<ObjectHead> text_search_head(Oid type, Oid oid, const Catalog& cat
         return found ? std::optional<ObjectHead>(descriptor_of(*found)) : std::nullopt;
     };
     return type == fts::kRegconfig ? head_of(catalog.objects<ConfigurationDescriptor>().find(oid))
-                                   : head_of(catalog.objects<OwnDictionary>().find(oid));
+                                   : head_of(catalog.objects<UserDictionary>().find(oid));
 }
 
 Result<fts::DictionaryPtr> load_dictionary(Oid oid, const Catalog& catalog, EvalContext& context) {
     // Concurrent transactions may have committed two dictionaries that refer to each other.
-    constexpr std::size_t kMostLevels = 16;
-    std::vector<std::shared_ptr<const OwnDictionary>> asking;
-    while (auto own = catalog.objects<OwnDictionary>().find(oid)) {
-        if (asking.size() == kMostLevels)
+    constexpr std::size_t kMaxLevels = 16;
+    std::vector<std::shared_ptr<const UserDictionary>> asking;
+    while (auto own = catalog.objects<UserDictionary>().find(oid)) {
+        if (asking.size() == kMaxLevels)
             return error(SqlState::kInvalidObjectDefinition,
                          "text search dictionary \"{}\" refers to itself or is nested too deeply",
                          asking[0]->descriptor.name);

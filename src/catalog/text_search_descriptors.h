@@ -19,9 +19,9 @@ struct DictionaryDescriptor : ObjectHead {
 };
 
 /// A user-defined text search dictionary, which is built on first use. Thread-safe.
-class OwnDictionary {
+class UserDictionary {
   public:
-    explicit OwnDictionary(DictionaryDescriptor made) : descriptor(std::move(made)) {}
+    explicit UserDictionary(DictionaryDescriptor made) : descriptor(std::move(made)) {}
 
     /// Returns the dictionary, building it on first use or when `inner` has changed. `inner` is the current version of
     /// the dictionary that `source.inner` names.

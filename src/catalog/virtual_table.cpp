@@ -1,7 +1,7 @@
 #include "catalog/virtual_table.h"
 
+#include "catalog/aerolith_schema.h"
 #include "catalog/catalog.h"
-#include "catalog/own_schema.h"
 
 namespace aerolith {
 namespace {

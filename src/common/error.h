@@ -29,7 +29,7 @@ struct Diagnostic {
     Severity severity = Severity::kError;
     SqlState state = SqlState::kInternalError;
     /// A custom SQLSTATE from RAISE that PostgreSQL does not define. If empty, the code of `state` applies.
-    std::string own_code;
+    std::string custom_code;
     std::string message;
     std::string detail;
     std::string hint;
@@ -49,7 +49,8 @@ struct Diagnostic {
 
 /// Returns the five-character SQLSTATE to send to the client.
 inline std::string_view code_of(const Diagnostic& diagnostic) {
-    return diagnostic.own_code.empty() ? sqlstate_code(diagnostic.state) : diagnostic.own_code;
+    return diagnostic.custom_code.empty() ? sqlstate_code(diagnostic.state)
+                                          : diagnostic.custom_code;
 }
 
 /// An error as a value. Cheap to move; never empty except after a move.

@@ -59,14 +59,14 @@ bool is_short() {
     return was_short.load(std::memory_order_relaxed);
 }
 
-void look_for_shortage() {
+void update_memory_pressure() {
     if (room() >= 0) last_with_room.store(std::chrono::steady_clock::now());
     was_short.store(!has_room_for(limit_bytes() / 5), std::memory_order_relaxed);
 }
 
 bool is_exhausted() {
-    constexpr std::chrono::seconds kPatience{1};
-    const bool has_waited = std::chrono::steady_clock::now() - last_with_room.load() > kPatience;
+    constexpr std::chrono::seconds kTimeout{1};
+    const bool has_waited = std::chrono::steady_clock::now() - last_with_room.load() > kTimeout;
     return !has_room_for(has_waited ? 0 : -limit_bytes() / 8);
 }
 

@@ -17,11 +17,11 @@ std::int64_t room();
 /// the operating system and checks again.
 bool has_room_for(std::int64_t bytes);
 
-/// Returns whether less than a fifth of the limit was free at the last look_for_shortage(). Components that can work
+/// Returns whether less than a fifth of the limit was free at the last update_memory_pressure(). Components that can work
 /// with less memory should then do so.
 bool is_short();
 /// Measures memory usage and updates the result of is_short().
-void look_for_shortage();
+void update_memory_pressure();
 /// Returns whether the process exceeds the limit by more than an eighth, or has exceeded it for over a second, which is
 /// long enough for components to have reacted to is_short().
 bool is_exhausted();

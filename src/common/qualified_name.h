@@ -11,7 +11,7 @@
 namespace aerolith {
 
 /// The kind of object that a name refers to. kAlone is for roles and schemas, whose names cannot be qualified.
-enum class Named : std::uint8_t { kRelation, kInSchema, kAlone };
+enum class NameKind : std::uint8_t { kRelation, kInSchema, kAlone };
 
 inline Error invalid_name_syntax() {
     return Error(SqlState::kInvalidName, "invalid name syntax");
@@ -42,16 +42,16 @@ inline bool take_identifier(std::string_view& text, std::string& name) {
 /// Splits a qualified name into its identifiers: `a."B"` yields a and B. Drops the first of three parts if it is the
 /// current `database`. Fails like PostgreSQL with 42602 (invalid syntax), 42601 (too many parts) or 0A000 (another
 /// database).
-inline Result<std::vector<std::string>> split_name(std::string_view text, Named what,
+inline Result<std::vector<std::string>> split_name(std::string_view text, NameKind what,
                                                    std::string_view database) {
     std::vector<std::string> parts;
     for (;; text.remove_prefix(1)) {
         if (!take_identifier(text, parts.emplace_back())) return invalid_name_syntax();
         if (text.empty()) break;
-        if (text[0] != '.' || what == Named::kAlone) return invalid_name_syntax();
+        if (text[0] != '.' || what == NameKind::kAlone) return invalid_name_syntax();
     }
     if (parts.size() < 3) return parts;
-    const bool is_relation = what == Named::kRelation;
+    const bool is_relation = what == NameKind::kRelation;
     if (parts.size() > 3)
         return error(SqlState::kSyntaxError, "improper {} name (too many dotted names): {}",
                      is_relation ? "relation" : "qualified", fmt::join(parts, "."));

@@ -57,7 +57,7 @@ void StatementMeter::settle() {
     const std::int64_t balance = balance_of_thread();
     use_.bytes.fetch_add(balance - thread_balance_, std::memory_order_relaxed);
     thread_balance_ = balance;
-    credit_ = kBytesBetweenLooks;
+    credit_ = kBytesBetweenChecks;
 }
 
 void StatementMeter::fail_every(std::int64_t bytes) {
@@ -102,8 +102,8 @@ void StatementMeter::look(std::size_t size) {
         (size < kLarge || process_memory::has_room_for(static_cast<std::int64_t>(size))))
         return;
     // Vital code may allocate many times before it returns, so the stack is only walked occasionally.
-    constexpr std::uint32_t kPatience = 64;
-    if (refusals_++ % kPatience != 0 || !can_end_statement()) return;
+    constexpr std::uint32_t kTimeout = 64;
+    if (refusals_++ % kTimeout != 0 || !can_end_statement()) return;
     armed_ = false;
     if (overflows_) throw StatementFailure{stack_depth_exceeded()};
     throw StatementFailure{is_cancelled ? use_.stop.error() : out_of_memory(size)};
@@ -124,14 +124,14 @@ Error out_of_memory(std::size_t size) {
 }
 
 void stop_point() {
-    if (StatementMeter* meter = current_meter(); meter && meter->has_to_look(0)) meter->look(0);
+    if (StatementMeter* meter = current_meter(); meter && meter->needs_check(0)) meter->look(0);
 }
 
 }  // namespace aerolith
 
 [[gnu::noinline]] void* operator new(std::size_t size) {
     aerolith::StatementMeter* meter = aerolith::running_meter;
-    if (meter && meter->has_to_look(size)) [[unlikely]]
+    if (meter && meter->needs_check(size)) [[unlikely]]
         meter->look(size);
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
     // The sanitizer's own operator, so that it still matches each delete with its new.

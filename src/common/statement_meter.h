@@ -77,7 +77,7 @@ class StatementMeter {
     void disarm() { armed_ = false; }
 
     // Charges `size` bytes and returns whether operator new must call look().
-    bool has_to_look(std::size_t size) {
+    bool needs_check(std::size_t size) {
         credit_ -= static_cast<std::int64_t>(size);
         return credit_ < 0 || (armed_ && use_.stop.is_cancelled());
     }
@@ -90,14 +90,14 @@ class StatementMeter {
     void settle();
 
   private:
-    static constexpr std::int64_t kBytesBetweenLooks = 1 << 20;
+    static constexpr std::int64_t kBytesBetweenChecks = 1 << 20;
 
     bool fails_now();
 
     StatementUse& use_;
-    std::int64_t credit_ = kBytesBetweenLooks;
+    std::int64_t credit_ = kBytesBetweenChecks;
     std::int64_t thread_balance_ = 0;  // the current thread's net allocations at the last settle()
-    std::uint32_t refusals_ = 0;  // attempts to abort, deferred by vital code
+    std::uint32_t refusals_ = 0;       // attempts to abort, deferred by vital code
     bool armed_ = false;
     bool overflows_ = false;
     std::int64_t fails_every_ = 0;  // bytes

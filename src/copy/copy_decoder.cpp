@@ -10,7 +10,7 @@ Status CopyDecoder::append(std::string_view piece, std::string& out) {
         joined += piece;
         piece = joined;
     }
-    const std::size_t whole = piece.size() - incomplete_at_end(*encoding_, piece);
+    const std::size_t whole = piece.size() - incomplete_suffix_length(*encoding_, piece);
     begun_ = piece.substr(whole);
     const std::string_view text = piece.substr(0, whole);
     const std::size_t begin = out.size();

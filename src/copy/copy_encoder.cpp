@@ -31,9 +31,9 @@ bool has_special_byte(std::string_view text, char delimiter) {
 
 template <class Integer>
 void append_digits(Integer value, ByteBuffer& out) {
-    constexpr std::size_t kMostDigits = 20;
-    char* const to = out.room(kMostDigits);
-    out.end_at(std::to_chars(to, to + kMostDigits, value).ptr);
+    constexpr std::size_t kMaxDigits = 20;
+    char* const to = out.room(kMaxDigits);
+    out.end_at(std::to_chars(to, to + kMaxDigits, value).ptr);
 }
 
 template <class Integer>

@@ -8,7 +8,7 @@ namespace aerolith {
 namespace {
 
 Status check_role(bool for_reading, CatalogView& session) {
-    if (Authority(session.catalog(), session.database())
+    if (AccessChecker(session.catalog(), session.database())
             .acts_as(session.current_role(),
                      for_reading ? kReadServerFilesRole : kWriteServerFilesRole))
         return {};

@@ -7,29 +7,30 @@
 namespace aerolith {
 namespace {
 
-constexpr double kStoredBytesOfPart = 1 << 20, kMostCopyParts = 4096;
+constexpr double kStoredBytesOfPart = 1 << 20, kMaxCopyParts = 4096;
 
 }  // namespace
 
-Result<bool> copy_in_parts(const PhysicalNode& plan, StatementContext& session,
-                           ExecContext& context, CopyWriter& writer, Job& job) {
+Result<bool> copy_to_in_parallel(const PhysicalNode& plan, StatementContext& session,
+                                 ExecContext& context, CopyWriter& writer, Job& job) {
     const PhysicalNode& rows = plan.kind == PlanKind::kGather ? plan.child() : plan;
     const PhysicalNode* source = rows.pipeline_source();
-    if (!writer.prints_anywhere() || !source || source->kind != PlanKind::kScan) return false;
+    if (!writer.can_encode_in_parallel() || !source || source->kind != PlanKind::kScan)
+        return false;
     const RelationDescriptor& table = *static_cast<const PhysicalScan*>(source)->table;
-    const Crew crew = maintenance_crew(table, session);
+    const WorkerGroup crew = maintenance_workers(table, session);
     if (crew.threads < 2) return false;
     const std::size_t ahead = 2 * crew.threads;
     // A range whose output exceeds this limit is redone by the caller, which streams it.
-    const auto most_bytes =
+    const auto max_bytes =
         static_cast<std::size_t>(number_setting(context.eval, "maintenance_work_mem")) / ahead;
-    std::vector<PrintedRows> printed;
-    while (printed.size() < ahead) printed.push_back(writer.new_printed_rows(most_bytes));
+    std::vector<EncodedCopyRows> printed;
+    while (printed.size() < ahead) printed.push_back(writer.new_encoded_rows(max_bytes));
 
-    const WorkDivision division{.workers = static_cast<int>(crew.threads) - 1};
-    Divided divided{rows, division, rows};
-    divided.least_parts = static_cast<std::size_t>(
-        std::min(session.stored_bytes(table) / kStoredBytesOfPart, kMostCopyParts));
+    const Parallelism division{.workers = static_cast<int>(crew.threads) - 1};
+    ParallelSpec divided{rows, division, rows};
+    divided.min_parts = static_cast<std::size_t>(
+        std::min(session.stored_bytes(table) / kStoredBytesOfPart, kMaxCopyParts));
     ParallelPipeline pipeline(divided, context);
     context.workers = crew.pool;
     if (!TRY(pipeline.prepare())) return false;
@@ -43,7 +44,7 @@ Result<bool> copy_in_parts(const PhysicalNode& plan, StatementContext& session,
     Status sent;
     const auto send = [&](std::size_t part) -> Status {
         const std::uint64_t before = writer.rows();
-        if (!TRY(writer.send_if_whole(printed[part % ahead]))) TRY(caller.run(part, writer));
+        if (!TRY(writer.send_if_complete(printed[part % ahead]))) TRY(caller.run(part, writer));
         job.advance(writer.rows() - before);
         return {};
     };

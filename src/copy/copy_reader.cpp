@@ -5,7 +5,7 @@
 #include "common/bytes.h"
 #include "copy/copy_csv_reader.h"
 #include "copy/copy_json_reader.h"
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 #include "types/text/utf8.h"
 #include "types/text/wire_text.h"
 
@@ -86,7 +86,7 @@ Status CopyReader::skip_rest() {
 bool CopyReader::may_share() const {
     return crew_.pool && crew_.threads > 1 && consumed_ >= kUnsharedBytes &&
            std::ranges::all_of(types_, [](const TypeInfo* type) {
-               return type->oid < kFirstCatalogType && parses_anywhere(type->oid);
+               return type->oid < kFirstCatalogType && parses_without_session(type->oid);
            });
 }
 
@@ -158,15 +158,14 @@ Status CopyReader::next(Chunk& out) {
 
 Status CopyReader::read_rows(Chunk& out) {
     // Return partial chunks from a slow stream, so that a bad row is reported before the stream ends.
-    constexpr std::chrono::milliseconds kPatience(50);
+    constexpr std::chrono::milliseconds kTimeout(50);
     const auto start = std::chrono::steady_clock::now();
     const std::uint64_t consumed_before = consumed_;
     while (out.size < kVectorSize) {
         if (!TRY(read_row(out, out.size))) break;
         ++out.size;
         if (consumed_ - consumed_before > kVectorBytes) break;
-        if (std::exchange(has_asked_, false) &&
-            std::chrono::steady_clock::now() - start > kPatience)
+        if (std::exchange(has_asked_, false) && std::chrono::steady_clock::now() - start > kTimeout)
             break;
     }
     return {};

@@ -6,7 +6,7 @@
 #include "copy/copy_decoder.h"
 #include "copy/copy_options.h"
 #include "executor/context.h"
-#include "executor/parallel/crew.h"
+#include "executor/parallel/worker_group.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -27,7 +27,7 @@ class CopyReader : public RowSource {
                std::vector<CopyColumn> columns, const FormatSettings& format);
     Status next(Chunk& out) override;
     /// Enables parallel parsing: the workers parse blocks of a long stream while the caller consumes earlier rows.
-    void set_crew(Crew crew) { crew_ = crew; }
+    void set_crew(WorkerGroup crew) { crew_ = crew; }
 
   protected:
     /// Parses one row into position `row` of `out`. Returns false at the end of the data.
@@ -64,7 +64,7 @@ class CopyReader : public RowSource {
         std::deque<Chunk> chunks;
         std::uint64_t lines = 0;
         bool has_end_marker = false;
-        std::optional<CrewTask> task;  // declared last so that it is destroyed first
+        std::optional<BackgroundTask> task;  // declared last so that it is destroyed first
     };
 
     Status read_rows(Chunk& out);
@@ -76,10 +76,10 @@ class CopyReader : public RowSource {
     /// Waits for the oldest block and moves its rows to chunks_.
     Status finish_block();
 
-    Crew crew_;
+    WorkerGroup crew_;
     std::uint64_t consumed_ = 0;
     bool has_end_marker_ = false;
-    Status failure_;  // an input error, reported after the pending blocks
+    Status failure_;            // an input error, reported after the pending blocks
     std::deque<Chunk> chunks_;  // parsed rows that precede blocks_
     std::deque<Block> blocks_;
 };

@@ -1,25 +1,25 @@
 #include "copy/copy_writer.h"
 
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kLeastBatchRows = 512, kMostBatchBytes = 2u << 20, kBatchesAtOnce = 3;
+constexpr std::size_t kMinBatchRows = 512, kMaxBatchBytes = 2u << 20, kBatchesAtOnce = 3;
 
 }  // namespace
 
-Result<bool> PrintedRows::push(Chunk& chunk) {
+Result<bool> EncodedCopyRows::push(Chunk& chunk) {
     encoder_.read_from(chunk);
     for (std::size_t row = 0; row < chunk.size && !has_stopped_; ++row) {
         // Drop the error: the sender encodes the row again and reports it after the preceding rows.
-        has_stopped_ = encoder_.rows().size() >= most_bytes_ || !encoder_.add(row, false).ok();
+        has_stopped_ = encoder_.rows().size() >= max_bytes_ || !encoder_.add(row, false).ok();
         if (!has_stopped_) ends_.push_back(encoder_.rows().size());
     }
     return !has_stopped_;
 }
 
-void PrintedRows::clear() {
+void EncodedCopyRows::clear() {
     encoder_.clear();
     ends_.clear();
     has_stopped_ = false;
@@ -32,19 +32,19 @@ CopyWriter::CopyWriter(Client& client, CopyOptions options, std::vector<CopyColu
       columns_(std::move(columns)),
       format_(format),
       // The names of regclass and related types are attached to the session's own settings.
-      encoder_(options_, columns_, prints_anywhere() ? format_ : format) {}
+      encoder_(options_, columns_, can_encode_in_parallel() ? format_ : format) {}
 
-bool CopyWriter::prints_anywhere() const {
+bool CopyWriter::can_encode_in_parallel() const {
     return std::ranges::all_of(
-        columns_, [](const CopyColumn& column) { return parses_anywhere(column.type.oid); });
+        columns_, [](const CopyColumn& column) { return parses_without_session(column.type.oid); });
 }
 
-void CopyWriter::set_crew(const Crew& crew) {
-    if (crew.threads > 1 && prints_anywhere()) crew_ = crew;
+void CopyWriter::set_crew(const WorkerGroup& crew) {
+    if (crew.threads > 1 && can_encode_in_parallel()) crew_ = crew;
 }
 
-PrintedRows CopyWriter::new_printed_rows(std::size_t most_bytes) const {
-    return {CopyEncoder(options_, columns_, format_), most_bytes};
+EncodedCopyRows CopyWriter::new_encoded_rows(std::size_t max_bytes) const {
+    return {CopyEncoder(options_, columns_, format_), max_bytes};
 }
 
 Status CopyWriter::begin() {
@@ -54,7 +54,7 @@ Status CopyWriter::begin() {
     return {};
 }
 
-Status CopyWriter::send(const PrintedRows& printed) {
+Status CopyWriter::send(const EncodedCopyRows& printed) {
     const std::string_view bytes = printed.encoder_.rows();
     for (std::size_t start = 0; const std::size_t end : printed.ends_) {
         TRY(client_.send_copy_data(bytes.substr(start, end - start)));
@@ -63,7 +63,7 @@ Status CopyWriter::send(const PrintedRows& printed) {
     return {};
 }
 
-Result<bool> CopyWriter::send_if_whole(const PrintedRows& printed) {
+Result<bool> CopyWriter::send_if_complete(const EncodedCopyRows& printed) {
     // The first row must be encoded together with the stream's header.
     if (printed.has_stopped_ || rows_ == 0) return false;
     TRY(send_batches(0));
@@ -94,8 +94,8 @@ Status CopyWriter::send_batches(std::size_t left) {
 }
 
 Result<bool> CopyWriter::push(Chunk& chunk) {
-    if (crew_.pool && rows_ >= kVectorSize && chunk.size >= kLeastBatchRows) {
-        if (!spare_) spare_.emplace(new_printed_rows(kMostBatchBytes));
+    if (crew_.pool && rows_ >= kVectorSize && chunk.size >= kMinBatchRows) {
+        if (!spare_) spare_.emplace(new_encoded_rows(kMaxBatchBytes));
         Batch& batch = *batches_.emplace_back(new Batch{chunk, std::move(*spare_)});
         spare_.reset();
         batch.task.emplace(*crew_.pool, *crew_.use, [&batch]() -> Status {

@@ -4,17 +4,17 @@
 
 #include "copy/copy_encoder.h"
 #include "executor/operators/operator.h"
-#include "executor/parallel/crew.h"
+#include "executor/parallel/worker_group.h"
 #include "portal/client.h"
 
 namespace aerolith {
 
 /// A buffer in which a worker thread encodes rows for COPY TO ahead of sending. Stops accepting rows when one fails to
-/// encode or the buffer reaches `most_bytes`. Aligned to avoid false sharing.
-class alignas(64) PrintedRows final : public RowSink {
+/// encode or the buffer reaches `max_bytes`. Aligned to avoid false sharing.
+class alignas(64) EncodedCopyRows final : public RowSink {
   public:
-    PrintedRows(CopyEncoder encoder, std::size_t most_bytes)
-        : encoder_(std::move(encoder)), most_bytes_(most_bytes) {}
+    EncodedCopyRows(CopyEncoder encoder, std::size_t max_bytes)
+        : encoder_(std::move(encoder)), max_bytes_(max_bytes) {}
     Result<bool> push(Chunk& chunk) override;
     /// Empties the buffer but keeps its memory.
     void clear();
@@ -23,7 +23,7 @@ class alignas(64) PrintedRows final : public RowSink {
     friend class CopyWriter;
 
     CopyEncoder encoder_;
-    std::size_t most_bytes_;
+    std::size_t max_bytes_;
     std::vector<std::size_t> ends_;  // end offset of each row in the encoder's buffer
     bool has_stopped_ = false;
 };
@@ -34,27 +34,27 @@ class CopyWriter final : public RowSink {
   public:
     CopyWriter(Client& client, CopyOptions options, std::vector<CopyColumn> columns,
                const FormatSettings& format);
-    void set_crew(const Crew& crew);
+    void set_crew(const WorkerGroup& crew);
     Status begin();
     Result<bool> push(Chunk& chunk) override;
     Status end();
     std::uint64_t rows() const { return rows_; }
 
     /// Returns true if all columns can be formatted without the session, and thus on any thread.
-    bool prints_anywhere() const;
-    PrintedRows new_printed_rows(std::size_t most_bytes) const;
+    bool can_encode_in_parallel() const;
+    EncodedCopyRows new_encoded_rows(std::size_t max_bytes) const;
     /// Sends pre-encoded rows instead of push(). Returns false, sending nothing, if `printed` is incomplete or would
     /// begin the stream; the caller must then push the rows.
-    Result<bool> send_if_whole(const PrintedRows& printed);
+    Result<bool> send_if_complete(const EncodedCopyRows& printed);
 
   private:
     struct Batch {
         Chunk chunk;
-        PrintedRows printed;
-        std::optional<CrewTask> task = {};
+        EncodedCopyRows printed;
+        std::optional<BackgroundTask> task = {};
     };
 
-    Status send(const PrintedRows& printed);
+    Status send(const EncodedCopyRows& printed);
     Status send_rows(const Chunk& chunk, std::size_t from);
     Status send_batches(std::size_t left);
 
@@ -63,8 +63,8 @@ class CopyWriter final : public RowSink {
     const std::vector<CopyColumn> columns_;
     const FormatSettings format_;  // a copy, as other threads read it
     CopyEncoder encoder_;
-    std::optional<PrintedRows> spare_;  // the last batch's buffer, kept for reuse
-    Crew crew_;
+    std::optional<EncodedCopyRows> spare_;  // the last batch's buffer, kept for reuse
+    WorkerGroup crew_;
     std::uint64_t rows_ = 0;
     std::deque<std::unique_ptr<Batch>> batches_;
 };

@@ -1,8 +1,8 @@
 #include "ddl/names.h"
 #include "common/clip_text.h"
-#include "ddl/access/acting_as.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "planner/bind/binder.h"
 
@@ -42,7 +42,7 @@ Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& con
 Result<RelationPtr> find_relation(const ast::RelationName& name, StatementContext& context,
                                   bool missing_ok) {
     // The owner of a dependent may have no USAGE on its schema, such as a temporary one.
-    if (const SchemaDescriptor* schema = context.role_pinned_by() == kCascadedDrop
+    if (const SchemaDescriptor* schema = context.role_restriction() == kCascadedDrop
                                              ? context.catalog().find_schema(name.schema)
                                              : nullptr)
         if (RelationPtr relation = context.catalog().find_relation(schema->oid, name.name))
@@ -70,12 +70,12 @@ Result<Oid> creation_schema(const ast::RelationName& name, ast::Persistence pers
     return context.temporary_schema();
 }
 
-Result<Catalog::IndexPlace> find_index(const ast::RelationName& name, StatementContext& context,
-                                       bool missing_ok) {
+Result<Catalog::IndexLocation> find_index(const ast::RelationName& name, StatementContext& context,
+                                          bool missing_ok) {
     const Catalog& catalog = context.catalog();
-    Catalog::IndexPlace place;
+    Catalog::IndexLocation place;
     if (!name.schema.empty()) {
-        if (context.role_pinned_by() != kCascadedDrop)
+        if (context.role_restriction() != kCascadedDrop)
             TRY(require_schema_usage(name.schema, context));
         const SchemaDescriptor* schema = catalog.find_schema(
             name.schema == "pg_temp" ? context.temporary_schema_name() : name.schema);
@@ -140,11 +140,11 @@ Result<RelationPtr> lock_table(const ast::RelationName& name, RelationLockMode m
 Status require_unused(const RelationDescriptor& table, std::string_view command,
                       StatementContext& context) {
     // DROP ... CASCADE may remove parts of another table despite its pending trigger events.
-    if (context.role_pinned_by() != kCascadedDrop &&
+    if (context.role_restriction() != kCascadedDrop &&
         context.internal_queries().has_deferred_events(table.oid))
         return error(SqlState::kObjectInUse,
                      "cannot {} \"{}\" because it has pending trigger events", command, table.name);
-    if (context.take_table(table.oid)) return {};
+    if (context.claim_table_for_ddl(table.oid)) return {};
     return error(SqlState::kObjectInUse,
                  "cannot {} \"{}\" because it is being used by active queries in this session",
                  command, table.name);

@@ -21,8 +21,8 @@ Result<Oid> creation_schema(const ast::RelationName& name, ast::Persistence pers
 Result<RelationPtr> find_relation(const ast::RelationName& name, StatementContext& context,
                                   bool missing_ok = false);
 /// Looks up an index. If it does not exist, fails with 42704, or returns an empty result if `missing_ok` is true.
-Result<Catalog::IndexPlace> find_index(const ast::RelationName& name, StatementContext& context,
-                                       bool missing_ok = false);
+Result<Catalog::IndexLocation> find_index(const ast::RelationName& name, StatementContext& context,
+                                          bool missing_ok = false);
 /// Looks up and locks a table. Fails with 42809 if the relation is not a table.
 Result<RelationPtr> lock_table(const ast::RelationName& name, RelationLockMode mode,
                                StatementContext& context, bool missing_ok = false);

@@ -48,15 +48,15 @@ class StatementContext : public CatalogView {
     /// Returns true inside BEGIN ... COMMIT or a multi-statement query string.
     virtual bool in_transaction_block() = 0;
     /// Returns true if the statement is the only one in its transaction, so that it may commit midway.
-    virtual bool is_whole_transaction() = 0;
+    virtual bool is_sole_statement() = 0;
     /// Runs `work` as a dry run: rolls back its catalog changes, releases its locks and suppresses its notices.
-    virtual Status try_out(const std::function<Status()>& work) = 0;
-    /// A change to the latest catalog, passed to commit_beside().
+    virtual Status dry_run(const std::function<Status()>& work) = 0;
+    /// A change to the latest catalog, passed to commit_separately().
     using CatalogChange =
         std::function<Status(const Catalog& now, CatalogStore& store, Transaction& transaction)>;
     /// Applies `change` and commits it in a separate transaction, independent of the statement's. `cancel` interrupts
     /// its waits. If `cancel` is nullptr, they end only by timeout.
-    virtual Status commit_beside(const CatalogChange& change, CancelToken* cancel) = 0;
+    virtual Status commit_separately(const CatalogChange& change, CancelToken* cancel) = 0;
     /// Commits the statement's work so far and continues in a new READ COMMITTED transaction. REQUIRES:
     /// !in_transaction_block().
     virtual Status next_transaction() = 0;
@@ -71,14 +71,14 @@ class StatementContext : public CatalogView {
     /// Returns the session's temporary schema, creating it if necessary.
     virtual Result<Oid> temporary_schema() = 0;
     /// Discards the state of a dropped or restarted sequence once the transaction commits.
-    virtual void forget_sequence_on_commit(Oid sequence, std::uint32_t generation) = 0;
+    virtual void discard_sequence_on_commit(Oid sequence, std::uint32_t generation) = 0;
     /// Validates a SET or RESET statement without applying it to this session. Fails as executing it would.
     virtual Result<SettingChange> read_setting(const ast::SetStatement& statement) = 0;
     /// Sets CURRENT_USER to `role` until the next call.
     virtual void become(Oid role) = 0;
     /// Returns the reason why the session may not change its role, as worded in errors, or an empty string if it may.
-    /// Assigned by ActingAs.
-    virtual std::string_view& role_pinned_by() = 0;
+    /// Assigned by ScopedRoleSwitch.
+    virtual std::string_view& role_restriction() = 0;
     /// Returns the roles that chose this snapshot with AS OF SYSTEM TIME in the transaction.
     virtual std::vector<Oid> history_readers(Timestamp snapshot) = 0;
     /// Returns the number of setting changes in this transaction so far, for use with undo_settings().
@@ -98,7 +98,7 @@ class StatementContext : public CatalogView {
 
     /// Claims a table for a change of its definition or storage. Returns false if an unfinished statement of this
     /// session is using it.
-    virtual bool take_table(Oid table) = 0;
+    virtual bool claim_table_for_ddl(Oid table) = 0;
 
     void notice(Severity severity, std::string message) {
         Diagnostic diagnostic;

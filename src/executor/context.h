@@ -41,9 +41,9 @@ class RowIdSource {
 };
 
 /// The result of a WITH query (CTE).
-class WithRows {
+class CteSource {
   public:
-    virtual ~WithRows() = default;
+    virtual ~CteSource() = default;
     /// Returns all rows, materializing them on the first call.
     virtual Result<const RowSpool*> all() = 0;
     /// Pushes the rows to `target`. For a CTE that has a single reader and is read once: evaluation may stop as soon as
@@ -64,8 +64,8 @@ class CountTable;
 class FragmentService;
 class HashJoinTable;
 class PartitionSource;
-class PendingFolder;
-class RowsAhead;
+class PendingListMerger;
+class PrefetchedRows;
 class RuntimeFilter;
 class TransactionCounts;
 class WorkerPool;
@@ -92,11 +92,11 @@ struct ExecContext {
     RowIdSource& row_ids;
     TempSpace& temp;
     RunningPlan running;  // marks the plan's tables as in use by the session
-    CatalogPtr catalog;  // null in a fragment run for another node
+    CatalogPtr catalog;   // null in a fragment run for another node
     SystemViewContext* views = nullptr;
     InternalQueries* internal = nullptr;
-    StatementUse* use = nullptr;  // resource accounting; set whenever `workers` is
-    bool keeps_foreign_keys = true;  // false: the rows were checked at their origin
+    StatementUse* use = nullptr;        // resource accounting; set whenever `workers` is
+    bool enforces_foreign_keys = true;  // false: the rows were checked at their origin
     /// Foreign key checks and actions to run at the end of the statement, and the lookup keys already queued (to avoid
     /// duplicates).
     EventQueue foreign_key_events;
@@ -104,8 +104,8 @@ struct ExecContext {
     /// Shared with the statement's foreign key actions. Null until a trigger needs it.
     std::shared_ptr<StatementChanges> trigger_state;
     RowSource* copy_source = nullptr;
-    std::size_t work_mem_bytes = 4u << 20;  // limit per sort or row store
-    std::size_t hash_mem_bytes = 8u << 20;  // limit per hash table
+    std::size_t work_mem_bytes = 4u << 20;      // limit per sort or row store
+    std::size_t hash_mem_bytes = 8u << 20;      // limit per hash table
     std::size_t pending_list_bytes = 4u << 20;  // gin_pending_list_limit
     std::vector<Value> parameters;
     /// The variables of the routine that runs the statement. If set, they replace `parameters`.
@@ -113,23 +113,23 @@ struct ExecContext {
     std::vector<Value> correlations;  // indexed by index - kFirstCorrelation
     Vector assigned_row;              // see FieldRef::sharing
     /// The CTEs that the running operators may read, by id.
-    std::map<std::uint32_t, WithRows*> ctes;
+    std::map<std::uint32_t, CteSource*> ctes;
     std::vector<PublishedFilter> filters;
     std::uint64_t rows_affected = 0;
     bool in_turn = false;                  // see PhysicalPlan
     WorkerPool* workers = nullptr;         // null: everything runs on the statement's fiber
-    ClusterNode* cluster = nullptr;  // null: no work is sent to other nodes
+    ClusterNode* cluster = nullptr;        // null: no work is sent to other nodes
     FragmentService* fragments = nullptr;  // null in single-node mode
-    PendingFolder* folder = nullptr;  // null: pending lists are not written
+    PendingListMerger* folder = nullptr;   // null: pending lists are not written
     CountTable* counts = nullptr;          // null: scans are not counted
     TransactionCounts* changes = nullptr;  // null: written rows are not counted
     Oid database = kInvalidOid;
     Oid role = kInvalidOid;  // the current user; invalid outside of a session
     TraceContext trace;
-    const ParallelScope* scope = nullptr;  // set in parallel workers
-    const KeySpan* part = nullptr;  // in a worker: the key range `scope->source` reads
-    std::size_t partition = 0;  // in a worker: the partition it joins
-    const RowsAhead* ahead = nullptr;  // rows a join has prefetched for its inner side
+    const ParallelScope* scope = nullptr;   // set in parallel workers
+    const KeySpan* part = nullptr;          // in a worker: the key range `scope->source` reads
+    std::size_t partition = 0;              // in a worker: the partition it joins
+    const PrefetchedRows* ahead = nullptr;  // rows a join has prefetched for its inner side
     const std::vector<std::string>* shipped = nullptr;  // in a fragment: the rows sent with it
     /// While `takes_slices` is set, an expression whose values need too much memory for a whole chunk sets
     /// `needs_slices` and fails. The caller then evaluates it again on fewer rows.
@@ -145,8 +145,8 @@ struct ExecContext {
         std::int64_t first_row_nanoseconds = 0;
         std::uint64_t blocks_read = 0, blocks_skipped = 0;  // segment blocks, on this node
         std::uint64_t large_values_read = 0;
-        std::uint64_t pieces_read = 0;  // chunks of large documents
-        std::uint64_t filtered = 0;  // rows rejected by runtime filters
+        std::uint64_t pieces_read = 0;   // chunks of large documents
+        std::uint64_t filtered = 0;      // rows rejected by runtime filters
         std::vector<std::string> notes;  // extra EXPLAIN lines from the last run
     };
     std::map<const PhysicalNode*, NodeStatistics>* statistics = nullptr;

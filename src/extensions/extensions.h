@@ -14,7 +14,7 @@ namespace aerolith {
 /// operators, casts and aggregates.
 struct AvailableExtension {
     /// Placeholder for the OID of the extension's type, which is assigned when the extension is created.
-    static constexpr Oid kOwnType = 1;
+    static constexpr Oid kExtensionType = 1;
 
     struct Function {
         std::string_view name;
@@ -34,7 +34,7 @@ struct AvailableExtension {
         Oid function;  // Built-in function that is called with the unconverted operands.
         Oid result = type_oid::kBool;
         // If set, the entry of `functions` to call instead of `function`.
-        std::string_view own_function = {};
+        std::string_view extension_function = {};
         std::string_view commutator = {}, negator = {};
         // Prefix of the selectivity estimators: "eq" means eqsel and eqjoinsel.
         std::string_view estimators = {};

@@ -15,7 +15,7 @@ namespace aerolith {
 enum class Volatility : char { kImmutable = 'i', kStable = 's', kVolatile = 'v' };
 enum class Nulls : std::uint8_t {
     kReturnNull,  // strict: a NULL argument yields NULL
-    kCalled,  // the kernel handles NULL arguments itself
+    kCalled,      // the kernel handles NULL arguments itself
 };
 
 /// Evaluates a function for `count` rows. `out` is an empty flat vector of the result type with capacity for `count`
@@ -35,7 +35,7 @@ struct FunctionSpec {
     std::string_view summary;
     /// True for a stable function that depends only on its arguments, the statement's timestamps and the
     /// FormatSettings.
-    bool by_format = false;
+    bool format_dependent = false;
     /// True for a volatile function that shares state with other calls in the same statement, so that the order of the
     /// calls matters.
     bool in_turn = false;

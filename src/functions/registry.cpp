@@ -113,7 +113,7 @@ struct Registry::Tables {
 };
 
 Registry::Registry() {
-    bring_json_path_language(&kJsonPathLanguage);
+    register_json_path_language(&kJsonPathLanguage);
     auto* tables = new Tables;
     tables->add_functions();
     tables->add_operators_and_casts();

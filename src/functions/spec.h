@@ -27,8 +27,8 @@ constexpr FunctionSpec stable(FunctionSpec spec) {
 
 /// Marks `spec` as stable and dependent only on the format settings, so any thread or node that has those settings can
 /// evaluate it.
-constexpr FunctionSpec by_format(FunctionSpec spec) {
-    spec.by_format = true;
+constexpr FunctionSpec format_dependent(FunctionSpec spec) {
+    spec.format_dependent = true;
     return stable(spec);
 }
 

@@ -5,10 +5,10 @@
 namespace aerolith::detail {
 
 Status check_vector_memory(Vector& vector, std::size_t rows) {
-    if (rows < 2 || vector.heap().bytes_reserved() <= kMostBytes) return {};
+    if (rows < 2 || vector.heap().bytes_reserved() <= kMaxBytes) return {};
     return Error(SqlState::kOutOfMemory, "out of memory")
         .detail(fmt::format("The function results for a batch of {} rows would exceed {} MB.", rows,
-                            kMostBytes >> 20));
+                            kMaxBytes >> 20));
 }
 
 bool propagate_nulls(std::span<const Vector> arguments, std::size_t count, Vector& out) {

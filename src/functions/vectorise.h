@@ -62,8 +62,8 @@ struct Plain<R (*)(Args...)> {
 /// After producing a value of at least this many bytes, a kernel calls check_vector_memory().
 inline constexpr std::size_t kLargeValue = 64 * 1024;
 /// Limit on the variable-length data in a result vector of more than one row.
-inline constexpr std::size_t kMostBytes = 16u << 20;
-/// Fails with 53200 if `vector` holds more than kMostBytes of variable-length data and `rows` is at least 2. The caller
+inline constexpr std::size_t kMaxBytes = 16u << 20;
+/// Fails with 53200 if `vector` holds more than kMaxBytes of variable-length data and `rows` is at least 2. The caller
 /// may then retry with fewer rows per batch.
 Status check_vector_memory(Vector& vector, std::size_t rows);
 

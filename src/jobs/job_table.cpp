@@ -63,7 +63,7 @@ Status JobTable::change(Transaction& transaction, std::uint64_t number, const Ch
 }
 
 Status JobTable::change(std::uint64_t number, const Change& how, CancelToken* cancel) const {
-    constexpr int kMostRuns = 10;
+    constexpr int kMaxRuns = 10;
     const std::unique_ptr<SessionSlot> slot = transactions_.attach_session(0, cancel);
     const auto run = [&]() -> Status {
         const std::unique_ptr<Transaction> transaction = transactions_.begin(*slot);
@@ -74,7 +74,7 @@ Status JobTable::change(std::uint64_t number, const Change& how, CancelToken* ca
     for (int runs = 1;; ++runs) {
         Status done = run();
         if (done.ok() || done.error().state() != SqlState::kSerializationFailure ||
-            runs == kMostRuns)
+            runs == kMaxRuns)
             return done;
     }
 }

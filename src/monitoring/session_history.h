@@ -29,11 +29,11 @@ class SessionHistory {
   public:
     void add(std::span<const SessionSample> samples, std::int64_t now) {
         constexpr std::int64_t kKeptMicros = 3600 * 1'000'000LL;
-        constexpr std::size_t kMostSamples = 250'000;
+        constexpr std::size_t kMaxSamples = 250'000;
         const std::lock_guard lock(mutex_);
         samples_.insert(samples_.end(), samples.begin(), samples.end());
         while (!samples_.empty() &&
-               (samples_.size() > kMostSamples || samples_.front().time < now - kKeptMicros))
+               (samples_.size() > kMaxSamples || samples_.front().time < now - kKeptMicros))
             samples_.pop_front();
     }
     /// Returns all samples, oldest first.

@@ -92,7 +92,7 @@ class Parser::Impl {
         StackGuard guard = StackGuard::here();
         try {
             tokenizer_.run(sql, escapes);
-            antlr_glue::name_bare_labels(stream_.tokens);
+            antlr_glue::mark_bare_labels(stream_.tokens);
             return f(guard);
         } catch (ParseFailure& failure) {
             return std::move(failure.error);
@@ -123,7 +123,7 @@ class Parser::Impl {
             if (!nodes[node].is_rule) continue;
             auto arena = std::make_shared<Arena>(kStatementArenaBytes);
             build::TreeBuilder builder(sql, stream_.tokens, nodes, *arena, guard);
-            if (escapes) builder.take_escapes_in_plain_strings();
+            if (escapes) builder.enable_backslash_escapes();
             const ast::Statement* statement = builder.statement(node);
             std::uint32_t next = nodes[node].end;
             const SqlToken& first = stream_.tokens[nodes[node].token];

@@ -5,7 +5,7 @@
 #include "planner/physical/builder.h"
 #include "planner/physical/parallel.h"
 #include "planner/rules/check_constants.h"
-#include "planner/rules/row_turns.h"
+#include "planner/rules/row_at_a_time.h"
 #include "planner/rules/rule.h"
 
 namespace aerolith {
@@ -45,7 +45,7 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     apply_rules(plan, context);
     if (deeper_than(*plan, kMaxPlanDepth)) return failing_plan(stack_depth_exceeded());
     Status constants = check_constants(*plan, eval);
-    const bool in_turn = needs_row_turns(*plan);
+    const bool in_turn = needs_row_at_a_time(*plan);
     Estimator estimator(eval);
     estimator.learn(*plan);
     PlanMethods methods = plan_methods(eval);
@@ -57,8 +57,8 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     if (built.read_only) add_parallelism(built.root, parallel_settings(eval));
     built.in_turn = in_turn;
     built.has_risky_estimate |= estimator.has_ignored_skew();
-    built.suits_one_setting = estimator.has_read_setting();
-    built.has_risky_estimate |= built.suits_one_setting;
+    built.depends_on_setting = estimator.has_read_setting();
+    built.has_risky_estimate |= built.depends_on_setting;
     for (const TableUse& use : tables)
         if (use.table->has_rows()) built.tables.push_back(use.table->oid);
     if (!constants.ok()) built.constant_error = constants.take_error();

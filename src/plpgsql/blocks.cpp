@@ -9,7 +9,7 @@ namespace {
 
 struct Initial {
     std::uint32_t variable = 0;
-    SqlPtr value;  // nullptr: the initial value is NULL
+    SqlPtr value;        // nullptr: the initial value is NULL
     std::string cursor;  // the name of a bound cursor
 };
 
@@ -64,7 +64,7 @@ class BlockStep final : public Step {
     }
 
     Result<Flow> run_guarded(Activation& function) {
-        TRY(function.sql.may_act());
+        TRY(function.sql.check_not_speculative());
         const std::size_t subtransaction = function.sql.begin_subtransaction();
         Result<Flow> flow = function.run(body);
         if (flow.ok()) {

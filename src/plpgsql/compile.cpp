@@ -3,8 +3,8 @@
 #include "catalog/trigger_types.h"
 #include "parser/plpgsql/plpgsql.h"
 #include "planner/bind/polymorphic.h"
+#include "plpgsql/capturing_client.h"
 #include "plpgsql/compiler.h"
-#include "plpgsql/kept_rows.h"
 #include "plpgsql/result_rows.h"
 #include "types/type_info.h"
 
@@ -113,8 +113,8 @@ class SqlBody final : public plpgsql::Step {
             TRY(sql.run(function, none));
             return {};
         }
-        KeptRows rows;
-        TRY(sql.run_other(function, rows));
+        CapturingClient rows;
+        TRY(sql.run_utility_statement(function, rows));
         return {};
     }
 
@@ -136,8 +136,9 @@ void declare_parameters(const FunctionDescriptor& function, const std::vector<Oi
         const std::uint32_t place = counts_inputs ? input : static_cast<std::uint32_t>(i);
         const std::string name =
             parameter.name.empty() ? fmt::format("${}", place + 1) : parameter.name;
-        const Type type{is_input ? types[input]
-                                 : settled_type(parameter.type, function.input_types(), types)};
+        const Type type{
+            is_input ? types[input]
+                     : resolved_polymorphic_type(parameter.type, function.input_types(), types)};
         const std::uint32_t number = is_input || !counts_inputs
                                          ? compiler.declare_argument(name, type, place)
                                          : compiler.declare("", type);
@@ -158,7 +159,8 @@ void declare_parameters(const FunctionDescriptor& function, const std::vector<Oi
                                    type});
     }
     if (!counts_inputs && program.outputs.empty() && is_polymorphic(function.result))
-        compiler.declare("$0", {settled_type(function.result, function.input_types(), types)});
+        compiler.declare(
+            "$0", {resolved_polymorphic_type(function.result, function.input_types(), types)});
     if (program.columns.size() == 1 && function.result != type_oid::kRecord)
         program.columns.clear();
 }
@@ -171,11 +173,11 @@ void declare_trigger_variables(std::string body, Compiler& compiler) {
     if (body.find("tg_") == std::string::npos) return;
     for (std::string_view name : {"tg_name", "tg_when", "tg_level", "tg_op", "tg_relname",
                                   "tg_table_name", "tg_table_schema"})
-        program.trigger_facts[std::string(name)] =
+        program.trigger_variables[std::string(name)] =
             compiler.declare(std::string(name), {type_oid::kText});
-    program.trigger_facts["tg_relid"] = compiler.declare("tg_relid", {type_oid::kOid});
-    program.trigger_facts["tg_nargs"] = compiler.declare("tg_nargs", {type_oid::kInt4});
-    program.trigger_facts["tg_argv"] = compiler.declare("tg_argv", {type_oid::kTextArray});
+    program.trigger_variables["tg_relid"] = compiler.declare("tg_relid", {type_oid::kOid});
+    program.trigger_variables["tg_nargs"] = compiler.declare("tg_nargs", {type_oid::kInt4});
+    program.trigger_variables["tg_argv"] = compiler.declare("tg_argv", {type_oid::kTextArray});
 }
 
 Status read_sql(const FunctionDescriptor& function, Compiler& compiler) {
@@ -205,7 +207,7 @@ Status read_plpgsql(const FunctionDescriptor& function, Compiler& compiler) {
     if (compiler.is_trigger) declare_trigger_variables(function.body, compiler);
     if (function.result == kEventTriggerType)
         for (const char* name : {"tg_event", "tg_tag"})
-            program.trigger_facts[name] = compiler.declare(name, {type_oid::kText});
+            program.trigger_variables[name] = compiler.declare(name, {type_oid::kText});
     program.is_trigger = compiler.is_trigger || function.result == kEventTriggerType;
     try {
         program.body = compiler.step(program.tree.block);

@@ -154,7 +154,7 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
     }
     prepared_ = std::move(*prepared);
     prepared_->variables = nullptr;
-    if (std::shared_ptr<const Expr> expr = FunctionSql::lone_expression(*prepared_)) {
+    if (std::shared_ptr<const Expr> expr = FunctionSql::simple_expression(*prepared_)) {
         code_ = ScalarCode::compile(*expr);
         if (code_ && !code_->calls_routines()) plain_in_ = prepared_->catalog_number;
         constexpr Oid kTextConcatenation = 1258, kArrayAppend = 378;
@@ -163,10 +163,10 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
              expr->call().function->spec->oid == kArrayAppend) &&
             expr->children[0]->kind == ExprKind::kParameter) {
             appends_to_ = expr->children[0]->get<ParameterRef>().index;
-            appended_ = std::make_shared<ReadyExpression>(
+            appended_ = std::make_shared<PreparedExpression>(
                 std::shared_ptr<const Expr>(expr, expr->children[1].get()));
         }
-        lone_ = std::make_shared<ReadyExpression>(std::move(expr));
+        lone_ = std::make_shared<PreparedExpression>(std::move(expr));
     }
     return prepared_;
 }
@@ -195,11 +195,11 @@ Result<Value> EmbeddedSql::evaluate(Activation& function) {
     // Hold references: a recursive call may replan this statement.
     const PreparedPtr prepared = TRY(prepare(function));
     if (const std::shared_ptr<const ScalarCode> code = code_) {
-        if (code->calls_routines()) TRY(function.sql.may_act());
+        if (code->calls_routines()) TRY(function.sql.check_not_speculative());
         const FunctionSql::OwnSnapshot snapshot(
             function.sql, code->calls_routines() && !function.reads_as_caller);
         TRY(code->evaluate(function.values, function.sql, value));
-    } else if (const std::shared_ptr<ReadyExpression> lone = lone_) {
+    } else if (const std::shared_ptr<PreparedExpression> lone = lone_) {
         value = TRY(lone->evaluate(function.sql, function.values, function.reads_as_caller));
     } else {
         FirstRows first(2);
@@ -225,7 +225,7 @@ Result<bool> EmbeddedSql::append(Activation& function) {
         return false;
     const std::optional<std::int32_t> subscript = subscript_after_last(target);
     if (!subscript && target.type().oid != type_oid::kText) return false;
-    const std::shared_ptr<ReadyExpression> appended = appended_;
+    const std::shared_ptr<PreparedExpression> appended = appended_;
     const Value more =
         TRY(appended->evaluate(function.sql, function.values, function.reads_as_caller));
     if (subscript)
@@ -254,10 +254,12 @@ Result<std::uint64_t> EmbeddedSql::run(Activation& function, PushTarget& target)
     return with_statement(rows.take_error());
 }
 
-Result<std::optional<std::uint64_t>> EmbeddedSql::run_other(Activation& function, Client& client) {
+Result<std::optional<std::uint64_t>> EmbeddedSql::run_utility_statement(Activation& function,
+                                                                        Client& client) {
     const PreparedPtr prepared = TRY(prepare(function));
     Names names(*this, function);
-    Result<std::string> tag = function.sql.run_other(*prepared, names, function.values, client);
+    Result<std::string> tag =
+        function.sql.run_utility_statement(*prepared, names, function.values, client);
     if (!tag.ok()) return with_statement(tag.take_error());
     std::optional<std::uint64_t> count;
     if (!tag->empty() && std::isdigit(tag->back()))

@@ -3,15 +3,15 @@
 #include "ddl/catalog/catalog_view.h"
 #include "planner/physical/plan.h"
 #include "planner/planner.h"
-#include "plpgsql/kept_rows.h"
+#include "plpgsql/capturing_client.h"
 #include "runtime/stack_depth.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 
-ReadyExpression::ReadyExpression(std::shared_ptr<const Expr> expr) : expr_(std::move(expr)) {
+PreparedExpression::PreparedExpression(std::shared_ptr<const Expr> expr) : expr_(std::move(expr)) {
     walk(*expr_, [&](const Expr& node) {
         calls_routines_ |=
             (node.kind == ExprKind::kFunction && node.call().function->routine) ||
@@ -20,21 +20,21 @@ ReadyExpression::ReadyExpression(std::shared_ptr<const Expr> expr) : expr_(std::
     is_volatile_ = volatility_of(*expr_) == Volatility::kVolatile;
 }
 
-ScalarTree* ReadyExpression::scalar_tree() {
+ScalarTree* PreparedExpression::scalar_tree() {
     // The buffers of a tree pay only for an expression that runs repeatedly.
     constexpr std::size_t kRunsBeforeTree = 3;
     if (!tree_ && ++runs_ == kRunsBeforeTree) tree_ = ScalarTree::compile(*expr_);
     return tree_.get();
 }
 
-Result<Value> ReadyExpression::evaluate(FunctionSql& sql, const std::vector<Value>& variables,
-                                        bool reads_as_caller) {
+Result<Value> PreparedExpression::evaluate(FunctionSql& sql, const std::vector<Value>& variables,
+                                           bool reads_as_caller) {
     if (ScalarTree* tree = scalar_tree()) {
         Value value;
         TRY(tree->evaluate(variables, sql.eval(), value));
         return value;
     }
-    if (calls_routines_ || is_volatile_) TRY(sql.may_act());
+    if (calls_routines_ || is_volatile_) TRY(sql.check_not_speculative());
     const FunctionSql::OwnSnapshot snapshot(sql, calls_routines_ && !reads_as_caller);
     Instance instance;
     if (!idle_.empty()) {
@@ -64,7 +64,7 @@ FunctionSql::OwnSnapshot::~OwnSnapshot() {
     if (sql_) sql_->restore_snapshot(before_);
 }
 
-Status FunctionSql::may_act() const {
+Status FunctionSql::check_not_speculative() const {
     if (!is_quiet) return {};
     return Error(SqlState::kInternalError,
                  "cannot access data or cause side effects during speculative trigger execution");
@@ -83,7 +83,7 @@ bool FunctionSql::is_current(const Prepared& prepared) {
            prepared.search_path == session_.search_path();
 }
 
-std::shared_ptr<const Expr> FunctionSql::lone_expression(const Prepared& prepared) {
+std::shared_ptr<const Expr> FunctionSql::simple_expression(const Prepared& prepared) {
     if (!prepared.is_query || !prepared.plan || prepared.plan->constant_error ||
         prepared.plan->correlation_count > 0)
         return nullptr;
@@ -111,7 +111,7 @@ Result<bool> FunctionSql::read(std::string_view sql, std::span<const Oid> column
         const std::function<Status(const Chunk&)>& each;
     } rows(each);
     TRY(check_stack_depth());
-    TRY(may_act());
+    TRY(check_not_speculative());
     Result<PreparedPtr> prepared = prepare(std::string(sql), none);
     if (!prepared.ok()) {
         Diagnostic& diagnostic = prepared.error().diagnostic();
@@ -130,10 +130,10 @@ std::vector<std::size_t> FunctionSql::call_outputs() {
     return std::exchange(call_outputs_, {});
 }
 
-Result<std::uint64_t> FunctionSql::push_answer(Prepared& prepared,
-                                               const std::vector<Value>& variables,
-                                               PushTarget& target) {
-    struct PushedRows final : KeptRows {
+Result<std::uint64_t> FunctionSql::push_utility_rows(Prepared& prepared,
+                                                     const std::vector<Value>& variables,
+                                                     PushTarget& target) {
+    struct PushedRows final : CapturingClient {
         explicit PushedRows(PushTarget& target) : target(target) {}
         Status send_rows(const Chunk& rows, std::span<const ValueFormat>) override {
             Chunk chunk = rows;
@@ -144,7 +144,7 @@ Result<std::uint64_t> FunctionSql::push_answer(Prepared& prepared,
         PushTarget& target;
         bool wants_more = true;
     } rows(target);
-    TRY(run_other(prepared, *prepared.variables, variables, rows));
+    TRY(run_utility_statement(prepared, *prepared.variables, variables, rows));
     return rows.count;
 }
 
@@ -152,8 +152,8 @@ Coercer FunctionSql::coercer(ParameterTypes& parameters) {
     return {session_.eval(),
             parameters,
             {session_.catalog(), session_.search_path(),
-             keep_in(cast_functions_, {session_.catalog(), session_.database()},
-                     session_.current_role())}};
+             make_routine_retainer(cast_functions_, {session_.catalog(), session_.database()},
+                                   session_.current_role())}};
 }
 
 Result<Value> FunctionSql::convert(Value value, Type to) {
@@ -196,9 +196,9 @@ Result<Value> FunctionSql::convert(Value value, Type to) {
             converted = TRY(coercer.coerce(std::move(parameter), to, CastContext::kExplicit));
         }
         conversion =
-            std::make_shared<ReadyExpression>(std::shared_ptr<const Expr>(std::move(converted)));
+            std::make_shared<PreparedExpression>(std::shared_ptr<const Expr>(std::move(converted)));
     }
-    const std::shared_ptr<ReadyExpression> kept = conversion;
+    const std::shared_ptr<PreparedExpression> kept = conversion;
     const std::vector<RoutinePtr> called = cast_functions_;
     return kept->evaluate(*this, {std::move(value)});
 }

@@ -11,7 +11,7 @@
 #include "plpgsql/scalar_tree.h"
 #include "portal/client.h"
 #include "portal/portal.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 
@@ -19,9 +19,9 @@ class CatalogView;
 
 /// A bound expression that reads only variables, prepared for repeated evaluation. Reentrant, so that recursive
 /// functions can share it.
-class ReadyExpression {
+class PreparedExpression {
   public:
-    explicit ReadyExpression(std::shared_ptr<const Expr> expr);
+    explicit PreparedExpression(std::shared_ptr<const Expr> expr);
     /// Evaluates the expression. If `reads_as_caller`, the routines that it calls use the calling statement's snapshot;
     /// otherwise they use a new one.
     Result<Value> evaluate(class FunctionSql& sql, const std::vector<Value>& variables,
@@ -58,9 +58,9 @@ class FunctionSql {
     /// Returns a number that changes with each transaction. Execution state from another epoch is invalid.
     virtual std::uint64_t epoch() const = 0;
 
-    /// Fails during speculative trigger execution (Triggers::before_quietly()). Call it before any operation that has
+    /// Fails during speculative trigger execution (Triggers::before_rows_batched()). Call it before any operation that has
     /// side effects or reads table rows.
-    Status may_act() const;
+    Status check_not_speculative() const;
     /// True during speculative trigger execution.
     bool is_quiet = false;
 
@@ -72,7 +72,7 @@ class FunctionSql {
     virtual Result<PreparedPtr> prepare(const StoredTree& statement, Variables& variables) = 0;
     /// A trigger's WHEN condition or a domain's check, and the routines that it calls.
     struct Condition {
-        std::shared_ptr<ReadyExpression> expression;
+        std::shared_ptr<PreparedExpression> expression;
         std::vector<RoutinePtr> routines;
     };
     /// Prepares a stored condition. Its variables are the parameters described at bind_stored_condition().
@@ -82,14 +82,14 @@ class FunctionSql {
     bool is_current(const Prepared& prepared);
     /// Returns the expression of a SELECT that consists of a single expression over variables, or nullptr for any other
     /// statement.
-    static std::shared_ptr<const Expr> lone_expression(const Prepared& prepared);
+    static std::shared_ptr<const Expr> simple_expression(const Prepared& prepared);
     virtual std::unique_ptr<ExecContext> expression_context() = 0;
 
     /// See RoutineCalls::call_one().
     virtual Result<Value> call(const Routine& routine, std::span<Value> arguments, Type result) = 0;
 
     /// Tables that a statement may read by name, such as transition tables, keyed by their number.
-    using RowsByNumber = std::map<std::uint32_t, WithRows*>;
+    using RowsByNumber = std::map<std::uint32_t, CteSource*>;
     virtual Result<std::uint64_t> run(Prepared& prepared, const std::vector<Value>& variables,
                                       bool reads_as_caller, PushTarget& target,
                                       const RowsByNumber* rows = nullptr) = 0;
@@ -97,8 +97,9 @@ class FunctionSql {
     Result<bool> read(std::string_view sql, std::span<const Oid> columns,
                       const std::function<Status(const Chunk&)>& each);
     /// Runs a utility statement and returns its command tag. Any result rows are sent to `client`.
-    virtual Result<std::string> run_other(Prepared& prepared, Variables& names,
-                                          const std::vector<Value>& variables, Client& client) = 0;
+    virtual Result<std::string> run_utility_statement(Prepared& prepared, Variables& names,
+                                                      const std::vector<Value>& variables,
+                                                      Client& client) = 0;
     /// Returns and clears the positions of the output arguments of the CALL that has just run, in order.
     std::vector<std::size_t> call_outputs();
     void set_call_outputs(std::vector<std::size_t> outputs) { call_outputs_ = std::move(outputs); }
@@ -145,8 +146,8 @@ class FunctionSql {
 
   protected:
     /// Runs EXPLAIN or SHOW to completion and pushes the result rows to `target`.
-    Result<std::uint64_t> push_answer(Prepared& prepared, const std::vector<Value>& variables,
-                                      PushTarget& target);
+    Result<std::uint64_t> push_utility_rows(Prepared& prepared, const std::vector<Value>& variables,
+                                            PushTarget& target);
 
   private:
     /// Gives the running statement a new snapshot, and returns the snapshot that it had before.
@@ -157,7 +158,7 @@ class FunctionSql {
 
     CatalogView& session_;
     const CatalogPtr& catalog_;
-    std::map<std::pair<Oid, std::pair<Oid, std::int32_t>>, std::shared_ptr<ReadyExpression>>
+    std::map<std::pair<Oid, std::pair<Oid, std::int32_t>>, std::shared_ptr<PreparedExpression>>
         conversions_;
     std::vector<std::size_t> call_outputs_;
     std::uint64_t conversions_catalog_ = 0;   // the catalog number for which conversions_ is valid

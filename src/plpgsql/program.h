@@ -12,7 +12,7 @@
 #include "parser/plpgsql/tree.h"
 #include "plpgsql/function_sql.h"
 #include "plpgsql/scalar_code.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 /// The executable form of a PL/pgSQL function: a tree of steps with resolved variables and cached plans. Each session
 /// compiles its own.
@@ -71,7 +71,8 @@ struct Program {
     std::optional<std::uint32_t> found, new_row, old_row;
     Oid trigger_row = kInvalidOid;  // the row type of the table that the program was compiled for
     bool is_trigger = false;        // a table trigger or an event trigger
-    std::map<std::string, std::uint32_t> trigger_facts;  // TG_* variables, if the body may use any
+    std::map<std::string, std::uint32_t>
+        trigger_variables;  // TG_* variables, if the body may use any
 
     /// Returns the shape of `record` with these fields. Allocates slots for it if it is new.
     const Shape& shape_of(std::uint32_t record, const std::vector<RowTypeField>& fields);
@@ -185,7 +186,7 @@ class EmbeddedSql {
     }
     /// Returns the compiled code if it reads no record, so that it stays valid until the catalog changes. Returns
     /// nullptr otherwise.
-    std::shared_ptr<const ScalarCode> lasting_code() const {
+    std::shared_ptr<const ScalarCode> record_independent_code() const {
         return records_.empty() ? code_ : nullptr;
     }
     /// Computes an expression of exactly this type into `into`, if it has a compiled form that calls
@@ -200,7 +201,8 @@ class EmbeddedSql {
     Result<PreparedPtr> prepare(Activation& function);
     Result<std::uint64_t> run(Activation& function, PushTarget& target);
     /// Runs a utility statement. Returns the row count of its command tag, or nullopt if the tag has none.
-    Result<std::optional<std::uint64_t>> run_other(Activation& function, Client& client);
+    Result<std::optional<std::uint64_t>> run_utility_statement(Activation& function,
+                                                               Client& client);
     /// Returns the number of the variable `name` in this statement's scope, or nullptr if there is none.
     const std::uint32_t* find(std::string_view name) const;
     /// Opens a cursor over the query with the current variable values, and returns the cursor's name.
@@ -228,12 +230,12 @@ class EmbeddedSql {
     std::vector<std::pair<std::uint32_t, const Shape*>> records_;
     /// The transition tables at planning time. Triggers of several tables may share a function.
     std::vector<std::pair<std::string, std::vector<RowTypeField>>> tables_;
-    std::shared_ptr<ReadyExpression> lone_;
+    std::shared_ptr<PreparedExpression> lone_;
     std::shared_ptr<const ScalarCode> code_;  // preferred over lone_ if set
     std::uint64_t plain_in_ = 0;              // code_'s catalog number, if it calls no routine
     /// For `variable || more`: the variable's slot, and the expression `more`.
     std::optional<std::uint32_t> appends_to_;
-    std::shared_ptr<ReadyExpression> appended_;
+    std::shared_ptr<PreparedExpression> appended_;
 };
 using SqlPtr = std::unique_ptr<EmbeddedSql>;
 

@@ -1,6 +1,6 @@
 #include "parser/ast/call.h"
+#include "plpgsql/capturing_client.h"
 #include "plpgsql/compiler.h"
-#include "plpgsql/kept_rows.h"
 #include "types/type_info.h"
 
 /// Assignments and embedded SQL statements.
@@ -26,8 +26,9 @@ class AssignStep final : public Step {
         TRY(code->evaluate(function.values, function.sql, function.values[target->slot]));
         if (!whole)
             function.values[shape_->existence()].set({type_oid::kBool}, true);
-        else if (code != shortcut.code.get() && value->lasting_code())
-            shortcut = {function.sql.catalog().number(), value->lasting_code(), target->slot};
+        else if (code != shortcut.code.get() && value->record_independent_code())
+            shortcut = {function.sql.catalog().number(), value->record_independent_code(),
+                        target->slot};
         return Flow::kNext;
     }
     Place place;
@@ -116,7 +117,7 @@ class ExecuteStep final : public Step {
     Result<Outcome> execute(EmbeddedSql& sql, const Prepared& prepared, Activation& values,
                             Activation& function) const {
         return prepared.is_query ? run_query(sql, prepared, values)
-                                 : run_other(sql, prepared, values, function);
+                                 : run_utility_statement(sql, prepared, values, function);
     }
 
     Status run(EmbeddedSql& sql, Activation& values, Activation& function) const {
@@ -161,10 +162,10 @@ class ExecuteStep final : public Step {
         return outcome;
     }
 
-    static Result<Outcome> run_other(EmbeddedSql& sql, const Prepared& prepared, Activation& values,
-                                     Activation& function) {
-        KeptRows kept;
-        const std::optional<std::uint64_t> tagged = TRY(sql.run_other(values, kept));
+    static Result<Outcome> run_utility_statement(EmbeddedSql& sql, const Prepared& prepared,
+                                                 Activation& values, Activation& function) {
+        CapturingClient kept;
+        const std::optional<std::uint64_t> tagged = TRY(sql.run_utility_statement(values, kept));
         if (prepared.kind == ast::StatementKind::kCall && !kept.rows.empty())
             TRY(take_outputs(prepared.raw->statement->as<ast::CallStatement>(), kept, sql,
                              function));
@@ -172,7 +173,7 @@ class ExecuteStep final : public Step {
     }
 
     /// Assigns the output parameters of CALL to the variables that were passed as arguments.
-    static Status take_outputs(const ast::CallStatement& statement, KeptRows& kept,
+    static Status take_outputs(const ast::CallStatement& statement, CapturingClient& kept,
                                const EmbeddedSql& sql, Activation& function) {
         const std::vector<std::size_t> outputs = function.sql.call_outputs();
         const auto& arguments = statement.call->arguments;

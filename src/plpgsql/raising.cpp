@@ -67,14 +67,15 @@ class RaiseStep final : public Step {
         if (diagnostic.message.empty())
             diagnostic.message = condition.empty() ? std::string(code_of(diagnostic)) : condition;
         if (!fails) {
-            if (diagnostic.severity == Severity::kWarning && diagnostic.own_code.empty() &&
+            if (diagnostic.severity == Severity::kWarning && diagnostic.custom_code.empty() &&
                 diagnostic.state == SqlState::kRaiseException)
                 diagnostic.state = SqlState::kWarning;
-            else if (diagnostic.state == SqlState::kRaiseException && diagnostic.own_code.empty())
+            else if (diagnostic.state == SqlState::kRaiseException &&
+                     diagnostic.custom_code.empty())
                 diagnostic.state = SqlState::kSuccessfulCompletion;
             diagnostic.context =
                 fmt::format("PL/pgSQL function {} line {} at RAISE", function.program.name, line);
-            TRY(function.sql.may_act());
+            TRY(function.sql.check_not_speculative());
             function.sql.eval().notice(std::move(diagnostic));
             return Flow::kNext;
         }
@@ -98,11 +99,11 @@ class RaiseStep final : public Step {
                                     : Severity::kError;
     }
     static void set_code(Diagnostic& diagnostic, const std::string& condition) {
-        diagnostic.own_code.clear();
+        diagnostic.custom_code.clear();
         const std::string code = condition.empty() ? "P0001" : code_of_condition(condition);
         const std::optional<SqlState> known = sqlstate_of_code(code);
         diagnostic.state = known.value_or(SqlState::kRaiseException);
-        if (!known) diagnostic.own_code = code;
+        if (!known) diagnostic.custom_code = code;
     }
     static std::string& field(Diagnostic& diagnostic, const std::string& option) {
         return option == "message"      ? diagnostic.message

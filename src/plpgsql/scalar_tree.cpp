@@ -31,7 +31,7 @@ bool is_scalar_node(const Expr& expr) {
         case ExprKind::kFunction: {
             const FunctionSpec& spec = *expr.call().function->spec;
             return !expr.call().function->routine && !expr.call().variadic_array &&
-                   (spec.volatility == Volatility::kImmutable || spec.by_format);
+                   (spec.volatility == Volatility::kImmutable || spec.format_dependent);
         }
         default:
             return false;
@@ -161,8 +161,8 @@ Status ScalarTree::compute_element(Node& node, Cell& out) {
     TRY(compute(node.children[1], subscript));
     out = {};
     if (array.is_null || subscript.is_null) return {};
-    node.element = array_element_of_list(array.datum.as<std::string_view>(),
-                                         subscript.datum.as<std::int32_t>());
+    node.element =
+        array_element_1d(array.datum.as<std::string_view>(), subscript.datum.as<std::int32_t>());
     out = {node.element.datum(), node.element.is_null()};
     return {};
 }

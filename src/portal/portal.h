@@ -29,20 +29,20 @@ struct Prepared {
     std::string name;
     std::string text;
     std::optional<RawStatement> raw;  // nullopt: the empty query
-    StoredTree stored;  // from a SQL-standard routine body; bound instead of `raw`
-    bool is_query = false;      // SELECT, INSERT, UPDATE, DELETE
-    bool fixed_result = false;  // columns were described; replanning must keep them
-    bool from_sql = false;  // created by PREPARE, for pg_prepared_statements
+    StoredTree stored;                // from a SQL-standard routine body; bound instead of `raw`
+    bool is_query = false;            // SELECT, INSERT, UPDATE, DELETE
+    bool fixed_result = false;        // columns were described; replanning must keep them
+    bool from_sql = false;            // created by PREPARE, for pg_prepared_statements
     std::int64_t prepare_time = 0;
     std::vector<Oid> parameters;
     bool more_parameters = false;  // infer the types of undeclared parameters
     std::vector<ResultField> fields;
     bool returns_rows = false;
     bool is_for_cursor = false;
-    std::string declaration;  // text of its PREPARE or DECLARE, if any
+    std::string declaration;      // text of its PREPARE or DECLARE, if any
     std::vector<Oid> positioned;  // see BoundStatement
     ast::StatementKind kind = ast::StatementKind::kSelect;
-    PhysicalPlanPtr plan;  // the generic plan
+    PhysicalPlanPtr plan;                       // the generic plan
     std::shared_ptr<CustomPlans> custom_plans;  // null if parameter values cannot change the plan
     ParameterOrigin parameter_origin = ParameterOrigin::kPrepared;
     /// The plan may be reused for other messages with the same text (QueryCache). Replanning clears this.
@@ -60,7 +60,7 @@ struct Prepared {
     /// The result of check_privileges(), valid as long as the plan. If it failed, the plan is empty.
     std::optional<Error> denial;
     GeneratedFor generated;
-    PastReads past_reads = PastReads::kStatement;
+    AsOfMode as_of_mode = AsOfMode::kStatement;
     std::shared_ptr<const Expr> as_of;
     std::vector<RoutinePtr> routines;  // called by the plan
     /// For a statement inside a function: the function's variables, set only during planning and execution.
@@ -84,23 +84,22 @@ struct Portal {
     PreparedPtr statement;
     std::vector<Value> parameters;
     std::vector<ValueFormat> formats;
-    std::unique_ptr<CursorRun> run;  // for cursors and suspended portals
-    std::unique_ptr<CursorRows>
-        rows;  // materialized result of a SCROLL cursor or a held cursor
+    std::unique_ptr<CursorRun> run;    // for cursors and suspended portals
+    std::unique_ptr<CursorRows> rows;  // materialized result of a SCROLL cursor or a held cursor
     bool no_scroll = false;
     bool held = false;  // WITH HOLD, and its transaction has committed
     bool started = false;
     bool done = false;
     // For a utility statement, set once it has run:
     std::string tag;
-    bool answers_rows = false;
-    bool is_cursor = false;  // created by DECLARE
+    bool utility_returns_rows = false;
+    bool is_cursor = false;      // created by DECLARE
     bool is_positioned = false;  // usable in WHERE CURRENT OF
     bool holdable = false;
     bool is_read_by_loop = false;  // read by a procedure's loop, whose body may end the transaction
     bool scrollable = false;
     std::uint64_t rows_sent = 0;
-    std::int64_t nanos = 0;  // execution time so far
+    std::int64_t nanos = 0;    // execution time so far
     std::uint64_t number = 0;  // increases in order of creation
     std::int64_t creation_time = 0;
     /// The current row's location in each table of `statement->positioned`, for WHERE CURRENT OF. nullopt if the cursor

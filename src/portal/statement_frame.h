@@ -21,11 +21,11 @@ struct Embedding {
 /// The context that the innermost running statement received from its caller. Change it only through ScopedValue, so
 /// that the enclosing statement's frame is restored however the inner one ends.
 struct StatementFrame {
-    bool is_in_string = false;  ///< part of a multi-statement query string
-    bool is_whole_transaction = false;  ///< the statement may commit midway
+    bool is_multi_statement = false;  ///< part of a multi-statement query string
+    bool is_sole_statement = false;   ///< the statement may commit midway
     /// The parameters for the query inside a utility statement: DECLARE CURSOR, EXPLAIN or CALL.
     std::span<const Value> parameters;
-    Embedding embedding;  ///< the variables visible to that query
+    Embedding embedding;                    ///< the variables visible to that query
     const RawStatement* utility = nullptr;  ///< the running utility statement
     std::string_view utility_text;
     /// The snapshot for the STABLE functions that the statement calls. nullopt if no plan is running; they then take

@@ -31,12 +31,12 @@ void write_text(std::string_view text) {
 void write_statement() {
     const StatementUse* use = StatementMeter::running_use();
     if (!use || use->text.empty()) return;
-    constexpr std::size_t kMost = 4096;
+    constexpr std::size_t kMax = 4096;
     write_text(" in: ");
-    write_text(use->text.substr(0, kMost));
+    write_text(use->text.substr(0, kMax));
 }
 
-constexpr int kMostFrames = 64;
+constexpr int kMaxFrames = 64;
 
 /// Walks the stack using frame pointers, which all our code keeps. backtrace() stops at a call to an invalid address.
 int frames_of(const ucontext_t& context, void** frames) {
@@ -56,7 +56,7 @@ int frames_of(const ucontext_t& context, void** frames) {
 #endif
     int count = 1;
     std::uintptr_t below = stack - 1;
-    while (count < kMostFrames && frame > below && frame < stack + Fiber::kStackBytes &&
+    while (count < kMaxFrames && frame > below && frame < stack + Fiber::kStackBytes &&
            frame % sizeof(void*) == 0) {
         auto* const saved = reinterpret_cast<std::uintptr_t*>(frame);
         frames[count++] = reinterpret_cast<void*>(saved[1]);
@@ -82,8 +82,8 @@ void on_fault(int signal, siginfo_t* info, void* context) {
     write_statement();
     write_text("\n");
     constexpr int kHandler = 2;  // frames of the handler and its caller
-    void* frames[kMostFrames];
-    int count = backtrace(frames, kMostFrames);
+    void* frames[kMaxFrames];
+    int count = backtrace(frames, kMaxFrames);
     if (count <= kHandler) count = frames_of(*static_cast<ucontext_t*>(context), frames);
     backtrace_symbols_fd(frames, count, STDERR_FILENO);
     // The instruction faults again and produces the usual core dump.

@@ -61,10 +61,10 @@ class StackPool {
 
 thread_local StackPool stack_pool;
 thread_local Fiber* running_fiber = nullptr;
-thread_local LoopSeat* own_seat = nullptr;
+thread_local LoopOwnership* own_seat = nullptr;
 
 // Not inlined: see Fiber::current().
-[[gnu::noinline]] LoopSeat* current_seat() {
+[[gnu::noinline]] LoopOwnership* current_seat() {
     asm volatile("");
     return own_seat;
 }
@@ -228,17 +228,17 @@ void Fiber::run() {
     }
 }
 
-void Fiber::sit_down(LoopSeat* seat) {
+void Fiber::set_thread_loop(LoopOwnership* seat) {
     own_seat = seat;
 }
 
 void Fiber::leave_loop(FiberExecutor& refuge) {
     refuge_ = &refuge;
-    if (LoopSeat* seat = current_seat()) seat->leave();
+    if (LoopOwnership* seat = current_seat()) seat->leave();
 }
 
 FiberExecutor& Fiber::executor() {
-    LoopSeat* seat = refuge_ ? current_seat() : nullptr;
+    LoopOwnership* seat = refuge_ ? current_seat() : nullptr;
     if (seat && !seat->return_to()) executor_ = refuge_;
     return *executor_;
 }

@@ -5,7 +5,7 @@
 #include <functional>
 #include <memory>
 
-#include "runtime/loop_seat.h"
+#include "runtime/loop_ownership.h"
 #include "runtime/scheduler.h"
 
 namespace aerolith {
@@ -41,7 +41,7 @@ class Fiber {
     /// work takes long, another thread takes over the event loop and the fiber moves to `refuge`.
     void leave_loop(FiberExecutor& refuge);
     /// Registers `seat` for the calling thread, which runs an event loop.
-    static void sit_down(LoopSeat* seat);
+    static void set_thread_loop(LoopOwnership* seat);
 
     /// Suspends the fiber until unpark(). May return spuriously, so callers must recheck their condition in a loop. Use
     /// wait() (runtime/wait.h) unless you are implementing a synchronization primitive.

@@ -6,8 +6,8 @@
 
 #include <boost/asio/post.hpp>
 
+#include "runtime/event_loop_watchdog.h"
 #include "runtime/fiber.h"
-#include "runtime/loop_watch.h"
 
 namespace aerolith {
 
@@ -24,12 +24,12 @@ IoExecutor::~IoExecutor() {
 
 void IoExecutor::start() {
     add_runner();
-    LoopWatch::add(*this);
+    EventLoopWatchdog::add(*this);
 }
 
 void IoExecutor::stop() {
     if (runners_.empty()) return;
-    LoopWatch::remove(*this);
+    EventLoopWatchdog::remove(*this);
     io_.stop();
     for (Runner& runner : runners_) runner.thread.join();
     runners_.clear();
@@ -64,7 +64,7 @@ void IoExecutor::run(Runner& runner) {
     sigemptyset(&broken_pipe);
     sigaddset(&broken_pipe, SIGPIPE);
     pthread_sigmask(SIG_BLOCK, &broken_pipe, nullptr);
-    Fiber::sit_down(&runner.seat);
+    Fiber::set_thread_loop(&runner.seat);
     std::uint64_t turn = 0;
     SpinPolicy spin(poll_);
     while (!io_.stopped() && !runner.seat.is_taken()) {

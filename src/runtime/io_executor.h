@@ -8,9 +8,9 @@
 #include <thread>
 #include <unordered_map>
 
-#include "runtime/loop_seat.h"
-#include "runtime/spin_policy.h"
+#include "runtime/loop_ownership.h"
 #include "runtime/scheduler.h"
+#include "runtime/spin_policy.h"
 
 namespace aerolith {
 
@@ -38,7 +38,7 @@ class IoExecutor : public FiberExecutor {
     bool poll_for(const std::function<bool()>& has_come);
 
     /// Hands the loop to a new thread if the same fiber has been computing since the previous call. Returns whether the
-    /// loop has been active. Called periodically by LoopWatch.
+    /// loop has been active. Called periodically by EventLoopWatchdog.
     bool look();
 
   private:
@@ -46,7 +46,7 @@ class IoExecutor : public FiberExecutor {
 
     struct Runner {
         std::thread thread;
-        LoopSeat seat;
+        LoopOwnership seat;
         std::atomic<std::uint64_t> turn{0};
         std::atomic<bool> ended{false};
     };
@@ -69,7 +69,7 @@ class IoExecutor : public FiberExecutor {
     std::unordered_map<TimerId, std::int64_t> timer_due_;
     TimerId next_timer_ = 1;
 
-    // The last one runs the loop. After start(), LoopWatch modifies this list.
+    // The last one runs the loop. After start(), EventLoopWatchdog modifies this list.
     std::list<Runner> runners_;
     std::uint64_t last_turn_ = 0;
     bool was_away_ = false;

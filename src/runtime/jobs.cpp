@@ -28,12 +28,12 @@ JobRecord Job::record() const {
     return jobs_->running_.at(number_).record;
 }
 
-void Job::stop_by(CancelToken& cancel) {
+void Job::set_cancel_token(CancelToken& cancel) {
     std::lock_guard lock(jobs_->mutex_);
     jobs_->running_.at(number_).cancel = &cancel;
 }
 
-void Job::steer_by(std::function<void(JobState)> told) {
+void Job::set_state_listener(std::function<void(JobState)> told) {
     std::lock_guard lock(jobs_->mutex_);
     jobs_->running_.at(number_).told = std::move(told);
 }
@@ -93,7 +93,7 @@ bool Jobs::cancel(std::uint64_t number) {
     return true;
 }
 
-bool Jobs::steer(std::uint64_t number, JobState state) {
+bool Jobs::request_state(std::uint64_t number, JobState state) {
     std::lock_guard lock(mutex_);
     const auto found = running_.find(number);
     if (found == running_.end() || !found->second.told) return false;

@@ -61,10 +61,10 @@ class Job {
     JobRecord record() const;
     /// Registers the token that Jobs::cancel() cancels.
     /// REQUIRES: `cancel` stays valid until the job has finished.
-    void stop_by(CancelToken& cancel);
-    /// Registers the callback through which Jobs::steer() requests a new state, which the job must obey. `told` may run
+    void set_cancel_token(CancelToken& cancel);
+    /// Registers the callback through which Jobs::request_state() requests a new state, which the job must obey. `told` may run
     /// on any thread and must not call Job or Jobs.
-    void steer_by(std::function<void(JobState)> told);
+    void set_state_listener(std::function<void(JobState)> told);
     /// Adds `by` to the units of work done, and raises a known total if necessary.
     void advance(std::uint64_t by = 1);
     void progress(std::uint64_t done, std::uint64_t total);
@@ -90,8 +90,8 @@ class Jobs {
     /// Cancels the job's token. Returns false if the job is not running on this node or has no token.
     bool cancel(std::uint64_t number);
     /// Requests that the job change to kPaused, kRunning or kCancelling. Returns false if the job is not running on
-    /// this node or has not called steer_by().
-    bool steer(std::uint64_t number, JobState state);
+    /// this node or has not called set_state_listener().
+    bool request_state(std::uint64_t number, JobState state);
     /// Sets this node's ID, which is part of every new job number.
     void set_node(std::uint64_t node);
     /// Returns the running and recently finished jobs, oldest first.
@@ -116,7 +116,7 @@ class Jobs {
     std::deque<JobRecord> ended_;
 };
 
-/// Returns the process-wide registry, which does not survive a restart. See jobs/lasting_job.h for durable jobs.
+/// Returns the process-wide registry, which does not survive a restart. See jobs/durable_job.h for durable jobs.
 Jobs& jobs();
 
 /// Runs `work(job)` as a new job and returns its result, which also determines the job's final state.
@@ -133,7 +133,7 @@ auto run_as_job(std::string kind, std::string target, Work work)
 template <class Work>
 auto run_as_job(std::string kind, std::string target, CancelToken& cancel, Work work) {
     return run_as_job(std::move(kind), std::move(target), [&](Job& job) {
-        job.stop_by(cancel);
+        job.set_cancel_token(cancel);
         return work(job);
     });
 }

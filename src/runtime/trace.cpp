@@ -46,7 +46,7 @@ void SpanQueue::add(SpanRecord span) {
 
 void SpanQueue::turn(bool on) {
     const std::lock_guard lock(mutex_);
-    if (on) spans_.reserve(kMostSpans);
+    if (on) spans_.reserve(kMaxSpans);
     is_on_.store(on, std::memory_order_relaxed);
 }
 

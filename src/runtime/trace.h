@@ -57,7 +57,7 @@ class SpanQueue {
     std::uint64_t lost() const { return lost_; }
 
   private:
-    static constexpr std::size_t kMostSpans = 4096;
+    static constexpr std::size_t kMaxSpans = 4096;
 
     std::atomic<bool> is_on_{false};
     std::atomic<std::uint64_t> lost_{0};

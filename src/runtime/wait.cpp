@@ -124,8 +124,8 @@ void CancelToken::cancel(CancelReason reason) {
     if (listener_) listener_();
 }
 
-void CancelToken::refuse_memory() {
-    refuses_memory_.store(true, std::memory_order_relaxed);
+void CancelToken::cancel_for_memory() {
+    is_cancelled_for_memory_.store(true, std::memory_order_relaxed);
     cancel(CancelReason::kUserRequest);
 }
 
@@ -137,7 +137,7 @@ void CancelToken::set_listener(std::function<void()> listener) {
 void CancelToken::clear_statement() {
     if (!is_cancelled()) return;
     std::lock_guard lock(mutex_);
-    refuses_memory_.store(false, std::memory_order_relaxed);
+    is_cancelled_for_memory_.store(false, std::memory_order_relaxed);
     if (reason_.load() < CancelReason::kIdleInTransactionTimeout)
         reason_.store(CancelReason::kNone);
 }
@@ -159,7 +159,7 @@ Error CancelToken::error() const {
         case CancelReason::kUserRequest:
             break;
     }
-    if (refuses_memory())
+    if (is_cancelled_for_memory())
         return Error(SqlState::kOutOfMemory, "out of memory")
             .detail("The server is low on memory, and this statement was the largest consumer.");
     return Error(SqlState::kQueryCanceled, "canceling statement due to user request");

@@ -56,8 +56,10 @@ class CancelToken final : public StopRequest {
     void cancel(CancelReason reason);
     /// Cancels like kUserRequest, but with error 53200: the server is low on memory and this statement is the largest
     /// consumer.
-    void refuse_memory();
-    bool refuses_memory() const { return refuses_memory_.load(std::memory_order_relaxed); }
+    void cancel_for_memory();
+    bool is_cancelled_for_memory() const {
+        return is_cancelled_for_memory_.load(std::memory_order_relaxed);
+    }
     /// Resets the token for a new statement. Reasons that terminate the session are kept.
     void clear_statement();
     CancelReason reason() const { return reason_.load(std::memory_order_acquire); }
@@ -74,7 +76,7 @@ class CancelToken final : public StopRequest {
 
   private:
     friend class WaitNode;
-    std::atomic<bool> refuses_memory_{false};
+    std::atomic<bool> is_cancelled_for_memory_{false};
     std::mutex mutex_;
     WaitNode* waiters_ = nullptr;
     std::function<void()> listener_;

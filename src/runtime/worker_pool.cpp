@@ -23,11 +23,11 @@ void WorkerPool::add_thread() {
     pthread_setname_np(threads_.back().native_handle(), name_.c_str());
 }
 
-void WorkerPool::relieve() {
+void WorkerPool::grow_if_stalled() {
     std::lock_guard lock(mutex_);
     const bool is_stuck = !tasks_.empty() && begun_ == begun_before_;
     begun_before_ = begun_;
-    if (is_stuck && threads_.size() < kMostThreads) add_thread();
+    if (is_stuck && threads_.size() < kMaxThreads) add_thread();
 }
 
 WorkerPool::~WorkerPool() {

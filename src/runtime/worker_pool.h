@@ -27,12 +27,12 @@ class WorkerPool final : public FiberExecutor {
 
     /// Adds a thread if tasks are queued but none has started since the previous call, which means that all threads are
     /// busy in code that does not yield.
-    void relieve();
+    void grow_if_stalled();
     /// Runs `task` on the pool and waits for it. Lets a fiber on an I/O thread make a blocking call.
     void run_and_wait(const std::function<void()>& task);
 
   private:
-    static constexpr std::size_t kMostThreads = 64;
+    static constexpr std::size_t kMaxThreads = 64;
 
     void add_thread();
     void work();
@@ -44,7 +44,7 @@ class WorkerPool final : public FiberExecutor {
     bool stopping_ = false;
     std::string name_;
     std::vector<std::thread> threads_;
-    // Number of tasks started, now and at the last relieve().
+    // Number of tasks started, now and at the last grow_if_stalled().
     std::uint64_t begun_ = 0, begun_before_ = 0;
 
     std::mutex timer_mutex_;

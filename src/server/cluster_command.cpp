@@ -16,26 +16,55 @@ namespace aerolith {
 namespace {
 
 constexpr const char* kInitFooter =
-    "The data directory must be new or belong to a stopped standalone server, whose data is kept.\n" "\n" "Example:\n" "  aerolith cluster init --data-dir /srv/db --cluster prod --listen 10.0.0.1:7433\n" "  aerolith start --data-dir /srv/db";
+    "The data directory must be new or belong to a stopped standalone server, whose data is kept.\n"
+    "\n"
+    "Example:\n"
+    "  aerolith cluster init --data-dir /srv/db --cluster prod --listen 10.0.0.1:7433\n"
+    "  aerolith start --data-dir /srv/db";
 
 constexpr const char* kJoinFooter =
-    "To keep the CA's private key off the new node's machine, run this command where the CA is stored\n" "and copy the data directory to that machine.\n" "\n" "Example:\n" "  aerolith cluster join --data-dir /srv/db2 --ca /srv/prod-ca --node 2 \\\n" "      --listen 10.0.0.2:7433 --peer 1=10.0.0.1:7433\n" "  aerolith start --data-dir /srv/db2";
+    "To keep the CA's private key off the new node's machine, run this command where the CA is "
+    "stored\n"
+    "and copy the data directory to that machine.\n"
+    "\n"
+    "Example:\n"
+    "  aerolith cluster join --data-dir /srv/db2 --ca /srv/prod-ca --node 2 \\\n"
+    "      --listen 10.0.0.2:7433 --peer 1=10.0.0.1:7433\n"
+    "  aerolith start --data-dir /srv/db2";
 
 constexpr const char* kStatusFooter = R"(Examples:
   aerolith cluster status --host /srv/db --port 5433
   PGPASSWORD=... aerolith cluster status --host 10.0.0.1)";
 
 constexpr const char* kRecoverFooter =
-    "Use this only as a last resort, when a majority of the nodes is permanently lost. Stop the\n" "surviving node first; its data directory is not modified. If several nodes survive, choose the\n" "one with the most recent log. The command prints the last log entry that it found.\n" "\n" "Example:\n" "  aerolith cluster recover --data-dir /srv/db --into /srv/recovered";
+    "Use this only as a last resort, when a majority of the nodes is permanently lost. Stop the\n"
+    "surviving node first; its data directory is not modified. If several nodes survive, choose "
+    "the\n"
+    "one with the most recent log. The command prints the last log entry that it found.\n"
+    "\n"
+    "Example:\n"
+    "  aerolith cluster recover --data-dir /srv/db --into /srv/recovered";
 
 constexpr const char* kDecommissionFooter =
-    "Connect to any node to run this command. A three-node cluster cannot shrink: add the\n" "replacement node first.\n" "\n" "Example:\n" "  aerolith cluster decommission --node 2 --host /srv/db --port 5433";
+    "Connect to any node to run this command. A three-node cluster cannot shrink: add the\n"
+    "replacement node first.\n"
+    "\n"
+    "Example:\n"
+    "  aerolith cluster decommission --node 2 --host /srv/db --port 5433";
 
 constexpr const char* kDrainFooter =
-    "The node transfers all its leaderships and rejects new connections, except from superusers.\n" "It stays drained across restarts. For maintenance: drain, stop, start, resume.\n" "\n" "Example:\n" "  aerolith cluster drain --node 2 --host /srv/db --port 5433";
+    "The node transfers all its leaderships and rejects new connections, except from superusers.\n"
+    "It stays drained across restarts. For maintenance: drain, stop, start, resume.\n"
+    "\n"
+    "Example:\n"
+    "  aerolith cluster drain --node 2 --host /srv/db --port 5433";
 
 constexpr const char* kQuarantineFooter =
-    "The node keeps its number, its voter status and its data. The command fails if the remaining\n" "nodes could not form a quorum.\n" "\n" "Example:\n" "  aerolith cluster quarantine --node 2 --host /srv/db --port 5433";
+    "The node keeps its number, its voter status and its data. The command fails if the remaining\n"
+    "nodes could not form a quorum.\n"
+    "\n"
+    "Example:\n"
+    "  aerolith cluster quarantine --node 2 --host /srv/db --port 5433";
 
 struct SetupOptions {
     NodeSetup setup;
@@ -63,7 +92,8 @@ Status read_setup(SetupOptions& options) {
         RaftNode node = 0;
         const char* end = peer.data() + std::min(equals, peer.size());
         if (equals == peer.npos || std::from_chars(peer.data(), end, node).ptr != end || node == 0)
-            return error(SqlState::kInvalidParameterValue, "invalid --peer \"{}\": expected N=HOST:PORT", peer);
+            return error(SqlState::kInvalidParameterValue,
+                         "invalid --peer \"{}\": expected N=HOST:PORT", peer);
         setup.peers[node] = TRY(parse_node_address(peer.substr(equals + 1)));
     }
     return {};
@@ -77,13 +107,19 @@ Status run_init(SetupOptions& options) {
             (std::filesystem::path(setup.data_directory).parent_path() / (setup.cluster + "-ca"))
                 .string();
     setup.authority_directory = absolute_directory(setup.authority_directory);
-    TRY(set_up_founder(setup));
+    TRY(set_up_first_node(setup));
     fmt::print(
-        "node 1 of cluster \"{0}\"   {1}\ncertificate authority    {2}\n\n" "Anyone who has ca.key can add nodes: store it only where it is needed. Start the node:\n" "  aerolith start --data-dir {1}\n" "Then add two more nodes, each with its own data directory, number and address:\n" "  aerolith cluster join --data-dir DATA2 --ca {2} --node 2 --listen HOST:PORT " "--peer 1={3}\n",
+        "node 1 of cluster \"{0}\"   {1}\ncertificate authority    {2}\n\n"
+        "Anyone who has ca.key can add nodes: store it only where it is needed. Start the node:\n"
+        "  aerolith start --data-dir {1}\n"
+        "Then add two more nodes, each with its own data directory, number and address:\n"
+        "  aerolith cluster join --data-dir DATA2 --ca {2} --node 2 --listen HOST:PORT "
+        "--peer 1={3}\n",
         setup.cluster, setup.data_directory, setup.authority_directory, to_string(setup.listen));
     if (setup.replication == ReplicationMode::kByzantine)
         fmt::print(
-            "\nIn byzantine mode, four nodes tolerate one Byzantine node and seven tolerate two.\n" "Fewer than four tolerate none: add three nodes, each with --replication byzantine.\n");
+            "\nIn byzantine mode, four nodes tolerate one Byzantine node and seven tolerate two.\n"
+            "Fewer than four tolerate none: add three nodes, each with --replication byzantine.\n");
     return {};
 }
 
@@ -108,16 +144,20 @@ Status run_recover(RecoveryOptions options) {
     const Recovery recovery = TRY(recover_node(options));
     const SalvagedLog& log = recovery.log;
     fmt::print("The log of node {} ends at entry {} of term {}; its last commit was at {}.\n",
-               recovery.node, log.index, log.term, moment_text(log.commit.wall_micros()));
+               recovery.node, log.index, log.term, format_unix_micros(log.commit.wall_micros()));
     fmt::print(
-        "Anything that the other nodes committed after that is lost. The last recovered\n" "transactions may never have been acknowledged to their clients.\n");
+        "Anything that the other nodes committed after that is lost. The last recovered\n"
+        "transactions may never have been acknowledged to their clients.\n");
     if (log.entries_left > 0)
-        fmt::print("{} later log entries were skipped: they depend on rows that this node had not received.\n",
-                   log.entries_left);
+        fmt::print(
+            "{} later log entries were skipped: they depend on rows that this node had not "
+            "received.\n",
+            log.entries_left);
     for (const std::string& table : recovery.incomplete_tables)
         fmt::print("INCOMPLETE table, truncate or drop it before use: {}\n", table);
     fmt::print(
-        "\n{0} is now a standalone database.\n" "Make sure that no node of the old cluster is started again. Then run\n"
+        "\n{0} is now a standalone database.\n"
+        "Make sure that no node of the old cluster is started again. Then run\n"
         "  aerolith start --data-dir {0}\n"
         "or make it the first node of a new cluster, under a new name:\n"
         "  aerolith cluster init --data-dir {0} --cluster NAME --listen HOST:PORT\n",
@@ -139,8 +179,9 @@ void add_setup_options(CLI::App& command, SetupOptions& options) {
     command.add_option("--data-dir", options.setup.data_directory, "Data directory of the node")
         ->required();
     command
-        .add_option("--listen", options.listen,
-                    "HOST:PORT to listen on for other nodes; they must be able to reach this address")
+        .add_option(
+            "--listen", options.listen,
+            "HOST:PORT to listen on for other nodes; they must be able to reach this address")
         ->required();
     command.add_option("--label", options.labels,
                        "Node label NAME=VALUE, such as region=eu or zone=a; may be repeated");
@@ -160,20 +201,23 @@ void add_init_command(CLI::App& parent, int& exit_code) {
     add_setup_options(*command, *options);
     command->add_option("--cluster", options->setup.cluster, "Name of the cluster")->required();
     command->add_option("--ca", options->setup.authority_directory,
-                        "Directory of the cluster's certificate authority, created if missing (default: NAME-ca next to the data directory)");
+                        "Directory of the cluster's certificate authority, created if missing "
+                        "(default: NAME-ca next to the data directory)");
     run_command(*command, exit_code, [options] { return run_init(*options); });
 }
 
 void add_join_command(CLI::App& parent, int& exit_code) {
     auto options = std::make_shared<SetupOptions>();
-    CLI::App* command = parent.add_subcommand("join", "Set up a new node to join an existing cluster");
+    CLI::App* command =
+        parent.add_subcommand("join", "Set up a new node to join an existing cluster");
     command->footer(kJoinFooter);
     add_setup_options(*command, *options);
     command
         ->add_option("--ca", options->setup.authority_directory,
                      "Directory that contains the cluster's ca.crt and ca.key")
         ->required();
-    add_number_option(*command, options->setup.node, "Number of the new node; must never have been used in this cluster");
+    add_number_option(*command, options->setup.node,
+                      "Number of the new node; must never have been used in this cluster");
     command
         ->add_option("--peer", options->peers,
                      "Number and address of an existing node as N=HOST:PORT; may be repeated")
@@ -183,7 +227,8 @@ void add_join_command(CLI::App& parent, int& exit_code) {
 
 void add_status_command(CLI::App& parent, int& exit_code) {
     auto options = std::make_shared<NodeClientOptions>(NodeClientOptions{.reads_locally = true});
-    CLI::App* command = parent.add_subcommand("status", "Show the nodes and the health of a running cluster");
+    CLI::App* command =
+        parent.add_subcommand("status", "Show the nodes and the health of a running cluster");
     command->footer(kStatusFooter);
     add_client_options(*command, *options);
     run_command(*command, exit_code, [options] { return print_cluster_status(*options); });
@@ -196,7 +241,9 @@ void add_recover_command(CLI::App& parent, int& exit_code) {
     command->footer(kRecoverFooter);
     command->add_option("--data-dir", options->survivor, "Data directory of the surviving node")
         ->required();
-    command->add_option("--into", options->target, "Data directory to create for the recovered database; must not exist")
+    command
+        ->add_option("--into", options->target,
+                     "Data directory to create for the recovered database; must not exist")
         ->required();
     command->add_flag("--accept-incomplete-tables", options->accepts_incomplete_tables,
                       "Continue even if some tables had rows stored only on other nodes");
@@ -221,7 +268,8 @@ constexpr NodeCommand kNodeCommands[] = {
     {"resume", "Return a drained node to normal service", "", run_change<NodeChange::kResume>},
     {"quarantine", "Make the other nodes ignore all messages from a node", kQuarantineFooter,
      run_change<NodeChange::kQuarantine>},
-    {"end-quarantine", "Release a node from quarantine", "", run_change<NodeChange::kEndQuarantine>},
+    {"end-quarantine", "Release a node from quarantine", "",
+     run_change<NodeChange::kEndQuarantine>},
 };
 
 void add_node_command(CLI::App& parent, int& exit_code, const NodeCommand& words) {

@@ -18,14 +18,14 @@ constexpr std::size_t kOlderLogFiles = 9;
 
 struct LogFile {
     std::string path;  // empty: standard error
-    std::size_t most_bytes = 0;
+    std::size_t max_bytes = 0;
     bool operator==(const LogFile&) const = default;
 };
 
 std::shared_ptr<spdlog::logger> open_logger(const LogFile& file) {
     spdlog::sink_ptr sink = std::make_shared<spdlog::sinks::stderr_sink_mt>();
     if (!file.path.empty())
-        sink = std::make_shared<spdlog::sinks::rotating_file_sink_mt>(file.path, file.most_bytes,
+        sink = std::make_shared<spdlog::sinks::rotating_file_sink_mt>(file.path, file.max_bytes,
                                                                       kOlderLogFiles);
     auto logger = std::make_shared<spdlog::logger>("aerolith", std::move(sink));
     logger->set_pattern("%v");
@@ -75,16 +75,19 @@ void configure_log(const SettingFiles& settings, const std::string& data_directo
         file.path = std::filesystem::path(data_directory) / settings.value("log_directory") /
                     (target.is_json ? "aerolith.json" : "aerolith.log");
         const auto kilobytes = static_cast<std::size_t>(settings.integer("log_rotation_size"));
-        file.most_bytes = kilobytes == 0 ? SIZE_MAX : kilobytes * 1024;
+        file.max_bytes = kilobytes == 0 ? SIZE_MAX : kilobytes * 1024;
     }
     if (file != target.file) {
         try {
             target.logger = open_logger(file);
             target.file = file;
-            write_log(Severity::kLog,
-                      "redirecting log output to " + (file.path.empty() ? "standard error" : file.path));
+            write_log(Severity::kLog, "redirecting log output to " +
+                                          (file.path.empty() ? "standard error" : file.path));
         } catch (const spdlog::spdlog_ex& failure) {
-            write_log(Severity::kError, fmt::format("could not open the log file, keeping the current log destination: {}", failure.what()));
+            write_log(
+                Severity::kError,
+                fmt::format("could not open the log file, keeping the current log destination: {}",
+                            failure.what()));
         }
     }
     const std::lock_guard lock(server_log().mutex);

@@ -31,7 +31,7 @@ constexpr std::chrono::seconds kStopLimit{10};
 constexpr std::chrono::seconds kRestartLimit{1};
 /// How long to wait for a quorum before listening. A client whose connection is refused can try another node instead of
 /// waiting.
-constexpr std::chrono::seconds kQuietJoin{5};
+constexpr std::chrono::seconds kJoinWaitBeforeListening{5};
 
 /// These are blocked in every thread, so that only the main thread receives them, with sigwait().
 sigset_t watched_signals() {
@@ -180,7 +180,8 @@ void reload_certificate(WireServer& wire) {
     if (const Status read = wire.reload_certificate(); read.ok())
         write_log(Severity::kLog, "reloaded the TLS certificate");
     else
-        write_log(Severity::kError, "could not reload the TLS certificate, keeping the old one: " + read.error().message());
+        write_log(Severity::kError, "could not reload the TLS certificate, keeping the old one: " +
+                                        read.error().message());
 }
 
 void wait_for_stop(const ServerOptions& options, WireServer& wire, Instance& instance) {
@@ -200,22 +201,25 @@ void wait_for_stop(const ServerOptions& options, WireServer& wire, Instance& ins
             return;
         }
         if (Status read = instance.reload_settings(); !read.ok())
-            write_log(Severity::kError, "could not reload the configuration, keeping the old settings: " + read.error().message());
+            write_log(Severity::kError,
+                      "could not reload the configuration, keeping the old settings: " +
+                          read.error().message());
         if (!options.certificate_file.empty()) reload_certificate(wire);
         Status reloaded = wire.reload();
         if (reloaded.ok()) {
             write_log(Severity::kLog, "reloaded pg_hba.conf");
         } else {
-            write_log(Severity::kError,
-                      fmt::format("could not reload pg_hba.conf, keeping the old rules: {} ({})", reloaded.error().message(),
-                                  reloaded.error().diagnostic().context));
+            write_log(
+                Severity::kError,
+                fmt::format("could not reload pg_hba.conf, keeping the old rules: {} ({})",
+                            reloaded.error().message(), reloaded.error().diagnostic().context));
         }
     }
 }
 
 /// Notifies the clients but skips the clean shutdown, which could wait forever for other nodes that are also
 /// restarting. All acknowledged commits are in the log.
-Error begin_anew(WireServer& wire, Instance& instance) {
+Error restart_server(WireServer& wire, Instance& instance) {
     wire.stop_accepting();
     instance.terminate_sessions();
     (void)wire.wait_until_idle(kRestartLimit);
@@ -251,7 +255,7 @@ Status run_server(ServerOptions options) {
         defaults.emplace_back("work_mem", fmt::format("{}kB", options.work_mem_bytes / 1024));
     }
     InstanceBackend backend(*instance, std::move(defaults));
-    const Deadline quiet = Deadline::after(kQuietJoin);
+    const Deadline quiet = Deadline::after(kJoinWaitBeforeListening);
     bool has_joined = instance->join([&] { return !stop_requested() && !quiet.passed(); }).ok();
     std::unique_ptr<WireServer> wire =
         TRY(WireServer::start(wire_options(options, owner), backend));
@@ -266,15 +270,17 @@ Status run_server(ServerOptions options) {
     if (has_joined) announce(options, *wire, seconds);
 
     wait_for_stop(options, *wire, *instance);
-    if (restart_requested()) return begin_anew(*wire, *instance);
+    if (restart_requested()) return restart_server(*wire, *instance);
     if (const std::uint64_t next = instance->step_down(); next != 0)
         write_log(Severity::kLog, fmt::format("transferred leadership to node {}", next));
     wire->stop_accepting();
     instance->terminate_sessions();
     if (!wire->wait_until_idle(kStopLimit)) {
         // Statements are still using the storage, so it cannot be closed. All acknowledged commits are in the log.
-        write_log(Severity::kWarning,
-                  fmt::format("{} connections did not end in time; exiting without a clean shutdown", wire->connection_count()));
+        write_log(
+            Severity::kWarning,
+            fmt::format("{} connections did not end in time; exiting without a clean shutdown",
+                        wire->connection_count()));
         std::_Exit(0);
     }
     http.reset();

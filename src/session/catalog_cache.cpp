@@ -29,12 +29,12 @@ void CatalogCache::store(Oid database, CatalogPtr catalog, std::uint64_t generat
 
 void CatalogCache::begin_change(const std::vector<std::string>* keys) {
     // Evict after this many commits, so that catalogs of unused or dropped databases do not stay.
-    constexpr std::size_t kMostBehind = 1000;
+    constexpr std::size_t kMaxBehind = 1000;
     std::lock_guard lock(mutex_);
     ++changing_;
     generation_.fetch_add(1, std::memory_order_release);
     std::erase_if(catalogs_, [&](const auto& entry) {
-        return !keys || entry.second.commits_behind == kMostBehind;
+        return !keys || entry.second.commits_behind == kMaxBehind;
     });
     for (auto& [database, known] : catalogs_) {
         ++known.commits_behind;

@@ -69,7 +69,7 @@ bool DeferredChecks::has_unsettled(
     return found || !read.ok();
 }
 
-Status DeferredChecks::forget_settled() {
+Status DeferredChecks::discard_settled() {
     if (settled_count_ == 0 || settling_ > 0) return {};
     EventQueue left;
     TRY(for_each_unsettled([&](std::size_t, const ForeignKeyEvent& event) {

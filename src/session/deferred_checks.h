@@ -41,7 +41,7 @@ class DeferredChecks {
     bool has_unsettled(const std::function<bool(const ForeignKeyEvent&)>& matches) const;
     /// Discards the settled events. Does nothing when called from within settle_due().
     /// REQUIRES: roll_back_to() will not be called with any existing mark.
-    Status forget_settled();
+    Status discard_settled();
 
     Mark mark() const { return {events_.size(), settled_count_, modes_}; }
     void roll_back_to(const Mark& mark);

@@ -1,7 +1,7 @@
 #include "common/scoped_value.h"
-#include "portal/delayed_answer.h"
+#include "portal/delaying_client.h"
 #include "session/backend/traced_request.h"
-#include "session/monitor/counted_answer.h"
+#include "session/monitor/measuring_client.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
 #include "session/run/utility.h"
@@ -117,14 +117,14 @@ Result<bool> run_utility_portal(Portal& portal, std::uint64_t max_rows, Client& 
     if (is_first) {
         const Session::StatementDescription shape = shape_of(prepared, backend);
         if (shape.returns_rows && max_rows > 0) portal.rows = backend.new_cursor_rows();
-        portal.answers_rows = shape.returns_rows;
+        portal.utility_returns_rows = shape.returns_rows;
         PortalClient shaped(client, portal);
         const ScopedValue<std::span<const Value>> given(backend.frame().parameters,
                                                         portal.parameters);
         Result<std::string> tag = run_utility(*prepared.raw, prepared.text, shaped, backend);
         if (std::string word = TRY(std::move(tag)); !word.empty()) portal.tag = std::move(word);
         if (portal.rows) TRY(portal.rows->finish());
-    } else if (!portal.answers_rows) {
+    } else if (!portal.utility_returns_rows) {
         return cannot_run(portal);
     }
     if (!portal.rows) {
@@ -245,7 +245,7 @@ Status SessionImpl::bind(std::string_view portal_name, std::string_view statemen
                          std::span<const ValueFormat> result_formats) {
     auto add = [&]() -> Status {
         const PreparedPtr prepared = TRY(backend_.prepared_statements().find(statement_name));
-        at_hand_ = prepared;
+        active_statement_ = prepared;
         if (parameters.size() != prepared->parameters.size()) {
             return error(
                 SqlState::kProtocolViolation,
@@ -259,7 +259,7 @@ Status SessionImpl::bind(std::string_view portal_name, std::string_view statemen
         portal->name = portal_name;
         TRY(transaction_.ensure());
         backend_.portals().add(std::move(portal));
-        at_hand_.reset();
+        active_statement_.reset();
         return {};
     };
     Status added = add();
@@ -309,7 +309,7 @@ Result<bool> SessionImpl::run_counted(Portal& portal, std::uint64_t max_rows, Cl
     const Prepared& prepared = *portal.statement;
     if (!prepared.raw || portal.done) return run_any_portal(portal, max_rows, client);
     backend_.statistics().begin_statement(prepared.raw->shape);
-    CountedAnswer answer(client);
+    MeasuringClient answer(client);
     const bool is_suspended = TRY(run_any_portal(portal, max_rows, answer));
     const StatementTable::Run run = answer.run();
     portal.nanos += run.nanos;
@@ -338,12 +338,12 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
     const PortalPtr portal = std::move(*found);
     const CancelTimer timer = begin_message("active", portal->statement->text);
     const std::int64_t begin = system_clock().monotonic_nanos();
-    at_hand_ = portal->statement;
+    active_statement_ = portal->statement;
     const SessionLog::Request request{.portal = portal.get()};
-    TracedRequest traced(at_hand_->text, backend_);
-    if (at_hand_->raw) {
-        backend_.log().begins(request, {&*at_hand_->raw, 1});
-        TracedRequest::describe(*at_hand_->raw, at_hand_->text, backend_);
+    TracedRequest traced(active_statement_->text, backend_);
+    if (active_statement_->raw) {
+        backend_.log().begins(request, {&*active_statement_->raw, 1});
+        TracedRequest::describe(*active_statement_->raw, active_statement_->text, backend_);
     }
     const bool is_first = executed_in_ != transaction_.count();
     // The statement can be retried only if it is alone in its transaction and no other portal is open.
@@ -353,12 +353,13 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
                           (max_rows == 0 || !portal->statement->returns_rows);
     const ScopedValue frame(
         backend_.frame(),
-        StatementFrame{.is_whole_transaction =
+        StatementFrame{.is_sole_statement =
                            ends && is_first && transaction_.state() != TransactionState::kBlock});
-    DelayedAnswer answer(client);
+    DelayingClient answer(client);
     const ScopedValue<Client*> hears(process_.client, &answer);
     Result<bool> suspended = run_to_end(*portal, max_rows, ends, answer);
-    for (int runs = 1; !suspended.ok() && is_alone && can_run_anew(suspended.error(), answer, runs);
+    for (int runs = 1;
+         !suspended.ok() && is_alone && can_retry_statement(suspended.error(), answer, runs);
          ++runs) {
         transaction_.abort_statement();
         answer.forget();
@@ -370,7 +371,7 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
     Status told = answer.release();
     if (suspended.ok() && !told.ok()) suspended = told.take_error();
     if (suspended.ok())
-        at_hand_.reset();
+        active_statement_.reset();
     else
         transaction_.abort_statement();
     traced.note_outcome(suspended);

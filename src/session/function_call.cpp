@@ -8,7 +8,7 @@ namespace aerolith {
 namespace {
 
 /// Captures the single value that a query returns.
-class ResultKeeper final : public ForwardingClient {
+class ScalarResultClient final : public ForwardingClient {
   public:
     using ForwardingClient::ForwardingClient;
     Status send_rows(const Chunk& rows, std::span<const ValueFormat>) override {
@@ -65,11 +65,11 @@ std::string call_text(const Signature& signature) {
 
 Result<Value> SessionImpl::call_function(Oid oid, std::span<const ParameterValue> arguments,
                                          Client& client) {
-    ResultKeeper keeper(client);
+    ScalarResultClient keeper(client);
     const ScopedValue<Client*> hears(process_.client, &keeper);
     const CancelTimer timer = begin_message("fastpath function call", "");
     auto run = [&]() -> Status {
-        TRY(check_block_lives());
+        TRY(check_block_not_failed());
         TRY(transaction_.ensure());
         TRY(backend_.catalog_state().load());
         backend_.eval().set_statement_time(backend_.eval().clock_time());

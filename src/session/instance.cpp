@@ -13,7 +13,7 @@
 #include "common/process_memory.h"
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/catalog/catalog_store.h"
-#include "jobs/job_keeper.h"
+#include "jobs/job_scheduler.h"
 #include "security/md5_password.h"
 #include "session/instance_parts.h"
 #include "session/jobs/job_session.h"
@@ -22,7 +22,7 @@
 #include "txn/leader/leader_errors.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
-#include "txn/node/removal_note.h"
+#include "txn/node/removal_marker.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
@@ -72,7 +72,8 @@ Status Instance::Parts::await_first_catalog() {
         if (!found->databases().empty()) return {};
         if (founds) break;
         if (!options.keep_waiting())
-            return Error(SqlState::kCannotConnectNow, "startup was interrupted while waiting for the cluster");
+            return Error(SqlState::kCannotConnectNow,
+                         "startup was interrupted while waiting for the cluster");
         std::this_thread::sleep_for(std::chrono::milliseconds(50));
     }
     catalogs.begin_change();
@@ -131,7 +132,7 @@ Status Instance::Parts::bootstrap() {
             SchemaDescriptor schema;
             schema.oid = schema_oid;
             schema.name = schema_name;
-            give_initial_rights(schema);
+            set_initial_privileges(schema);
             TRY(store.put(schema));
             TRY(store.claim_name(ObjectClass::kSchema, kInvalidOid, schema.name, schema_oid));
         }
@@ -139,7 +140,7 @@ Status Instance::Parts::bootstrap() {
     return transaction->commit();
 }
 
-Status Instance::Parts::drop_left_copies() {
+Status Instance::Parts::drop_abandoned_copies() {
     const CatalogPtr shared = TRY(catalog(kPostgresDatabase));
     for (const auto& [database, descriptor] : shared->databases()) {
         const CatalogPtr known = TRY(catalog(database));
@@ -147,24 +148,24 @@ Status Instance::Parts::drop_left_copies() {
         std::unique_ptr<Transaction> transaction = storage->transactions().begin(*slot);
         CatalogStore store(*transaction, database);
         store.set_read_at(known->read_at());
-        if (!TRY(aerolith::drop_left_copies(*known, JobTable(storage->transactions()), store,
-                                            *transaction)))
+        if (!TRY(aerolith::drop_abandoned_copies(*known, JobTable(storage->transactions()), store,
+                                                 *transaction)))
             continue;
         (void)transaction->commit();  // the next start tries again
     }
     return {};
 }
 
-static Status close_left_lists(Instance::Parts& parts) {
+static Status close_leftover_lists(Instance::Parts& parts) {
     const CatalogPtr shared = TRY(parts.catalog(kPostgresDatabase));
     for (const auto& [database, descriptor] : shared->databases())
-        parts.folder->close_left_lists(database, *TRY(parts.catalog(database)));
+        parts.folder->close_leftover_lists(database, *TRY(parts.catalog(database)));
     return {};
 }
 
-void Instance::Parts::clear_up_after_crash() {
-    (void)drop_left_copies();
-    (void)close_left_lists(*this);
+void Instance::Parts::clean_up_after_crash() {
+    (void)drop_abandoned_copies();
+    (void)close_leftover_lists(*this);
 }
 
 static void watch_disk(Instance::Parts& parts) {
@@ -178,7 +179,7 @@ static void watch_disk(Instance::Parts& parts) {
 
 static void drop_false_removal_note(Instance::Parts& parts) {
     const ClusterNode* cluster = parts.storage->cluster();
-    const RemovalNote note(system_disk(), parts.options.data_directory);
+    const RemovalMarker note(system_disk(), parts.options.data_directory);
     if (cluster && note.exists() && cluster->replica().leadership().leader != 0 &&
         parts.check_member().ok())
         note.remove();
@@ -190,7 +191,9 @@ static void send_traces(Instance::Parts& parts) {
                                           cluster ? cluster->configuration().node : 1);
     if (sent.ok() || !parts.options.storage.report) return;
     const Diagnostic& failure = sent.error().diagnostic();
-    parts.options.storage.report(Severity::kWarning, fmt::format("could not export traces, spans were dropped: {}. {}", failure.message, failure.detail));
+    parts.options.storage.report(Severity::kWarning,
+                                 fmt::format("could not export traces, spans were dropped: {}. {}",
+                                             failure.message, failure.detail));
 }
 
 static BackupPlan backup_plan(const SettingFiles& settings) {
@@ -232,7 +235,8 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     options.storage.sessions = &parts->cluster_sessions;
     options.storage.fragments = &parts->fragments;
     // The store creates its first memtables before the setting files are read.
-    if (const auto paths = options.settings.find("aerolith.disabled_fast_paths"); paths != options.settings.end())
+    if (const auto paths = options.settings.find("aerolith.disabled_fast_paths");
+        paths != options.settings.end())
         disabled_fast_paths = TRY(parse_fast_paths(paths->second));
     parts->storage = TRY(NodeStorage::open(options.data_directory, options.storage));
     parts->cluster_sessions.set_node(parts->storage->cluster());
@@ -247,7 +251,8 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
             parts->statements.set_capacity(
                 static_cast<std::size_t>(settings.integer("pg_stat_statements.max")));
             spans().turn(!settings.value("aerolith.otlp_endpoint").empty());
-            disabled_fast_paths = parse_fast_paths(settings.value("aerolith.disabled_fast_paths")).value();
+            disabled_fast_paths =
+                parse_fast_paths(settings.value("aerolith.disabled_fast_paths")).value();
             parts->options.settings_loaded(settings);
         });
     TRY(parts->setting_files->open());
@@ -256,7 +261,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     parts->watch = thread_scheduler().start_service({"watch", {}, std::chrono::milliseconds(20)},
                                                     [parts = parts.get()] {
                                                         parts->watch_memory();
-                                                        parts->workers->relieve();
+                                                        parts->workers->grow_if_stalled();
                                                         return false;
                                                     });
     parts->row_ids = std::make_unique<RowIdAllocator>(parts->storage->sequences());
@@ -269,11 +274,11 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
          [parts = parts.get()](Oid database) { return parts->catalog(database); }, &parts->counts});
     parts->running_fragments.reset(&parts->fragments);
     parts->folder_temp = std::make_unique<TempSpace>(*parts->temp);
-    parts->folder = std::make_unique<PendingFolder>(
-        PendingFolder::Node{
+    parts->folder = std::make_unique<PendingListMerger>(
+        PendingListMerger::Node{
             parts->storage->transactions(), *parts->row_ids, *parts->folder_temp,
             [parts = parts.get()](Oid database) { return parts->catalog(database); }},
-        PendingFolder::Pace(), system_runtime());
+        PendingListMerger::Pace(), system_runtime());
     parts->sampler = thread_scheduler().start_service(
         {"sample", {}, std::chrono::seconds(1)}, [parts = parts.get()] {
             parts->history.add(parts->sample_sessions(), system_clock().wall_micros());
@@ -287,13 +292,13 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     const auto report = [parts = parts.get()](Severity severity, const std::string& text) {
         if (parts->options.storage.report) parts->options.storage.report(severity, text);
     };
-    parts->backups = std::make_unique<BackupKeeper>(BackupKeeper::Host{
+    parts->backups = std::make_unique<BackupScheduler>(BackupScheduler::Host{
         *parts->storage, [parts = parts.get()] { return backup_plan(*parts->setting_files); },
         leads, report});
-    parts->job_keeper = std::make_shared<JobKeeper>(JobKeeper::Host{
+    parts->job_keeper = std::make_shared<JobScheduler>(JobScheduler::Host{
         *parts->storage,
         [parts = parts.get()] { return parts->has_joined.load() && !parts->terminating.load(); },
-        leads, [parts = parts.get()](LastingJob& job) { run_in_session(job, *parts); }, report,
+        leads, [parts = parts.get()](DurableJob& job) { run_in_session(job, *parts); }, report,
         std::bind_front(&ExpiryScheduler::due_jobs, std::make_shared<ExpiryScheduler>(*parts))});
     std::unique_ptr<Instance> instance(new Instance(std::move(parts)));
     if (!instance->storage().cluster()) TRY(instance->join({}));
@@ -303,7 +308,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
 Status Instance::join(const std::function<bool()>& keep_waiting) {
     if (parts_->has_joined.load()) return {};
     TRY(parts_->storage->await_leader(keep_waiting));
-    parts_->clear_up_after_crash();
+    parts_->clean_up_after_crash();
     parts_->has_joined.store(true);
     return {};
 }
@@ -329,11 +334,11 @@ std::vector<SessionSample> Instance::Parts::sample_sessions() {
 }
 
 void Instance::Parts::watch_memory() {
-    process_memory::look_for_shortage();
+    process_memory::update_memory_pressure();
     if (!process_memory::is_short()) return;
     if (const std::int64_t lack = process_memory::limit_bytes() / 10 - process_memory::room();
         lack > 0)
-        storage->store().segments().give_back(static_cast<std::size_t>(lack));
+        storage->store().segments().evict_lru(static_cast<std::size_t>(lack));
     if (!process_memory::is_exhausted()) return;
     constexpr std::int64_t kTooLittleToMatter = 8 << 20;
     std::lock_guard lock(sessions_mutex);
@@ -343,11 +348,11 @@ void Instance::Parts::watch_memory() {
         const std::int64_t bytes = entry.use->bytes.load(std::memory_order_relaxed);
         if (bytes <= most) continue;
         // Fail one statement at a time: it needs some time to release its memory.
-        if (entry.cancel->refuses_memory()) return;
+        if (entry.cancel->is_cancelled_for_memory()) return;
         most = bytes;
         chosen = &entry;
     }
-    if (chosen) chosen->cancel->refuse_memory();
+    if (chosen) chosen->cancel->cancel_for_memory();
 }
 
 Status Instance::Parts::check_member() const {
@@ -355,7 +360,7 @@ Status Instance::Parts::check_member() const {
     if (!cluster) return {};
     const RaftNode self = cluster->configuration().node;
     const bool was_told = cluster->replica().leadership().leader == 0 &&
-                          RemovalNote(system_disk(), options.data_directory).exists();
+                          RemovalMarker(system_disk(), options.data_directory).exists();
     if (!was_told && !TRY(cluster->membership().was_removed(self))) return {};
     return error(SqlState::kCannotConnectNow, "node {} has been removed from the cluster", self)
         .hint("Connect to another node. This one may be stopped.");
@@ -381,7 +386,10 @@ Result<bool> Instance::Parts::await_roles(const SessionOptions& asked) {
     // The leader may have failed before this node noticed.
     if (TRY(does_without_leader())) return true;
     TRY(check_member());
-    return waited.take_error().hint("A majority of the cluster's nodes must be running and connected. Check them with \"aerolith cluster status\". Superusers can read this node's local data with PGOPTIONS='-c read_from=local'.");
+    return waited.take_error().hint(
+        "A majority of the cluster's nodes must be running and connected. Check them with "
+        "\"aerolith cluster status\". Superusers can read this node's local data with "
+        "PGOPTIONS='-c read_from=local'.");
 }
 
 /// Returns an empty string once VALID UNTIL has passed.
@@ -402,7 +410,7 @@ Result<bool> Instance::may_monitor(std::string_view user, std::string_view passw
     const CatalogPtr catalog = TRY(parts_->catalog(kPostgresDatabase));
     const RoleDescriptor* role = catalog->find_role(user);
     return matches_password(role ? valid_password(*role) : "", user, password) && role->can_login &&
-           Authority(*catalog, kInvalidOid).acts_as(role->oid, kMonitorRole);
+           AccessChecker(*catalog, kInvalidOid).acts_as(role->oid, kMonitorRole);
 }
 
 Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
@@ -418,7 +426,7 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
     if (!role->can_login)
         return fatal(error(SqlState::kInvalidAuthorizationSpecification,
                            "role \"{}\" is not permitted to log in", options.user));
-    if (Status taken = parts_->takes_clients(*role); !taken.ok()) {
+    if (Status taken = parts_->check_accepts_connections(*role); !taken.ok()) {
         NodeCounters::count(parts_->counters.sessions_refused);
         return fatal(taken.take_error());
     }
@@ -427,7 +435,7 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
     if (!database)
         return fatal(error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist",
                            options.database));
-    if (!(Authority(*catalog, database->oid).on(role->oid, *database) & privilege::kConnect)) {
+    if (!(AccessChecker(*catalog, database->oid).on(role->oid, *database) & privilege::kConnect)) {
         return fatal(error(SqlState::kInsufficientPrivilege,
                            "permission denied for database \"{}\"", options.database)
                          .detail("User does not have CONNECT privilege."));
@@ -452,7 +460,7 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
     TRY(session->backend().settings().start(*database, *role));
     parts_->enter(session->backend().process(), session->cancel_key());
     // Register before counting, so that two concurrent connections cannot both take the last slot.
-    if (Status counted = parts_->within_limits(*role, *database); !counted.ok()) {
+    if (Status counted = parts_->check_connection_limits(*role, *database); !counted.ok()) {
         NodeCounters::count(parts_->counters.sessions_refused);
         return fatal(counted.take_error());
     }
@@ -473,8 +481,8 @@ void Instance::Parts::enter(BackendProcess& process, std::int32_t cancel_key) {
     if (terminating) process.cancel_token().cancel(CancelReason::kShutdown);
 }
 
-Status Instance::Parts::within_limits(const RoleDescriptor& role,
-                                      const DatabaseDescriptor& database) {
+Status Instance::Parts::check_connection_limits(const RoleDescriptor& role,
+                                                const DatabaseDescriptor& database) {
     if (role.superuser) return {};
     const std::int64_t reserved = std::min<std::int64_t>(
         setting_files->integer("superuser_reserved_connections"), options.max_connections - 1);
@@ -501,13 +509,15 @@ Status Instance::Parts::within_limits(const RoleDescriptor& role,
 }
 
 /// Superusers are always admitted, so that they can administer the node.
-Status Instance::Parts::takes_clients(const RoleDescriptor& role) const {
+Status Instance::Parts::check_accepts_connections(const RoleDescriptor& role) const {
     const ClusterNode* cluster = storage->cluster();
     if (!cluster || role.superuser) return {};
     const RaftNode self = cluster->configuration().node;
-    const NodeStanding standing = cluster->membership().standing(self);
-    if (standing == NodeStanding()) return {};
-    return error(SqlState::kCannotConnectNow, "node {} {}", self, standing.quarantined ? "is in quarantine" : "is being drained and does not accept new connections")
+    const NodeAdminState standing = cluster->membership().standing(self);
+    if (standing == NodeAdminState()) return {};
+    return error(SqlState::kCannotConnectNow, "node {} {}", self,
+                 standing.quarantined ? "is in quarantine"
+                                      : "is being drained and does not accept new connections")
         .hint("Connect to another node of the cluster.");
 }
 
@@ -549,7 +559,7 @@ Status Instance::check_ready() {
         return Error(SqlState::kCannotConnectNow, "this node has no known leader");
     if (parts_->storage->disk_space().is_full())
         return Error(SqlState::kDiskFull, "the disk of the data directory is full");
-    return parts_->takes_clients(RoleDescriptor());
+    return parts_->check_accepts_connections(RoleDescriptor());
 }
 
 const InstanceOptions& Instance::options() const {

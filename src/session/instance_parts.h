@@ -5,12 +5,12 @@
 #include <mutex>
 #include <set>
 
-#include "backup/backup_keeper.h"
+#include "backup/backup_scheduler.h"
 #include "catalog/catalog.h"
 #include "executor/context.h"
 #include "executor/distributed/fragment_service.h"
-#include "executor/inverted/pending_folder.h"
-#include "monitoring/disk_watch.h"
+#include "executor/inverted/pending_list_merger.h"
+#include "monitoring/low_disk_space_monitor.h"
 #include "monitoring/node_counters.h"
 #include "monitoring/trace_exporter.h"
 #include "runtime/wait.h"
@@ -46,7 +46,7 @@ class RowIdAllocator final : public RowIdSource {
 };
 
 struct BackendProcess;
-class JobKeeper;
+class JobScheduler;
 
 /// A session's entry in the node's registry. The pointers are valid while the session is registered.
 struct SessionEntry {
@@ -90,17 +90,17 @@ struct Instance::Parts {
     std::unique_ptr<FragmentService, FragmentsEnd> running_fragments;
     std::unique_ptr<Service> watch;  // monitors memory and the worker pool
     std::unique_ptr<TempSpace> folder_temp;
-    std::unique_ptr<PendingFolder> folder;
+    std::unique_ptr<PendingListMerger> folder;
     std::int64_t start_time = 0;
     std::atomic<std::uint32_t> next_process_id{1000};
     std::atomic<bool> terminating{false};
     std::atomic<bool> has_joined{false};  // see Instance::join()
-    DiskWatch disk;
+    LowDiskSpaceMonitor disk;
     TraceExporter traces;
     std::unique_ptr<Service> sampler;  // samples sessions, checks the disk, sends traces
     std::unique_ptr<AutoAnalyzer> analyzer;
-    std::unique_ptr<BackupKeeper> backups;
-    std::shared_ptr<JobKeeper> job_keeper;
+    std::unique_ptr<BackupScheduler> backups;
+    std::shared_ptr<JobScheduler> job_keeper;
 
     /// Returns the latest committed catalog of `database`. On a cache miss, loads it in a separate transaction.
     Result<CatalogPtr> catalog(Oid database);
@@ -119,16 +119,16 @@ struct Instance::Parts {
     /// Fails with 57P03 if this node has been removed from its cluster.
     Status check_member() const;
     /// Fails with 57P03 if this node is draining or quarantined and `role` is not a superuser.
-    Status takes_clients(const RoleDescriptor& role) const;
+    Status check_accepts_connections(const RoleDescriptor& role) const;
     /// Fails with 53300 if a connection limit is exceeded: that of the role, that of the database, or the slots
     /// reserved for superusers. The new session must already be registered.
-    Status within_limits(const RoleDescriptor& role, const DatabaseDescriptor& database);
+    Status check_connection_limits(const RoleDescriptor& role, const DatabaseDescriptor& database);
     Status bootstrap();
     /// Drops the table copies left by interrupted ALTER TABLE statements that will not be resumed.
-    Status drop_left_copies();
-    /// Calls drop_left_copies() and closes the index pending lists that were left open. Ignores errors: VACUUM does the
+    Status drop_abandoned_copies();
+    /// Calls drop_abandoned_copies() and closes the index pending lists that were left open. Ignores errors: VACUUM does the
     /// remaining work.
-    void clear_up_after_crash();
+    void clean_up_after_crash();
     std::int32_t new_process_id();
     /// Registers a session. It stays registered until its Backend is destroyed.
     void enter(BackendProcess& process, std::int32_t cancel_key);

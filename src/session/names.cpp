@@ -100,14 +100,14 @@ class SessionNames final : public ObjectNames {
                 return find_function(name, last, TRY(types_in_brackets(name)));
             }
             case type_oid::kRegrole: {
-                std::vector<std::string> parts = TRY(split(name, Named::kAlone));
+                std::vector<std::string> parts = TRY(split(name, NameKind::kAlone));
                 if (const RoleDescriptor* role = session_.catalog().find_role(parts.back()))
                     return role->oid;
                 return error(SqlState::kUndefinedObject, "role \"{}\" does not exist",
                              parts.back());
             }
             case type_oid::kRegnamespace: {
-                std::vector<std::string> parts = TRY(split(name, Named::kAlone));
+                std::vector<std::string> parts = TRY(split(name, NameKind::kAlone));
                 if (const SchemaDescriptor* schema = session_.catalog().find_schema(parts.back()))
                     return schema->oid;
                 return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
@@ -126,7 +126,8 @@ class SessionNames final : public ObjectNames {
     }
 
   private:
-    Result<std::vector<std::string>> split(std::string_view text, Named what = Named::kInSchema) {
+    Result<std::vector<std::string>> split(std::string_view text,
+                                           NameKind what = NameKind::kInSchema) {
         std::vector<std::string> parts = TRY(split_name(text, what, session_.database_name()));
         if (parts.size() < 2) return parts;
         std::string& schema = parts[parts.size() - 2];

@@ -43,7 +43,7 @@ void Mailbox::forget(const std::string& channel) {
     forget_if([&](const Notification& one) { return one.channel == channel; });
 }
 
-void Mailbox::forget_all_but(const std::set<std::string>& channels) {
+void Mailbox::discard_all_except(const std::set<std::string>& channels) {
     forget_if([&](const Notification& one) { return !channels.contains(one.channel); });
 }
 
@@ -129,7 +129,7 @@ void PendingNotifications::unlisten(NotificationHub& hub, Oid database, Mailbox&
         }
         if (action.kind == Kind::kUnlistenAll) {
             hub.unlisten_all(mailbox, kept);
-            mailbox.forget_all_but(kept);
+            mailbox.discard_all_except(kept);
             return;
         }
     }

@@ -26,7 +26,7 @@ class Mailbox {
   public:
     ~Mailbox() { take(); }
     /// Returns the total size of all mailboxes in the process, as a fraction of 1 GiB.
-    static double usage() { return static_cast<double>(all_bytes_.load()) / kMostBytes; }
+    static double usage() { return static_cast<double>(all_bytes_.load()) / kMaxBytes; }
 
     void add(const Notification& notification);
     /// Removes and returns all queued notifications.
@@ -34,14 +34,14 @@ class Mailbox {
     /// Discards the queued notifications of `channel`.
     void forget(const std::string& channel);
     /// Discards the queued notifications of all channels except `channels`.
-    void forget_all_but(const std::set<std::string>& channels);
+    void discard_all_except(const std::set<std::string>& channels);
     bool is_empty() const { return !filled_.load(std::memory_order_acquire); }
     /// Sets the callback that add() invokes for the first notification after a take(). It runs on the sender's thread
     /// with the mailbox's mutex held. nullptr removes it.
     void set_listener(std::function<void()> listener);
 
   private:
-    static constexpr double kMostBytes = 1 << 30;
+    static constexpr double kMaxBytes = 1 << 30;
     static inline std::atomic<std::size_t> all_bytes_{0};
 
     void forget_if(const std::function<bool(const Notification&)>& is_unwanted);
@@ -117,7 +117,7 @@ class PendingNotifications {
 
     std::vector<Action> actions_;
     std::set<std::pair<std::string, std::string>> sent_;  // suppresses duplicates
-    std::vector<std::string> listened_;  // added by the commit in progress
+    std::vector<std::string> listened_;                   // added by the commit in progress
 };
 
 }  // namespace aerolith

@@ -123,7 +123,7 @@ std::string SessionEval::session_user() {
 }
 
 Status SessionEval::require(const RelationDescriptor& sequence, Privileges any) {
-    Authority authority(session_.catalog(), session_.database());
+    AccessChecker authority(session_.catalog(), session_.database());
     if (authority.on(session_.current_role(), sequence) & any) return {};
     return error(SqlState::kInsufficientPrivilege, "permission denied for sequence {}",
                  sequence.name);
@@ -245,7 +245,7 @@ std::string SessionEval::relation_name(Oid oid) {
 
 Result<Oid> SessionEval::relation_oid(std::string_view text) {
     std::vector<std::string> parts =
-        TRY(split_name(text, Named::kRelation, session_.database_name()));
+        TRY(split_name(text, NameKind::kRelation, session_.database_name()));
     const Catalog& catalog = session_.catalog();
     auto in_schema = [&](Oid schema, const std::string& name) -> Oid {
         if (RelationPtr relation = catalog.find_relation(schema, name)) return relation->oid;

@@ -3,7 +3,7 @@
 #include <openssl/rand.h>
 
 #include "parser/ast/transaction.h"
-#include "portal/delayed_answer.h"
+#include "portal/delaying_client.h"
 #include "runtime/fiber.h"
 
 namespace aerolith {
@@ -41,7 +41,7 @@ void SessionImpl::end_request(const SessionLog::Request& request, std::int64_t b
 }
 
 void SessionImpl::report(const Error& error, std::string_view statement) {
-    const PreparedPtr failed = std::exchange(at_hand_, nullptr);
+    const PreparedPtr failed = std::exchange(active_statement_, nullptr);
     backend_.statistics().count_error(error.diagnostic());
     backend_.log().report(error.diagnostic(), failed ? std::string_view(failed->text) : statement);
 }
@@ -63,7 +63,7 @@ TransactionStatus SessionImpl::transaction_status() const {
                                                              : TransactionStatus::kIdle;
 }
 
-Status SessionImpl::check_block_lives() const {
+Status SessionImpl::check_block_not_failed() const {
     if (transaction_.state() != TransactionState::kFailed) return {};
     return Error(SqlState::kInFailedSqlTransaction,
                  "current transaction is aborted, commands ignored until end of transaction block");
@@ -76,7 +76,7 @@ Status SessionImpl::check_failed_block(const ast::Statement& statement) const {
             kind == ast::TransactionKind::kRollbackTo || kind == ast::TransactionKind::kPrepare)
             return {};
     }
-    return check_block_lives();
+    return check_block_not_failed();
 }
 
 Result<std::vector<RawStatement>> SessionImpl::parse_text(std::string_view sql) {
@@ -94,10 +94,10 @@ Status SessionImpl::check_end() {
 
 /// A conflict, or the loss of locks with a failed node, can be hidden by a retry as long as nothing has been sent to
 /// the client.
-bool SessionImpl::can_run_anew(const Error& error, const DelayedAnswer& answer, int runs) {
-    constexpr int kMostRuns = 50;
-    return error.state() == SqlState::kSerializationFailure && !answer.has_spoken() &&
-           runs < kMostRuns && cancel_token().check().ok();
+bool SessionImpl::can_retry_statement(const Error& error, const DelayingClient& answer, int runs) {
+    constexpr int kMaxRuns = 50;
+    return error.state() == SqlState::kSerializationFailure && !answer.has_sent_output() &&
+           runs < kMaxRuns && cancel_token().check().ok();
 }
 
 std::vector<Notification> SessionImpl::take_notifications() {
@@ -114,7 +114,7 @@ void SessionImpl::set_notification_listener(std::function<void()> listener) {
 /// Stack unwinding may have left the statement's state inconsistent, so discard it.
 Error SessionImpl::recover(Error failure) noexcept {
     if (Fiber* fiber = Fiber::current()) fiber->close_reserve();
-    backend_.constraints().forget_statements();
+    backend_.constraints().clear_statement_cache();
     parser_ = Parser();
     backend_.catalog_state().forget();
     transaction_.abort_statement();

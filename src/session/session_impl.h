@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-class DelayedAnswer;
+class DelayingClient;
 
 /// Implements Session. Translates protocol messages into calls on a Backend, and begins and ends implicit transactions.
 class SessionImpl final : public Session {
@@ -62,28 +62,28 @@ class SessionImpl final : public Session {
     Error fail(Error error);
     Result<std::vector<RawStatement>> parse_text(std::string_view sql);
     /// Fails with 25P02 if the transaction block is aborted.
-    Status check_block_lives() const;
-    /// Like check_block_lives(), but allows statements that end the block or roll back to a savepoint.
+    Status check_block_not_failed() const;
+    /// Like check_block_not_failed(), but allows statements that end the block or roll back to a savepoint.
     Status check_failed_block(const ast::Statement& statement) const;
     /// Checks for cancellation after a statement's reads and writes, before success is reported. A session that is
     /// being terminated may have read rows that a snapshot installation was replacing.
     Status check_end();
     /// Returns whether a statement that is a whole transaction may be retried after `runs` attempts.
-    bool can_run_anew(const Error& error, const DelayedAnswer& answer, int runs);
+    bool can_retry_statement(const Error& error, const DelayingClient& answer, int runs);
 
     // simple_query.cpp
     Status run_string(std::string_view sql, CancelTimer& timer, Client& client);
     /// One statement of the query string `sql`.
-    struct StringPart {
+    struct QueryStringStatement {
         const RawStatement& raw;
         std::string_view parsed_text;  ///< `sql`, or the earlier text that a cached `raw` is from
         std::string_view sql;
         std::optional<QueryCache::Lookup> lookup;
     };
-    StringPart part_of(const RawStatement& raw, std::string_view sql);
-    Status run_statement(StringPart& part, Client& client);
-    Status run_counted(StringPart& part, Client& client);
-    Status run_last(StringPart& part, Client& client);
+    QueryStringStatement part_of(const RawStatement& raw, std::string_view sql);
+    Status run_statement(QueryStringStatement& part, Client& client);
+    Status run_counted(QueryStringStatement& part, Client& client);
+    Status run_last(QueryStringStatement& part, Client& client);
 
     // extended_query.cpp
     Result<PreparedPtr> prepare_text(std::string_view sql, std::span<const Oid> parameter_types,
@@ -104,7 +104,7 @@ class SessionImpl final : public Session {
     Parser parser_;
     std::int32_t cancel_key_ = 0;
     std::optional<std::uint64_t> executed_in_;  // count() of the last transaction that ran a portal
-    PreparedPtr at_hand_;  // statement of the running or just failed Bind or Execute
+    PreparedPtr active_statement_;  // statement of the running or just failed Bind or Execute
 };
 
 }  // namespace aerolith

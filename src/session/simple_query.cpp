@@ -1,7 +1,7 @@
 #include "common/scoped_value.h"
-#include "portal/delayed_answer.h"
+#include "portal/delaying_client.h"
 #include "session/backend/traced_request.h"
-#include "session/monitor/counted_answer.h"
+#include "session/monitor/measuring_client.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
 #include "session/run/utility.h"
@@ -11,7 +11,7 @@ namespace aerolith {
 
 Status SessionImpl::simple_query(std::string_view sql, Client& client) {
     const ScopedValue hears(process_.client, &client);
-    if (!transaction_.is_open()) settings_.follow_files();
+    if (!transaction_.is_open()) settings_.apply_reloaded_files();
     CancelTimer timer = begin_message("active", sql);
     const std::int64_t begin = system_clock().monotonic_nanos();
     TracedRequest traced(sql, backend_);
@@ -22,7 +22,8 @@ Status SessionImpl::simple_query(std::string_view sql, Client& client) {
     return ran;
 }
 
-SessionImpl::StringPart SessionImpl::part_of(const RawStatement& raw, std::string_view sql) {
+SessionImpl::QueryStringStatement SessionImpl::part_of(const RawStatement& raw,
+                                                       std::string_view sql) {
     if (!is_query_kind(raw.kind) || sql.size() > QueryCache::kMaxTextBytes) return {raw, sql, sql};
     const std::string_view text =
         sql.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length));
@@ -40,34 +41,35 @@ Status SessionImpl::run_string(std::string_view sql, CancelTimer& timer, Client&
     if (statements.empty()) return client.empty_query();
     TracedRequest::describe(statements.front(), parsed_text, backend_);
     const bool is_idle = transaction_.state() == TransactionState::kIdle;
-    const ScopedValue frame(
-        backend_.frame(),
-        StatementFrame{.is_in_string = statements.size() > 1,
-                       .is_whole_transaction = is_idle && statements.size() == 1});
+    const ScopedValue frame(backend_.frame(),
+                            StatementFrame{.is_multi_statement = statements.size() > 1,
+                                           .is_sole_statement = is_idle && statements.size() == 1});
     for (std::size_t i = 0; i + 1 < statements.size(); ++i) {
-        StringPart part = part_of(statements[i], sql);
+        QueryStringStatement part = part_of(statements[i], sql);
         TRY(run_counted(part, client));
         timer.restart(std::chrono::milliseconds(settings_.hot().statement_timeout_ms));
     }
-    StringPart last = statements.size() == 1
-                          ? StringPart{statements[0], parsed_text, sql, std::move(whole)}
-                          : part_of(statements.back(), sql);
+    QueryStringStatement last =
+        statements.size() == 1
+            ? QueryStringStatement{statements[0], parsed_text, sql, std::move(whole)}
+            : part_of(statements.back(), sql);
     const bool is_alone =
         transaction_.state() == TransactionState::kIdle && is_query_kind(last.raw.kind);
-    DelayedAnswer answer(client);
+    DelayingClient answer(client);
     const ScopedValue<Client*> hears(process_.client, &answer);
     Status ran = run_last(last, answer);
-    for (int runs = 1; !ran.ok() && is_alone && can_run_anew(ran.error(), answer, runs); ++runs) {
+    for (int runs = 1; !ran.ok() && is_alone && can_retry_statement(ran.error(), answer, runs);
+         ++runs) {
         transaction_.abort_statement();
         answer.forget();
         ran = run_last(last, answer);
     }
     if (ran.ok()) return answer.release();
-    answer.tell_columns().ok();
+    answer.flush_row_description().ok();
     return ran;
 }
 
-Status SessionImpl::run_statement(StringPart& part, Client& client) {
+Status SessionImpl::run_statement(QueryStringStatement& part, Client& client) {
     const RawStatement& raw = part.raw;
     const std::string_view sql = part.sql;
     TRY(check_failed_block(*raw.statement));
@@ -90,9 +92,9 @@ Status SessionImpl::run_statement(StringPart& part, Client& client) {
     return run_query(portal, true, client, backend_);
 }
 
-Status SessionImpl::run_counted(StringPart& part, Client& client) {
+Status SessionImpl::run_counted(QueryStringStatement& part, Client& client) {
     backend_.statistics().begin_statement(part.raw.shape);
-    CountedAnswer answer(client);
+    MeasuringClient answer(client);
     TRY(run_statement(part, answer));
     backend_.statistics().end_statement(part.raw, part.parsed_text, answer.run());
     return {};
@@ -100,7 +102,7 @@ Status SessionImpl::run_counted(StringPart& part, Client& client) {
 
 /// Runs the last statement of a query string and commits the implicit transaction. Statements before a COMMIT in the
 /// string have already been committed.
-Status SessionImpl::run_last(StringPart& part, Client& client) {
+Status SessionImpl::run_last(QueryStringStatement& part, Client& client) {
     TRY(run_counted(part, client));
     TRY(check_end());
     return transaction_.state() == TransactionState::kImplicit ? transaction_.commit() : Status();

@@ -32,18 +32,18 @@ class TablesInUse {
 
     /// The scope of a DDL statement. Tables that it passes to take() are in use for nested statements, but not for the
     /// statement itself.
-    class Reshaping {
+    class DdlScope {
       public:
-        explicit Reshaping(TablesInUse& tables)
+        explicit DdlScope(TablesInUse& tables)
             : tables_(tables), outer_(tables.own_), size_(tables.held_.size()) {
             tables_.own_ = size_;
         }
-        ~Reshaping() {
+        ~DdlScope() {
             tables_.held_.resize(size_);
             tables_.own_ = outer_;
         }
-        Reshaping(const Reshaping&) = delete;
-        Reshaping& operator=(const Reshaping&) = delete;
+        DdlScope(const DdlScope&) = delete;
+        DdlScope& operator=(const DdlScope&) = delete;
 
       private:
         TablesInUse& tables_;

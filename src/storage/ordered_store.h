@@ -54,10 +54,10 @@ struct StoreStaging {
     std::unique_ptr<StoreLoad> load;
 };
 
-/// Whether the blocks that a read loads are kept in the cache (kKeep) or not (kSpare).
+/// Whether the blocks that a read loads are kept in the cache (kKeep) or not (kNoFill).
 enum class Caching : std::uint8_t {
     kKeep,
-    kSpare,
+    kNoFill,
     kLend,  // like kKeep, and enables StoreIterator::lend()
 };
 
@@ -149,7 +149,7 @@ class OrderedStore {
     virtual std::unique_ptr<StoreIterator> iterate_newer(std::string_view lower,
                                                          std::string_view upper,
                                                          std::uint64_t /*stamp*/) {
-        return iterate(Family::kRows, lower, upper, Caching::kSpare);
+        return iterate(Family::kRows, lower, upper, Caching::kNoFill);
     }
     /// Returns the paths and sizes of the table files, which contain all flushed data.
     virtual std::vector<StoreFile> files() = 0;

@@ -8,7 +8,7 @@
 namespace aerolith {
 
 std::string acl_array(CatalogView& session, const Acl& acl) {
-    Authority authority(session.catalog(), session.database());
+    AccessChecker authority(session.catalog(), session.database());
     std::vector<std::string> items;
     for (const AclItem& item : acl) items.push_back(authority.item_text(item));
     return array_text(items);

@@ -44,11 +44,11 @@ struct Facts {
             tables.push_back({table.table, table.schema, table.name, table.kind,
                               std::span(columns).subspan(first, columns.size() - first)});
         }
-        for (const TableFact& table : tables) by_oid[table.oid] = &table;
+        for (const SystemTableDef& table : tables) by_oid[table.oid] = &table;
     }
-    std::vector<ColumnFact> columns;
-    std::vector<TableFact> tables;
-    std::map<Oid, const TableFact*> by_oid;
+    std::vector<SystemColumnDef> columns;
+    std::vector<SystemTableDef> tables;
+    std::map<Oid, const SystemTableDef*> by_oid;
 };
 
 const Facts& facts() {
@@ -58,23 +58,23 @@ const Facts& facts() {
 
 }  // namespace
 
-std::span<const TableFact> table_facts() {
+std::span<const SystemTableDef> system_table_defs() {
     return facts().tables;
 }
 
-const TableFact* find_table_fact(Oid oid) {
+const SystemTableDef* find_system_table_def(Oid oid) {
     auto found = facts().by_oid.find(oid);
     return found == facts().by_oid.end() ? nullptr : found->second;
 }
 
-Type declared_type(const TableFact& table, const ColumnFact& column) {
+Type declared_type(const SystemTableDef& table, const SystemColumnDef& column) {
     return table.schema == "information_schema" ? system_domain_over(column.type) : column.type;
 }
 
 bool is_not_null(Oid table, std::string_view column) {
-    const TableFact* fact = find_table_fact(table);
+    const SystemTableDef* fact = find_system_table_def(table);
     if (!fact) return false;
-    for (const ColumnFact& known : fact->columns) {
+    for (const SystemColumnDef& known : fact->columns) {
         if (known.name == column) return known.not_null;
     }
     return false;

@@ -9,26 +9,26 @@
 namespace aerolith {
 
 /// The definition of a system table's column, from facts/tables.def.
-struct ColumnFact {
+struct SystemColumnDef {
     std::string_view name;
     Type type;
     bool not_null;
 };
 
 /// The definition of a system table or view.
-struct TableFact {
+struct SystemTableDef {
     Oid oid;
     std::string_view schema, name;
     char kind;  // pg_class.relkind
-    std::span<const ColumnFact> columns;
+    std::span<const SystemColumnDef> columns;
 };
 
-std::span<const TableFact> table_facts();
+std::span<const SystemTableDef> system_table_defs();
 /// Returns the system table or view with this OID, or nullptr if there is none.
-const TableFact* find_table_fact(Oid oid);
+const SystemTableDef* find_system_table_def(Oid oid);
 /// Returns the column type that the catalog reports. In information_schema this is a domain over the type of the
 /// values.
-Type declared_type(const TableFact& table, const ColumnFact& column);
+Type declared_type(const SystemTableDef& table, const SystemColumnDef& column);
 /// Returns whether a column of a system table is declared NOT NULL. Returns false for an unknown table or column.
 bool is_not_null(Oid table, std::string_view column);
 

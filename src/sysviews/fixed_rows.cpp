@@ -6,9 +6,9 @@
 #include <map>
 
 #include "sysviews/row_builder.h"
-#include "types/range/range_facts.h"
+#include "types/range/range_type_info.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -130,7 +130,7 @@ Oid default_operator_class(Oid method, Oid type) {
     if (type_info(type).kind == 'c') type = type_oid::kRecord;
     if (type == type_oid::kVarchar) type = type_oid::kText;
     if (type == kCidr) type = kInet;
-    if (const RangeFacts* facts = find_range_facts(type))
+    if (const RangeTypeInfo* facts = find_range_type(type))
         type = type == facts->range ? kAnyRange : kAnyMultirange;
     if (type_info(type).name.starts_with('_')) type = type_oid::kAnyArray;
     const auto found = classes->find({method, type});

@@ -31,13 +31,13 @@ constexpr KeyFact kKeys[] = {
 #undef KEY
 };
 
-RelationDescriptor described(const TableFact& fact) {
+RelationDescriptor described(const SystemTableDef& fact) {
     RelationDescriptor table;
     table.oid = fact.oid;
     table.schema = kPgCatalogSchema;
     table.name = fact.name;
     table.owner = kBootstrapRole;
-    for (const ColumnFact& known : fact.columns) {
+    for (const SystemColumnDef& known : fact.columns) {
         ColumnDescriptor& column = table.columns.emplace_back();
         column.number = static_cast<std::int16_t>(table.columns.size());
         column.name = known.name;
@@ -49,7 +49,8 @@ RelationDescriptor described(const TableFact& fact) {
 Catalog describe_keys() {
     std::map<Oid, RelationDescriptor> tables;
     for (const KeyFact& key : kKeys) {
-        if (!tables.contains(key.table)) tables[key.table] = described(*find_table_fact(key.table));
+        if (!tables.contains(key.table))
+            tables[key.table] = described(*find_system_table_def(key.table));
         RelationDescriptor& table = tables[key.table];
         IndexDescriptor& index = table.indexes.emplace_back();
         index.oid = key.oid;
@@ -89,12 +90,12 @@ void attach_source(VirtualTable& table) {
 
 void install_system_views() {
     std::vector<VirtualTable> tables;
-    for (const TableFact& fact : table_facts()) {
+    for (const SystemTableDef& fact : system_table_defs()) {
         VirtualTable table;
         table.oid = fact.oid;
         table.schema = fact.schema;
         table.name = fact.name;
-        for (const ColumnFact& column : fact.columns)
+        for (const SystemColumnDef& column : fact.columns)
             table.columns.push_back({std::string(column.name), column.type});
         table.is_view = fact.kind == 'v';
         attach_source(table);

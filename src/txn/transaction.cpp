@@ -62,7 +62,7 @@ Result<Timestamp> Transaction::newest_snapshot(bool recent) {
             TRY(lock_object(LockClass::kObject, kSerializableWriters, 0, mode, policy));
             return {};
         };
-        ReadJudge* judge = commits.read_judge();
+        SsiConflictTracker* judge = commits.ssi_tracker();
         if (judge && is_deferrable())
             return judge->begin_deferrable(
                 [&] { return lock_writers(RelationLockMode::kShare, WaitPolicy::kOutwait); });
@@ -86,7 +86,7 @@ Status Transaction::take_snapshot(bool recent, std::optional<Timestamp> newest) 
     snapshot_fixed_ = options_.isolation != IsolationLevel::kReadCommitted;
     if (serializable) {
         serializable_since_ = snapshot_.timestamp;
-        if (!options_.read_only || (manager_.commits_.read_judge() && !is_deferrable()))
+        if (!options_.read_only || (manager_.commits_.ssi_tracker() && !is_deferrable()))
             read_spans_ = std::make_unique<ReadSpans>();
     }
     return {};
@@ -107,10 +107,11 @@ static Error too_old() {
     return Error(SqlState::kSnapshotTooOld,
                  "timestamp is older than the row versions that are kept")
         .hint(
-            "Row versions are kept for ten minutes by default. To keep them longer, use ALTER TABLE ... SET (retention = ...).");
+            "Row versions are kept for ten minutes by default. To keep them longer, use ALTER "
+            "TABLE ... SET (retention = ...).");
 }
 
-Status Transaction::protect_past(Timestamp moment, Reach reach) {
+Status Transaction::protect_past(Timestamp moment, HistoryScope reach) {
     TRY(manager_.commits_.close(moment, session_.cancel_));
     Timestamp oldest = has_snapshot_ ? std::min(moment, snapshot_.timestamp) : moment;
     for (Timestamp pinned : pinned_) oldest = std::min(oldest, pinned);
@@ -128,8 +129,8 @@ Status Transaction::check_kept(const Snapshot& snapshot, std::string_view key) c
     return {};
 }
 
-Result<PastSnapshot> Transaction::look_back(Timestamp timestamp) {
-    TRY(protect_past(timestamp, Reach::kRetainedTables));
+Result<PastSnapshot> Transaction::past_snapshot_at(Timestamp timestamp) {
+    TRY(protect_past(timestamp, HistoryScope::kRetainedTables));
     PastSnapshot past(new Snapshot{timestamp, 0}, {this});
     pin(*past);
     return past;
@@ -140,10 +141,11 @@ void UnpinSnapshot::operator()(const Snapshot* snapshot) const {
     delete snapshot;
 }
 
-Result<Snapshot> Transaction::snapshot_as_of(Timestamp timestamp, Reach reach) {
+Result<Snapshot> Transaction::snapshot_as_of(Timestamp timestamp, HistoryScope reach) {
     if (write_set_) {
-        return Error(SqlState::kActiveSqlTransaction,
-                     "cannot read at a past timestamp in a transaction that has already written data");
+        return Error(
+            SqlState::kActiveSqlTransaction,
+            "cannot read at a past timestamp in a transaction that has already written data");
     }
     TRY(protect_past(timestamp, reach));
     snapshot_.timestamp = timestamp;
@@ -163,14 +165,15 @@ void Transaction::unpin(const Snapshot& snapshot) {
     if (active_) (void)publish_oldest_snapshot();
 }
 
-Status Transaction::get_ahead(const Snapshot& snapshot, std::vector<std::string> keys,
-                              RowsAhead& ahead) {
+Status Transaction::prefetch_remote_rows(const Snapshot& snapshot, std::vector<std::string> keys,
+                                         PrefetchedRows& ahead) {
     if (!keys.empty()) TRY(check_kept(snapshot, keys.front()));
-    return manager_.rows_.get_ahead(std::move(keys), snapshot.timestamp, ahead, session_.cancel_);
+    return manager_.rows_.prefetch_remote_rows(std::move(keys), snapshot.timestamp, ahead,
+                                               session_.cancel_);
 }
 
 Result<bool> Transaction::get(const Snapshot& snapshot, std::string_view key, RowBuffer& out,
-                              const RowsAhead* ahead) {
+                              const PrefetchedRows* ahead) {
     TRY(check_kept(snapshot, key));
     if (read_spans_) read_spans_->add_key(key);
     if (write_set_) {

@@ -33,7 +33,7 @@ struct Snapshot {
 
 /// The tables that must be readable at a past timestamp. With kRetainedTables, only tables with a long enough retention
 /// must be; reading any other table then fails with 72000.
-enum class Reach : std::uint8_t { kAllTables, kRetainedTables };
+enum class HistoryScope : std::uint8_t { kAllTables, kRetainedTables };
 
 struct TransactionOptions {
     IsolationLevel isolation = IsolationLevel::kReadCommitted;
@@ -59,7 +59,7 @@ struct LatestVersion {
     enum class Source : std::uint8_t { kNone, kCommitted, kOwn };
     Source source = Source::kNone;
     bool deleted = false;   ///< the newest version is a deletion
-    Timestamp commit;  ///< set for kCommitted
+    Timestamp commit;       ///< set for kCommitted
     CommandId command = 0;  ///< set for kOwn
     bool exists() const { return source != Source::kNone && !deleted; }
 };
@@ -73,7 +73,7 @@ class SpillSpace;
 class TransactionManager;
 class WriteSet;
 class ReadSpans;
-class RowsAhead;
+class PrefetchedRows;
 struct SegmentPiece;
 struct SegmentRequest;
 
@@ -127,21 +127,23 @@ class Transaction {
     /// Implements AS OF SYSTEM TIME, for the next statement in READ COMMITTED and otherwise for the whole transaction.
     /// The statement may only read. Fails with 72000 if `timestamp` is below the garbage collection horizon, 22023 if
     /// it is in the future, and 25001 if the transaction has written.
-    Result<Snapshot> snapshot_as_of(Timestamp timestamp, Reach reach = Reach::kAllTables);
+    Result<Snapshot> snapshot_as_of(Timestamp timestamp,
+                                    HistoryScope reach = HistoryScope::kAllTables);
     /// Returns an additional snapshot at `timestamp`, which shows none of this transaction's writes. Checks `timestamp`
     /// as snapshot_as_of() does with kRetainedTables.
-    Result<PastSnapshot> look_back(Timestamp timestamp);
+    Result<PastSnapshot> past_snapshot_at(Timestamp timestamp);
     /// Protects the snapshot from garbage collection until unpin(). Used by open cursors.
     void pin(const Snapshot& snapshot);
     void unpin(const Snapshot& snapshot);
 
     // --- Reads
     /// Reads the row at `key` in the snapshot into `out`, and returns whether it exists. `ahead` may hold rows
-    /// prefetched by get_ahead().
+    /// prefetched by prefetch_remote_rows().
     Result<bool> get(const Snapshot& snapshot, std::string_view key, RowBuffer& out,
-                     const RowsAhead* ahead = nullptr);
+                     const PrefetchedRows* ahead = nullptr);
     /// Prefetches into `ahead`, in one batch, those of `keys` that are stored on other nodes, for later calls of get().
-    Status get_ahead(const Snapshot& snapshot, std::vector<std::string> keys, RowsAhead& ahead);
+    Status prefetch_remote_rows(const Snapshot& snapshot, std::vector<std::string> keys,
+                                PrefetchedRows& ahead);
     /// Returns a cursor over the rows of `span` that are visible in the snapshot, including this transaction's writes.
     Result<std::unique_ptr<ScanCursor>> scan(const Snapshot& snapshot, KeySpan span,
                                              Direction direction = Direction::kForward);
@@ -176,7 +178,7 @@ class Transaction {
 
     /// Checks a SERIALIZABLE transaction after a statement. Returns 40001 if the commit is already certain to fail;
     /// otherwise returns whether the transaction's reads are known to have been overwritten.
-    Result<bool> foresee_commit();
+    Result<bool> precheck_commit();
 
     // --- Writes. They are buffered until commit, and spill to disk if they are large. REQUIRES: the row's lock is
     // held, and a row replaced under a lock weaker than FOR UPDATE keeps its unique keys.
@@ -307,7 +309,7 @@ class Transaction {
     Status note_locked_row(std::string_view key);
     bool publish_oldest_snapshot();
     /// Protects the versions visible at `moment`, and at the snapshots in use, from garbage collection.
-    Status protect_past(Timestamp moment, Reach reach);
+    Status protect_past(Timestamp moment, HistoryScope reach);
     Status check_kept(const Snapshot& snapshot, std::string_view key) const;
     void finish();
     bool is_deferrable() const { return options_.read_only && options_.deferrable; }
@@ -317,7 +319,7 @@ class Transaction {
     Status propose_writes(const CommitOptions& options);
     Result<std::string> effects_to_prepare(PreparedHold& hold);
     Result<bool> claim_prepared(std::string_view id);
-    Status repeat_effects(std::string_view entry);
+    Status replay_writes(std::string_view entry);
     std::vector<SavepointMark>::iterator find_savepoint(SavepointId id);
 
     TransactionManager& manager_;

@@ -34,16 +34,16 @@ Status Transaction::commit(const CommitOptions& options) {
 }
 
 Status Transaction::commit_reads() {
-    ReadJudge* judge = manager_.commits_.read_judge();
+    SsiConflictTracker* judge = manager_.commits_.ssi_tracker();
     // Reads AS OF SYSTEM TIME conflict with nothing.
     if (!judge || !read_spans_ || snapshot_.timestamp != serializable_since_) return {};
     read_spans_->settle();
     return judge->commit_reads(snapshot_.timestamp, *read_spans_);
 }
 
-Result<bool> Transaction::foresee_commit() {
+Result<bool> Transaction::precheck_commit() {
     constexpr std::size_t kMaxWrites = 256;
-    ReadJudge* judge = read_spans_ ? manager_.commits_.read_judge() : nullptr;
+    SsiConflictTracker* judge = read_spans_ ? manager_.commits_.ssi_tracker() : nullptr;
     if (!judge || snapshot_.timestamp != serializable_since_ ||
         manager_.commits_.visible() == snapshot_.timestamp ||
         (write_set_ && (write_set_->has_spilled() || write_set_->count() > kMaxWrites)))
@@ -56,7 +56,7 @@ Result<bool> Transaction::foresee_commit() {
                                            return Status();
                                        }));
     read_spans_->settle();
-    return judge->foresee(snapshot_.timestamp, *read_spans_, writes ? &*writes : nullptr);
+    return judge->precheck(snapshot_.timestamp, *read_spans_, writes ? &*writes : nullptr);
 }
 
 Result<std::string> Transaction::effects(bool with_rows) {

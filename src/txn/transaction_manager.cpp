@@ -88,13 +88,13 @@ bool TransactionManager::protect(SessionSlot& slot, Timestamp oldest, Timestamp 
 }
 
 bool TransactionManager::protect_past(SessionSlot& slot, Timestamp oldest, Timestamp moment,
-                                      Reach reach) {
+                                      HistoryScope reach) {
     // The leader may already have removed dropped tables below a floor that has just arrived.
     if (moment < read_history_floor(store_)) (void)advance_horizon();
     std::lock_guard lock(sessions_mutex_);
     slot.oldest_snapshot_.store(oldest.value);
-    return (reach == Reach::kAllTables ? horizon() : store_.horizon_of(kCatalogIndexIds[0])) <=
-           moment;
+    return (reach == HistoryScope::kAllTables ? horizon()
+                                              : store_.horizon_of(kCatalogIndexIds[0])) <= moment;
 }
 
 Timestamp TransactionManager::advance_horizon(bool keep_history) {

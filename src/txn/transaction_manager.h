@@ -104,7 +104,7 @@ class TransactionManager {
     bool protect(SessionSlot& slot, Timestamp oldest, Timestamp snapshot);
     /// Like protect(), for a past timestamp `moment`. It excludes a concurrent advance_horizon(), so it never fails
     /// because of a tentative horizon. `oldest` is the minimum of `moment` and the slot's other snapshots.
-    bool protect_past(SessionSlot& slot, Timestamp oldest, Timestamp moment, Reach reach);
+    bool protect_past(SessionSlot& slot, Timestamp oldest, Timestamp moment, HistoryScope reach);
     /// Returns 53100 if the disk has no space for the transaction's commit (commit_admission.cpp).
     Status admit_commit(const Transaction& transaction) const;
     void detach(SessionSlot& slot);

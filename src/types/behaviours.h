@@ -20,7 +20,7 @@ void describe_char(TypeInfo& type);
 void describe_bytea(TypeInfo& type);
 void describe_void(TypeInfo& type);
 void describe_oid(TypeInfo& type);
-void describe_registered(TypeInfo& type);  // regclass, regtype and the other OID alias types
+void describe_oid_alias(TypeInfo& type);  // regclass, regtype and the other OID alias types
 void describe_xid(TypeInfo& type);
 void describe_xid8(TypeInfo& type);
 void describe_tid(TypeInfo& type);

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "common/bytes.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 

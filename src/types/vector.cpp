@@ -60,7 +60,7 @@ std::int64_t* Vector::make_decimals(std::size_t count, DecimalForm form) {
     buffer_->decimal_form = form;
     buffer_->wide_form.reset();
     buffer_->decimal_count = count;
-    buffer_->lacks_bytes.store(true, std::memory_order_relaxed);
+    buffer_->needs_encoding.store(true, std::memory_order_relaxed);
     return buffer_->decimals.get();
 }
 
@@ -71,27 +71,27 @@ __int128* Vector::make_wide_decimals(std::size_t count, DecimalForm form) {
     buffer_->wide_form = form;
     buffer_->decimal_form.reset();
     buffer_->decimal_count = count;
-    buffer_->lacks_bytes.store(true, std::memory_order_relaxed);
+    buffer_->needs_encoding.store(true, std::memory_order_relaxed);
     return buffer_->wide_decimals.get();
 }
 
 void Vector::encode_decimals() const {
     Buffer& buffer = *buffer_;
     const std::lock_guard lock(buffer.encoding);
-    if (!buffer.lacks_bytes.load(std::memory_order_relaxed)) return;
+    if (!buffer.needs_encoding.load(std::memory_order_relaxed)) return;
     if (!buffer.heap) buffer.heap = std::make_unique<Arena>(4096);
     auto* numerics = reinterpret_cast<std::string_view*>(buffer.bytes.get());
     const auto encode = [&]<class Number>(const auto& integers, int scale) {
         char* room =
-            static_cast<char*>(buffer.heap->allocate(buffer.decimal_count * Number::kMostBytes, 1));
-        for (std::size_t row = 0; row < buffer.decimal_count; ++row, room += Number::kMostBytes)
+            static_cast<char*>(buffer.heap->allocate(buffer.decimal_count * Number::kMaxBytes, 1));
+        for (std::size_t row = 0; row < buffer.decimal_count; ++row, room += Number::kMaxBytes)
             numerics[row] = Number{integers[row], scale}.encode(room);
     };
     if (buffer.wide_form)
         encode.operator()<WideNumeric>(buffer.wide_decimals, buffer.wide_form->scale);
     else
         encode.operator()<SmallNumeric>(buffer.decimals, buffer.decimal_form->scale);
-    buffer.lacks_bytes.store(false, std::memory_order_release);
+    buffer.needs_encoding.store(false, std::memory_order_release);
 }
 
 void Vector::drop_decimals() {
@@ -196,7 +196,7 @@ void Vector::reset() {
         buffer_->dictionary_size = 0;
         buffer_->decimal_form.reset();
         buffer_->wide_form.reset();
-        buffer_->lacks_bytes.store(false, std::memory_order_relaxed);
+        buffer_->needs_encoding.store(false, std::memory_order_relaxed);
         if (buffer_->heap) buffer_->heap->clear();
         buffer_->kept_alive.clear();
         return;

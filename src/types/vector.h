@@ -29,7 +29,7 @@ using SelectionPtr = std::shared_ptr<const Selection>;
 struct VectorView {
     const void* data = nullptr;
     const std::uint32_t* selection = nullptr;  // nullptr: row i is at index i
-    const std::uint64_t* nulls = nullptr;  // bitmap of NULLs; nullptr if there are none
+    const std::uint64_t* nulls = nullptr;      // bitmap of NULLs; nullptr if there are none
 
     std::size_t index(std::size_t row) const { return selection ? selection[row] : row; }
     bool is_null(std::size_t row) const { return nulls && is_null_at(index(row)); }
@@ -47,7 +47,8 @@ struct VectorView {
 /// Describes numerics that a Vector stores as scaled integers: each value is its integer / 10^scale.
 struct DecimalForm {
     int scale = 0;
-    int bits = 0;  ///< Bound on the bit length of all magnitudes, NULL rows included. At most 63 (wide: 127).
+    int bits =
+        0;  ///< Bound on the bit length of all magnitudes, NULL rows included. At most 63 (wide: 127).
 };
 
 /// One column of a batch of rows. A Vector is flat, a single constant, or a selection over another vector's values
@@ -69,7 +70,7 @@ class Vector final {
     std::size_t capacity() const;
 
     VectorView view() const {
-        if (buffer_->lacks_bytes.load(std::memory_order_acquire)) [[unlikely]]
+        if (buffer_->needs_encoding.load(std::memory_order_acquire)) [[unlikely]]
             encode_decimals();
         return view_of(buffer_->bytes.get());
     }
@@ -150,7 +151,7 @@ class Vector final {
         std::unique_ptr<std::uint64_t[]> nulls;
         bool nulls_in_use = false;
         // The scaled integers are not yet encoded into `bytes`
-        std::atomic<bool> lacks_bytes{false};
+        std::atomic<bool> needs_encoding{false};
         std::optional<DecimalForm> decimal_form, wide_form;  // at most one is set
         std::size_t dictionary_size = 0, decimal_count = 0;
         std::unique_ptr<Arena> heap;

@@ -4,7 +4,7 @@ namespace aerolith {
 
 namespace {
 
-constexpr std::int32_t kMostSecondDigits = 6;
+constexpr std::int32_t kMaxSecondDigits = 6;
 
 bool is_varying_text(Oid type) {
     return type == type_oid::kText || type == type_oid::kVarchar;
@@ -30,7 +30,7 @@ bool is_widening(Type from, Type to) {
         case type_oid::kTimetz:
         case type_oid::kTimestamp:
         case type_oid::kTimestamptz:
-            return to.typmod >= kMostSecondDigits || (from.typmod >= 0 && from.typmod <= to.typmod);
+            return to.typmod >= kMaxSecondDigits || (from.typmod >= 0 && from.typmod <= to.typmod);
         default:
             return false;
     }

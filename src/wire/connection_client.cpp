@@ -1,7 +1,7 @@
 #include "wire/connection_client.h"
 
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 #include "wire/protocol/diagnostics.h"
 #include "wire/protocol/message_reader.h"
 #include "wire/protocol/message_writer.h"

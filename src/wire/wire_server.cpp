@@ -17,7 +17,7 @@ namespace {
 
 /// Connections allowed in addition to max_connections, for clients that are still logging in or are about to be
 /// rejected.
-constexpr int kConnectionsBesideSessions = 200;
+constexpr int kExtraLoginConnections = 200;
 
 Result<std::shared_ptr<const HbaRules>> load_rules(const std::string& file) {
     if (!TRY(system_disk().exists(file))) {
@@ -70,14 +70,15 @@ Status WireServer::Parts::bind() {
         listeners.push_back(TRY(listen_unix(threads, socket_path, accepted)));
     }
     if (listeners.empty()) {
-        return Error(SqlState::kInvalidParameterValue,
-                     "could not listen for connections: no address or socket directory is configured");
+        return Error(
+            SqlState::kInvalidParameterValue,
+            "could not listen for connections: no address or socket directory is configured");
     }
     return {};
 }
 
 void WireServer::Parts::accept(IoThread& thread, Transport::Socket socket, PeerAddress address) {
-    int most = shared.options.max_connections + kConnectionsBesideSessions;
+    int most = shared.options.max_connections + kExtraLoginConnections;
     if (shared.stopping.load()) return;
     // Clients that never finish logging in must not lock out other clients.
     if (shared.connections.load() >= most && !Connection::evict_oldest_login(thread)) return;

@@ -24,8 +24,8 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr int kAccounts = 20;
-constexpr int kMostNodes = 4;
-constexpr int kAllAccounts = kAccounts + 2 * kMostNodes;
+constexpr int kMaxNodes = 4;
+constexpr int kAllAccounts = kAccounts + 2 * kMaxNodes;
 constexpr int kBalance = 100;
 constexpr int kClientsPerNode = 2;
 

@@ -18,13 +18,13 @@ using namespace aerolith;
 namespace {
 
 constexpr RaftNode kNodes = 3;
-constexpr double kMostPercent = 5;
+constexpr double kMaxPercent = 5;
 
 class Node {
   public:
     using Deliver = std::function<void(RaftNode from, RaftNode to, const std::string& message)>;
 
-    Node(RaftNode id, const std::string& directory, RaftMillis rest_after,
+    Node(RaftNode id, const std::string& directory, RaftMillis quiesce_after,
          const std::vector<Shard>& map, Deliver deliver)
         : log_(open_segment_log(directory, {}, system_runtime()).value()),
           store_(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>())) {
@@ -33,7 +33,7 @@ class Node {
         options.replica.raft.self = id;
         options.replica.raft.election_timeout = testing::is_latency_benchmark() ? 400 : 2000;
         options.replica.raft.heartbeat = 50;
-        options.replica.rest_after = rest_after;
+        options.replica.quiesce_after = quiesce_after;
         groups_ = std::make_unique<ReplicaGroups>(
             std::move(options), store_, *log_, system_runtime(),
             [id, deliver = std::move(deliver)](RaftNode to, const std::string& message) {
@@ -53,7 +53,7 @@ class Node {
     std::size_t resting() {
         return static_cast<std::size_t>(std::ranges::count_if(
             groups_->all(),
-            [](const std::shared_ptr<RaftReplica>& replica) { return replica->is_resting(); }));
+            [](const std::shared_ptr<RaftReplica>& replica) { return replica->is_quiesced(); }));
     }
 
   private:
@@ -101,7 +101,7 @@ double sample_cpu(int seconds) {
 }
 
 /// Returns sample_cpu(), 0 if `seconds` is 0, or -1 if the groups do not settle.
-double measure(std::uint64_t groups, int seconds, RaftMillis rest_after) {
+double measure(std::uint64_t groups, int seconds, RaftMillis quiesce_after) {
     const std::string directory =
         (std::filesystem::temp_directory_path() / fmt::format("idle_groups_{}", getpid())).string();
     std::filesystem::remove_all(directory);
@@ -110,15 +110,15 @@ double measure(std::uint64_t groups, int seconds, RaftMillis rest_after) {
         nodes[to - 1]->groups().receive(from, message);
     };
     for (RaftNode id = 1; id <= kNodes; ++id)
-        nodes.push_back(std::make_unique<Node>(id, fmt::format("{}/{}", directory, id), rest_after,
-                                               shards(groups), deliver));
+        nodes.push_back(std::make_unique<Node>(id, fmt::format("{}/{}", directory, id),
+                                               quiesce_after, shards(groups), deliver));
     for (auto& node : nodes) {
         if (!node->groups().open().ok()) return -1;
     }
     for (auto& node : nodes) node->groups().start();
     const auto is_settled = [&](const auto& node) {
         return node->is_led() &&
-               (rest_after == 0 || node->resting() + 1 >= node->groups().list().size());
+               (quiesce_after == 0 || node->resting() + 1 >= node->groups().list().size());
     };
     bool led = testing::eventually([&] { return std::ranges::all_of(nodes, is_settled); });
     const double used = seconds > 0 ? sample_cpu(seconds) : 0;
@@ -143,5 +143,5 @@ int main(int argc, char** argv) {
     const double resting = measure(groups, seconds, 1000);
     std::printf("%llu groups, percent of a core per node: %.2f awake, %.2f resting\n",
                 static_cast<unsigned long long>(groups), awake, resting);
-    return resting >= 0 && resting < kMostPercent ? 0 : 1;
+    return resting >= 0 && resting < kMaxPercent ? 0 : 1;
 }

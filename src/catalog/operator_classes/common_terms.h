@@ -25,11 +25,11 @@ class TermCounter {
     const OperatorClass& class_;
     TermList terms_;
     std::unordered_map<std::string, Count> counts_;
-    double least_share_ = 1;
+    double min_share_ = 1;
 };
 
 /// Estimates the fraction of rows that match `query`, assuming that terms are independent. REQUIRES: the query is for
 /// column 0.
-double share_of_rows(const CommonTerms& terms, const TermQuery& query);
+double term_query_fraction(const CommonTerms& terms, const TermQuery& query);
 
 }  // namespace aerolith

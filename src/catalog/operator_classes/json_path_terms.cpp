@@ -18,7 +18,7 @@ class PathTerms {
     /// Where the items of a path come from.
     struct Origin {
         bool in_document = false;
-        std::optional<JsonPlace> place;  // nullopt: anywhere
+        std::optional<JsonPathHash> place;  // nullopt: anywhere
     };
     struct Items {
         Origin origin;
@@ -29,11 +29,11 @@ class PathTerms {
         const JsonPathNode& start = tree_.nodes[first];
         if (start.kind != Kind::kRoot && start.kind != Kind::kCurrent) return {};
         Items items{start.kind == Kind::kRoot ? Origin{true, kJsonRoot} : current, {}};
-        std::optional<JsonPlace>& place = items.origin.place;
+        std::optional<JsonPathHash>& place = items.origin.place;
         for (std::uint32_t at = start.next; at; at = tree_.nodes[at].next) {
             const JsonPathNode& step = tree_.nodes[at];
             if (step.kind == Kind::kKey && place)
-                place = json_place_below(*place, step.text);
+                place = json_child_path_hash(*place, step.text);
             else if (step.kind == Kind::kAnyKey || step.kind == Kind::kLevels)
                 place.reset();
             else if (step.kind == Kind::kFilter)

@@ -17,15 +17,15 @@ struct JsonTerm {
 };
 
 /// The hash of the object keys on the path to a value.
-using JsonPlace = std::uint64_t;
-inline constexpr JsonPlace kJsonRoot = 0;
-JsonPlace json_place_below(JsonPlace place, std::string_view key);
+using JsonPathHash = std::uint64_t;
+inline constexpr JsonPathHash kJsonRoot = 0;
+JsonPathHash json_child_path_hash(JsonPathHash place, std::string_view key);
 
 /// Returns the term of a scalar at `place`. `text` is the value of a number or string.
-JsonTerm json_scalar_term(JsonPlace place, JsonKind kind, std::string_view text);
+JsonTerm json_scalar_term(JsonPathHash place, JsonKind kind, std::string_view text);
 JsonTerm json_key_term(std::string_view key);
 /// Returns a query for rows that contain the scalar at `place`, or at any path if `place` is nullopt.
-TermQuery has_json_scalar(std::optional<JsonPlace> place, JsonKind kind, std::string_view text);
+TermQuery has_json_scalar(std::optional<JsonPathHash> place, JsonKind kind, std::string_view text);
 
 /// Returns the terms that a document must contain to satisfy `@? path`.
 Result<TermQuery> json_path_exists_terms(std::string_view path);

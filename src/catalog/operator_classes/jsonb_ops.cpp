@@ -6,13 +6,13 @@
 namespace aerolith {
 namespace {
 
-void add_scalar_terms(JsonbView value, JsonPlace place, TermList& out) {
+void add_scalar_terms(JsonbView value, JsonPathHash place, TermList& out) {
     if (value.is_scalar()) return out.add(json_scalar_term(place, value.kind(), value.text()));
     for (std::size_t at = 0; at < value.size(); ++at) {
         if (value.is_array())
             add_scalar_terms(value.item(at), place, out);
         else
-            add_scalar_terms(value.member(at), json_place_below(place, value.key(at)), out);
+            add_scalar_terms(value.member(at), json_child_path_hash(place, value.key(at)), out);
     }
 }
 

@@ -5,7 +5,7 @@
 #include "types/geometry/shapes.h"
 #include "types/network/network_address.h"
 #include "types/range/multirange.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -121,7 +121,7 @@ Extent Extent::everything(int axes) {
 
 std::optional<SpatialFamily> spatial_family(Oid type) {
     type = base_type({type}).oid;
-    if (find_range_facts(type)) return SpatialFamily::kRange;
+    if (find_range_type(type)) return SpatialFamily::kRange;
     if (type == kInetType || type == kCidrType) return SpatialFamily::kNetwork;
     if (type == kPointType || type == kBoxType || type == kPolygonType || type == kCircleType)
         return SpatialFamily::kShape;
@@ -150,7 +150,7 @@ double plane_position(Coordinate coordinate) {
 std::optional<SpatialTest> spatial_test(std::string_view name, std::size_t side, Oid indexed,
                                         Oid operand) {
     const std::optional<SpatialFamily> family = spatial_family(indexed);
-    const RangeFacts* range = find_range_facts(base_type({indexed}).oid);
+    const RangeTypeInfo* range = find_range_type(base_type({indexed}).oid);
     if (!family || (spatial_family(operand) != family &&
                     !(range && range->element == base_type({operand}).oid)))
         return std::nullopt;

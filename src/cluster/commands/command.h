@@ -27,7 +27,7 @@ enum class CommandKind : std::uint16_t {
     kWriteTransaction = 1,
     kTimestampAdvance = 2,
     kSequenceAdvance = 3,
-    kSequenceForget = 4,
+    kSequenceDrop = 4,
     kDropIndex = 5,
     kSetShardMap = 6,
     kOriginated = 7,
@@ -39,7 +39,7 @@ enum class CommandKind : std::uint16_t {
     kCommitParts = 13,
     kDropParts = 14,
     kTakeDigests = 15,
-    kSetStanding = 16,
+    kSetAdminState = 16,
     kSetDigests = 17,
     kPlaceRows = 20,
     kSetLabels = 21,
@@ -124,7 +124,7 @@ class ApplyContext {
     void place(PlacedRange range) { placed_.push_back(std::move(range)); }
     std::vector<PlacedRange> take_placed() { return std::exchange(placed_, {}); }
     /// Erases the placement of a key prefix whose rows have been dropped permanently.
-    void forget_places(std::string_view prefix) {
+    void erase_placement(std::string_view prefix) {
         if (!placement_ || placement_->is_everywhere()) return;
         batch_.erase_states(state_names::placed(prefix));
         placement_->forget(prefix);

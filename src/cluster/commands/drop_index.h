@@ -24,7 +24,7 @@ struct DropIndex {
         std::string prefix;
         append_big(prefix, index_id);
         context.drop_prefix(prefix);
-        context.forget_places(prefix);
+        context.erase_placement(prefix);
         context.erase_state(state_names::dropped_index(dropped_at, index_id));
         std::string here;
         append_little(here, context.index());

@@ -9,12 +9,12 @@
 #include "cluster/commands/parts.h"
 #include "cluster/commands/place_rows.h"
 #include "cluster/commands/sequence_advance.h"
+#include "cluster/commands/set_admin_state.h"
 #include "cluster/commands/set_evidence.h"
 #include "cluster/commands/set_labels.h"
 #include "cluster/commands/set_member.h"
 #include "cluster/commands/set_replication.h"
 #include "cluster/commands/set_shard_map.h"
-#include "cluster/commands/set_standing.h"
 #include "cluster/commands/set_version.h"
 #include "cluster/commands/timestamp_advance.h"
 #include "cluster/commands/write_transaction.h"
@@ -27,10 +27,10 @@ struct CommandList {};
 /// All commands except CheckedCommit, which CommitChecker applies. To add a command, create its file, add its id to
 /// command.h, and list it here.
 using AllCommands =
-    CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceForget, DropIndex,
+    CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceDrop, DropIndex,
                 SetShardMap, SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence,
-                StagePart, CommitParts, DropParts, SetStanding, TakeDigests, SetDigests, PlaceRows,
-                SetLabels, SetVersion, SetReplication, CommitStaged, PrepareParts>;
+                StagePart, CommitParts, DropParts, SetAdminState, TakeDigests, SetDigests,
+                PlaceRows, SetLabels, SetVersion, SetReplication, CommitStaged, PrepareParts>;
 
 /// Decodes and applies an entry. Fails with XX001 if it is malformed or its command is unknown.
 Status apply_entry(std::string_view entry, ApplyContext& context);

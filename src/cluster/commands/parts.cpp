@@ -14,19 +14,19 @@ constexpr std::size_t kNameBytes = 8 + 8 + 4 + sizeof(Digest);
 
 constexpr std::uint32_t kWithKeys = std::uint32_t{1} << 31, kWithSorted = std::uint32_t{1} << 30;
 
-void encode_names(const std::vector<PartName>& parts, ByteWriter& writer, std::uint32_t flag = 0) {
+void encode_names(const std::vector<PartRef>& parts, ByteWriter& writer, std::uint32_t flag = 0) {
     writer.put(static_cast<std::uint32_t>(parts.size()) | flag);
-    for (const PartName& part : parts) {
+    for (const PartRef& part : parts) {
         writer.put(part.group).put(part.index).put(part.bytes);
         writer.bytes().append(bytes_of(part.digest));
     }
 }
 
-Result<std::vector<PartName>> decode_names(ByteReader& reader, std::uint32_t count) {
+Result<std::vector<PartRef>> decode_names(ByteReader& reader, std::uint32_t count) {
     if (reader.rest().size() / kNameBytes < count)
         return Error(SqlState::kDataCorrupted, "stored record is truncated");
-    std::vector<PartName> parts(count);
-    for (PartName& part : parts) {
+    std::vector<PartRef> parts(count);
+    for (PartRef& part : parts) {
         part.group = TRY(reader.get<std::uint64_t>());
         part.index = TRY(reader.get<std::uint64_t>());
         part.bytes = TRY(reader.get<std::uint32_t>());
@@ -67,19 +67,20 @@ bool needs(const std::vector<PartKeys>& all, std::uint64_t group, const Placemen
            });
 }
 
-Result<std::string_view> writes_of(const PartName& part, ApplyContext& context) {
+Result<std::string_view> writes_of(const PartRef& part, ApplyContext& context) {
     const std::optional<std::string_view> body =
         TRY(context.read_state(state_names::part(part.group, part.index)));
     if (!body)
-        return error(SqlState::kDataCorrupted, "cannot apply a commit: transaction part {} of consensus group {} is missing",
+        return error(SqlState::kDataCorrupted,
+                     "cannot apply a commit: transaction part {} of consensus group {} is missing",
                      part.index, part.group);
     return verified_writes(part, *body);
 }
 
-std::vector<PartName> needed_among(std::span<const PartName> parts,
-                                   const std::vector<PartKeys>& keys, const Placement* placement) {
-    std::vector<PartName> needed;
-    for (const PartName& part : parts)
+std::vector<PartRef> needed_among(std::span<const PartRef> parts, const std::vector<PartKeys>& keys,
+                                  const Placement* placement) {
+    std::vector<PartRef> needed;
+    for (const PartRef& part : parts)
         if (needs(keys, part.group, placement)) needed.push_back(part);
     return needed;
 }
@@ -117,13 +118,14 @@ Result<std::string_view> next_writes(std::string_view part, std::string& rest,
 
 }  // namespace
 
-Result<std::string_view> verified_writes(const PartName& part, std::string_view body) {
+Result<std::string_view> verified_writes(const PartRef& part, std::string_view body) {
     ByteReader reader(body);
     const StagePart stored = TRY(StagePart::decode(reader));
     if (digest_of(stored.writes) != part.digest)
-        return error(SqlState::kDataCorrupted,
-                     "transaction part {} of consensus group {} does not match the digest in its commit", part.index,
-                     part.group);
+        return error(
+            SqlState::kDataCorrupted,
+            "transaction part {} of consensus group {} does not match the digest in its commit",
+            part.index, part.group);
     return stored.writes;
 }
 
@@ -148,7 +150,9 @@ Result<CommitParts> CommitParts::decode(ByteReader& reader) {
     if (count & kWithKeys) command.keys = TRY(decode_keys(reader));
     if (count & kWithSorted) command.sorted = TRY(reader.get<std::uint32_t>());
     if (command.sorted > command.parts.size())
-        return Error(SqlState::kDataCorrupted, "commit log entry is corrupt: its count of sorted parts exceeds its count of parts");
+        return Error(
+            SqlState::kDataCorrupted,
+            "commit log entry is corrupt: its count of sorted parts exceeds its count of parts");
     command.inner = reader.rest();
     return command;
 }
@@ -157,15 +161,17 @@ Status CommitParts::for_each_part(ApplyContext& context,
                                   const std::function<Status(std::string_view)>& then,
                                   std::size_t first) const {
     std::map<std::uint64_t, std::string> begun;  // by group: an incomplete write
-    for (const PartName& name : std::span(parts).subspan(first)) {
+    for (const PartRef& name : std::span(parts).subspan(first)) {
         if (!needs(keys, name.group, context.placement())) continue;
         TRY(then(TRY(next_writes(TRY(writes_of(name, context)), begun[name.group], context))));
         TRY(context.write_so_far());
     }
     for (const auto& [group, rest] : begun) {
         if (!rest.empty())
-            return error(SqlState::kDataCorrupted, "the last transaction part in consensus group {} ends with an incomplete write",
-                         group);
+            return error(
+                SqlState::kDataCorrupted,
+                "the last transaction part in consensus group {} ends with an incomplete write",
+                group);
     }
     return {};
 }
@@ -178,15 +184,15 @@ Status CommitParts::apply(ApplyContext& context) const {
     TRY(for_each_part(context, apply_writes,
                       TRY(ingest_sorted(*this, commit, context)) ? sorted : 0));
     context.reclaim_erased_states();
-    for (const PartName& name : parts)
+    for (const PartRef& name : parts)
         context.erase_state(state_names::part(name.group, name.index));
     return apply_entry(inner, context);
 }
 
-Result<std::vector<KeptPart>> kept_parts(MvccStore& store, std::uint64_t group) {
+Result<std::vector<PendingPart>> pending_parts(MvccStore& store, std::uint64_t group) {
     std::string prefix(state_names::kPartPrefix);
     if (group != 0) append_big(prefix, group);
-    std::vector<KeptPart> kept;
+    std::vector<PendingPart> kept;
     auto each = store.iterate_state(prefix);
     for (each->seek(prefix); each->valid(); each->next()) {
         const char* name = each->key().data() + state_names::kPartPrefix.size();
@@ -199,9 +205,9 @@ Result<std::vector<KeptPart>> kept_parts(MvccStore& store, std::uint64_t group) 
     return kept;
 }
 
-std::uint64_t total_bytes(const std::vector<PartName>& parts) {
+std::uint64_t total_bytes(const std::vector<PartRef>& parts) {
     std::uint64_t total = 0;
-    for (const PartName& part : parts) total += part.bytes;
+    for (const PartRef& part : parts) total += part.bytes;
     return total;
 }
 
@@ -256,7 +262,7 @@ Result<DropParts> DropParts::decode(ByteReader& reader) {
 Status DropParts::apply(ApplyContext& context) const {
     if (context.ingester()) context.ingester()->discard(parts);
     context.reclaim_erased_states();
-    for (const PartName& name : parts)
+    for (const PartRef& name : parts)
         context.erase_state(state_names::part(name.group, name.index));
     return {};
 }
@@ -266,19 +272,19 @@ bool drops_parts(std::string_view entry) {
            load_little<CommandKind>(entry.data()) == CommandKind::kDropParts;
 }
 
-Result<std::vector<PartName>> named_parts(std::string_view entry) {
+Result<std::vector<PartRef>> referenced_parts(std::string_view entry) {
     return needed_parts(entry, nullptr);
 }
 
-Result<std::vector<PartName>> needed_parts(std::string_view entry, const Placement* placement) {
+Result<std::vector<PartRef>> needed_parts(std::string_view entry, const Placement* placement) {
     ByteReader reader(TRY(without_origin(entry)));
     if (is_checked_commit(entry)) {
-        if (reader.at_end()) return std::vector<PartName>();
+        if (reader.at_end()) return std::vector<PartRef>();
         placement = nullptr;  // every replica checks every part
     }
     const auto kind = TRY(reader.get<CommandKind>());
     if (kind == CommandKind::kDropParts) return TRY(DropParts::decode(reader)).parts;
-    if (kind != CommandKind::kCommitParts) return std::vector<PartName>();
+    if (kind != CommandKind::kCommitParts) return std::vector<PartRef>();
     const CommitParts command = TRY(CommitParts::decode(reader));
     return needed_among(command.parts, command.keys, placement);
 }

@@ -13,12 +13,12 @@ namespace aerolith {
 
 /// Identifies a transaction part by its group and log index, and gives the size and digest of its writes.
 ///   group(u64) index(u64) bytes(u32) digest(32 bytes) of the writes
-struct PartName {
+struct PartRef {
     std::uint64_t group = 0;
     std::uint64_t index = 0;
     std::uint32_t bytes = 0;
     Digest digest{};
-    bool operator==(const PartName&) const = default;
+    bool operator==(const PartRef&) const = default;
 };
 
 /// Stores a transaction part until an entry of the system group commits or drops it.
@@ -60,7 +60,7 @@ struct PartKeys {
 struct CommitParts {
     static constexpr CommandKind kId = CommandKind::kCommitParts;
 
-    std::vector<PartName> parts;
+    std::vector<PartRef> parts;
     /// The key ranges for each group with parts; may be empty. They let a node skip the parts of a group if it stores
     /// none of those rows.
     std::vector<PartKeys> keys;
@@ -85,8 +85,8 @@ struct CommitParts {
 struct PrepareParts {
     static constexpr CommandKind kId = CommandKind::kPrepareParts;
 
-    PartName first;  ///< the transaction's first part, which identifies it
-    std::vector<PartName> parts;
+    PartRef first;  ///< the transaction's first part, which identifies it
+    std::vector<PartRef> parts;
     std::vector<PartKeys> keys;  ///< of the parts so far, as in CommitParts
     bool is_last = false;
 
@@ -100,7 +100,7 @@ struct PrepareParts {
 struct DropParts {
     static constexpr CommandKind kId = CommandKind::kDropParts;
 
-    std::vector<PartName> parts;
+    std::vector<PartRef> parts;
 
     void encode(ByteWriter& writer) const;
     static Result<DropParts> decode(ByteReader& reader);
@@ -108,20 +108,20 @@ struct DropParts {
 };
 
 /// A stored transaction part that has been neither committed nor dropped; see StagePart.
-struct KeptPart {
+struct PendingPart {
     std::uint64_t group = 0, index = 0;
     std::uint64_t epoch = 0, number = 0;
 };
 /// Returns the pending parts of `group` in the store, or of all groups if `group` is 0.
-Result<std::vector<KeptPart>> kept_parts(MvccStore& store, std::uint64_t group = 0);
+Result<std::vector<PendingPart>> pending_parts(MvccStore& store, std::uint64_t group = 0);
 
 /// Returns the writes in the stored body of a part. XX001: they do not have the part's digest.
-Result<std::string_view> verified_writes(const PartName& part, std::string_view body);
+Result<std::string_view> verified_writes(const PartRef& part, std::string_view body);
 
 /// Returns whether the entry commits a transaction by ingesting table files.
 bool ingests_files(std::string_view entry);
 
-std::uint64_t total_bytes(const std::vector<PartName>& parts);
+std::uint64_t total_bytes(const std::vector<PartRef>& parts);
 
 /// Returns whether the entry is a PrepareParts.
 bool prepares_parts(std::string_view entry);
@@ -130,9 +130,9 @@ bool prepares_parts(std::string_view entry);
 bool drops_parts(std::string_view entry);
 /// Returns the parts that a CommitParts or DropParts entry references, looking through an origin wrapper. Returns an
 /// empty list for other entries.
-Result<std::vector<PartName>> named_parts(std::string_view entry);
-/// Like named_parts(), but returns only the parts that a node with this placement needs before it can apply the entry.
+Result<std::vector<PartRef>> referenced_parts(std::string_view entry);
+/// Like referenced_parts(), but returns only the parts that a node with this placement needs before it can apply the entry.
 /// `placement` is nullptr if the node stores all rows.
-Result<std::vector<PartName>> needed_parts(std::string_view entry, const Placement* placement);
+Result<std::vector<PartRef>> needed_parts(std::string_view entry, const Placement* placement);
 
 }  // namespace aerolith

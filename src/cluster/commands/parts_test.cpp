@@ -28,7 +28,7 @@ std::string writes_of(std::string_view key, std::string_view row) {
     return builder.take().substr(head);
 }
 
-std::string commit_entry(std::vector<PartName> parts, Timestamp commit) {
+std::string commit_entry(std::vector<PartRef> parts, Timestamp commit) {
     WriteTransactionBuilder builder({});
     builder.add(WriteEffect::kInsertNew, "inline", "row");
     std::string inner = builder.take();
@@ -49,9 +49,9 @@ TEST_CASE("parts take effect together with the entry that names them, at its tim
     REQUIRE(apply_at(store, 6, 4, encode_entry(StagePart{1, 2, right})).ok());
     RowBuffer row;
     CHECK_FALSE(store.get("left", {100}, row).value());
-    const std::vector<PartName> names{{5, 7, 0, digest_of(left)}, {6, 4, 0, digest_of(right)}};
+    const std::vector<PartRef> names{{5, 7, 0, digest_of(left)}, {6, 4, 0, digest_of(right)}};
     const std::string entry = commit_entry(names, {50});
-    CHECK(named_parts(entry).value() == names);
+    CHECK(referenced_parts(entry).value() == names);
     REQUIRE(apply_at(store, 1, 9, entry).ok());
     for (std::string_view key : {"left", "right", "inline"}) {
         CHECK(store.get(key, {50}, row).value());
@@ -65,7 +65,7 @@ TEST_CASE("a node without rows where parts write needs none of them") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
     const std::string left = writes_of("left", "1"), right = writes_of("right", "2");
     REQUIRE(apply_at(store, 5, 7, encode_entry(StagePart{1, 1, left})).ok());
-    const std::vector<PartName> names{{5, 7, 0, digest_of(left)}, {6, 4, 0, digest_of(right)}};
+    const std::vector<PartRef> names{{5, 7, 0, digest_of(left)}, {6, 4, 0, digest_of(right)}};
     CommitParts commit{names, {{5, {{"left", "m"}}}, {6, {{"right", "s"}}}}, {}};
     WriteTransactionBuilder builder({});
     std::string inner = builder.take();
@@ -79,7 +79,7 @@ TEST_CASE("a node without rows where parts write needs none of them") {
     PlacedRange elsewhere{{"r", "s"}, 1, {{2, false, false, {}, 1}}};
     ApplyBatch placing(store, false);
     placement.follow({elsewhere}, {1}, 1, placing);
-    CHECK(needed_parts(entry, &placement).value() == std::vector<PartName>{names[0]});
+    CHECK(needed_parts(entry, &placement).value() == std::vector<PartRef>{names[0]});
     CHECK(needed_parts(entry, nullptr).value() == names);
     ApplyBatch batch(store, false);
     ApplyContext context(1, batch, &placement);
@@ -94,7 +94,7 @@ TEST_CASE("a write that is larger than a part goes on in the next one of its gro
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
     const std::string writes =
         writes_of("first", "1") + writes_of("large", std::string(1000, 'x')) + writes_of("z", "2");
-    std::vector<PartName> names;
+    std::vector<PartRef> names;
     for (std::size_t at = 0; at < writes.size(); at += 300) {
         const std::string slice = writes.substr(at, 300);
         names.push_back({5, 7 + at, 0, digest_of(slice)});
@@ -136,7 +136,7 @@ TEST_CASE("a large transaction that a crash has cut short is applied again to th
     const std::size_t head = builder.size();
     builder.add(WriteEffect::kReplace, "key", std::string(kLargeTransaction, 'x'));
     const std::string large = builder.take().substr(head);
-    const std::vector<PartName> names{
+    const std::vector<PartRef> names{
         {5, 3, static_cast<std::uint32_t>(large.size()), digest_of(large)},
         {5, 4, 0, digest_of("missing")}};
     REQUIRE(apply_at(store, 5, 3, encode_entry(StagePart{1, 2, large})).ok());
@@ -159,17 +159,17 @@ TEST_CASE("parts that nobody commits are dropped") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
     REQUIRE(apply_at(store, 5, 7, encode_entry(StagePart{1, 1, writes_of("key", "row")})).ok());
     const std::string entry = encode_entry(DropParts{{{5, 7}}});
-    CHECK(named_parts(entry).value().size() == 1);
+    CHECK(referenced_parts(entry).value().size() == 1);
     REQUIRE(apply_at(store, 1, 1, entry).ok());
     CHECK_FALSE(has_part(store, 5, 7));
 }
 
 TEST_CASE("entries that name no parts, and damaged ones that do") {
-    CHECK(named_parts(encode_entry(TimestampAdvance{{5}})).value().empty());
+    CHECK(referenced_parts(encode_entry(TimestampAdvance{{5}})).value().empty());
     const std::string entry = commit_entry({{5, 7}}, {50});
     for (std::size_t size = 20; size < 20 + 4 + 52; ++size)
-        CHECK_FALSE(named_parts(std::string_view(entry).substr(0, size)).ok());
-    CHECK_FALSE(named_parts("").ok());
+        CHECK_FALSE(referenced_parts(std::string_view(entry).substr(0, size)).ok());
+    CHECK_FALSE(referenced_parts("").ok());
 }
 
 TEST_CASE("a group that a shard map names first begins with the members of the map's group") {

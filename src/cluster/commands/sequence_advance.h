@@ -36,15 +36,15 @@ struct SequenceAdvance {
 };
 
 /// Erases the state of a dropped sequence. Body: oid(u32) generation(u64).
-struct SequenceForget {
-    static constexpr CommandKind kId = CommandKind::kSequenceForget;
+struct SequenceDrop {
+    static constexpr CommandKind kId = CommandKind::kSequenceDrop;
 
     std::uint32_t oid = 0;
     std::uint64_t generation = 0;
 
     void encode(ByteWriter& writer) const { writer.put(oid).put(generation); }
-    static Result<SequenceForget> decode(ByteReader& reader) {
-        SequenceForget command;
+    static Result<SequenceDrop> decode(ByteReader& reader) {
+        SequenceDrop command;
         command.oid = TRY(reader.get<std::uint32_t>());
         command.generation = TRY(reader.get<std::uint64_t>());
         return command;

@@ -9,7 +9,7 @@ namespace aerolith {
 
 namespace {
 
-constexpr std::uint64_t kMostBuckets = 16;  // per shard
+constexpr std::uint64_t kMaxBuckets = 16;  // per shard
 constexpr std::size_t kManyShards = 256;
 
 void put_all(ByteWriter& writer, const std::vector<Digest>& digests) {
@@ -54,7 +54,7 @@ Result<DigestPlan> plan_digests(const std::vector<Shard>& shards, const PlacedRa
         const KeySpan span = rows_of(shard);
         const std::uint64_t bytes =
             store.engine().approximate_bytes(Family::kRows, span.start, span.end);
-        const std::uint64_t most = shards.size() > kManyShards ? 1 : kMostBuckets;
+        const std::uint64_t most = shards.size() > kManyShards ? 1 : kMaxBuckets;
         const std::uint64_t parts = std::clamp<std::uint64_t>(bytes / bucket_bytes + 1, 1, most);
         std::vector<KeySpan> spans{span};
         if (parts > 1) spans = TRY(store.divide(span, parts));
@@ -98,7 +98,8 @@ Result<DigestPlan> decode_plan(std::string_view bytes) {
         bucket.shard = {TRY(reader.get<std::uint64_t>())};
         bucket.start = TRY(reader.get_string());
         if (plan.empty() ? !bucket.start.empty() : bucket.start <= plan.back().start)
-            return Error(SqlState::kDataCorrupted, "stored digest plan is corrupt: its key ranges are out of order");
+            return Error(SqlState::kDataCorrupted,
+                         "stored digest plan is corrupt: its key ranges are out of order");
         plan.push_back(std::move(bucket));
     }
     return plan;

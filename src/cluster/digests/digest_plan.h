@@ -46,7 +46,7 @@ Result<DigestPlan> decode_plan(std::string_view bytes);
 std::vector<ShardId> shards_of(const DigestPlan& plan);
 
 /// One node's signed digests of its rows as of a TakeDigests entry in the system group's log. There is one SetHash
-/// checksum for each shard and each bucket of the plan (digest_walk.h). A shard's digest covers only the rows that all
+/// checksum for each shard and each bucket of the plan (digest_scan.h). A shard's digest covers only the rows that all
 /// nodes store.
 struct NodeDigests {
     RaftIndex index = 0;  ///< of the TakeDigests entry

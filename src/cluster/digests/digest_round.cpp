@@ -15,8 +15,8 @@ constexpr std::size_t kKeptDifferences = 4;
 
 using DigestsOf = std::vector<Digest> NodeDigests::*;
 
-/// Rows stored on all nodes need a quorum of equal digests. Other rows need DigestJury::witnesses().
-std::optional<Digest> agreed(const DigestRound& round, const DigestJury& jury, DigestsOf digests,
+/// Rows stored on all nodes need a quorum of equal digests. Other rows need DigestQuorum::witnesses().
+std::optional<Digest> agreed(const DigestRound& round, const DigestQuorum& jury, DigestsOf digests,
                              std::size_t at) {
     std::map<Digest, std::size_t> votes;
     for (const auto& [node, answer] : round.answers)
@@ -30,22 +30,23 @@ std::optional<Digest> agreed(const DigestRound& round, const DigestJury& jury, D
 
 }  // namespace
 
-std::optional<Digest> DigestRound::agreed_shard(const DigestJury& jury, std::size_t shard) const {
+std::optional<Digest> DigestRound::agreed_shard(const DigestQuorum& jury, std::size_t shard) const {
     return agreed(*this, jury, &NodeDigests::shards, shard);
 }
 
-std::optional<Digest> DigestRound::agreed_bucket(const DigestJury& jury, std::size_t bucket) const {
+std::optional<Digest> DigestRound::agreed_bucket(const DigestQuorum& jury,
+                                                 std::size_t bucket) const {
     return agreed(*this, jury, &NodeDigests::buckets, bucket);
 }
 
-bool DigestRound::is_agreed(const DigestJury& jury) const {
+bool DigestRound::is_agreed(const DigestQuorum& jury) const {
     for (std::size_t shard = 0; shard < shards_of(plan).size(); ++shard) {
         if (!agreed_shard(jury, shard)) return false;
     }
     return true;
 }
 
-std::vector<std::size_t> DigestRound::differing_buckets(const DigestJury& jury,
+std::vector<std::size_t> DigestRound::differing_buckets(const DigestQuorum& jury,
                                                         RaftNode node) const {
     std::vector<std::size_t> positions;
     const auto own = answers.find(node);
@@ -90,14 +91,15 @@ Result<std::vector<DigestRound>> stored_rounds(MvccStore& store) {
     return rounds;
 }
 
-const DigestRound* last_agreed(const std::vector<DigestRound>& rounds, const DigestJury& jury) {
+const DigestRound* last_agreed(const std::vector<DigestRound>& rounds, const DigestQuorum& jury) {
     for (std::size_t i = rounds.size(); i > 0; --i) {
         if (!rounds[i - 1].plan.empty() && rounds[i - 1].is_agreed(jury)) return &rounds[i - 1];
     }
     return nullptr;
 }
 
-std::vector<RaftIndex> forgettable(const std::vector<DigestRound>& rounds, const DigestJury& jury) {
+std::vector<RaftIndex> obsolete_rounds(const std::vector<DigestRound>& rounds,
+                                       const DigestQuorum& jury) {
     const DigestRound* right = last_agreed(rounds, jury);
     std::vector<RaftIndex> indexes;
     std::size_t newer = 0, differences = 0;

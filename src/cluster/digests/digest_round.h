@@ -11,7 +11,7 @@
 namespace aerolith {
 
 /// Defines which nodes' digests count, and how many must match to be accepted as correct.
-struct DigestJury {
+struct DigestQuorum {
     ReplicationMode mode = ReplicationMode::kUnsigned;
     RaftConfiguration members;  ///< empty for a standalone node, whose digests always count
 
@@ -22,7 +22,7 @@ struct DigestJury {
     /// Returns how many digests must match for rows that only some nodes store: at least two, and more than the number
     /// of nodes that can be Byzantine.
     std::size_t witnesses() const {
-        return std::max<std::size_t>(2, liars_of(mode, count_voters(members)) + 1);
+        return std::max<std::size_t>(2, max_faulty_voters(mode, count_voters(members)) + 1);
     }
 };
 
@@ -33,13 +33,13 @@ struct DigestRound {
     std::map<RaftNode, NodeDigests> answers;
 
     /// Returns the digest that a quorum reports for the shard at this position of the plan, or `nullopt`.
-    std::optional<Digest> agreed_shard(const DigestJury& jury, std::size_t shard) const;
+    std::optional<Digest> agreed_shard(const DigestQuorum& jury, std::size_t shard) const;
     /// Returns the digest that enough nodes report for the bucket at this position of the plan, or `nullopt`.
-    std::optional<Digest> agreed_bucket(const DigestJury& jury, std::size_t bucket) const;
+    std::optional<Digest> agreed_bucket(const DigestQuorum& jury, std::size_t bucket) const;
     /// Returns whether a quorum agrees on every shard. Ignores rows that only some nodes store.
-    bool is_agreed(const DigestJury& jury) const;
+    bool is_agreed(const DigestQuorum& jury) const;
     /// Returns the positions of the buckets for which the node's digest differs from the agreed one.
-    std::vector<std::size_t> differing_buckets(const DigestJury& jury, RaftNode node) const;
+    std::vector<std::size_t> differing_buckets(const DigestQuorum& jury, RaftNode node) const;
     /// Returns whether any two nodes report different digests for a bucket that both store.
     bool has_differences() const;
 };
@@ -47,8 +47,9 @@ struct DigestRound {
 /// Reads the rounds from the store, oldest first. Omits answers that do not match their plan.
 Result<std::vector<DigestRound>> stored_rounds(MvccStore& store);
 /// Returns the newest round on which a quorum agrees, or nullptr.
-const DigestRound* last_agreed(const std::vector<DigestRound>& rounds, const DigestJury& jury);
+const DigestRound* last_agreed(const std::vector<DigestRound>& rounds, const DigestQuorum& jury);
 /// Returns the log indexes of the rounds that can be erased when a new round starts.
-std::vector<RaftIndex> forgettable(const std::vector<DigestRound>& rounds, const DigestJury& jury);
+std::vector<RaftIndex> obsolete_rounds(const std::vector<DigestRound>& rounds,
+                                       const DigestQuorum& jury);
 
 }  // namespace aerolith

@@ -40,7 +40,7 @@ void DigestService::stop() {
     next_.reset();
 }
 
-void DigestService::state_is_replaced() {
+void DigestService::on_snapshot_install() {
     std::lock_guard lock(mutex_);
     seen_.clear();
 }
@@ -52,8 +52,8 @@ void DigestService::taken(RaftIndex index, Timestamp commit) {
     const Result<bool> found = store_.get_state(state_names::digest_plan(index), bytes);
     Result<DigestPlan> plan = decode_plan(bytes);
     if (!found.ok() || !*found || !plan.ok() || plan->empty()) return;
-    auto walk = std::make_unique<DigestWalk>(
-        std::move(*plan), store_.engine().iterate(Family::kRows, {}, {}, Caching::kSpare));
+    auto walk = std::make_unique<DigestScan>(
+        std::move(*plan), store_.engine().iterate(Family::kRows, {}, {}, Caching::kNoFill));
     walk->set_places(places_of(walk->plan(), commit));
     std::lock_guard lock(mutex_);
     seen_.insert(index);
@@ -66,7 +66,7 @@ std::vector<BucketPlace> DigestService::places_of(const DigestPlan& plan, Timest
                          [&](const KeySpan& span) { return options_.serves(span, at); });
 }
 
-void DigestService::note_damage(const Error& damage) {
+void DigestService::report_corruption(const Error& damage) {
     if (damage.state() != SqlState::kDataCorrupted || !options_.network) return;
     std::lock_guard lock(mutex_);
     damage_ = damage.message();
@@ -93,7 +93,7 @@ void DigestService::compute() {
     }
     if (!current_ || !failpoint("digests.computing", stopping_).ok()) return;
     const Result<bool> more = current_->walk->advance(kRowsAtOnce, kBytesAtOnce);
-    if (!more.ok()) note_damage(more.error());
+    if (!more.ok()) report_corruption(more.error());
     if (!more.ok())
         options_.report(Severity::kWarning,
                         fmt::format("could not compute row digests: {}", more.error().message()));
@@ -138,7 +138,8 @@ void DigestService::submit() {
 }
 
 Status DigestService::check(const NodeDigests& digests, RaftNode from) const {
-    const Error refused(SqlState::kProtocolViolation, "received row digests with an invalid sender, plan or signature");
+    const Error refused(SqlState::kProtocolViolation,
+                        "received row digests with an invalid sender, plan or signature");
     std::string bytes;
     if (digests.node != from ||
         !TRY(store_.get_state(state_names::digest_plan(digests.index), bytes)))
@@ -174,7 +175,8 @@ bool DigestService::is_computing(RaftNode node, CancelToken& cancel) {
 Result<std::string> DigestService::called(RaftNode, std::string_view request, CancelToken& cancel) {
     if (!request.empty()) return std::string(1, static_cast<char>(is_computing_.load()));
     if (options_.leadership().leader != options_.self)
-        return Error(SqlState::kCannotConnectNow, "cannot start a digest round: this node is not the leader");
+        return Error(SqlState::kCannotConnectNow,
+                     "cannot start a digest round: this node is not the leader");
     ByteWriter answer;
     answer.put(TRY(begin_round(cancel)));
     return answer.take();

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "cluster/digests/digest_round.h"
-#include "cluster/digests/digest_walk.h"
+#include "cluster/digests/digest_scan.h"
 #include "cluster/replica/leadership.h"
 #include "cluster/replica/replica.h"
 #include "cluster/rpc/peer_network.h"
@@ -25,7 +25,7 @@ struct DigestOptions {
     std::chrono::milliseconds interval{0};
     std::uint64_t bucket_bytes = 1u << 20;
     std::function<Leadership()> leadership;
-    std::function<DigestJury()> jury;
+    std::function<DigestQuorum()> jury;
     std::function<std::vector<Shard>()> shards;
     /// Returns the key ranges that only some nodes store, as currently applied.
     std::function<PlacedRanges()> placed = [] { return PlacedRanges(); };
@@ -55,22 +55,22 @@ class DigestService final : public PeerHandler {
     void start(Replica& replica);
     void stop();
     /// Reports that a snapshot is replacing the node's data.
-    void state_is_replaced();
+    void on_snapshot_install();
 
     /// Reports that this node failed to read its own data. Errors other than XX001 are ignored.
-    void note_damage(const Error& damage);
+    void report_corruption(const Error& damage);
     /// Requests a round in the background. Has no effect unless this node is the leader.
-    void ask_for_round() { asked_for_.store(true); }
+    void request_round_async() { asked_for_.store(true); }
     /// Starts a round on all nodes and returns its log index. Fails with 57P03 if there is no leader.
     Result<RaftIndex> begin_round(CancelToken& cancel);
     /// Like begin_round(), and waits until this node has reported and either a quorum agrees or all nodes have
-    /// reported. Fails as RoundWatch::check() does.
+    /// reported. Fails as DigestRoundMonitor::check() does.
     Result<RaftIndex> take(CancelToken& cancel);
     /// Returns whether the node is computing digests or handing them to a leader; false if it does
     /// not answer.
     bool is_computing(RaftNode node, CancelToken& cancel);
 
-    DigestJury jury() const { return options_.jury(); }
+    DigestQuorum jury() const { return options_.jury(); }
     std::vector<BucketPlace> places_of(const DigestPlan& plan, Timestamp at) const;
     RaftNode self() const { return options_.self; }
     /// Returns the newest agreed round among those that this process has applied since its last snapshot installation,
@@ -96,7 +96,7 @@ class DigestService final : public PeerHandler {
         RaftIndex index = 0;
         std::int64_t at = 0;  ///< monotonic nanoseconds
         Timestamp commit;
-        std::unique_ptr<DigestWalk> walk;
+        std::unique_ptr<DigestScan> walk;
     };
 
     void taken(RaftIndex index, Timestamp commit);
@@ -113,8 +113,8 @@ class DigestService final : public PeerHandler {
     bool has_changed() const;
     void ask_for_witnesses();
     void judge();
-    bool is_genuine(const NodeDigests& answer);
-    void judge(const DigestRound& round, const DigestJury& jury);
+    bool has_valid_signature(const NodeDigests& answer);
+    void judge(const DigestRound& round, const DigestQuorum& jury);
     void report_once(RaftIndex index, RaftNode node, const std::string& text);
 
     DigestOptions options_;
@@ -125,7 +125,7 @@ class DigestService final : public PeerHandler {
     mutable std::mutex mutex_;
     std::optional<Asked> next_;  // under mutex_
     std::set<RaftIndex> seen_;   // under mutex_
-    std::string damage_;  // under mutex_; empty if no corruption is known
+    std::string damage_;         // under mutex_; empty if no corruption is known
     std::atomic<bool> changed_{true};
     std::atomic<std::int64_t> planned_at_;
     std::int64_t took_ = 0;  // last round's duration in ns; service thread only

@@ -1,10 +1,10 @@
 // Starting digest rounds and evaluating their results.
 #include "cluster/commands/list.h"
+#include "cluster/digests/digest_round_monitor.h"
 #include "cluster/digests/digest_service.h"
-#include "cluster/digests/round_watch.h"
 #include "cluster/replica/pending_proposal.h"
-#include "cluster/state/state_transfer.h"
-#include "storage/met_damage.h"
+#include "cluster/state/snapshot_transfer.h"
+#include "storage/local_corruption.h"
 
 namespace aerolith {
 
@@ -29,7 +29,8 @@ std::string keys_of(const DigestPlan& plan, const std::vector<std::size_t>& buck
 /// Returns whether the node has installed a snapshot since `index`, or is installing one.
 bool has_other_rows_since(RaftIndex index, MvccStore& store) {
     std::string value;
-    if (const Result<bool> is_without = is_taking_over(store); !is_without.ok() || *is_without)
+    if (const Result<bool> is_without = is_installing_snapshot(store);
+        !is_without.ok() || *is_without)
         return true;
     const Result<bool> found = store.get_state(state_names::kLostRows, value);
     return found.ok() && *found && load_little<RaftIndex>(value.data()) >= index;
@@ -39,7 +40,7 @@ bool has_other_rows_since(RaftIndex index, MvccStore& store) {
 
 Result<std::string> DigestService::plan_entry() const {
     const std::vector<DigestRound> rounds = TRY(stored_rounds(store_));
-    const DigestJury jury = options_.jury();
+    const DigestQuorum jury = options_.jury();
     const std::string plan = encode_plan(
         TRY(plan_digests(options_.shards(), options_.placed(), store_, options_.bucket_bytes)));
     std::set<RaftNode> nodes{options_.self};
@@ -48,7 +49,7 @@ Result<std::string> DigestService::plan_entry() const {
         for (const auto& [node, answer] : round.answers) nodes.insert(node);
     }
     TakeDigests command;
-    command.forgotten = forgettable(rounds, jury);
+    command.forgotten = obsolete_rounds(rounds, jury);
     command.nodes.assign(nodes.begin(), nodes.end());
     command.plan = plan;
     return encode_entry(command);
@@ -92,10 +93,10 @@ Result<RaftIndex> DigestService::begin_round(CancelToken& cancel) {
 
 Result<RaftIndex> DigestService::take(CancelToken& cancel) {
     const RaftIndex index = TRY(begin_round(cancel));
-    RoundWatch watch(*this, store_, index);
+    DigestRoundMonitor watch(*this, store_, index);
     Event never;
     for (;;) {
-        const DigestJury jury = options_.jury();
+        const DigestQuorum jury = options_.jury();
         for (const DigestRound& round : TRY(stored_rounds(store_))) {
             if (round.index > index && round.answers.contains(options_.self)) return index;
             if (round.index != index || !round.answers.contains(options_.self)) continue;
@@ -121,16 +122,17 @@ Result<std::optional<DigestRound>> DigestService::comparable_round() const {
 
 /// A corrupt store is abandoned only after a digest round has shown that the other nodes can read theirs.
 void DigestService::ask_for_witnesses() {
-    constexpr std::int64_t kPatienceNanos = 600'000'000'000;
-    if (const Status health = store_.engine().health(); !health.ok()) note_damage(health.error());
-    if (const std::optional<Error> met = MetDamage::take()) note_damage(*met);
+    constexpr std::int64_t kTimeoutNanos = 600'000'000'000;
+    if (const Status health = store_.engine().health(); !health.ok())
+        report_corruption(health.error());
+    if (const std::optional<Error> met = LocalCorruption::take()) report_corruption(*met);
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     {
         std::lock_guard lock(mutex_);
         if (damage_.empty() || now < ask_witnesses_at_) return;
     }
     const Result<RaftIndex> begun = begin_round(stopping_);
-    ask_witnesses_at_ = now + (begun.ok() ? kPatienceNanos : kAgainNanos);
+    ask_witnesses_at_ = now + (begun.ok() ? kTimeoutNanos : kAgainNanos);
     if (begun.ok() && witnessed_from_ == 0) witnessed_from_ = *begun;
 }
 
@@ -143,10 +145,10 @@ void DigestService::judge() {
     Result<std::vector<DigestRound>> rounds = stored_rounds(store_);
     if (!rounds.ok()) return options_.report(Severity::kWarning, rounds.error().message());
     unproven_ = false;
-    const DigestJury jury = options_.jury();
+    const DigestQuorum jury = options_.jury();
     for (DigestRound& round : *rounds) {
         unproven_ |= std::erase_if(round.answers, [this](const auto& answer) {
-                         return !is_genuine(answer.second);
+                         return !has_valid_signature(answer.second);
                      }) > 0;
         judge(round, jury);
         round.answers.erase(options_.self);
@@ -160,7 +162,7 @@ void DigestService::judge() {
     }
 }
 
-bool DigestService::is_genuine(const NodeDigests& answer) {
+bool DigestService::has_valid_signature(const NodeDigests& answer) {
     if (!options_.signatures) return true;
     const Digest digest = digest_of(encode_digests(answer));
     if (genuine_.contains(digest)) return true;
@@ -171,7 +173,7 @@ bool DigestService::is_genuine(const NodeDigests& answer) {
     return true;
 }
 
-void DigestService::judge(const DigestRound& round, const DigestJury& jury) {
+void DigestService::judge(const DigestRound& round, const DigestQuorum& jury) {
     bool anybody = false;
     for (const auto& [node, answer] : round.answers) {
         const std::vector<std::size_t> buckets = round.differing_buckets(jury, node);
@@ -184,12 +186,16 @@ void DigestService::judge(const DigestRound& round, const DigestJury& jury) {
             round.index, node,
             fmt::format("the rows of node {} differ from those of the others: {}", node, where));
         if (node == options_.self && !has_other_rows_since(round.index, store_))
-            options_.on_differs(Error(SqlState::kDataCorrupted, "the rows of this node differ from those of the other nodes").detail(fmt::format("The difference is in {}.", where)));
+            options_.on_differs(Error(SqlState::kDataCorrupted,
+                                      "the rows of this node differ from those of the other nodes")
+                                    .detail(fmt::format("The difference is in {}.", where)));
     }
     if (!anybody && round.has_differences() && round.answers.size() >= jury.members.size())
-        report_once(round.index, 0,
-                    fmt::format("the rows of the nodes differ at entry {} of the log, and no quorum agrees on them",
-                                round.index));
+        report_once(
+            round.index, 0,
+            fmt::format(
+                "the rows of the nodes differ at entry {} of the log, and no quorum agrees on them",
+                round.index));
 }
 
 void DigestService::report_once(RaftIndex index, RaftNode node, const std::string& text) {

@@ -2,7 +2,7 @@
 
 #include "cluster/commands/list.h"
 #include "cluster/digests/digest_round.h"
-#include "cluster/digests/digest_walk.h"
+#include "cluster/digests/digest_scan.h"
 #include "storage/memory_store.h"
 
 namespace aerolith {
@@ -22,18 +22,18 @@ void write(MvccStore& store, WriteEffect effect, std::string_view key, std::stri
 
 const DigestPlan kPlan = {{{1}, ""}, {{1}, "b"}, {{2}, "m"}};
 
-NodeDigests walked(DigestWalk walk) {
+NodeDigests walked(DigestScan walk) {
     while (walk.advance(1, 1000).value()) {
     }
     return walk.digests();
 }
 
 NodeDigests digests_now(MvccStore& store, const DigestPlan& plan = kPlan) {
-    return walked(DigestWalk(plan, store.engine().iterate(Family::kRows, {}, {})));
+    return walked(DigestScan(plan, store.engine().iterate(Family::kRows, {}, {})));
 }
 
 NodeDigests digests_at(MvccStore& store, Timestamp at) {
-    return walked(DigestWalk(kPlan, store.engine().iterate(Family::kRows, {}, {}),
+    return walked(DigestScan(kPlan, store.engine().iterate(Family::kRows, {}, {}),
                              store.engine().iterate(Family::kHistory, {}, {}), at));
 }
 
@@ -46,7 +46,7 @@ NodeDigests answer_of(RaftNode node, std::string_view first, std::string_view se
     return answer;
 }
 
-DigestJury three_nodes() {
+DigestQuorum three_nodes() {
     return {ReplicationMode::kCrash,
             {{1, RaftRole::kVoter}, {2, RaftRole::kVoter}, {3, RaftRole::kVoter}}};
 }
@@ -156,7 +156,7 @@ TEST_SUITE("digests of rows") {
             write(*store, WriteEffect::kInsertNew, key, "row", 10);
         const PlacedRanges placed = {{{"c", "d"}, 2, {}}};
         auto digests = [&](bool is_here) {
-            DigestWalk walk(kPlan, store->engine().iterate(Family::kRows, {}, {}));
+            DigestScan walk(kPlan, store->engine().iterate(Family::kRows, {}, {}));
             walk.set_places(bucket_places(kPlan, placed, [&](const KeySpan&) { return is_here; }));
             return walked(std::move(walk));
         };
@@ -174,7 +174,7 @@ TEST_SUITE("digests of rows") {
         round.answers[3].buckets[1] = digest_of("other");
         CHECK(!round.agreed_bucket(three_nodes(), 1));
         CHECK(round.has_differences());
-        DigestJury four = three_nodes();
+        DigestQuorum four = three_nodes();
         four.members.push_back({4, RaftRole::kVoter});
         round.answers[4] = with;
         CHECK(round.differing_buckets(four, 3) == std::vector<std::size_t>{1});
@@ -182,7 +182,7 @@ TEST_SUITE("digests of rows") {
     }
 
     TEST_CASE("who has no vote is not counted, and is judged") {
-        DigestJury jury = three_nodes();
+        DigestQuorum jury = three_nodes();
         jury.members.push_back({4, RaftRole::kStandby});
         DigestRound round{7, kPlan, {}};
         round.answers[1] = answer_of(1, "a", "b");
@@ -200,7 +200,8 @@ TEST_SUITE("digests of rows") {
             if (index <= 6) rounds.back().answers[2] = answer_of(2, "a", "b");
             if (index == 2) rounds.back().answers[3] = answer_of(3, "x", "b");
         }
-        CHECK(forgettable(rounds, three_nodes()) == std::vector<RaftIndex>{9, 8, 7, 5, 4, 3, 1});
+        CHECK(obsolete_rounds(rounds, three_nodes()) ==
+              std::vector<RaftIndex>{9, 8, 7, 5, 4, 3, 1});
         CHECK(last_agreed(rounds, three_nodes())->index == 6);
     }
 

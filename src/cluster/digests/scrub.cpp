@@ -102,7 +102,7 @@ void Scrub::check_files() {
     files_.pop_back();
     Status verified = store_.engine().verify(file);
     if (!verified.ok()) {
-        digests_.note_damage(verified.error());
+        digests_.report_corruption(verified.error());
         return fail(Error(verified.error().state(), file.path + ": " + verified.error().message()));
     }
     change([&](ScrubProgress& progress) {
@@ -168,8 +168,8 @@ static Result<RaftIndex> index_of_last_change(std::string_view state, MvccStore&
 // Create the iterators first: they still see data that is dropped afterwards.
 Result<Scrub::PinnedRows> Scrub::pin_rows() {
     PinnedRows pinned;
-    pinned.rows = store_.engine().iterate(Family::kRows, {}, {}, Caching::kSpare);
-    pinned.history = store_.engine().iterate(Family::kHistory, {}, {}, Caching::kSpare);
+    pinned.rows = store_.engine().iterate(Family::kRows, {}, {}, Caching::kNoFill);
+    pinned.history = store_.engine().iterate(Family::kHistory, {}, {}, Caching::kNoFill);
     pinned.horizon = store_.horizon();
     pinned.indexes_dropped_at = TRY(index_of_last_change(state_names::kIndexesDropped, store_));
     return pinned;
@@ -186,7 +186,7 @@ Result<bool> Scrub::walk_from(const DigestRound& round) {
         TRY(index_of_last_change(state_names::kPlacesChanged, store_)) > round.index)
         return false;
     pinned_.reset();
-    walk_ = std::make_unique<DigestWalk>(round.plan, std::move(then.rows), std::move(then.history),
+    walk_ = std::make_unique<DigestScan>(round.plan, std::move(then.rows), std::move(then.history),
                                          commit);
     walk_->set_places(digests_.places_of(round.plan, commit));
     return true;
@@ -203,7 +203,7 @@ void Scrub::check_rows() {
 }
 
 void Scrub::compare() {
-    const DigestJury jury = digests_.jury();
+    const DigestQuorum jury = digests_.jury();
     const NodeDigests here = walk_->digests();
     const auto then = round_.answers.find(digests_.self());
     std::uint64_t differences = 0;
@@ -217,7 +217,8 @@ void Scrub::compare() {
     change([&](ScrubProgress& progress) { progress.differences = differences; });
     if (differences == 0) return finish(State::kDone);
     fail(error(SqlState::kDataCorrupted,
-               "the rows of this node do not match the digests recorded at entry {} of the log", round_.index)
+               "the rows of this node do not match the digests recorded at entry {} of the log",
+               round_.index)
              .hint("aerolith.digest_buckets shows where the rows differ."));
     (void)digests_.begin_round(asking_);  // shows the difference to all nodes
 }

@@ -3,7 +3,7 @@
 #include <atomic>
 #include <mutex>
 
-#include "cluster/digests/round_watch.h"
+#include "cluster/digests/digest_round_monitor.h"
 #include "storage/ordered_store.h"
 
 namespace aerolith {
@@ -26,11 +26,11 @@ struct ScrubProgress {
     std::int64_t finished_micros = 0;  ///< 0 until the scrub ends
     std::uint64_t files = 0, files_checked = 0;
     std::uint64_t bytes = 0, bytes_checked = 0;  ///< of files
-    RaftIndex index = 0;  ///< of the digest round compared with
+    RaftIndex index = 0;                         ///< of the digest round compared with
     std::uint64_t buckets = 0, buckets_checked = 0;
     std::uint64_t rows_checked = 0;
     std::uint64_t differences = 0;  ///< number of differing buckets
-    Diagnostic failure;  ///< set for kFailed and kIncomplete
+    Diagnostic failure;             ///< set for kFailed and kIncomplete
 
     bool runs() const {
         return state == State::kFiles || state == State::kDigests || state == State::kRows;
@@ -106,14 +106,14 @@ class Scrub {
     // Accessed only on the service's thread.
     std::vector<StoreFile> files_;
     std::int64_t not_before_ = 0;
-    std::optional<RoundWatch> requested_;
+    std::optional<DigestRoundMonitor> requested_;
     std::optional<PinnedRows> pinned_;  // since the requested round began
     unsigned rounds_requested_ = 0;
     Deadline leader_deadline_;  // while requests for a round fail
     std::int64_t begun_at_;
     bool begins_ = false;
     DigestRound round_;
-    std::unique_ptr<DigestWalk> walk_;
+    std::unique_ptr<DigestScan> walk_;
     CancelToken asking_;
     std::unique_ptr<Service> service_;
 };

@@ -13,15 +13,15 @@ void ElectionLog::first_group_changed(const Leadership& now) {
         report_(Severity::kLog,
                 fmt::format("node {}{} is the leader of group {} in term {}", now.leader,
                             now.leader == groups_.system().self() ? " (this node)" : "",
-                            kLocalGroup, now.term));
+                            kSystemGroup, now.term));
     else if (before.leader != 0)
         report_(
             Severity::kLog,
             fmt::format("group {} has lost its leader of term {}, node {}; waiting for an election",
-                        kLocalGroup, before.term, before.leader));
+                        kSystemGroup, before.term, before.leader));
     else if (before.term != 0)
         report_(Severity::kLog,
-                fmt::format("group {} has an election in term {}", kLocalGroup, now.term));
+                fmt::format("group {} has an election in term {}", kSystemGroup, now.term));
 }
 
 void ElectionLog::summarize_other_groups() {
@@ -32,7 +32,7 @@ void ElectionLog::summarize_other_groups() {
     std::size_t changed = 0;
     for (const auto& replica : groups_.all()) {
         const std::uint64_t group = replica->group();
-        if (group == kLocalGroup) continue;
+        if (group == kSystemGroup) continue;
         const Leadership now = current[group] = replica->leadership();
         const Leadership before = reported_[group];
         if (now == before || (now.leader == 0 && before.leader == 0)) continue;

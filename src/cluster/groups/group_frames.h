@@ -10,10 +10,10 @@ namespace aerolith {
 
 // Multiplexes the frames of several Raft groups into one message between two nodes:
 //   message = { group(u64) frame(u32 size, bytes) }*
-// A frame is a RaftFrame (raft_frame.h), except for kBeatGroup (node_pulse.h) and kLeadNewsGroup (lead_news.h).
+// A frame is a RaftFrame (raft_frame.h), except for kHeartbeatGroup (node_liveness.h) and kLeaderAnnouncementGroup (leader_announcer.h).
 
-inline constexpr std::uint64_t kBeatGroup = 0;
-inline constexpr std::uint64_t kLeadNewsGroup = UINT64_MAX;
+inline constexpr std::uint64_t kHeartbeatGroup = 0;
+inline constexpr std::uint64_t kLeaderAnnouncementGroup = UINT64_MAX;
 
 void append_group_frame(std::string& message, std::uint64_t group, std::string_view frame);
 /// Calls `each` for every frame. Safe for untrusted input: stops with an error at the first malformed frame.

@@ -9,14 +9,14 @@ namespace aerolith {
 
 namespace {
 
-bool is_right(const PartName& part, const PartsAnswer& answer) {
+bool is_right(const PartRef& part, const PartsResponse& answer) {
     if (answer.parts.size() != 1 || answer.parts[0].index != part.index) return false;
     ByteReader reader(answer.parts[0].body);
     const Result<StagePart> stored = StagePart::decode(reader);
     return stored.ok() && digest_of(stored->writes) == part.digest;
 }
 
-bool is_behind(const Result<PartsAnswer>& answer) {
+bool is_behind(const Result<PartsResponse>& answer) {
     return !answer.ok() && answer.error().state() == SqlState::kCannotConnectNow;
 }
 
@@ -38,11 +38,11 @@ void PartFetcher::ask(RaftNode from, const PartsRequest& request, Answered then)
     fetch_(from, request.encode(),
            [self = shared_from_this(), from, then = std::move(then)](Result<std::string> answer) {
                if (!answer.ok()) return then(answer.take_error(), from);
-               then(PartsAnswer::decode(*answer), from);
+               then(PartsResponse::decode(*answer), from);
            });
 }
 
-bool PartFetcher::store(std::uint64_t group, const std::vector<PartsAnswer::Part>& parts,
+bool PartFetcher::store(std::uint64_t group, const std::vector<PartsResponse::Part>& parts,
                         RaftIndex entry) {
     const std::unique_lock<std::mutex> held = system_.hold_to_write();
     if (!held || system_.applied_index() >= entry) return false;
@@ -59,7 +59,7 @@ void PartFetcher::stop() {
 
 void PartFetcher::ask_for_log(RaftNode from, RaftIndex behind) {
     ByteWriter request;
-    request.put(kEntriesAsked).put(behind);
+    request.put(kEntriesRequestTag).put(behind);
     fetch_(
         from, request.take(), [self = shared_from_this(), from](const Result<std::string>& answer) {
             Result<RaftMessage> message =
@@ -74,7 +74,7 @@ void PartFetcher::ask_for_log(RaftNode from, RaftIndex behind) {
 
 // --- Single parts
 
-void PartFetcher::want(const PartName& part, RaftIndex entry) {
+void PartFetcher::want(const PartRef& part, RaftIndex entry) {
     {
         std::lock_guard lock(mutex_);
         const auto [wanted, is_new] = wanted_.try_emplace({part.group, part.index});
@@ -86,7 +86,7 @@ void PartFetcher::want(const PartName& part, RaftIndex entry) {
     ask_for(part);
 }
 
-void PartFetcher::ask_for(const PartName& part) {
+void PartFetcher::ask_for(const PartRef& part) {
     const std::vector<RaftNode> nodes = sources(part.group);
     RaftNode from;
     {
@@ -100,12 +100,12 @@ void PartFetcher::ask_for(const PartName& part) {
         one.is_asked = true;
     }
     ask(from, {part.group, part.index, part.index, 0},
-        [this, part](const Result<PartsAnswer>& answer, RaftNode asked) {
+        [this, part](const Result<PartsResponse>& answer, RaftNode asked) {
             take(part, answer, asked);
         });
 }
 
-void PartFetcher::take(const PartName& part, const Result<PartsAnswer>& answer, RaftNode from) {
+void PartFetcher::take(const PartRef& part, const Result<PartsResponse>& answer, RaftNode from) {
     std::lock_guard storing(storing_);
     if (stopped_) return;
     const std::vector<RaftNode> nodes = sources(part.group);
@@ -122,7 +122,7 @@ void PartFetcher::take(const PartName& part, const Result<PartsAnswer>& answer, 
         const bool ended = answer.ok() && answer->parts.empty();
         one.was_ended = one.was_ended || ended;
         // A member that stays down, or that sends wrong data, must not stall this node for ever.
-        const bool is_overdue = clock_.monotonic_nanos() - one.since > kPatience;
+        const bool is_overdue = clock_.monotonic_nanos() - one.since > kTimeout;
         if (ended || is_behind(answer) || (is_overdue && !is_usable)) one.without.insert(from);
         is_gone = is_overdue && one.was_ended && std::ranges::all_of(nodes, [&](RaftNode node) {
                       return one.without.contains(node);
@@ -151,11 +151,11 @@ bool PartFetcher::is_catching_up(std::uint64_t group) const {
     return catching_up_.contains(group);
 }
 
-bool PartFetcher::holds_back(const std::vector<PartName>& parts) const {
+bool PartFetcher::holds_back(const std::vector<PartRef>& parts) const {
     std::lock_guard lock(mutex_);
     if (catching_up_.empty()) return false;
     const std::int64_t now = clock_.monotonic_nanos();
-    return std::ranges::any_of(parts, [&](const PartName& part) {
+    return std::ranges::any_of(parts, [&](const PartRef& part) {
         const auto found = catching_up_.find(part.group);
         return found != catching_up_.end() && now < found->second.held_until;
     });
@@ -177,7 +177,7 @@ void PartFetcher::go_on(std::uint64_t group) {
         const RaftIndex last = one.last;
         catching_up_.erase(found);
         lock.unlock();
-        if (const auto replica = find_(group)) replica->parts_are_here(last);
+        if (const auto replica = find_(group)) replica->on_parts_fetched(last);
         return;
     }
     const bool is_held = now < one.held_until;
@@ -193,7 +193,7 @@ void PartFetcher::go_on(std::uint64_t group) {
     const PartsRequest request{group, one.next, one.last, one.applied};
     lock.unlock();
     ask(nodes[attempt % nodes.size()], request,
-        [this, group, attempt](const Result<PartsAnswer>& answer, RaftNode) {
+        [this, group, attempt](const Result<PartsResponse>& answer, RaftNode) {
             take_page(group, attempt, answer);
         });
 }
@@ -207,7 +207,7 @@ PartFetcher::CatchUp* PartFetcher::awaiting(std::uint64_t group, std::size_t att
 }
 
 void PartFetcher::take_page(std::uint64_t group, std::size_t attempt,
-                            const Result<PartsAnswer>& answer) {
+                            const Result<PartsResponse>& answer) {
     std::lock_guard storing(storing_);
     if (stopped_) return;
     {
@@ -232,7 +232,7 @@ void PartFetcher::take_page(std::uint64_t group, std::size_t attempt,
 }
 
 void PartFetcher::run() {
-    std::vector<PartName> due;
+    std::vector<PartRef> due;
     std::vector<std::uint64_t> groups;
     {
         std::lock_guard lock(mutex_);
@@ -244,7 +244,7 @@ void PartFetcher::run() {
         }
         for (const auto& [group, one] : catching_up_) groups.push_back(group);
     }
-    for (const PartName& part : due) ask_for(part);
+    for (const PartRef& part : due) ask_for(part);
     for (const std::uint64_t group : groups) go_on(group);
 }
 

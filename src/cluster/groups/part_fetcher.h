@@ -7,7 +7,7 @@
 
 #include "cluster/groups/part_service.h"
 #include "cluster/groups/part_transfer.h"
-#include "cluster/state/state_transfer.h"
+#include "cluster/state/snapshot_transfer.h"
 #include "runtime/clock.h"
 
 namespace aerolith {
@@ -28,14 +28,14 @@ class PartFetcher : public std::enable_shared_from_this<PartFetcher> {
 
     /// Requests a part that the system group's entry at index `entry` needs. Call repeatedly until the part is in the
     /// store.
-    void want(const PartName& part, RaftIndex entry);
+    void want(const PartRef& part, RaftIndex entry);
     /// Requests all pending parts of `group` up to index `last`, after which its log restarts. Calls
-    /// RaftReplica::parts_are_here() once they are in the store.
+    /// RaftReplica::on_parts_fetched() once they are in the store.
     void want_all(std::uint64_t group, RaftIndex last);
     bool is_catching_up(std::uint64_t group) const;
     /// Returns whether an entry that references these parts must wait for a running catch-up. Otherwise the catch-up
     /// could store a part again after the entry has erased it.
-    bool holds_back(const std::vector<PartName>& parts) const;
+    bool holds_back(const std::vector<PartRef>& parts) const;
     /// Fetches the system group's committed entries after index `behind` from a node, and passes them to
     /// RaftReplica::take_missed().
     void ask_for_log(RaftNode from, RaftIndex behind);
@@ -48,22 +48,22 @@ class PartFetcher : public std::enable_shared_from_this<PartFetcher> {
     static constexpr std::int64_t kAgainNanos = 50'000'000;
     static constexpr std::int64_t kLongestHold = 500'000'000;
     /// After this time, a part that no source can provide is considered gone.
-    static constexpr std::int64_t kPatience = 3'000'000'000;
+    static constexpr std::int64_t kTimeout = 3'000'000'000;
 
     struct Wanted {
-        PartName part;
+        PartRef part;
         RaftIndex entry = 0;
         bool is_asked = false;
         std::int64_t ask_at = 0;
         std::int64_t since = 0;
         std::set<RaftNode> without;  ///< nodes that do not have the part, or not yet
-        bool was_ended = false;  ///< some node has already erased the part
+        bool was_ended = false;      ///< some node has already erased the part
         std::size_t attempts = 0;
     };
     struct CatchUp {
         RaftIndex last = 0;
-        RaftIndex next = 0;  ///< first index not fetched yet
-        RaftIndex applied = 0;  ///< system group's applied index when the hold began
+        RaftIndex next = 0;           ///< first index not fetched yet
+        RaftIndex applied = 0;        ///< system group's applied index when the hold began
         std::int64_t held_until = 0;  ///< entries with parts of the group wait until then
         std::int64_t ask_at = 0;
         std::size_t attempts = 0;
@@ -71,20 +71,20 @@ class PartFetcher : public std::enable_shared_from_this<PartFetcher> {
         bool is_whole = false;
         RaftIndex finished_at = 0;  ///< done once the system group has applied this entry
     };
-    using Answered = std::function<void(const Result<PartsAnswer>&, RaftNode from)>;
+    using Answered = std::function<void(const Result<PartsResponse>&, RaftNode from)>;
 
     /// Returns the other voters of the group, with the leader first.
     std::vector<RaftNode> sources(std::uint64_t group) const;
     void ask(RaftNode from, const PartsRequest& request, Answered then);
-    void ask_for(const PartName& part);
-    void take(const PartName& part, const Result<PartsAnswer>& answer, RaftNode from);
+    void ask_for(const PartRef& part);
+    void take(const PartRef& part, const Result<PartsResponse>& answer, RaftNode from);
     void go_on(std::uint64_t group);
-    void take_page(std::uint64_t group, std::size_t attempt, const Result<PartsAnswer>& answer);
+    void take_page(std::uint64_t group, std::size_t attempt, const Result<PartsResponse>& answer);
     /// Returns the catch-up that is waiting for exactly this attempt, or nullptr. REQUIRES: mutex_ is held.
     CatchUp* awaiting(std::uint64_t group, std::size_t attempt);
     /// Writes the parts to the store. Returns false if that fails, a snapshot is being installed, or `entry` is already
     /// applied.
-    bool store(std::uint64_t group, const std::vector<PartsAnswer::Part>& parts,
+    bool store(std::uint64_t group, const std::vector<PartsResponse::Part>& parts,
                RaftIndex entry = UINT64_MAX);
 
     RaftReplica& system_;
@@ -93,7 +93,7 @@ class PartFetcher : public std::enable_shared_from_this<PartFetcher> {
     const FetchState fetch_;
     Clock& clock_;
 
-    std::mutex storing_;  // lock before the replica's mutexes and mutex_
+    std::mutex storing_;    // lock before the replica's mutexes and mutex_
     bool stopped_ = false;  // under storing_
     mutable std::mutex mutex_;
     std::map<std::pair<std::uint64_t, RaftIndex>, Wanted> wanted_;  // under mutex_

@@ -9,9 +9,9 @@ namespace {
 constexpr std::chrono::milliseconds kLookAtLeader{20};
 constexpr std::chrono::milliseconds kLookAtApplied{1};
 /// Timeouts for an unanswered attempt, for a group without a leader, and for a part as a whole.
-constexpr std::chrono::seconds kAnswerPatience{3};
-constexpr std::chrono::seconds kLeaderPatience{10};
-constexpr std::chrono::seconds kPartPatience{60};
+constexpr std::chrono::seconds kAnswerTimeout{3};
+constexpr std::chrono::seconds kLeaderTimeout{10};
+constexpr std::chrono::seconds kPartTimeout{60};
 /// Limit on bytes in flight, so that parts do not starve other traffic between nodes.
 constexpr std::size_t kBytesAtOnce = 8u << 20;
 
@@ -111,16 +111,16 @@ PartService::AttemptPtr PartService::attempt(const Part& part, bool sync) {
 
 Status PartService::complete(const Part& part, AttemptPtr& current, bool sync,
                              const std::function<bool()>& go_on) {
-    const Deadline end = Deadline::after(kPartPatience);
-    Deadline leaderless = Deadline::after(kLeaderPatience * failure_timeout_scale);
-    Deadline patience = Deadline::after(kAnswerPatience);
+    const Deadline end = Deadline::after(kPartTimeout);
+    Deadline leaderless = Deadline::after(kLeaderTimeout * failure_timeout_scale);
+    Deadline patience = Deadline::after(kAnswerTimeout);
     for (;;) {
         if (current && current->index != 0) {
             if (is_staged(part.group, *current, go_on)) return {};
             current = nullptr;
         }
         if (leadership(part.group).leader != 0)
-            leaderless = Deadline::after(kLeaderPatience * failure_timeout_scale);
+            leaderless = Deadline::after(kLeaderTimeout * failure_timeout_scale);
         if (!go_on() || leaderless.passed() || end.passed()) return no_group_leader(part.group);
         Event never;
         Event& answered = current ? current->answered : never;
@@ -132,7 +132,7 @@ Status PartService::complete(const Part& part, AttemptPtr& current, bool sync,
             (void)wait(never, Deadline::after(kLookAtLeader));  // leadership is changing
         give_up(current);
         current = attempt(part, sync);
-        patience = Deadline::after(kAnswerPatience);
+        patience = Deadline::after(kAnswerTimeout);
     }
 }
 
@@ -141,7 +141,7 @@ bool PartService::is_staged(std::uint64_t group, const Attempt& attempt,
                             const std::function<bool()>& go_on) {
     if (!attempt.digest) return true;
     const std::shared_ptr<RaftReplica> replica = state_->find(group);
-    const Deadline patience = Deadline::after(kAnswerPatience);
+    const Deadline patience = Deadline::after(kAnswerTimeout);
     while (replica->applied_index() < attempt.index) {
         if (!go_on() || patience.passed()) return false;
         Event never;
@@ -175,18 +175,18 @@ Result<std::vector<std::uint64_t>> PartService::stage(const std::vector<Part>& p
     return places;
 }
 
-std::vector<KeptPart> PartService::kept_elsewhere(std::uint64_t group) {
-    std::vector<KeptPart> kept;
+std::vector<PendingPart> PartService::remote_pending_parts(std::uint64_t group) {
+    std::vector<PendingPart> kept;
     const std::shared_ptr<RaftReplica> replica = state_->find(group);
-    if (!replica || !replica->is_outside()) return kept;
+    if (!replica || !replica->is_spare()) return kept;
     ByteWriter request;
     request.put(group);
     const Result<std::string> answer =
         state_->network.call(replica->status().leader, PeerService::kParts, request.take(),
-                             Deadline::after(kAnswerPatience));
+                             Deadline::after(kAnswerTimeout));
     if (!answer.ok()) return kept;
     for (ByteReader reader(*answer); reader.rest().size() >= 3 * sizeof(std::uint64_t);) {
-        KeptPart& part = kept.emplace_back();
+        PendingPart& part = kept.emplace_back();
         part.group = group;
         for (std::uint64_t* field : {&part.index, &part.epoch, &part.number})
             *field = reader.get<std::uint64_t>().value();
@@ -197,7 +197,7 @@ std::vector<KeptPart> PartService::kept_elsewhere(std::uint64_t group) {
 Result<std::string> PartService::called(RaftNode, std::string_view request, CancelToken&) {
     ByteReader reader(request);
     ByteWriter answer;
-    for (const KeptPart& part : TRY(kept_parts(store_, TRY(reader.get<std::uint64_t>()))))
+    for (const PendingPart& part : TRY(pending_parts(store_, TRY(reader.get<std::uint64_t>()))))
         answer.put(part.index).put(part.epoch).put(part.number);
     return answer.take();
 }

@@ -32,7 +32,7 @@ class PartLogs {
                                                      const std::function<bool()>& go_on) = 0;
     /// Asks the group's leader for its pending parts if this node is a spare of the group. Returns an empty list
     /// otherwise, or if the request fails.
-    virtual std::vector<KeptPart> kept_elsewhere(std::uint64_t group) = 0;
+    virtual std::vector<PendingPart> remote_pending_parts(std::uint64_t group) = 0;
 };
 
 /// Implements PartLogs by forwarding each part to the leader of its group. Thread-safe.
@@ -53,7 +53,7 @@ class PartService final : public PeerHandler, public PartLogs {
 
     Result<std::vector<std::uint64_t>> stage(const std::vector<Part>& parts, bool sync,
                                              const std::function<bool()>& go_on) override;
-    std::vector<KeptPart> kept_elsewhere(std::uint64_t group) override;
+    std::vector<PendingPart> remote_pending_parts(std::uint64_t group) override;
     /// Wakes all waiters, and stops sending proposals and responses.
     void stop();
 

@@ -1,7 +1,7 @@
 #include "cluster/groups/part_transfer.h"
 
+#include "cluster/state/snapshot_transfer.h"
 #include "cluster/state/state_names.h"
-#include "cluster/state/state_transfer.h"
 
 namespace aerolith {
 
@@ -11,14 +11,14 @@ constexpr std::size_t kAnswerBytes = 4u << 20;
 
 Result<RaftIndex> applied_here(MvccStore& store) {
     std::string value;
-    if (!TRY(store.get_state(state_names::applied(kLocalGroup), value))) return RaftIndex{0};
+    if (!TRY(store.get_state(state_names::applied(kSystemGroup), value))) return RaftIndex{0};
     return TRY(decode_applied(value)).index;
 }
 
-Result<PartsAnswer> kept_parts(MvccStore& store, const PartsRequest& asked,
-                               std::deque<std::string>& bodies) {
-    TRY(check_applied(store, {{kLocalGroup, asked.applied}, {asked.group, asked.last}}));
-    PartsAnswer answer;
+Result<PartsResponse> pending_parts(MvccStore& store, const PartsRequest& asked,
+                                    std::deque<std::string>& bodies) {
+    TRY(check_applied(store, {{kSystemGroup, asked.applied}, {asked.group, asked.last}}));
+    PartsResponse answer;
     std::size_t bytes = 0;
     const std::string end = state_names::part(asked.group, asked.last);
     auto parts = store.iterate_state(state_names::kPartPrefix);
@@ -36,8 +36,9 @@ Result<PartsAnswer> kept_parts(MvccStore& store, const PartsRequest& asked,
 }
 
 /// Builds a response from a log entry; it has no parts unless the entry is a StagePart.
-Result<std::string> answer_with(const PartsAnswer& empty, RaftIndex index, const RaftBytes& entry) {
-    PartsAnswer answer = empty;
+Result<std::string> answer_with(const PartsResponse& empty, RaftIndex index,
+                                const RaftBytes& entry) {
+    PartsResponse answer = empty;
     ByteReader reader(*entry);
     if (TRY(reader.get<CommandKind>()) == CommandKind::kStagePart)
         answer.parts.push_back({index, reader.rest()});
@@ -48,7 +49,7 @@ Result<std::string> answer_with(const PartsAnswer& empty, RaftIndex index, const
 
 std::string PartsRequest::encode() const {
     ByteWriter writer;
-    writer.put(kPartsAsked).put(group).put(first).put(last).put(applied);
+    writer.put(kPartsRequestTag).put(group).put(first).put(last).put(applied);
     return writer.take();
 }
 
@@ -63,16 +64,16 @@ Result<PartsRequest> PartsRequest::decode(std::string_view bytes) {
     return request;
 }
 
-std::string PartsAnswer::encode() const {
+std::string PartsResponse::encode() const {
     ByteWriter writer;
     writer.put(applied).put(static_cast<std::uint8_t>(more));
     for (const Part& part : parts) writer.put(part.index).put(part.body);
     return writer.take();
 }
 
-Result<PartsAnswer> PartsAnswer::decode(std::string_view bytes) {
+Result<PartsResponse> PartsResponse::decode(std::string_view bytes) {
     ByteReader reader(bytes);
-    PartsAnswer answer;
+    PartsResponse answer;
     answer.applied = TRY(reader.get<RaftIndex>());
     answer.more = TRY(reader.get<std::uint8_t>()) != 0;
     while (!reader.at_end()) {
@@ -87,7 +88,7 @@ void serve_parts(MvccStore& store, const FindEntry& find_entry, std::string_view
     const Result<PartsRequest> asked = PartsRequest::decode(request);
     if (!asked.ok()) return respond(asked.error().clone());
     std::deque<std::string> bodies;
-    Result<PartsAnswer> kept = kept_parts(store, *asked, bodies);
+    Result<PartsResponse> kept = pending_parts(store, *asked, bodies);
     if (!kept.ok()) return respond(kept.take_error());
     if (!kept->parts.empty() || asked->first != asked->last) return respond(kept->encode());
     find_entry(asked->group, asked->last,

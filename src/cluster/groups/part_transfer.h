@@ -7,17 +7,17 @@
 namespace aerolith {
 
 // Protocol for fetching transaction parts (commands/parts.h) from a node that has the log of their group.
-//   request  = kPartsAsked(u8) group(u64) first(u64) last(u64) applied(u64)
+//   request  = kPartsRequestTag(u8) group(u64) first(u64) last(u64) applied(u64)
 //   response = applied(u64) more(u8) { index(u64) part(u32 size, bytes: the body of a StagePart) }*
 // `applied` is an index of the system group's log. In a request it is the minimum that the responder must have applied;
 // in a response it is what the responder had applied after reading the parts.
 
 /// First byte of a request for parts. Snapshot requests use the same channel and start with a lower version number.
-inline constexpr std::uint8_t kPartsAsked = 200;
+inline constexpr std::uint8_t kPartsRequestTag = 200;
 
 /// First byte of a request for the system group's entries after an index(u64). The response comes from
-/// RaftReplica::committed_behind().
-inline constexpr std::uint8_t kEntriesAsked = 201;
+/// RaftReplica::committed_after().
+inline constexpr std::uint8_t kEntriesRequestTag = 201;
 
 /// Requests the pending parts of `group` with log indexes from `first` to `last`, inclusive.
 struct PartsRequest {
@@ -29,7 +29,7 @@ struct PartsRequest {
     static Result<PartsRequest> decode(std::string_view bytes);
 };
 
-struct PartsAnswer {
+struct PartsResponse {
     struct Part {
         RaftIndex index = 0;
         std::string_view body;
@@ -40,7 +40,7 @@ struct PartsAnswer {
 
     std::string encode() const;
     /// The result holds views into `bytes`.
-    static Result<PartsAnswer> decode(std::string_view bytes);
+    static Result<PartsResponse> decode(std::string_view bytes);
 };
 
 /// Looks up an entry in a group's in-memory log and calls `then` on any thread; see RaftReplica::entry().

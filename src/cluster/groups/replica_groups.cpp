@@ -11,7 +11,7 @@ namespace aerolith {
 namespace {
 
 /// Minimum log retention per group for lagging followers, regardless of the number of groups.
-constexpr std::size_t kLeastKeptBytes = 256u << 10;
+constexpr std::size_t kMinKeptBytes = 256u << 10;
 
 }  // namespace
 
@@ -33,16 +33,16 @@ ReplicaGroups::~ReplicaGroups() {
 
 Status ReplicaGroups::open() {
     DEBUG_ASSERT(!system_ && !started_);
-    std::shared_ptr<RaftReplica> system = make(kLocalGroup);
+    std::shared_ptr<RaftReplica> system = make(kSystemGroup);
     system_ = system.get();
     parts_ = std::make_shared<PartFetcher>(
         *system_, [this](std::uint64_t group) { return find(group); }, store_, fetch_,
         runtime_.clock);
-    replicas_.emplace(kLocalGroup, std::move(system));
+    replicas_.emplace(kSystemGroup, std::move(system));
     {
         std::lock_guard creating(create_mutex_);
         logs_ = TRY(recover_logs(log_));
-        without_state_ = TRY(is_taking_over(store_));
+        without_state_ = TRY(is_installing_snapshot(store_));
         if (!without_state_) TRY(begin(*system_));
     }
     return without_state_ ? Status() : follow_stored_map();
@@ -51,15 +51,15 @@ Status ReplicaGroups::open() {
 std::shared_ptr<RaftReplica> ReplicaGroups::make(std::uint64_t group) {
     RaftReplicaOptions options = options_.replica;
     options.raft.group = group;
-    options.founder = options.founder && group == kLocalGroup;
-    options.needed_behind = [this, group] { return options_.needed_behind(group); };
-    if (group == kLocalGroup && !options_.system_rests) options.rest_after = 0;
+    options.founder = options.founder && group == kSystemGroup;
+    options.retain_after = [this, group] { return options_.retain_after(group); };
+    if (group == kSystemGroup && !options_.system_quiesces) options.quiesce_after = 0;
     options.heard_at = [this](RaftNode node) { return pulse_.part_at(node); };
     options.need_state = [this] { takeover_->begin(); };
-    if (group != kLocalGroup)
+    if (group != kSystemGroup)
         options.need_parts = [this, group](RaftIndex last) { parts_->want_all(group, last); };
     options.on_conviction = [this, group](const Evidence& evidence) { share(group, evidence); };
-    if (group == kLocalGroup)
+    if (group == kSystemGroup)
         options.ready = [this](RaftIndex index, std::string_view entry) {
             return has_parts_of(index, entry);
         };
@@ -75,23 +75,23 @@ std::shared_ptr<RaftReplica> ReplicaGroups::make(std::uint64_t group) {
 }
 
 bool ReplicaGroups::has_parts_of(RaftIndex index, std::string_view entry) {
-    Result<std::vector<PartName>> parts = named_parts(entry);
+    Result<std::vector<PartRef>> parts = referenced_parts(entry);
     if (!parts.ok() || parts->empty()) return true;  // applying it reports the error
     if (parts_->holds_back(*parts)) return false;
     if (options_.placement && !options_.placement->is_everywhere())
         parts = needed_parts(entry, options_.placement);
     bool all_here = true;
-    for (const PartName& part : *parts)
+    for (const PartRef& part : *parts)
         all_here = has_part(part, index, drops_parts(entry)) && all_here;
     return all_here;
 }
 
 /// A DropParts waits for the part's own log, because a part stored after its drop would leak until this node becomes
 /// leader. If no log delivers the part, it is unlikely to arrive at all.
-bool ReplicaGroups::has_part(const PartName& part, RaftIndex entry, bool is_dropped) {
+bool ReplicaGroups::has_part(const PartRef& part, RaftIndex entry, bool is_dropped) {
     const auto replica = find(part.group);
     if (!replica || replica->is_suspended()) return false;
-    if (!replica->is_outside()) {
+    if (!replica->is_spare()) {
         if (replica->applied_index() >= part.index) return true;
         if (!parts_->is_catching_up(part.group)) return false;
     }
@@ -122,7 +122,7 @@ Status ReplicaGroups::follow_stored_map() {
 }
 
 Status ReplicaGroups::follow(const std::vector<Shard>& map) {
-    std::set<std::uint64_t> groups{kLocalGroup};
+    std::set<std::uint64_t> groups{kSystemGroup};
     for (const Shard& shard : map) groups.insert(shard.group);
     std::lock_guard creating(create_mutex_);
     if (stopping_) return {};
@@ -171,12 +171,12 @@ void ReplicaGroups::share_memory() {
     std::lock_guard lock(mutex_);
     const std::size_t share = kept_bytes_ / replicas_.size();
     for (const auto& [group, replica] : replicas_)
-        replica->set_kept_bytes(std::max(share, std::min(kept_bytes_, kLeastKeptBytes)));
+        replica->set_kept_bytes(std::max(share, std::min(kept_bytes_, kMinKeptBytes)));
 }
 
 void ReplicaGroups::start() {
-    takeover_ = std::make_unique<StateTakeover>(takeover_host(), store_, fetch_, runtime_,
-                                                options_.replica.on_fatal);
+    takeover_ = std::make_unique<SnapshotInstaller>(installer_host(), store_, fetch_, runtime_,
+                                                    options_.replica.on_fatal);
     for (std::size_t i = 0; i < kSteppers; ++i)
         steppers_.push_back(
             std::make_unique<ReplicaStepper>(i == 0 ? "raft" : fmt::format("raft {}", i), log_,
@@ -193,7 +193,7 @@ void ReplicaGroups::start() {
 }
 
 ReplicaStepper& ReplicaGroups::stepper_of(std::uint64_t group) {
-    if (group == kLocalGroup) return *steppers_.front();
+    if (group == kSystemGroup) return *steppers_.front();
     return *steppers_[1 + group % (kSteppers - 1)];
 }
 
@@ -203,7 +203,7 @@ void ReplicaGroups::beat() {
         if (!stepper->is_alive()) return;
     }
     std::string message;
-    append_group_frame(message, kBeatGroup, pulse_.beat());
+    append_group_frame(message, kHeartbeatGroup, pulse_.beat());
     for (const RaftMember& member : system_->status().configuration) {
         if (member.id != system_->self()) send_(member.id, message);
     }
@@ -218,8 +218,8 @@ void ReplicaGroups::disconnected(RaftNode node) {
 }
 
 void ReplicaGroups::keep_alive() {
-    for (RaftNode node : pulse_.fallen_silent(runtime_.clock.monotonic_nanos())) lose(node);
-    if (options_.system_rests || list().size() > 1) beat();
+    for (RaftNode node : pulse_.newly_timed_out(runtime_.clock.monotonic_nanos())) lose(node);
+    if (options_.system_quiesces || list().size() > 1) beat();
     for (const auto& replica : all()) {
         replica->keep_alive([&](RaftNode to, const std::string& frame) {
             std::string message;
@@ -230,7 +230,7 @@ void ReplicaGroups::keep_alive() {
     lead_news_.run(all(), runtime_.clock.monotonic_nanos(),
                    [this](RaftNode to, const std::string& news) {
                        std::string message;
-                       append_group_frame(message, kLeadNewsGroup, news);
+                       append_group_frame(message, kLeaderAnnouncementGroup, news);
                        send_(to, std::move(message));
                    });
     parts_->run();
@@ -272,9 +272,10 @@ std::vector<std::shared_ptr<RaftReplica>> ReplicaGroups::all() const {
 void ReplicaGroups::receive(RaftNode from, std::string_view message) {
     (void)for_each_group_frame(message, [&](std::uint64_t group, std::string_view frame) {
         if (auto replica = find(group)) return replica->receive(from, frame);
-        if (group == kLeadNewsGroup)
-            (void)LeadNews::hear(from, frame, [this](std::uint64_t told) { return find(told); });
-        if (group == kBeatGroup && pulse_.beats(from, frame, runtime_.clock.monotonic_nanos()))
+        if (group == kLeaderAnnouncementGroup)
+            (void)LeaderAnnouncer::hear(from, frame,
+                                        [this](std::uint64_t told) { return find(told); });
+        if (group == kHeartbeatGroup && pulse_.beats(from, frame, runtime_.clock.monotonic_nanos()))
             lose(from);
     });
 }

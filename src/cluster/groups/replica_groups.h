@@ -1,10 +1,10 @@
 #pragma once
 
-#include "cluster/groups/lead_news.h"
-#include "cluster/groups/node_pulse.h"
+#include "cluster/groups/leader_announcer.h"
+#include "cluster/groups/node_liveness.h"
 #include "cluster/groups/part_fetcher.h"
 #include "cluster/groups/replica_stepper.h"
-#include "cluster/groups/state_takeover.h"
+#include "cluster/groups/snapshot_installer.h"
 #include "cluster/replica/raft_replica.h"
 #include "cluster/shards/shard_map.h"
 
@@ -21,9 +21,9 @@ struct ReplicaGroupsOptions {
     /// Called before a snapshot replaces the node's data. No reads may be running when it returns.
     std::function<void()> before_install;
     /// Whether the system group is also quiesced when idle. A quiesced leader has no lease.
-    bool system_rests = false;
+    bool system_quiesces = false;
     /// Returns an index after which a group's log must not be truncated, regardless of its size.
-    std::function<RaftIndex(std::uint64_t group)> needed_behind = [](std::uint64_t) {
+    std::function<RaftIndex(std::uint64_t group)> retain_after = [](std::uint64_t) {
         return UINT64_MAX;
     };
     /// Decides which rows this node stores; nullptr means all.
@@ -79,7 +79,8 @@ class ReplicaGroups {
     /// Reports that the connection to the node has closed.
     void disconnected(RaftNode node);
     /// Serves another node's request for snapshot data, transaction parts or log entries. Callable from any thread.
-    void serve_state(RaftNode to, std::string_view request, const StateExports::Respond& respond);
+    void serve_state(RaftNode to, std::string_view request,
+                     const SnapshotExports::Respond& respond);
     /// Returns, by group, the index up to which the log may be deleted. Call after a flush of the store. `log_bytes` is
     /// the number of bytes written to the log since it was opened.
     Result<std::map<std::uint64_t, std::uint64_t>> droppable(std::uint64_t log_bytes);
@@ -106,11 +107,12 @@ class ReplicaGroups {
     void close(std::uint64_t group);
     /// Returns whether this node has the transaction parts it needs for the entry, and requests missing ones.
     bool has_parts_of(RaftIndex index, std::string_view entry);
-    bool has_part(const PartName& part, RaftIndex entry, bool is_dropped);
+    bool has_part(const PartRef& part, RaftIndex entry, bool is_dropped);
 
-    Result<std::unique_ptr<StateExport>> export_state(RaftNode to, const LeastApplied& least);
-    TakeoverHost takeover_host();
-    LeastApplied least_state();
+    Result<std::unique_ptr<SnapshotExport>> export_state(RaftNode to,
+                                                         const MinAppliedIndexes& least);
+    SnapshotInstallerHost installer_host();
+    MinAppliedIndexes min_state();
     void find_entry(std::uint64_t group, RaftIndex index,
                     std::function<void(Result<RaftBytes>)> then) const;
     std::vector<RaftNode> sources();
@@ -125,9 +127,9 @@ class ReplicaGroups {
     Runtime& runtime_;
     Send send_;
     FetchState fetch_;
-    StateExports exports_;
-    NodePulse pulse_;
-    LeadNews lead_news_;
+    SnapshotExports exports_;
+    NodeLiveness pulse_;
+    LeaderAnnouncer lead_news_;
 
     std::mutex create_mutex_;  // serializes creation; lock before mutex_
     bool started_ = false;     // under create_mutex_
@@ -143,7 +145,7 @@ class ReplicaGroups {
     RaftReplica* system_ = nullptr;
     std::vector<std::unique_ptr<ReplicaStepper>> steppers_;
     std::shared_ptr<PartFetcher> parts_;
-    std::unique_ptr<StateTakeover> takeover_;
+    std::unique_ptr<SnapshotInstaller> takeover_;
     std::unique_ptr<Service> keep_alive_;
 };
 

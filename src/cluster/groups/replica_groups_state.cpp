@@ -6,56 +6,59 @@
 namespace aerolith {
 
 void ReplicaGroups::serve_state(RaftNode to, std::string_view request,
-                                const StateExports::Respond& respond) {
-    if (!request.empty() && static_cast<std::uint8_t>(request[0]) == kPartsAsked)
+                                const SnapshotExports::Respond& respond) {
+    if (!request.empty() && static_cast<std::uint8_t>(request[0]) == kPartsRequestTag)
         return serve_parts(
             store_,
             [this](std::uint64_t group, RaftIndex index, auto then) {
                 find_entry(group, index, std::move(then));
             },
             request, respond);
-    if (!request.empty() && static_cast<std::uint8_t>(request[0]) == kEntriesAsked) {
+    if (!request.empty() && static_cast<std::uint8_t>(request[0]) == kEntriesRequestTag) {
         const Result<RaftIndex> behind = ByteReader(request.substr(1)).get<RaftIndex>();
         if (!behind.ok()) return respond(behind.error().clone());
-        return system_->committed_behind(*behind, to, respond);
+        return system_->committed_after(*behind, to, respond);
     }
     exports_.serve(
-        request, [this, to](const LeastApplied& least) { return export_state(to, least); },
+        request, [this, to](const MinAppliedIndexes& least) { return export_state(to, least); },
         respond);
 }
 
 void ReplicaGroups::find_entry(std::uint64_t group, RaftIndex index,
                                std::function<void(Result<RaftBytes>)> then) const {
     if (const auto replica = find(group)) return replica->entry(index, std::move(then));
-    then(error(SqlState::kCannotConnectNow, "consensus group {} does not exist on this node", group));
+    then(error(SqlState::kCannotConnectNow, "consensus group {} does not exist on this node",
+               group));
 }
 
 /// Holding the system group suffices, because only it writes to several column families. The store is flushed first:
 /// the receiver erases its own data, so a crash here must not lose what it had. The placement is checked on this node,
 /// which has applied more of the log.
-Result<std::unique_ptr<StateExport>> ReplicaGroups::export_state(RaftNode to,
-                                                                 const LeastApplied& least) {
+Result<std::unique_ptr<SnapshotExport>> ReplicaGroups::export_state(
+    RaftNode to, const MinAppliedIndexes& least) {
     TRY(check_applied(store_, least));
     TRY(store_.engine().flush());
-    const std::unique_lock<std::mutex> held = system_->hold_soon();
+    const std::unique_lock<std::mutex> held = system_->try_hold_briefly();
     if (!held)
-        return Error(SqlState::kCannotConnectNow, "cannot provide a snapshot: the source node is applying a large transaction");
-    if (system_->is_suspended() || TRY(is_taking_over(store_)))
-        return Error(SqlState::kCannotConnectNow, "cannot provide a snapshot: the source node is installing one itself");
+        return Error(SqlState::kCannotConnectNow,
+                     "cannot provide a snapshot: the source node is applying a large transaction");
+    if (system_->is_suspended() || TRY(is_installing_snapshot(store_)))
+        return Error(SqlState::kCannotConnectNow,
+                     "cannot provide a snapshot: the source node is installing one itself");
     TRY(check_applied(store_, least));
-    const auto applied = least.find(kLocalGroup);
+    const auto applied = least.find(kSystemGroup);
     TRY(options_.may_lose_rows(to, applied == least.end() ? 0 : applied->second));
-    return std::make_unique<StateExport>(store_);
+    return std::make_unique<SnapshotExport>(store_);
 }
 
-TakeoverHost ReplicaGroups::takeover_host() {
-    TakeoverHost host;
+SnapshotInstallerHost ReplicaGroups::installer_host() {
+    SnapshotInstallerHost host;
     host.suspend = [this] {
         system_->suspend();  // from here on no group is created
         for (const auto& replica : all()) replica->suspend();
         if (options_.before_install) options_.before_install();
     };
-    host.least = [this] { return least_state(); };
+    host.least = [this] { return min_state(); };
     host.sources = [this] { return sources(); };
     host.is_needed = [this] {
         std::lock_guard creating(create_mutex_);
@@ -70,14 +73,14 @@ TakeoverHost ReplicaGroups::takeover_host() {
 
 /// The snapshot must reach the start of the system group's log on disk. It must also be at least as new as the old
 /// state, because the other groups continue from their logs and no longer have the parts that it consumed.
-LeastApplied ReplicaGroups::least_state() {
+MinAppliedIndexes ReplicaGroups::min_state() {
     std::lock_guard creating(create_mutex_);
     RaftIndex least = 0;
-    if (const auto log = logs_.find(kLocalGroup); log != logs_.end())
+    if (const auto log = logs_.find(kSystemGroup); log != logs_.end())
         least = log->second.persisted.first_index - 1;
-    if (!without_state_) least = system_->least_state();
-    const Result<RaftIndex> had = applied_before_takeover(store_);
-    return {{kLocalGroup, std::max(least, had.ok() ? *had : 0)}};
+    if (!without_state_) least = system_->min_state();
+    const Result<RaftIndex> had = applied_before_install(store_);
+    return {{kSystemGroup, std::max(least, had.ok() ? *had : 0)}};
 }
 
 /// Puts the leader first, because its state is certain to reach the start of its log.

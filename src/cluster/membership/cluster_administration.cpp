@@ -39,13 +39,17 @@ Result<bool> ClusterAdministration::transfer_leadership(std::uint64_t group, Raf
     if (!replica)
         return error(SqlState::kInvalidParameterValue, "consensus group {} does not exist", group);
     if (!membership_.may_lead(node))
-        return error(SqlState::kObjectNotInPrerequisiteState, "cannot transfer leadership to node {}: it is draining, quarantined or faulty", node).hint("Check the state of the node in aerolith.nodes.");
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot transfer leadership to node {}: it is draining, quarantined or faulty",
+                     node)
+            .hint("Check the state of the node in aerolith.nodes.");
     Job job = jobs().begin("leader hand-over", fmt::format("group {} to node {}", group, node));
     Result<bool> done = await_leader(group, node, cancel);
     if (!done.ok())
         job.finish(done.error().clone());
     else
-        job.finish(*done ? Status() : Error(SqlState::kCannotConnectNow, "leadership transfer timed out"));
+        job.finish(*done ? Status()
+                         : Error(SqlState::kCannotConnectNow, "leadership transfer timed out"));
     return done;
 }
 
@@ -59,7 +63,8 @@ Result<bool> ClusterAdministration::await_leader(std::uint64_t group, RaftNode n
         const RaftNode leader = replica->leadership().leader;
         if (leader == node) return true;
         if (leader != 0 && ask_at.passed()) {
-            Status answer = membership_.ask_to_hand_over(group, leader, node, deadline, cancel);
+            Status answer =
+                membership_.request_leadership_transfer(group, leader, node, deadline, cancel);
             if (!answer.ok() && !may_pass(answer)) return answer.take_error();
             if (answer.ok()) ask_at = Deadline::after(kAskAgain);
         }
@@ -77,7 +82,9 @@ Status ClusterAdministration::ask_leader(const Ask& ask, Deadline deadline, Canc
         }
         TRY(pause(cancel));
     }
-    return Error(SqlState::kCannotConnectNow, "timed out waiting for a leader to accept the cluster change").hint("Check in aerolith.nodes that a quorum of nodes is up, then retry.");
+    return Error(SqlState::kCannotConnectNow,
+                 "timed out waiting for a leader to accept the cluster change")
+        .hint("Check in aerolith.nodes that a quorum of nodes is up, then retry.");
 }
 
 bool ClusterAdministration::is_gone(RaftNode node) const {
@@ -114,9 +121,10 @@ Status ClusterAdministration::take_out(RaftNode node, CancelToken* cancel) {
                 removed = true;
                 continue;
             }
-            Status answer = leader == node
-                                ? membership_.ask_to_hand_over(leader, 0, deadline, cancel)
-                                : membership_.ask_to_remove(leader, node, deadline, cancel);
+            Status answer =
+                leader == node
+                    ? membership_.request_leadership_transfer(leader, 0, deadline, cancel)
+                    : membership_.request_removal(leader, node, deadline, cancel);
             if (!answer.ok() && !may_pass(answer)) return answer;
             asked = asked || leader != node;
             removed = answer.ok() && leader != node;
@@ -124,7 +132,9 @@ Status ClusterAdministration::take_out(RaftNode node, CancelToken* cancel) {
         TRY(pause(cancel));
     }
     if (removed) return {};  // the removal is committed; the groups follow later
-    return error(SqlState::kCannotConnectNow, "timed out waiting for a leader to remove node {} from the cluster", node).hint("Check in aerolith.nodes that a quorum of nodes is up, then retry.");
+    return error(SqlState::kCannotConnectNow,
+                 "timed out waiting for a leader to remove node {} from the cluster", node)
+        .hint("Check in aerolith.nodes that a quorum of nodes is up, then retry.");
 }
 
 RaftNode ClusterAdministration::step_down() {
@@ -155,7 +165,7 @@ RaftNode ClusterAdministration::step_down() {
             if (!handover.is_over()) handover.replica->transfer_leadership(0, [](RaftOutcome) {});
     }
     const RaftNode leader = replica_.leadership().leader;
-    const bool led = !handovers.empty() && handovers.front().replica->group() == kLocalGroup;
+    const bool led = !handovers.empty() && handovers.front().replica->group() == kSystemGroup;
     return led && leader != replica_.self() ? leader : 0;
 }
 

@@ -15,7 +15,7 @@ class ClusterAdministration {
     /// Transfers leadership of the system group to `node`. Returns whether the node became the leader within 5 s. Fails
     /// with 22023 if the node does not exist.
     Result<bool> transfer_leadership(RaftNode node, CancelToken* cancel) {
-        return transfer_leadership(kLocalGroup, node, cancel);
+        return transfer_leadership(kSystemGroup, node, cancel);
     }
     /// Like the overload above, for any Raft group. Fails with 22023 if the group does not exist, and with 55000 if the
     /// node is draining, quarantined or proven faulty.
@@ -55,7 +55,7 @@ class ClusterAdministration {
     Status take_out(RaftNode node, CancelToken* cancel);
     std::size_t count_led(RaftNode node) const;
     Status ask_leader(const Ask& ask, Deadline deadline, CancelToken* cancel);
-    Status stand(RaftNode node, StandingChange change, CancelToken* cancel);
+    Status stand(RaftNode node, AdminStateChange change, CancelToken* cancel);
 
     ReplicaGroups& groups_;
     RaftReplica& replica_;  // of the system group

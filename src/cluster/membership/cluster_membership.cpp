@@ -42,7 +42,7 @@ void ClusterMembership::follow_joining(const AddressBook& members) {
     if (!joining_) return;
     const auto all = groups_.all();
     const auto votes = std::ranges::count_if(all, [this](const auto& replica) {
-        return replica->is_outside() ||
+        return replica->is_spare() ||
                is_voter(replica->status().configuration, configuration_.node);
     });
     joining_->progress(static_cast<std::uint64_t>(votes), all.size());
@@ -74,7 +74,7 @@ void ClusterMembership::run() {
     Result<AddressBook> known = members();
     if (!known.ok()) return;
     follow_replication();
-    doubt_quarantines();
+    recheck_quarantines();
     network_.refuse(refusals());
     if (const Result<std::uint32_t> version = this->version(); version.ok()) {
         network_.require_version(*version);
@@ -200,17 +200,17 @@ void ClusterMembership::reconcile(RaftReplica& replica, const LogNeeds& needs) {
     if (needs.nodes.contains(configuration_.node))
         return changes_.advance(replica, needs, replica_.applied_index());
     // This node was removed, or has not recorded itself as a member yet.
-    if (replica.group() != kLocalGroup) replica.transfer_leadership(0, [](RaftOutcome) {});
+    if (replica.group() != kSystemGroup) replica.transfer_leadership(0, [](RaftOutcome) {});
 }
 
 /// A removed node leaves the system group last, because that group tells it to transfer its other leaderships.
 bool ClusterMembership::may_let_go(const RaftReplica& replica, RaftNode node) const {
-    return replica.group() != kLocalGroup || !in_any_group(node, true);
+    return replica.group() != kSystemGroup || !in_any_group(node, true);
 }
 
-bool ClusterMembership::in_any_group(RaftNode node, bool but_the_first) const {
+bool ClusterMembership::in_any_group(RaftNode node, bool except_system_group) const {
     return std::ranges::any_of(groups_.all(), [&](const std::shared_ptr<RaftReplica>& replica) {
-        return !(but_the_first && replica->group() == kLocalGroup) &&
+        return !(except_system_group && replica->group() == kSystemGroup) &&
                find_member(replica->status().configuration, node);
     });
 }
@@ -234,7 +234,8 @@ Result<std::string> ClusterMembership::state_part(RaftNode to, std::string_view 
         answer->given.set();
     });
     if (wait(answer->given, Deadline::after(kAnswer), &cancel) != WaitResult::kReady)
-        return Error(SqlState::kCannotConnectNow, "timed out preparing snapshot data for another node");
+        return Error(SqlState::kCannotConnectNow,
+                     "timed out preparing snapshot data for another node");
     return std::move(answer->content);
 }
 
@@ -262,16 +263,16 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
             TRY(remove(TRY(reader.get<RaftNode>())));
             return std::string();
         case MemberRequest::kHandOver:
-            TRY(hand_over(kLocalGroup, TRY(reader.get<RaftNode>()), &cancel));
+            TRY(hand_over(kSystemGroup, TRY(reader.get<RaftNode>()), &cancel));
             return std::string();
-        case MemberRequest::kHandOverGroup: {
+        case MemberRequest::kTransferGroupLeadership: {
             const auto group = TRY(reader.get<std::uint64_t>());
             TRY(hand_over(group, TRY(reader.get<RaftNode>()), &cancel));
             return std::string();
         }
-        case MemberRequest::kStand: {
+        case MemberRequest::kSetAdminStateRequest: {
             const auto node = TRY(reader.get<RaftNode>());
-            TRY(stand(node, TRY(reader.get<StandingChange>())));
+            TRY(stand(node, TRY(reader.get<AdminStateChange>())));
             return std::string();
         }
         case MemberRequest::kLabel: {
@@ -279,16 +280,16 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
             TRY(label(node, TRY(parse_labels(TRY(reader.get_string())))));
             return std::string();
         }
-        case MemberRequest::kStandings:
-            return told_standings();
+        case MemberRequest::kAdminStates:
+            return encode_admin_states();
         case MemberRequest::kUpgrade:
             TRY(upgrade());
             return std::string();
         case MemberRequest::kReplicate:
             TRY(replicate(TRY(reader.get<ReplicationMode>())));
             return std::string();
-        case MemberRequest::kWriteDownOrder:
-            TRY(write_down_order(TRY(decode_order(reader))));
+        case MemberRequest::kPersistModeChange:
+            TRY(persist_mode_change(TRY(decode_mode_change(reader))));
             return std::string();
     }
     return Error(SqlState::kProtocolViolation, "unknown membership request from another node");

@@ -2,36 +2,36 @@
 
 #include "cluster/groups/member_changes.h"
 #include "cluster/groups/replica_groups.h"
+#include "cluster/membership/node_admin_state.h"
 #include "cluster/membership/node_identity.h"
 #include "cluster/membership/node_labels.h"
-#include "cluster/membership/node_standing.h"
-#include "cluster/membership/replication_order.h"
+#include "cluster/membership/replication_mode_change.h"
 #include "cluster/rpc/peer_network.h"
 #include "runtime/jobs.h"
 
 namespace aerolith {
 
-//   request = kind(u8) { kState: see state_transfer.h
+//   request = kind(u8) { kState: see snapshot_transfer.h
 //                      | kJoin: address(u32 size, bytes) begins empty(u8) labels(u32 size, bytes)
 //                      | kRemove: node(u64) | kHandOver: node(u64)
-//                      | kStand: node(u64) change(u8) | kHandOverGroup: group(u64) node(u64)
-//                      | kStandings: nothing | kLabel: node(u64) changes(u32 size, bytes)
+//                      | kSetAdminStateRequest: node(u64) change(u8) | kTransferGroupLeadership: group(u64) node(u64)
+//                      | kAdminStates: nothing | kLabel: node(u64) changes(u32 size, bytes)
 //                      | kUpgrade: nothing(u64) | kReplicate: mode(u8)
-//                      | kWriteDownOrder: see encode_order() }
-//   answer  = kState: see state_transfer.h | kStandings: applied index(u64) { node(u64)
+//                      | kPersistModeChange: see encode_mode_change() }
+//   answer  = kState: see snapshot_transfer.h | kAdminStates: applied index(u64) { node(u64)
 //             standing(u8) }* | the others: nothing
 enum class MemberRequest : std::uint8_t {
     kState = 1,
     kJoin = 2,
     kRemove = 3,
     kHandOver = 4,
-    kStand = 5,
-    kHandOverGroup = 6,
-    kStandings = 7,
+    kSetAdminStateRequest = 5,
+    kTransferGroupLeadership = 6,
+    kAdminStates = 7,
     kLabel = 8,
     kUpgrade = 9,
     kReplicate = 10,
-    kWriteDownOrder = 11,
+    kPersistModeChange = 11,
     kMembers = 12  ///< returns the id and address of each member, as applied on the node
 };
 
@@ -71,31 +71,32 @@ class ClusterMembership final : public PeerHandler {
     Result<bool> was_removed(RaftNode node) const;
     /// Fails with 22023 unless the node is a member according to this node's applied state.
     Status check_known(RaftNode node) const;
-    /// Returns whether the node is in the local Raft configuration of any group. If `but_the_first` is set, ignores the
+    /// Returns whether the node is in the local Raft configuration of any group. If `except_system_group` is set, ignores the
     /// system group.
-    bool in_any_group(RaftNode node, bool but_the_first = false) const;
+    bool in_any_group(RaftNode node, bool except_system_group = false) const;
     /// Checks that the node can be removed. Fails with 22023 if it does not exist, and with 55000 if too few voters
     /// would remain or it has the only copy of some rows.
     Status check_removal(RaftNode node) const;
     /// Asks `leader` to remove a node permanently. Fails with 57P03 if it is not the leader.
-    Status ask_to_remove(RaftNode leader, RaftNode node, Deadline deadline, CancelToken* cancel);
+    Status request_removal(RaftNode leader, RaftNode node, Deadline deadline, CancelToken* cancel);
     /// Asks `leader` to start transferring leadership of the system group to `to`, or to the most up-to-date voter if
     /// `to` is 0.
-    Status ask_to_hand_over(RaftNode leader, RaftNode to, Deadline deadline, CancelToken* cancel);
+    Status request_leadership_transfer(RaftNode leader, RaftNode to, Deadline deadline,
+                                       CancelToken* cancel);
     /// Like the overload above, for any Raft group. Fails with 57P03 if `leader` does not lead the group.
-    Status ask_to_hand_over(std::uint64_t group, RaftNode leader, RaftNode to, Deadline deadline,
-                            CancelToken* cancel);
+    Status request_leadership_transfer(std::uint64_t group, RaftNode leader, RaftNode to,
+                                       Deadline deadline, CancelToken* cancel);
     /// Asks `leader` to change a node's administrative state. Fails with 57P03 if it is not the leader, and with 55000
     /// if no eligible leader or no quorum would remain.
-    Status ask_to_stand(RaftNode leader, RaftNode node, StandingChange change, Deadline deadline,
-                        CancelToken* cancel);
+    Status request_admin_state_change(RaftNode leader, RaftNode node, AdminStateChange change,
+                                      Deadline deadline, CancelToken* cancel);
     /// Fails with 55000 if the voters reachable from this node would not form a quorum without `node`.
     Status check_quarantine(RaftNode node) const;
     /// Returns the node's administrative state, as applied on this node.
-    NodeStanding standing(RaftNode node) const;
+    NodeAdminState standing(RaftNode node) const;
     /// Asks `leader` to change a node's labels. Fails with 57P03 if it is not the leader.
-    Status ask_to_label(RaftNode leader, RaftNode node, const NodeLabels& changes,
-                        Deadline deadline, CancelToken* cancel);
+    Status request_label_change(RaftNode leader, RaftNode node, const NodeLabels& changes,
+                                Deadline deadline, CancelToken* cancel);
     /// Returns the labels of every member, as applied on this node.
     Result<LabelsOfNodes> labels() const;
     /// Returns the cluster version, as applied on this node; see cluster_version.h.
@@ -105,18 +106,18 @@ class ClusterMembership final : public PeerHandler {
     /// Fails with 55000 if a node is not connected or does not support the newest cluster version.
     Status check_upgrade() const;
     /// Asks `leader` to raise the cluster version to the newest. Fails with 57P03 if it is not the leader.
-    Status ask_to_upgrade(RaftNode leader, Deadline deadline, CancelToken* cancel);
+    Status request_upgrade(RaftNode leader, Deadline deadline, CancelToken* cancel);
     /// Asks `leader` to change the replication mode. Fails with 57P03 if it is not the leader, and with 55000 if a node
     /// is not connected.
-    Status ask_to_replicate(RaftNode leader, ReplicationMode mode, Deadline deadline,
-                            CancelToken* cancel);
+    Status request_replication_change(RaftNode leader, ReplicationMode mode, Deadline deadline,
+                                      CancelToken* cancel);
     /// Records that a peer announced a replication mode different from this node's. Callable from any thread.
     void heard_of(const Replication& others);
     /// Returns false if the node is draining, quarantined or proven faulty, and so should not be a leader.
     bool may_lead(RaftNode node) const;
     /// Returns the peers whose connections this node rejects, with the reason for each.
     PeerRefusals refusals() const;
-    /// Sends one snapshot transfer request to a node and returns the response; see state_transfer.h.
+    /// Sends one snapshot transfer request to a node and returns the response; see snapshot_transfer.h.
     Result<std::string> fetch_state(RaftNode from, std::string_view request);
 
     void received(RaftNode, std::string_view) override {}
@@ -135,7 +136,7 @@ class ClusterMembership final : public PeerHandler {
     void learn_members(RaftNode peer);
     Status write_down(RaftNode node, const std::string& address);
     static Error removed_before(RaftNode node);
-    static Error does_not_lead();
+    static Error not_leader_error();
     static Error another_change();
     Status enter(const AddressBook& members);
     void report_entering(const Status& entered);
@@ -147,30 +148,30 @@ class ClusterMembership final : public PeerHandler {
                    const NodeLabels& labels);
     Status remove(RaftNode node);
     Status hand_over(std::uint64_t group, RaftNode to, CancelToken* cancel);
-    Status stand(RaftNode node, StandingChange change);
+    Status stand(RaftNode node, AdminStateChange change);
     Status label(RaftNode node, const NodeLabels& changes);
     Status upgrade();
     Status replicate(ReplicationMode mode);
     Status change_replication(ReplicationMode mode);
     Status check_all_connected() const;
     /// Runs on every node: waits until the mode change is applied, then makes it durable.
-    Status write_down_order(const ReplicationOrder& order);
+    Status persist_mode_change(const ReplicationModeChange& order);
     std::optional<Replication> next_replication() const;
     void follow_replication();
     Status write_labels(RaftNode node, const NodeLabels& changes);
     Status check_drain(RaftNode node) const;
-    std::vector<RaftNode> voters_that_count() const;
+    std::vector<RaftNode> reachable_voters() const;
     /// Updates the "joining" job, which lasts until a new node is a voter in all of its groups.
     void follow_joining(const AddressBook& members);
     // Used by a node that was offline while a quarantine ended.
-    struct ToldStandings {
+    struct ReportedAdminStates {
         RaftIndex index = 0;
-        NodeStandings standings;
+        NodeAdminStates standings;
     };
-    void doubt_quarantines();
+    void recheck_quarantines();
     bool has_ended(RaftNode node) const;
-    Result<std::string> told_standings() const;
-    Result<ToldStandings> ask_for_standings(RaftNode other) const;
+    Result<std::string> encode_admin_states() const;
+    Result<ReportedAdminStates> fetch_admin_states(RaftNode other) const;
     /// Makes one step to bring the configuration of a group that this node leads in line with the member list.
     void reconcile(RaftReplica& replica, const LogNeeds& needs);
     bool may_let_go(const RaftReplica& replica, RaftNode node) const;

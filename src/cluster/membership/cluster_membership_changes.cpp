@@ -15,7 +15,7 @@ Error ClusterMembership::another_change() {
     return Error(SqlState::kCannotConnectNow, "another cluster change is in progress");
 }
 
-Error ClusterMembership::does_not_lead() {
+Error ClusterMembership::not_leader_error() {
     return Error(SqlState::kCannotConnectNow, "the contacted node is not the leader");
 }
 
@@ -40,7 +40,11 @@ Status ClusterMembership::check_removal(RaftNode node) const {
     TRY(check_known(node));
     if (groups_.has_only_copy(node))
         return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be removed", node)
-            .detail("It has the only copy of some rows, or of row versions that are still needed.").hint(fmt::format("Run ALTER NODE {} DRAIN to move the rows, and follow the progress in aerolith.row_places. If the node is lost, drop or truncate the affected tables and wait for ten minutes.", node));
+            .detail("It has the only copy of some rows, or of row versions that are still needed.")
+            .hint(fmt::format("Run ALTER NODE {} DRAIN to move the rows, and follow the progress "
+                              "in aerolith.row_places. If the node is lost, drop or truncate the "
+                              "affected tables and wait for ten minutes.",
+                              node));
     const AddressBook members = TRY(this->members());
     std::size_t before = 0, after = 0;
     for (const RaftMember& member : replica_.status().configuration) {
@@ -50,7 +54,10 @@ Status ClusterMembership::check_removal(RaftNode node) const {
     }
     if (RaftGuards().may_reduce_voters(before, after)) return {};
     return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be removed", node)
-        .detail(fmt::format("The cluster would be left with {} voting node{}; the minimum is three.", after, after == 1 ? "" : "s")).hint("Add a replacement node first, and wait until aerolith.nodes shows it as a voter.");
+        .detail(
+            fmt::format("The cluster would be left with {} voting node{}; the minimum is three.",
+                        after, after == 1 ? "" : "s"))
+        .hint("Add a replacement node first, and wait until aerolith.nodes shows it as a voter.");
 }
 
 Status ClusterMembership::ask(RaftNode leader, MemberRequest what, RaftNode node, Deadline deadline,
@@ -61,23 +68,24 @@ Status ClusterMembership::ask(RaftNode leader, MemberRequest what, RaftNode node
     return {};
 }
 
-Status ClusterMembership::ask_to_remove(RaftNode leader, RaftNode node, Deadline deadline,
-                                        CancelToken* cancel) {
+Status ClusterMembership::request_removal(RaftNode leader, RaftNode node, Deadline deadline,
+                                          CancelToken* cancel) {
     if (leader == replica_.self()) return remove(node);
     return ask(leader, MemberRequest::kRemove, node, deadline, cancel);
 }
 
-Status ClusterMembership::ask_to_hand_over(RaftNode leader, RaftNode to, Deadline deadline,
-                                           CancelToken* cancel) {
-    return ask_to_hand_over(kLocalGroup, leader, to, deadline, cancel);
+Status ClusterMembership::request_leadership_transfer(RaftNode leader, RaftNode to,
+                                                      Deadline deadline, CancelToken* cancel) {
+    return request_leadership_transfer(kSystemGroup, leader, to, deadline, cancel);
 }
 
-Status ClusterMembership::ask_to_hand_over(std::uint64_t group, RaftNode leader, RaftNode to,
-                                           Deadline deadline, CancelToken* cancel) {
+Status ClusterMembership::request_leadership_transfer(std::uint64_t group, RaftNode leader,
+                                                      RaftNode to, Deadline deadline,
+                                                      CancelToken* cancel) {
     if (leader == replica_.self()) return hand_over(group, to, cancel);
-    if (group == kLocalGroup) return ask(leader, MemberRequest::kHandOver, to, deadline, cancel);
+    if (group == kSystemGroup) return ask(leader, MemberRequest::kHandOver, to, deadline, cancel);
     ByteWriter request;
-    request.put(MemberRequest::kHandOverGroup).put(group).put(to);
+    request.put(MemberRequest::kTransferGroupLeadership).put(group).put(to);
     TRY(network_.call(leader, PeerService::kMembers, request.take(), deadline, cancel));
     return {};
 }
@@ -85,17 +93,19 @@ Status ClusterMembership::ask_to_hand_over(std::uint64_t group, RaftNode leader,
 Status ClusterMembership::take_in(RaftNode node, const std::string& address, bool begins_empty,
                                   const NodeLabels& labels) {
     // A founder must first record the cluster version and its own membership.
-    if (!leads() || !TRY(members()).contains(configuration_.node)) return does_not_lead();
+    if (!leads() || !TRY(members()).contains(configuration_.node)) return not_leader_error();
     if (TRY(was_removed(node))) return removed_before(node);
     if (begins_empty && is_voter(replica_.status().configuration, node))
-        return error(SqlState::kObjectInUse, "node {} cannot join: it is already a voter but has lost its data", node).hint("Join with a new node number, and remove the old number from the cluster.");
+        return error(SqlState::kObjectInUse,
+                     "node {} cannot join: it is already a voter but has lost its data", node)
+            .hint("Join with a new node number, and remove the old number from the cluster.");
     if (begins_empty) TRY(write_labels(node, labels));
     return write_down(node, address);
 }
 
 /// A node recorded as removed no longer counts as a voter, even while the Raft configuration still has it.
 Status ClusterMembership::remove(RaftNode node) {
-    if (!leads()) return does_not_lead();
+    if (!leads()) return not_leader_error();
     if (deciding_.exchange(true)) return another_change();
     Status removed = check_removal(node);
     if (removed.ok()) removed = write_down(node, {});
@@ -103,22 +113,22 @@ Status ClusterMembership::remove(RaftNode node) {
     return removed;
 }
 
-Status ClusterMembership::stand(RaftNode node, StandingChange change) {
-    if (!leads()) return does_not_lead();
+Status ClusterMembership::stand(RaftNode node, AdminStateChange change) {
+    if (!leads()) return not_leader_error();
     if (deciding_.exchange(true)) return another_change();
     Status done = check_known(node);
-    if (done.ok() && change == StandingChange::kDrain) done = check_drain(node);
-    if (done.ok() && change == StandingChange::kQuarantine) done = check_quarantine(node);
-    const NodeStanding before = standing(node);
-    const NodeStanding after = changed(before, change);
+    if (done.ok() && change == AdminStateChange::kDrain) done = check_drain(node);
+    if (done.ok() && change == AdminStateChange::kQuarantine) done = check_quarantine(node);
+    const NodeAdminState before = standing(node);
+    const NodeAdminState after = changed(before, change);
     if (done.ok() && before != after)
-        done = replica_.propose_and_wait(encode_entry(SetStanding{node, after}));
+        done = replica_.propose_and_wait(encode_entry(SetAdminState{node, after}));
     deciding_.store(false);
     return done;
 }
 
 Status ClusterMembership::label(RaftNode node, const NodeLabels& changes) {
-    if (!leads()) return does_not_lead();
+    if (!leads()) return not_leader_error();
     if (deciding_.exchange(true)) return another_change();
     Status done = check_known(node);
     if (done.ok()) done = write_labels(node, changes);
@@ -136,7 +146,7 @@ Status ClusterMembership::write_labels(RaftNode node, const NodeLabels& changes)
 
 Status ClusterMembership::hand_over(std::uint64_t group, RaftNode to, CancelToken* cancel) {
     const auto replica = groups_.find(group);
-    if (!replica || replica->leadership().leader != replica->self()) return does_not_lead();
+    if (!replica || replica->leadership().leader != replica->self()) return not_leader_error();
     struct Answer {
         Event given;
         RaftOutcome outcome = RaftOutcome::kStopped;
@@ -149,10 +159,12 @@ Status ClusterMembership::hand_over(std::uint64_t group, RaftNode to, CancelToke
     if (wait(answer->given, Deadline::after(kHandOver * failure_timeout_scale), cancel) ==
         WaitResult::kCancelled)
         return cancel->error();
-    if (!answer->given.is_set()) return does_not_lead();
+    if (!answer->given.is_set()) return not_leader_error();
     if (answer->outcome == RaftOutcome::kOk) return {};
-    if (answer->outcome != RaftOutcome::kRefused) return does_not_lead();
-    return error(SqlState::kObjectNotInPrerequisiteState, "cannot transfer leadership to node {}: it is not a voter in the group", to).hint("Choose a node that aerolith.replicas shows as a voter.");
+    if (answer->outcome != RaftOutcome::kRefused) return not_leader_error();
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "cannot transfer leadership to node {}: it is not a voter in the group", to)
+        .hint("Choose a node that aerolith.replicas shows as a voter.");
 }
 
 }  // namespace aerolith

@@ -1,4 +1,4 @@
-// Changing the replication mode; see replication_order.h.
+// Changing the replication mode; see replication_mode_change.h.
 #include "cluster/commands/list.h"
 #include "cluster/membership/cluster_membership.h"
 
@@ -9,8 +9,8 @@ constexpr std::chrono::seconds kWriteDown{5};
 constexpr std::chrono::milliseconds kLookForOrder{10};
 }  // namespace
 
-Status ClusterMembership::ask_to_replicate(RaftNode leader, ReplicationMode mode, Deadline deadline,
-                                           CancelToken* cancel) {
+Status ClusterMembership::request_replication_change(RaftNode leader, ReplicationMode mode,
+                                                     Deadline deadline, CancelToken* cancel) {
     if (leader == replica_.self()) return replicate(mode);
     ByteWriter request;
     request.put(MemberRequest::kReplicate).put(mode);
@@ -19,9 +19,10 @@ Status ClusterMembership::ask_to_replicate(RaftNode leader, ReplicationMode mode
 }
 
 Status ClusterMembership::replicate(ReplicationMode mode) {
-    if (!leads()) return does_not_lead();
+    if (!leads()) return not_leader_error();
     if (mode > ReplicationMode::kByzantine || replica_.replication() == ReplicationMode::kUnsigned)
-        return Error(SqlState::kProtocolViolation, "invalid request to change the replication mode");
+        return Error(SqlState::kProtocolViolation,
+                     "invalid request to change the replication mode");
     if (deciding_.exchange(true)) return another_change();
     Status changed = change_replication(mode);
     deciding_.store(false);
@@ -31,17 +32,17 @@ Status ClusterMembership::replicate(ReplicationMode mode) {
 /// Every node must store the change durably before it takes effect: a node that missed it would reject the messages of
 /// the others.
 Status ClusterMembership::change_replication(ReplicationMode mode) {
-    ReplicationOrder order{mode, configuration_.replication.changes + 1, true};
-    if (TRY(read_replication_order(store_)) == order) return {};  // a repeated request
+    ReplicationModeChange order{mode, configuration_.replication.changes + 1, true};
+    if (TRY(read_mode_change(store_)) == order) return {};  // a repeated request
     order.in_force = false;
     TRY(check_all_connected());
     TRY(replica_.propose_and_wait(encode_entry(SetReplication{order})));
     ByteWriter request;
-    request.put(MemberRequest::kWriteDownOrder);
-    encode_order(request, order);
+    request.put(MemberRequest::kPersistModeChange);
+    encode_mode_change(request, order);
     for (const auto& [node, address] : TRY(members())) {
         if (node == configuration_.node)
-            TRY(write_down_order(order));
+            TRY(persist_mode_change(order));
         else
             TRY(network_.call(node, PeerService::kMembers, request.bytes(),
                               Deadline::after(kWriteDown)));
@@ -53,17 +54,22 @@ Status ClusterMembership::change_replication(ReplicationMode mode) {
 Status ClusterMembership::check_all_connected() const {
     for (const auto& [node, address] : TRY(members())) {
         if (node == configuration_.node || network_.connected(node)) continue;
-        return error(SqlState::kObjectNotInPrerequisiteState, "cannot change the replication mode without node {}", node).detail("The node is not connected.").hint("Start the node, or remove it from the cluster.");
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot change the replication mode without node {}", node)
+            .detail("The node is not connected.")
+            .hint("Start the node, or remove it from the cluster.");
     }
     return {};
 }
 
-Status ClusterMembership::write_down_order(const ReplicationOrder& order) {
+Status ClusterMembership::persist_mode_change(const ReplicationModeChange& order) {
     const Deadline deadline = Deadline::after(kWriteDown);
     Event never;
-    while (TRY(read_replication_order(store_)) != order) {
+    while (TRY(read_mode_change(store_)) != order) {
         if (deadline.passed())
-            return error(SqlState::kCannotConnectNow, "node {} has not applied the replication mode change yet", configuration_.node);
+            return error(SqlState::kCannotConnectNow,
+                         "node {} has not applied the replication mode change yet",
+                         configuration_.node);
         (void)wait(never, Deadline::after(kLookForOrder), nullptr);
     }
     return store_.engine().flush();
@@ -83,7 +89,7 @@ std::optional<Replication> ClusterMembership::next_replication() const {
         std::lock_guard lock(others_mutex_);
         others = others_;
     }
-    const auto order = read_replication_order(store_);
+    const auto order = read_mode_change(store_);
     if (order.ok() && *order && (*order)->changes > now.changes) {
         const Replication next{(*order)->mode, (*order)->changes, now.first};
         if ((*order)->in_force || others == next) return next;

@@ -18,21 +18,23 @@ Status ClusterMembership::check_upgrade() const {
                               "cannot upgrade the cluster to version {}", newest_cluster_version());
         if (spoken == 0)
             return std::move(refused)
-                .detail(fmt::format("Node {} is not connected, so its version is unknown.", node)).hint("Start the node, or remove it from the cluster.");
+                .detail(fmt::format("Node {} is not connected, so its version is unknown.", node))
+                .hint("Start the node, or remove it from the cluster.");
         return std::move(refused)
-            .detail(
-                fmt::format("Node {} runs a binary that supports at most version {}.", node, spoken)).hint("Upgrade the binary on that node first.");
+            .detail(fmt::format("Node {} runs a binary that supports at most version {}.", node,
+                                spoken))
+            .hint("Upgrade the binary on that node first.");
     }
     return {};
 }
 
-Status ClusterMembership::ask_to_upgrade(RaftNode leader, Deadline deadline, CancelToken* cancel) {
+Status ClusterMembership::request_upgrade(RaftNode leader, Deadline deadline, CancelToken* cancel) {
     if (leader == replica_.self()) return upgrade();
     return ask(leader, MemberRequest::kUpgrade, 0, deadline, cancel);
 }
 
 Status ClusterMembership::upgrade() {
-    if (!leads()) return does_not_lead();
+    if (!leads()) return not_leader_error();
     if (TRY(version()) == newest_cluster_version()) return {};
     TRY(check_upgrade());
     return replica_.propose_and_wait(encode_entry(SetVersion{newest_cluster_version()}));

@@ -10,7 +10,7 @@ namespace aerolith {
 
 namespace {
 
-constexpr std::size_t kMostBytes = 63;
+constexpr std::size_t kMaxBytes = 63;
 
 bool is_in_names(char c) {
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-' || c == '.';
@@ -28,15 +28,18 @@ std::string_view trimmed(std::string_view text) {
 }  // namespace
 
 Status add_label(NodeLabels& labels, std::string_view name, std::string_view value) {
-    const bool is_sound = !name.empty() && name.size() <= kMostBytes &&
-                          value.size() <= kMostBytes && std::ranges::all_of(name, is_in_names) &&
+    const bool is_sound = !name.empty() && name.size() <= kMaxBytes && value.size() <= kMaxBytes &&
+                          std::ranges::all_of(name, is_in_names) &&
                           std::ranges::all_of(value, is_in_values);
     if (!is_sound)
         return error(SqlState::kInvalidParameterValue, "invalid label \"{}={}\"", name, value)
-            .detail(fmt::format("A name may contain lowercase letters, digits, \"_\", \"-\" and \".\". A value may also contain uppercase letters, \":\" and \"/\". Each is limited to {} characters.",
-                                kMostBytes));
+            .detail(fmt::format("A name may contain lowercase letters, digits, \"_\", \"-\" and "
+                                "\".\". A value may also contain uppercase letters, \":\" and "
+                                "\"/\". Each is limited to {} characters.",
+                                kMaxBytes));
     if (labels.emplace(name, value).second) return {};
-    return error(SqlState::kInvalidParameterValue, "label \"{}\" is specified more than once", name);
+    return error(SqlState::kInvalidParameterValue, "label \"{}\" is specified more than once",
+                 name);
 }
 
 Result<NodeLabels> parse_labels(std::string_view text) {
@@ -47,7 +50,8 @@ Result<NodeLabels> parse_labels(std::string_view text) {
         const std::string_view label = trimmed(text.substr(at, comma - at));
         const std::size_t equals = label.find('=');
         if (equals == label.npos)
-            return error(SqlState::kInvalidParameterValue, "invalid label \"{}\": expected name=value", label)
+            return error(SqlState::kInvalidParameterValue,
+                         "invalid label \"{}\": expected name=value", label)
                 .hint("Write labels as in \"region=eu,zone=a\".");
         TRY(add_label(labels, label.substr(0, equals), label.substr(equals + 1)));
     }

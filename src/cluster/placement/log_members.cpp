@@ -8,7 +8,7 @@ namespace aerolith {
 
 namespace {
 
-constexpr std::size_t kFewestVoters = 3;
+constexpr std::size_t kMinGroupVoters = 3;
 
 /// Adds the nodes that store or are receiving rows of the span. Returns false if part of it is stored on all nodes.
 bool add_holders(const KeySpan& span, const PlacedRanges& ranges, std::set<RaftNode>& nodes) {
@@ -38,10 +38,10 @@ RaftNode best_other(std::uint64_t group, const LogNeeds& needs, const RaftConfig
 
 }  // namespace
 
-std::optional<std::set<RaftNode>> nodes_in_need(std::uint64_t group,
-                                                const std::vector<Shard>& shards,
-                                                const PlacedRanges& ranges) {
-    if (group == kLocalGroup || ranges.empty()) return std::nullopt;
+std::optional<std::set<RaftNode>> nodes_needing_log(std::uint64_t group,
+                                                    const std::vector<Shard>& shards,
+                                                    const PlacedRanges& ranges) {
+    if (group == kSystemGroup || ranges.empty()) return std::nullopt;
     std::set<RaftNode> nodes;
     for (const Shard& shard : shards) {
         if (shard.group != group || has_no_keys(shard)) continue;
@@ -53,11 +53,12 @@ std::optional<std::set<RaftNode>> nodes_in_need(std::uint64_t group,
 std::set<RaftNode> nodes_with_log(std::uint64_t group, const LogNeeds& needs,
                                   const RaftConfiguration& present) {
     if (!needs.ranges) return needs.nodes;
-    std::optional<std::set<RaftNode>> in_need = nodes_in_need(group, *needs.shards, *needs.ranges);
+    std::optional<std::set<RaftNode>> in_need =
+        nodes_needing_log(group, *needs.shards, *needs.ranges);
     if (!in_need) return needs.nodes;
     std::set<RaftNode> chosen = std::move(*in_need);
     std::erase_if(chosen, [&](RaftNode node) { return !needs.nodes.contains(node); });
-    while (chosen.size() < std::min(kFewestVoters, needs.nodes.size()))
+    while (chosen.size() < std::min(kMinGroupVoters, needs.nodes.size()))
         chosen.insert(best_other(group, needs, present, chosen));
     return chosen;
 }

@@ -14,18 +14,18 @@ namespace aerolith {
 /// The inputs for deciding which nodes receive a group's log.
 struct LogNeeds {
     std::set<RaftNode> nodes;  ///< all members of the cluster
-    std::set<RaftNode> able;  ///< nodes eligible for new replicas
+    std::set<RaftNode> able;   ///< nodes eligible for new replicas
     /// If empty or nullptr, every node stores all rows and receives all logs.
     std::shared_ptr<const PlacedRanges> ranges;
     std::shared_ptr<const std::vector<Shard>> shards;
 };
 
 /// Returns the nodes that store, or are receiving, rows of the group's shards. Returns `nullopt` if all nodes do.
-std::optional<std::set<RaftNode>> nodes_in_need(std::uint64_t group,
-                                                const std::vector<Shard>& shards,
-                                                const PlacedRanges& ranges);
+std::optional<std::set<RaftNode>> nodes_needing_log(std::uint64_t group,
+                                                    const std::vector<Shard>& shards,
+                                                    const PlacedRanges& ranges);
 
-/// Returns the nodes that should receive the group's log: those of nodes_in_need(), plus others to make at least three.
+/// Returns the nodes that should receive the group's log: those of nodes_needing_log(), plus others to make at least three.
 /// `present` is the current configuration, which is changed as little as possible.
 std::set<RaftNode> nodes_with_log(std::uint64_t group, const LogNeeds& needs,
                                   const RaftConfiguration& present);
@@ -33,10 +33,10 @@ std::set<RaftNode> nodes_with_log(std::uint64_t group, const LogNeeds& needs,
 /// One step in reconfiguring a Raft group.
 struct MemberChange {
     enum class Kind : std::uint8_t {
-        kAdd,  ///< add the node as a spare
-        kPromote,  ///< make it a voter
-        kDemote,  ///< make it a standby, which gets the log but has no vote
-        kRetire,  ///< make it a spare, which gets no log
+        kAdd,       ///< add the node as a spare
+        kPromote,   ///< make it a voter
+        kDemote,    ///< make it a standby, which gets the log but has no vote
+        kRetire,    ///< make it a spare, which gets no log
         kHandOver,  ///< transfer leadership to the node
         kRemove,
     };

@@ -183,7 +183,7 @@ bool Placement::counts_on(RaftNode node, RaftIndex applied) const {
     });
 }
 
-std::optional<Timestamp> Placement::oldest_fill() const {
+std::optional<Timestamp> Placement::oldest_backfill_snapshot() const {
     std::optional<Timestamp> oldest;
     for (const PlacedRange& range : fills()) {
         const Timestamp from = range.find(self_)->since;
@@ -209,7 +209,7 @@ Status drop_foreign_rows(MvccStore& store) {
     }
     std::string applied;
     RaftIndex index = 0;
-    if (TRY(store.get_state(state_names::applied(kLocalGroup), applied)))
+    if (TRY(store.get_state(state_names::applied(kSystemGroup), applied)))
         index = TRY(decode_applied(applied)).index;
     std::string lost;
     append_little(lost, index);

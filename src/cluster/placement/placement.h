@@ -48,7 +48,7 @@ class Placement {
     bool counts_on(RaftNode node, RaftIndex applied) const;
     /// Returns the oldest snapshot that this node is backfilling from, or `nullopt`. Versions visible at it must not be
     /// garbage-collected.
-    std::optional<Timestamp> oldest_fill() const;
+    std::optional<Timestamp> oldest_backfill_snapshot() const;
     /// Returns the ranges that this node is backfilling.
     std::vector<PlacedRange> fills() const;
     /// Returns the log index of this node's last snapshot installation if that erased rows which the node must backfill

@@ -6,7 +6,7 @@ namespace aerolith {
 
 namespace {
 
-RowHolder begins_to_fill(RaftNode node) {
+RowHolder new_backfill_holder(RaftNode node) {
     return {node, true, false, kWhenApplied, kWhereApplied};
 }
 
@@ -83,7 +83,8 @@ PlacementPlan::Cost PlacementPlan::cost(const PlacedRange& range, RaftNode node,
     return cost;
 }
 
-RaftNode PlacementPlan::best_taker(const PlacedRange& range, RaftNode instead_of, bool has_all) {
+RaftNode PlacementPlan::best_candidate(const PlacedRange& range, RaftNode instead_of,
+                                       bool has_all) {
     RaftNode best = 0;
     Cost least{};
     for (const RaftNode node : takers(range.labels)) {
@@ -113,7 +114,7 @@ bool PlacementPlan::cover(PlacedRange gap) {
     const bool stays_everywhere = gap.replicas == 0 && gap.labels.empty();
     if (gap.span.start >= gap.span.end || stays_everywhere) return true;
     while (gap.holders.size() < wanted(gap)) {
-        const RaftNode node = best_taker(gap, 0, true);
+        const RaftNode node = best_candidate(gap, 0, true);
         if (node == 0) break;  // settle() backfills the rest
         gap.holders.push_back({node, false, false, {}, kWhereApplied});
         sites_[node].load += weight(gap);
@@ -160,14 +161,14 @@ void PlacementPlan::filled(RaftNode node, const KeySpan& span, RaftIndex applies
 }
 
 void PlacementPlan::refill(RaftNode node, const KeySpan& span, RaftIndex applies) {
-    for (RowHolder* holder : fills(node, span, applies)) *holder = begins_to_fill(node);
+    for (RowHolder* holder : fills(node, span, applies)) *holder = new_backfill_holder(node);
 }
 
 void PlacementPlan::lost(RaftNode node, const KeySpan& span, RaftIndex at) {
     for (PlacedRange& range : ranges_) {
         RowHolder* holder = range.find(node);
         const bool within = range.span.start >= span.start && range.span.end <= span.end;
-        if (within && holder && holder->applies <= at) *holder = begins_to_fill(node);
+        if (within && holder && holder->applies <= at) *holder = new_backfill_holder(node);
     }
 }
 
@@ -175,7 +176,7 @@ bool PlacementPlan::write_off(RaftNode node) {
     for (PlacedRange& range : ranges_) {
         RowHolder* holder = range.find(node);
         if (!holder) continue;
-        *holder = begins_to_fill(node);
+        *holder = new_backfill_holder(node);
         if (std::ranges::none_of(range.holders, is_complete)) return false;
     }
     return true;
@@ -192,7 +193,7 @@ std::size_t PlacementPlan::move(const KeySpan& span, RaftNode from, RaftNode to)
         if (RowHolder* there = range.find(to))
             there->leaves = false;
         else
-            range.holders.push_back(begins_to_fill(to));
+            range.holders.push_back(new_backfill_holder(to));
     }
     return moved;
 }
@@ -219,9 +220,9 @@ bool PlacementPlan::add_one(PlacedRange& range) {
         holder.leaves = false;
         return true;
     }
-    const RaftNode node = best_taker(range);
+    const RaftNode node = best_candidate(range);
     if (node == 0) return false;
-    range.holders.push_back(begins_to_fill(node));
+    range.holders.push_back(new_backfill_holder(node));
     sites_[node].load += weight(range);
     return true;
 }
@@ -262,7 +263,7 @@ void PlacementPlan::even_out() {
     const Move move = best_move();
     if (!move.range) return;
     move.range->find(move.from)->leaves = true;
-    move.range->holders.push_back(begins_to_fill(move.to));
+    move.range->holders.push_back(new_backfill_holder(move.to));
 }
 
 /// Breaks ties in favour of the index of which a node holds the most ranges, to spread each table's ranges.
@@ -271,7 +272,7 @@ PlacementPlan::Move PlacementPlan::best_move() {
     std::map<std::pair<std::string_view, RaftNode>, std::size_t> parts;
     for (PlacedRange& range : ranges_) {
         for (const RowHolder& holder : range.holders) {
-            Move move{&range, holder.node, best_taker(range, holder.node)};
+            Move move{&range, holder.node, best_candidate(range, holder.node)};
             move.parts = ++parts[{index_of(range), holder.node}];
             if (move.to == 0) continue;
             const Cost now = cost(range, move.from), then = cost(range, move.to, move.from);

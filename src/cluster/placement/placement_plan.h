@@ -10,8 +10,8 @@ namespace aerolith {
 
 /// The leader's view of the nodes, as input to a PlacementPlan.
 struct PlacementMembers {
-    std::set<RaftNode> all;  ///< all members of the cluster
-    std::set<RaftNode> take;  ///< nodes eligible for new replicas
+    std::set<RaftNode> all;       ///< all members of the cluster
+    std::set<RaftNode> take;      ///< nodes eligible for new replicas
     Timestamp oldest_snapshot{};  ///< the oldest snapshot still in use
     LabelsOfNodes labels{};
     /// Lagging nodes. Their copies may be incomplete, and the log entries that they lack may have been truncated.
@@ -86,7 +86,8 @@ class PlacementPlan {
     Cost cost(const PlacedRange& range, RaftNode node, RaftNode instead_of = 0) const;
     /// Returns the best node for an additional replica, or to replace `instead_of`; 0 if there is none. `has_all`
     /// excludes lagging nodes, for rows that were stored on all nodes so far.
-    RaftNode best_taker(const PlacedRange& range, RaftNode instead_of = 0, bool has_all = false);
+    RaftNode best_candidate(const PlacedRange& range, RaftNode instead_of = 0,
+                            bool has_all = false);
 
     const PlacedRanges before_;
     PlacementMembers members_;

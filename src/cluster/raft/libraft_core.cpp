@@ -96,9 +96,10 @@ RaftUpdate LibraftCore::finish() {
 
 void LibraftCore::stop(int code) {
     stopped_ = true;
-    update_.fatal = error(SqlState::kInternalError, "consensus group {} stopped after a fatal Raft error: {}",
-                          options_.group, raft_strerror(code))
-                        .detail(raft_errmsg(&raft_));
+    update_.fatal =
+        error(SqlState::kInternalError, "consensus group {} stopped after a fatal Raft error: {}",
+              options_.group, raft_strerror(code))
+            .detail(raft_errmsg(&raft_));
 }
 
 RaftUpdate LibraftCore::start(RaftPersisted persisted) {
@@ -155,7 +156,7 @@ RaftUpdate LibraftCore::receive(RaftMessage message) {
             answers_[message.from].add(*result);
         }
         if (std::holds_alternative<RequestVoteResult>(message.body) &&
-            !guards_.hears_votes(raft_state(&raft_) == RAFT_CANDIDATE))
+            !guards_.accepts_vote_results(raft_state(&raft_) == RAFT_CANDIDATE))
             return finish();
         if (std::holds_alternative<RequestVote>(message.body))
             receive_vote_request(message);
@@ -165,7 +166,7 @@ RaftUpdate LibraftCore::receive(RaftMessage message) {
         return finish();
     }
     if (message.term >= raft_current_term(&raft_) && !installing_)
-        guards_.begin_behind_snapshot(*append, log_);
+        guards_.trim_to_snapshot(*append, log_);
     for (AppendEntries& part : guards_.cut_before_configurations(std::move(*append))) {
         if (stopped_) break;
         receive_part({message.group, message.from, message.to, message.term, std::move(part)});

@@ -23,10 +23,10 @@ class LibraftCore final : public RaftCore {
     RaftUpdate snapshot_persisted() override;
     RaftUpdate snapshot_taken(RaftSnapshot snapshot, RaftIndex trailing) override;
     RaftUpdate announce_commit() override;
-    bool all_have_all() const override;
+    bool all_caught_up() const override;
     RaftIndex match_index(RaftNode member) const override;
     RaftUpdate wake() override;
-    void keep_lead() override {
+    void extend_leadership() override {
         if (leads()) raft_.election_timer_start = now();
     }
     RaftUpdate propose(std::vector<RaftBytes> commands) override;
@@ -82,7 +82,7 @@ class LibraftCore final : public RaftCore {
     mutable raft raft_{};  // libraft's getters are not const
     RaftLog log_;
     RaftIndex commit_ = 0;
-    RaftIndex settled_ = 0;  // committed and reported to libraft
+    RaftIndex settled_ = 0;     // committed and reported to libraft
     RaftIndex handed_out_ = 0;  // last index delivered for applying
     // Last commit index sent to each member
     std::map<RaftNode, std::pair<RaftTerm, RaftIndex>> told_commit_;

@@ -122,7 +122,7 @@ RaftUpdate LibraftCore::announce_commit() {
     return finish();
 }
 
-bool LibraftCore::all_have_all() const {
+bool LibraftCore::all_caught_up() const {
     if (!leads() || promoting_ != 0 || installing_ || commit_ != log_.last_index()) return false;
     const std::pair<RaftTerm, RaftIndex> said(raft_current_term(&raft_), commit_);
     for (unsigned i = 0; i < raft_.configuration.n; ++i) {

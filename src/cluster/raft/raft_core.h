@@ -49,10 +49,10 @@ struct RaftStatus {
 enum class RaftOutcome : std::uint8_t {
     kOk,
     kNotLeader,  ///< retry at RaftStatus::leader
-    kBusy,  ///< too many entries are in flight; retry shortly
-    kNotNow,  ///< a configuration change is in progress or not yet safe; retry
-    kRefused,  ///< the request is invalid or would leave too few voters
-    kStopped  ///< this replica has had a fatal error
+    kBusy,       ///< too many entries are in flight; retry shortly
+    kNotNow,     ///< a configuration change is in progress or not yet safe; retry
+    kRefused,    ///< the request is invalid or would leave too few voters
+    kStopped     ///< this replica has had a fatal error
 };
 
 struct RaftAppend {
@@ -69,7 +69,7 @@ struct RaftCommitted {
 /// updates, and within one update in the order of its fields.
 struct [[nodiscard]] RaftUpdate {
     RaftOutcome outcome = RaftOutcome::kOk;  ///< of the request that caused this update
-    RaftIndex proposed = 0;  ///< index of the first proposed entry
+    RaftIndex proposed = 0;                  ///< index of the first proposed entry
     /// Must be durable before any message of this or a later update is sent.
     std::optional<RaftHardState> hard_state;
     /// A snapshot that replaces the log and the state machine. Call snapshot_persisted() once it is durable.
@@ -109,14 +109,14 @@ class RaftCore {
 
     /// Returns whether this replica is the leader, its whole log is committed, and every member except spares has that
     /// log and has been sent the commit index.
-    virtual bool all_have_all() const = 0;
+    virtual bool all_caught_up() const = 0;
     /// Returns the highest index that `member` has acknowledged, or 0 if this replica is not the leader.
     virtual RaftIndex match_index(RaftNode member) const = 0;
     /// Resumes a quiesced group. A leader continues as if all members had just responded.
     virtual RaftUpdate wake() = 0;
     /// Reports to a leader that a majority is known to be alive, so that it does not step down for lack of responses
     /// within the next election timeout.
-    virtual void keep_lead() = 0;
+    virtual void extend_leadership() = 0;
 
     /// Proposes commands. kOk does not mean committed: a command is committed when an entry with its index and term is
     /// delivered, and lost when one with that index and another term is.

@@ -74,7 +74,7 @@ TEST_CASE("entries leave at once, also after a time without any") {
     Group group;
     for (int i = 0; i < 20; ++i) {
         group.clock.nanos += 110'000'000;  // a heartbeat is due
-        group.cores[1]->keep_lead();
+        group.cores[1]->extend_leadership();
         group.take(1, group.cores[1]->tick());
         group.clock.nanos += 1'000'000;
         group.deliver();

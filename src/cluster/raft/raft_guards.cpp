@@ -7,7 +7,7 @@ namespace aerolith {
 namespace {
 
 /// A group with fewer voters cannot tolerate any failure.
-constexpr std::size_t kLeastVoters = 3;
+constexpr std::size_t kMinVoters = 3;
 /// Entry bytes per message. libraft considers the follower caught up once the entries reach its snapshot.
 constexpr std::size_t kInsteadBytes = 1u << 20;
 
@@ -46,7 +46,7 @@ void RaftGuards::tell_own_term(RaftMessage& reply, RaftTerm own_term) const {
         reply.term = std::max(reply.term, own_term);
 }
 
-void RaftGuards::begin_behind_snapshot(AppendEntries& message, const RaftLog& log) const {
+void RaftGuards::trim_to_snapshot(AppendEntries& message, const RaftLog& log) const {
     const RaftSnapshot& snapshot = log.snapshot();
     if (!on(4) || message.prev_index >= snapshot.index || message.prev_index >= log.first_index())
         return;
@@ -69,7 +69,7 @@ bool RaftGuards::may_change_configuration(RaftTerm term_of_commit, RaftTerm own_
 }
 
 bool RaftGuards::may_reduce_voters(std::size_t before, std::size_t after) const {
-    return !on(7) || after >= before || after >= kLeastVoters;
+    return !on(7) || after >= before || after >= kMinVoters;
 }
 
 void RaftGuards::improve_hint(AppendEntriesResult& result, const AppendEntries& refused,

@@ -41,7 +41,7 @@ class RaftGuards {
     void tell_own_term(RaftMessage& reply, RaftTerm own_term) const;
     /// G4: entries covered by the local snapshot are committed and so must match. Trims the message to start after the
     /// snapshot.
-    void begin_behind_snapshot(AppendEntries& message, const RaftLog& log) const;
+    void trim_to_snapshot(AppendEntries& message, const RaftLog& log) const;
     /// G5: libraft's response to a leader of an older term has an uninitialized last index. Makes it a plain rejection.
     void answer_stale_leader(AppendEntriesResult& result) const;
     /// G6: a leader may change the configuration only after committing an entry of its own term. Otherwise changes by
@@ -90,7 +90,7 @@ class RaftGuards {
     /// G17: libraft reads candidate state from a union before checking that it is a candidate. On a follower that
     /// memory holds a pointer, so one in 256 late vote responses raised the term. Returns whether to deliver vote
     /// responses.
-    bool hears_votes(bool is_candidate) const { return is_candidate || !on(17); }
+    bool accepts_vote_results(bool is_candidate) const { return is_candidate || !on(17); }
 
   private:
     bool on(int number) const { return on_[static_cast<std::size_t>(number)]; }

@@ -33,13 +33,13 @@ TEST_CASE("a batch is cut so that configurations come first") {
 TEST_CASE("entries that went into the snapshot are skipped") {
     const RaftLog log = log_of(21, {4, 4}, {20, 4, {}, 1, nullptr});
     AppendEntries before{18, 3, 22, {entry_of(3), entry_of(4), entry_of(4)}};
-    RaftGuards().begin_behind_snapshot(before, log);
+    RaftGuards().trim_to_snapshot(before, log);
     CHECK(before == AppendEntries{20, 4, 22, {entry_of(4)}});
     AppendEntries far_before{10, 3, 12, {entry_of(3), entry_of(3)}};
-    RaftGuards().begin_behind_snapshot(far_before, log);
+    RaftGuards().trim_to_snapshot(far_before, log);
     CHECK(far_before == AppendEntries{20, 4, 12, {}});
     AppendEntries behind{20, 4, 22, {entry_of(4)}};
-    RaftGuards().begin_behind_snapshot(behind, log);
+    RaftGuards().trim_to_snapshot(behind, log);
     CHECK(behind.entries.size() == 1);
 }
 

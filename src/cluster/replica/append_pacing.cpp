@@ -8,7 +8,7 @@ namespace {
 
 /// Smaller messages are cheap enough to resend.
 constexpr std::size_t kLargeBytes = 64u << 10;
-constexpr std::int64_t kPatienceNanos = 1'000'000'000;
+constexpr std::int64_t kTimeoutNanos = 1'000'000'000;
 /// Extends the timeout by message size, assuming that a follower writes at least 10 MB/s.
 constexpr std::int64_t kNanosPerByte = 100;
 
@@ -37,7 +37,7 @@ bool AppendPacing::pace(RaftMessage& message, std::int64_t now) {
     if (waits && first == sent.last + 1)
         sent = {message.term, sent.first, last, sent.until + patience};
     else if (bytes >= kLargeBytes)
-        sent = {message.term, first, last, now + kPatienceNanos + patience};
+        sent = {message.term, first, last, now + kTimeoutNanos + patience};
     return true;
 }
 

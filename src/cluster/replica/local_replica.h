@@ -22,7 +22,7 @@ class LocalReplica final : public StoredReplica, public LogGroup {
     void stop() override { writer_.reset(); }
 
     void propose(std::string entry, ProposeOptions options, OnApplied on_applied) override;
-    void lend_thread() override { writer_->write_here(); }
+    void lend_thread() override { writer_->write_inline(); }
     Timestamp visible() const override { return machine_.visible(); }
     void when_visible(Timestamp timestamp, std::function<void()> then) override {
         machine_.when_visible(timestamp, std::move(then));

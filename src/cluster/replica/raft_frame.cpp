@@ -16,8 +16,8 @@ std::string encode_frame(const RaftFrame& frame) {
     for (const RaftMessage& message : frame.messages)
         writer.put(std::string_view(encode_message(message)));
     writer.put(frame.certified).put(static_cast<std::uint32_t>(frame.statements.size()));
-    for (const SignedStatement& statement : frame.statements)
-        encode_statement(writer.bytes(), statement);
+    for (const SignedAttestation& statement : frame.statements)
+        encode_attestation(writer.bytes(), statement);
     writer.put(static_cast<std::uint32_t>(frame.evidence.size()));
     for (const std::string& evidence : frame.evidence) writer.put(std::string_view(evidence));
     writer.put(frame.rest);
@@ -30,7 +30,8 @@ Result<RaftFrame> decode_frame(std::string_view bytes) {
     ByteReader reader(bytes);
     RaftFrame frame;
     if (TRY(reader.get<std::uint8_t>()) != kVersion)
-        return Error(SqlState::kProtocolViolation, "received a Raft frame with an unknown format version");
+        return Error(SqlState::kProtocolViolation,
+                     "received a Raft frame with an unknown format version");
     frame.sent_at = TRY(reader.get<std::int64_t>());
     frame.echo_term = TRY(reader.get<std::uint64_t>());
     frame.echo = TRY(reader.get<std::int64_t>());
@@ -41,11 +42,11 @@ Result<RaftFrame> decode_frame(std::string_view bytes) {
     frame.certified = TRY(reader.get<RaftIndex>());
     const auto statements = TRY(reader.get<std::uint32_t>());
     for (std::uint32_t i = 0; i < statements; ++i)
-        frame.statements.push_back(TRY(decode_statement(reader)));
+        frame.statements.push_back(TRY(decode_attestation(reader)));
     const auto accusations = TRY(reader.get<std::uint32_t>());
     for (std::uint32_t i = 0; i < accusations; ++i)
         frame.evidence.emplace_back(TRY(reader.get_string()));
-    frame.rest = TRY(reader.get<RaftRest>());
+    frame.rest = TRY(reader.get<RaftQuiesce>());
     frame.backing = TRY(reader.get_string());
     if (!reader.at_end()) frame.deposed = TRY(reader.get<RaftTerm>());
     return frame;

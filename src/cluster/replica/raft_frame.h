@@ -5,17 +5,17 @@
 #include <vector>
 
 #include "cluster/raft/raft_message.h"
-#include "cluster/signing/statement.h"
+#include "cluster/signing/attestation.h"
 
 namespace aerolith {
 
 /// Handshake for quiescing an idle Raft group. In a quiesced group the leader sends no heartbeats, and followers start
 /// no election as long as the leader's node is alive.
-enum class RaftRest : std::uint8_t {
+enum class RaftQuiesce : std::uint8_t {
     kNone = 0,
     kProposed = 1,  ///< leader to a follower that is fully caught up
-    kAgreed = 2,  ///< the follower's acceptance of kProposed
-    kAwake = 3  ///< active follower to a leader that seems quiesced; the frame has no messages
+    kAgreed = 2,    ///< the follower's acceptance of kProposed
+    kAwake = 3      ///< active follower to a leader that seems quiesced; the frame has no messages
 };
 
 /// The envelope in which one replica sends Raft messages and related data to another replica of its group.
@@ -31,10 +31,10 @@ struct RaftFrame {
     /// The highest log index for which the sender knows a certificate.
     RaftIndex certified = 0;
     /// Signed attestations that authenticate `messages`.
-    std::vector<SignedStatement> statements;
+    std::vector<SignedAttestation> statements;
     /// Encoded proofs that nodes are Byzantine; see signing/evidence.h.
     std::vector<std::string> evidence;
-    RaftRest rest = RaftRest::kNone;
+    RaftQuiesce rest = RaftQuiesce::kNone;
     /// An encoded Backing. Used only in byzantine mode.
     std::string backing;
     /// In byzantine mode: the sender no longer follows the leader of this term. 0: none.

@@ -65,7 +65,12 @@ void RaftReplica::stop() {
 void RaftReplica::propose(std::string entry, ProposeOptions options, OnApplied on_applied) {
     if (is_full_.load())
         return on_applied(
-            Error(SqlState::kInsufficientResources, "cannot write: the Raft log has reached its retention limit").detail("The log is retained for offline nodes that have the only copy of some rows.").hint("Start the offline nodes. aerolith.row_places shows which nodes store which rows."));
+            Error(SqlState::kInsufficientResources,
+                  "cannot write: the Raft log has reached its retention limit")
+                .detail(
+                    "The log is retained for offline nodes that have the only copy of some rows.")
+                .hint("Start the offline nodes. aerolith.row_places shows which nodes store which "
+                      "rows."));
     Proposal proposal{options.term, std::make_shared<const std::string>(std::move(entry)),
                       std::move(on_applied), options.index, options.quiet};
     {
@@ -81,7 +86,7 @@ void RaftReplica::propose(std::string entry, ProposeOptions options, OnApplied o
     look_again();
 }
 
-void RaftReplica::tell_commits() {
+void RaftReplica::announce_commits() {
     if (!has_untold_.load() || tells_.exchange(true)) return;
     look_again();
 }
@@ -104,8 +109,8 @@ void RaftReplica::receive(RaftNode from, std::string_view bytes) {
 
 bool RaftReplica::can_wait(const RaftFrame& frame) const {
     DEBUG_ASSERT(is_held(mutex_));
-    if (late_until_.load() == 0 || gate_.has_two_phases() || frame.messages.size() != 1 ||
-        frame.rest != RaftRest::kNone || !frame.evidence.empty())
+    if (late_until_.load() == 0 || gate_.is_byzantine_mode() || frame.messages.size() != 1 ||
+        frame.rest != RaftQuiesce::kNone || !frame.evidence.empty())
         return false;
     const RaftMessage& message = frame.messages[0];
     const auto* result = std::get_if<AppendEntriesResult>(&message.body);
@@ -196,7 +201,7 @@ bool RaftReplica::leader_is_sending() const {
 
 /// Busy followers respond late. For a while that is no reason to step down, because another leader would not get faster
 /// responses.
-bool RaftReplica::members_are_there() const {
+bool RaftReplica::majority_is_alive() const {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     const bool is_new = led_term_ == hard_state_.term && now < led_from_ + 4 * write_nanos_;
     if (!is_new && (lease_until_.load() == 0 || now > lease_until_.load() + kBusyNanos))
@@ -245,12 +250,13 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
     }
     if (frame.deposed != 0)
         take_complaint({frame.deposed, 0, fmt::format("node {} has deposed it", from), from});
-    hear_of_rest(from, frame);
+    handle_quiesce_signal(from, frame);
     for (RaftMessage& message : frame.messages) {
         if (message.from != from || too_early_to_vote(message) || is_from_deposed(message) ||
             !gate_.admit(message))
             continue;
-        for (RaftMessage& before : gate_.forerunners()) take(core_->receive(std::move(before)));
+        for (RaftMessage& before : gate_.take_truncation_messages())
+            take(core_->receive(std::move(before)));
         const bool of_leader = std::holds_alternative<AppendEntries>(message.body) ||
                                std::holds_alternative<InstallSnapshot>(message.body);
         const RaftTerm term = message.term;
@@ -333,7 +339,7 @@ void RaftReplica::take(RaftUpdate update) {
         write_first_ = true;
     }
     gate_.set_term(hard_state_.term, core_->leads());
-    if (update.hard_state || update.install || !update.appends.empty()) note_stir();
+    if (update.hard_state || update.install || !update.appends.empty()) record_activity();
     if (update.install) begin_install(std::move(*update.install));
     for (RaftAppend& append : update.appends) {
         gate_.appended(append);
@@ -442,10 +448,10 @@ void RaftReplica::apply_committed() {
 
 void RaftReplica::publish() {
     RaftStatus status = core_->status();
-    const bool is_outside = take_hearsay(status);
-    is_outside_.store(is_outside);
+    const bool is_spare = apply_leader_announcement(status);
+    is_spare_.store(is_spare);
     const RaftTerm term = status.term;
-    const bool caught_up = (is_outside || machine_.applied().term == term) && !suspended_.load();
+    const bool caught_up = (is_spare || machine_.applied().term == term) && !suspended_.load();
     const Leadership next{term, caught_up && !is_deposed() ? status.leader : 0};
     const bool leads = next.leader == self();
     const std::int64_t now = runtime_.clock.monotonic_nanos();

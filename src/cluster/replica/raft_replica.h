@@ -36,7 +36,7 @@ struct RaftReplicaOptions {
     /// must install a snapshot from another node.
     std::function<void()> need_state = [] {};
     /// If set, called instead of `need_state` for a group whose state is only transaction parts (commands/parts.h). The
-    /// node must fetch the parts up to index `last`, then call parts_are_here().
+    /// node must fetch the parts up to index `last`, then call on_parts_fetched().
     std::function<void(RaftIndex last)> need_parts;
     /// Called on the replica's thread when a node is proven to be Byzantine.
     std::function<void(const Evidence&)> on_conviction;
@@ -46,7 +46,7 @@ struct RaftReplicaOptions {
     /// sending a large message from being considered dead.
     std::function<std::int64_t(RaftNode)> heard_at = [](RaftNode) { return INT64_MIN / 2; };
     /// Idle time after which the group is quiesced; 0 disables quiescing.
-    RaftMillis rest_after = 0;
+    RaftMillis quiesce_after = 0;
     /// If the node belongs to no group yet, bootstraps a one-member group from its existing data.
     bool founder = false;
     std::chrono::microseconds log_poll{50};
@@ -60,7 +60,7 @@ struct RaftReplicaOptions {
     /// Called on the replica's thread after entries have been applied.
     std::function<void()> on_applied;
     /// Returns an index after which the log must not be truncated, regardless of its size.
-    std::function<RaftIndex()> needed_behind = [] { return UINT64_MAX; };
+    std::function<RaftIndex()> retain_after = [] { return UINT64_MAX; };
     /// Bytes of entries to retain in memory and on disk for lagging followers.
     std::size_t kept_bytes = 32u << 20;
     /// A transaction of at least this size is applied incrementally, with Raft turns in between.
@@ -114,32 +114,32 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// that it is still the leader. Thread-safe.
     void disconnected(RaftNode node);
     /// Returns whether the group is quiesced.
-    bool is_resting() const { return resting_on_.load() != 0; }
-    /// Returns whether this replica is a spare: it receives no log and learns the leader from hear_of_lead().
-    bool is_outside() const { return is_outside_.load(); }
+    bool is_quiesced() const { return quiesced_leader_.load() != 0; }
+    /// Returns whether this replica is a spare: it receives no log and learns the leader from on_leader_announcement().
+    bool is_spare() const { return is_spare_.load(); }
     /// Delivers a leader's announcement to a spare. Thread-safe.
-    void hear_of_lead(RaftNode leader, RaftTerm term, RaftConfiguration members);
+    void on_leader_announcement(RaftNode leader, RaftTerm term, RaftConfiguration members);
     // --- Snapshot installation. Thread-safe.
     /// Stops applying entries, serving reads and voting until resume().
     void suspend();
     /// Reloads the state from the store and continues.
     void resume();
     /// Reports that the parts requested through RaftReplicaOptions::need_parts have arrived.
-    void parts_are_here(RaftIndex last);
+    void on_parts_fetched(RaftIndex last);
     /// Reports that the entry at index `entry` cannot be applied here. Requests a snapshot that includes it.
     void need_state_with(RaftIndex entry);
     /// Passes to `then` an encoded AppendEntries with one message's worth of committed entries after `index`, for
     /// take_missed() on node `to`. Fails with 55000 if the in-memory log no longer has them.
-    void committed_behind(RaftIndex index, RaftNode to,
-                          std::function<void(Result<std::string>)> then);
-    /// Collects entries from committed_behind() on another node, and applies them once they fill the gap between this
+    void committed_after(RaftIndex index, RaftNode to,
+                         std::function<void(Result<std::string>)> then);
+    /// Collects entries from committed_after() on another node, and applies them once they fill the gap between this
     /// replica and the start of the leader's log. If more are needed, calls `ask_on` with the last index collected.
     void take_missed(AppendEntries page, std::function<void(RaftIndex behind)> ask_on);
     bool is_suspended() const { return suspended_.load(); }
     /// Returns whether the replica cannot continue without a snapshot.
     bool needs_state() const { return needs_state_.load(); }
     /// Returns the minimum applied index of a snapshot from which this replica's log can continue.
-    RaftIndex least_state() const { return least_state_.load(); }
+    RaftIndex min_state() const { return min_state_.load(); }
     /// Returns a lock that keeps entries from being applied while it is held.
     std::unique_lock<std::mutex> hold() { return std::unique_lock(applying_); }
     /// Like hold(), for callers that write to the store. The result is unlocked during a snapshot installation.
@@ -152,7 +152,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
         return std::unique_lock(applying_, std::try_to_lock);
     }
     /// Like hold(), but gives up after about 100 ms, as during a large apply. The result is then unlocked.
-    std::unique_lock<std::mutex> hold_soon();
+    std::unique_lock<std::mutex> try_hold_briefly();
     /// Runs `request` in the next turn, then calls `done` on the replica's thread.
     void request(Request request, std::function<void(RaftOutcome)> done);
     /// Starts a leadership transfer to `to`, or to the most up-to-date voter if `to` is 0.
@@ -183,9 +183,9 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// if that term is over. `reason` is for the server log.
     void depose(RaftTerm term, std::string reason);
     /// Signs, as the leader of the term, that the entry at the index is the origin's commit.
-    SignedStatement attest_commit(RaftTerm term, RaftIndex index, const Origin& origin) const;
+    SignedAttestation attest_commit(RaftTerm term, RaftIndex index, const Origin& origin) const;
     /// Convicts the signer if a log that it has signed contradicts the attestation.
-    void dispute_commit(const SignedStatement& attestation);
+    void dispute_commit(const SignedAttestation& attestation);
     /// Returns an index at or above every entry whose certificate this member has confirmed.
     RaftIndex certified_index() const { return certified_index_.load(); }
     AppliedPosition applied_position() const;
@@ -205,7 +205,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void look_again();
     /// Sends the commit index to the followers without delay. Call before sending them a message that depends on a
     /// recent commit. Thread-safe.
-    void tell_commits();
+    void announce_commits();
 
     void propose(std::string entry, ProposeOptions options, OnApplied on_applied) override;
     bool needs_quorum() const override { return true; }
@@ -214,7 +214,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void when_visible(Timestamp timestamp, std::function<void()> then) override {
         machine_.when_visible(timestamp, std::move(then));
     }
-    bool is_preparing(const PartName& first) override { return machine_.is_preparing(first); }
+    bool is_preparing(const PartRef& first) override { return machine_.is_preparing(first); }
     void set_notified(OnNotified notified) { machine_.set_notified(std::move(notified)); }
     void set_catalog_hooks(CatalogHooks hooks) { machine_.set_catalog_hooks(std::move(hooks)); }
     void set_on_shard_map(std::function<void()> told) {
@@ -278,7 +278,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// A leader retains up to this multiple of `kept_bytes` for followers that are alive but slow.
     static constexpr std::size_t kMoreForSlowMembers = 8;
     /// Limit on the log retained for offline nodes that have the only copy of some rows.
-    static constexpr std::size_t kMostKeptBytes = std::size_t{1} << 30;
+    static constexpr std::size_t kMaxKeptBytes = std::size_t{1} << 30;
     static constexpr std::size_t kApplyBytes = 1u << 20;
     static constexpr std::size_t kLookAhead = 16;             // entries
     static constexpr std::size_t kProposalBytes = 16u << 20;  // per call to the core
@@ -297,16 +297,16 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// Returns the point of the hash chain that precedes the first entry on disk.
     Result<ChainAnchor> find_anchor(const RecoveredLog& log) const;
 
-    struct ToldLead {
+    struct AnnouncedLeader {
         RaftNode leader = 0;
         RaftTerm term = 0;
         RaftConfiguration members;
-        bool operator==(const ToldLead&) const = default;
+        bool operator==(const AnnouncedLeader&) const = default;
     };
 
     /// Fills `status` from the leader's announcement if this replica is a spare. Returns whether it is a spare or not
     /// yet a member.
-    bool take_hearsay(RaftStatus& status) const;
+    bool apply_leader_announcement(RaftStatus& status) const;
     void begin_install(RaftSnapshot snapshot);
     void ask_for_state();
     void reload();
@@ -338,7 +338,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void take_released();
     void note_sent(const RaftMessage& message);
     bool leader_is_sending() const;
-    bool members_are_there() const;
+    bool majority_is_alive() const;
     void apply_committed();
     /// Returns whether applying is blocked until a snapshot has been installed.
     bool lacks_state() const { return suspended_.load() || needs_state_.load(); }
@@ -348,23 +348,23 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// Truncates the oldest entries until `kept_bytes` remain, but only those whose effects are durable in the store.
     void forget(std::size_t kept_bytes);
     RaftIndex known_to_members() const;
-    void move_up_log();
+    void rewrite_retained_entries();
     RaftUpdate begin_handover(RaftNode to);
     void end_handover();
     bool may_campaign() const;
     bool is_time_to_tick() const;
-    // Quiescing and waking; see raft_replica_rest.cpp.
+    // Quiescing and waking; see raft_replica_quiesce.cpp.
     void stir();
-    void note_stir();
-    bool may_rest() const;
-    void hear_of_rest(RaftNode from, const RaftFrame& frame);
-    void say_awake();
-    RaftRest rest_for(RaftNode to);
-    bool agrees_to_rest(RaftNode with);
+    void record_activity();
+    bool may_quiesce() const;
+    void handle_quiesce_signal(RaftNode from, const RaftFrame& frame);
+    void notify_leader_awake();
+    RaftQuiesce quiesce_signal_for(RaftNode to);
+    bool agrees_to_quiesce(RaftNode with);
 
     Status load_evidence();
     void note_evidence(std::string_view entry);
-    void judge_stored_evidence();
+    void verify_stored_evidence();
     void gossip();
     /// On the leader, proposes new evidence so that it becomes part of the replicated state.
     void record_evidence();
@@ -397,30 +397,31 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     RaftStatus status_;                       // under mutex_
     CertificateStatus certificate_;           // under mutex_
     std::map<RaftNode, Evidence> convicted_;  // under mutex_
-    RaftIndex published_index_ = 0;  // applied index that matches status_; under mutex_
+    RaftIndex published_index_ = 0;           // applied index that matches status_; under mutex_
     Leadership leadership_;                   // under mutex_
-    std::int64_t followed_at_ = 0;  // last quorum acknowledgement; under mutex_
+    std::int64_t followed_at_ = 0;            // last quorum acknowledgement; under mutex_
     /// On a leader, the last AppendEntries to each follower without its entries, for keep_alive(). Under mutex_.
     std::map<RaftNode, RaftMessage> heartbeats_;
-    bool leads_ = false;        // under mutex_
-    bool released_ = false;     // under mutex_
-    ToldLead told_lead_;        // under mutex_
-    std::int64_t sent_at_ = 0;  // under mutex_
+    bool leads_ = false;                // under mutex_
+    bool released_ = false;             // under mutex_
+    AnnouncedLeader announced_leader_;  // under mutex_
+    std::int64_t sent_at_ = 0;          // under mutex_
     std::mutex applying_;
     std::atomic<bool> suspended_{false};  // set under applying_
-    std::atomic<bool> is_outside_{false};
-    std::atomic<RaftIndex> least_state_{0};
+    std::atomic<bool> is_spare_{false};
+    std::atomic<RaftIndex> min_state_{0};
     std::atomic<bool> needs_state_{false};
-    std::atomic<RaftNode> resting_on_{0};  // the leader while quiesced, otherwise 0
+    std::atomic<RaftNode> quiesced_leader_{0};  // the leader while quiesced, otherwise 0
     std::atomic<RaftTerm> lease_term_{0};
     std::atomic<std::int64_t> lease_until_{0};
     std::atomic<RaftIndex> applied_index_{0};
     std::atomic<RaftIndex> certified_index_{0};
     std::atomic<std::uint64_t> proposed_{0};
-    std::atomic<RaftIndex> flushed_index_{0};  // durable in the store
+    std::atomic<RaftIndex> flushed_index_{0};    // durable in the store
     std::atomic<RaftIndex> droppable_index_{0};  // the log may be deleted up to here
     std::atomic<std::uint64_t> log_bytes_{0};
-    std::atomic<std::uint64_t> moved_up_at_{0};  // log_bytes_ at the last move_up_log()
+    std::atomic<std::uint64_t> moved_up_at_{
+        0};                                // log_bytes_ at the last rewrite_retained_entries()
     std::atomic<bool> has_untold_{false};  // followers do not know of some commits yet
     std::atomic<bool> tells_{false};
     std::atomic<std::int64_t> late_until_{0};  // frames are deferred until then; 0: never
@@ -438,38 +439,38 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::map<RaftNode, std::vector<RaftMessage>> outbox_;
     std::map<RaftNode, RaftMessage> unbacked_;  // snapshots that cannot be proven yet
     bool failed_ = false;
-    bool write_first_ = false;  // write before sending the outbox
+    bool write_first_ = false;                             // write before sending the outbox
     std::vector<std::pair<RaftIndex, RaftTerm>> written_;  // last entry of each pending append
     std::vector<RaftCommitted> committed_;
     bool is_applying_ = false;
     std::deque<std::pair<RaftIndex, std::size_t>> kept_;  // sizes of entries in memory
     std::size_t kept_bytes_ = 0;
     RaftHardState hard_state_;
-    RaftIndex told_ = 0;  // applied index last announced to followers
-    std::deque<RaftIndex> loud_;  // entries whose commit is announced at once
-    std::int64_t tell_by_ = 0;  // announcement deadline; 0 if none is pending
+    RaftIndex told_ = 0;                     // applied index last announced to followers
+    std::deque<RaftIndex> loud_;             // entries whose commit is announced at once
+    std::int64_t tell_by_ = 0;               // announcement deadline; 0 if none is pending
     std::int64_t asked_at_ = INT64_MIN / 2;  // when another node last waited for a commit
     RaftTerm led_term_ = 0;
-    std::int64_t led_from_ = 0;  // start of led_term_, monotonic nanoseconds
+    std::int64_t led_from_ = 0;       // start of led_term_, monotonic nanoseconds
     std::int64_t writing_since_ = 0;  // start of the current write
-    std::int64_t write_nanos_ = 0;  // duration of the last write
+    std::int64_t write_nanos_ = 0;    // duration of the last write
     RaftMillis timer_ = 0;
     std::int64_t votes_from_ = 0;  // no vote is granted before this monotonic time
     std::int64_t handover_until_ = 0;
     std::int64_t leader_spoke_at_ = INT64_MIN / 2;
-    std::int64_t stirred_at_ = 0;  // time of the last activity
-    std::int64_t awake_from_ = 0;  // earliest time for the next kAwake frame
-    std::int64_t tick_from_ = 0;  // earliest tick; staggers elections
-    std::set<RaftNode> rest_agreed_;  // followers that agreed to quiesce
-    std::pair<RaftNode, RaftTerm> rest_proposed_;  // the leader that proposed quiescing
+    std::int64_t last_activity_at_ = 0;               // time of the last activity
+    std::int64_t awake_from_ = 0;                     // earliest time for the next kAwake frame
+    std::int64_t tick_from_ = 0;                      // earliest tick; staggers elections
+    std::set<RaftNode> quiesce_agreed_;               // followers that agreed to quiesce
+    std::pair<RaftNode, RaftTerm> quiesce_proposed_;  // the leader that proposed quiescing
     std::optional<RaftSnapshot> installing_;
     std::vector<RaftEntry> missed_;  // follow the applied index; see take_missed()
-    RaftIndex delivered_ = 0;  // last committed index delivered by the core
+    RaftIndex delivered_ = 0;        // last committed index delivered by the core
     RaftIndex compacted_to_ = 0;
     std::int64_t forget_from_ = 0;  // monotonic nanoseconds
-    std::set<RaftNode> recorded_;  // nodes whose evidence is in the log
+    std::set<RaftNode> recorded_;   // nodes whose evidence is in the log
     std::vector<Evidence> stored_evidence_;
-    std::vector<SignedStatement> gossip_;
+    std::vector<SignedAttestation> gossip_;
     std::int64_t gossip_at_ = 0;
     std::int64_t gossip_again_at_ = 0;
     RaftTerm deposed_term_ = 0;

@@ -21,7 +21,7 @@ void RaftReplica::depose(RaftTerm term, std::string reason) {
 }
 
 void RaftReplica::take_complaint(Deposition deposition) {
-    if (!gate_.has_two_phases() || deposition.term != hard_state_.term || is_deposed()) return;
+    if (!gate_.is_byzantine_mode() || deposition.term != hard_state_.term || is_deposed()) return;
     deposition.leader = core_->status().leader;
     deposed_term_ = deposition.term;
     banned_ = deposition.leader;
@@ -56,20 +56,20 @@ void RaftReplica::complain() {
     }
 }
 
-SignedStatement RaftReplica::attest_commit(RaftTerm term, RaftIndex index,
-                                           const Origin& origin) const {
-    Statement statement;
-    statement.kind = StatementKind::kCommitted;
+SignedAttestation RaftReplica::attest_commit(RaftTerm term, RaftIndex index,
+                                             const Origin& origin) const {
+    Attestation statement;
+    statement.kind = AttestationKind::kCommitted;
     statement.signer = self();
     statement.term = term;
     statement.index = index;
     statement.about = name_of_commit(origin);
-    return sign_statements(gate_.context(), *options_.signing.signatures, {statement}).front();
+    return sign_attestations(gate_.context(), *options_.signing.signatures, {statement}).front();
 }
 
-void RaftReplica::dispute_commit(const SignedStatement& attestation) {
+void RaftReplica::dispute_commit(const SignedAttestation& attestation) {
     enqueue([this, attestation] {
-        const Statement& said = attestation.statement;
+        const Attestation& said = attestation.statement;
         std::optional<Evidence> evidence = evidence_of_entries(said.term, {said.index});
         if (!evidence) return;
         evidence->first = attestation;

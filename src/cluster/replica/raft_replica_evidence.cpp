@@ -7,7 +7,7 @@ namespace aerolith {
 
 /// The evidence is verified later, once the keys of its signers are known.
 Status RaftReplica::load_evidence() {
-    if (group() != kLocalGroup) return {};  // other groups get evidence from the system group
+    if (group() != kSystemGroup) return {};  // other groups get evidence from the system group
     auto states = store_.iterate_state(state_names::kEvidencePrefix);
     for (states->seek(state_names::kEvidencePrefix); states->valid(); states->next()) {
         Evidence evidence = TRY(decode_evidence(states->value()));
@@ -48,7 +48,7 @@ void RaftReplica::note_evidence(std::string_view entry) {
     if (evidence.ok()) stored_evidence_.push_back(std::move(evidence).value());
 }
 
-void RaftReplica::judge_stored_evidence() {
+void RaftReplica::verify_stored_evidence() {
     for (const Evidence& evidence : stored_evidence_) gate_.accuse(evidence);
     std::erase_if(stored_evidence_, [this](const Evidence& evidence) {
         return gate_.convicted().contains(evidence.accused());
@@ -59,8 +59,8 @@ void RaftReplica::gossip() {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     if (!gate_.signs() || now < gossip_at_) return;
     gossip_at_ = now + 2 * nanos(options_.raft.heartbeat);
-    judge_stored_evidence();
-    std::vector<SignedStatement> heard = gate_.heard_lately();
+    verify_stored_evidence();
+    std::vector<SignedAttestation> heard = gate_.recent_attestations();
     const bool is_news = heard != gossip_ || gate_.convicted().size() != recorded_.size();
     if (!is_news && now < gossip_again_at_) return;
     gossip_again_at_ = now + kGossipAgainNanos;
@@ -82,7 +82,7 @@ void RaftReplica::gossip() {
 }
 
 void RaftReplica::record_evidence() {
-    if (!core_->leads() || group() != kLocalGroup) return;
+    if (!core_->leads() || group() != kSystemGroup) return;
     for (const auto& [node, evidence] : gate_.convicted()) {
         if (!recorded_.insert(node).second) continue;
         if (!convicts(gate_.context(), *options_.signing.signatures, evidence))

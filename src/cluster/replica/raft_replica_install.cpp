@@ -24,9 +24,9 @@ void RaftReplica::begin_install(RaftSnapshot snapshot) {
     written_.clear();
     delivered_ = installing_->index;
     if (options_.need_parts) return options_.need_parts(installing_->index);
-    least_state_.store(installing_->index);
+    min_state_.store(installing_->index);
     // A previously installed snapshot may already cover this one.
-    if (machine_.applied().index >= installing_->index) return parts_are_here(installing_->index);
+    if (machine_.applied().index >= installing_->index) return on_parts_fetched(installing_->index);
     ask_for_state();
 }
 
@@ -35,7 +35,7 @@ void RaftReplica::ask_for_state() {
     options_.need_state();
 }
 
-void RaftReplica::parts_are_here(RaftIndex last) {
+void RaftReplica::on_parts_fetched(RaftIndex last) {
     enqueue([this, last] {
         if (installing_ && installing_->index == last && !suspended_.load()) finish_install();
     });
@@ -44,15 +44,15 @@ void RaftReplica::parts_are_here(RaftIndex last) {
 void RaftReplica::need_state_with(RaftIndex entry) {
     enqueue([this, entry] {
         if (machine_.applied().index >= entry) return;
-        least_state_.store(std::max(least_state_.load(), entry));
+        min_state_.store(std::max(min_state_.load(), entry));
         ask_for_state();
     });
 }
 
-std::unique_lock<std::mutex> RaftReplica::hold_soon() {
-    constexpr std::chrono::milliseconds kPatience{100}, kAgain{1};
+std::unique_lock<std::mutex> RaftReplica::try_hold_briefly() {
+    constexpr std::chrono::milliseconds kTimeout{100}, kAgain{1};
     std::unique_lock held(applying_, std::try_to_lock);
-    for (auto left = kPatience; !held && left > kAgain; left -= kAgain) {
+    for (auto left = kTimeout; !held && left > kAgain; left -= kAgain) {
         std::this_thread::sleep_for(kAgain);
         held = std::unique_lock(applying_, std::try_to_lock);
     }
@@ -77,12 +77,12 @@ void RaftReplica::reload() {
     if (loaded.ok()) loaded = load_evidence();
     if (!loaded.ok()) return options_.on_fatal(loaded.error());
     const RaftIndex applied = machine_.applied().index;
-    if (applied < least_state_.load()) return ask_for_state();
+    if (applied < min_state_.load()) return ask_for_state();
     applied_index_.store(applied);
-    proposals_.give_up(
-        applied,
-        Error(SqlState::kConnectionFailure, "it is not known whether the transaction was committed")
-            .hint("This node fell behind and installed a snapshot. Check whether the changes exist before retrying."));
+    proposals_.give_up(applied, Error(SqlState::kConnectionFailure,
+                                      "it is not known whether the transaction was committed")
+                                    .hint("This node fell behind and installed a snapshot. Check "
+                                          "whether the changes exist before retrying."));
     committed_.clear();
     needs_state_.store(false);
     suspended_.store(false);

@@ -19,7 +19,7 @@ RaftSnapshot RaftReplica::snapshot_of(const AppliedState& applied) const {
 RaftSnapshot RaftReplica::provable_snapshot(RaftIndex first_index) const {
     AppliedState applied = machine_.applied();
     const RaftIndex provable = gate_.provable();
-    if (gate_.has_two_phases() && provable < applied.index && provable + 1 >= first_index &&
+    if (gate_.is_byzantine_mode() && provable < applied.index && provable + 1 >= first_index &&
         provable >= applied.configuration_index && gate_.link_at(provable)) {
         applied.index = provable;
         applied.term = gate_.link_at(provable)->term;
@@ -41,7 +41,9 @@ Digest RaftReplica::head_of(RaftIndex index) const {
 Result<ChainAnchor> RaftReplica::find_anchor(const RecoveredLog& log) const {
     const AppliedState& applied = machine_.applied();
     if (gate_.signs() && !applied.configuration.empty() && applied.head == Digest{})
-        return Error(SqlState::kConfigFileError, "cannot use signed replication: the cluster was created without signatures").hint("Set \"replication unsigned\" in node.conf on every node.");
+        return Error(SqlState::kConfigFileError,
+                     "cannot use signed replication: the cluster was created without signatures")
+            .hint("Set \"replication unsigned\" in node.conf on every node.");
     const RaftIndex first = log.persisted.first_index;
     if (!log.anchor) {
         ChainAnchor genesis = gate_.genesis(first - 1);
@@ -49,7 +51,8 @@ Result<ChainAnchor> RaftReplica::find_anchor(const RecoveredLog& log) const {
         return genesis;
     }
     if (gate_.signs() && log.anchor->index + 1 != first)
-        return error(SqlState::kDataCorrupted, "the Raft log does not continue at its hash chain anchor, entry {}",
+        return error(SqlState::kDataCorrupted,
+                     "the Raft log does not continue at its hash chain anchor, entry {}",
                      log.anchor->index);
     return *log.anchor;
 }
@@ -59,7 +62,8 @@ Status RaftReplica::recover(RecoveredLog log) {
     TRY(machine_.load());
     RaftPersisted& persisted = log.persisted;
     const bool was_standalone = options_.founder && persisted.hard_state.term == 0 &&
-                                machine_.applied().configuration.empty() && !persisted.entries.empty();
+                                machine_.applied().configuration.empty() &&
+                                !persisted.entries.empty();
     if (was_standalone) TRY(apply_standalone_log(persisted));
     const RaftIndex applied = machine_.applied().index;
     const RaftIndex end = persisted.first_index + persisted.entries.size();
@@ -95,7 +99,10 @@ Status RaftReplica::recover(RecoveredLog log) {
     TRY(gate_.restore(log.certificates));
     const Digest* head = gate_.head_at(applied);
     if (!founds && head && *head != machine_.applied().head)
-        return error(SqlState::kDataCorrupted, "the Raft log was modified at or before entry {}", applied).detail("The hash chain of the log does not match the one recorded in the applied state.");
+        return error(SqlState::kDataCorrupted, "the Raft log was modified at or before entry {}",
+                     applied)
+            .detail(
+                "The hash chain of the log does not match the one recorded in the applied state.");
     if (options_.founder && alone) TRY(found(persisted));
     began_empty_ = persisted.hard_state.term == 0 && persisted.entries.empty() &&
                    machine_.applied().index == 0;
@@ -108,7 +115,7 @@ Status RaftReplica::recover(RecoveredLog log) {
         kept_bytes_ += kept_.back().second;
     }
     delivered_ = persisted.applied;
-    least_state_.store(persisted.first_index - 1);
+    min_state_.store(persisted.first_index - 1);
     applied_index_.store(persisted.applied);
     certified_index_.store(gate_.highest_certified());
     flushed_index_.store(persisted.applied);
@@ -124,9 +131,11 @@ Status RaftReplica::recover(RecoveredLog log) {
 Status RaftReplica::apply_standalone_log(const RaftPersisted& persisted) {
     RaftIndex index = persisted.first_index;
     if (index > machine_.applied().index + 1)
-        return error(SqlState::kDataCorrupted, "log entry {} is missing", machine_.applied().index + 1);
+        return error(SqlState::kDataCorrupted, "log entry {} is missing",
+                     machine_.applied().index + 1);
     for (const RaftEntry& entry : persisted.entries) {
-        const LogRecord record{record_kind(entry.kind), options_.raft.group, index++, entry.term, *entry.data};
+        const LogRecord record{record_kind(entry.kind), options_.raft.group, index++, entry.term,
+                               *entry.data};
         if (record.index > machine_.applied().index) TRY(machine_.apply({&record, 1}));
     }
     return store_.engine().flush();
@@ -185,11 +194,11 @@ void RaftReplica::compact() {
         forget_from_ = runtime_.clock.monotonic_nanos() + kForgetAgainNanos;
     }
     keeps_much_.store(kept_bytes_ > limit);
-    is_full_.store(kept_bytes_ > std::max(kMostKeptBytes, 2 * limit));
+    is_full_.store(kept_bytes_ > std::max(kMaxKeptBytes, 2 * limit));
     if (log_bytes - moved_up_at_.load() < kMoveAfterBytes) return;
     moved_up_at_.store(log_bytes);
     if (kept_bytes_ > kMovedBytes) forget(kMovedBytes);
-    if (kept_bytes_ <= kMovedBytes) move_up_log();
+    if (kept_bytes_ <= kMovedBytes) rewrite_retained_entries();
 }
 
 /// Retains the log for live followers, which would otherwise need a snapshot after each burst of writes.
@@ -207,16 +216,16 @@ RaftIndex RaftReplica::known_to_members() const {
 }
 
 void RaftReplica::forget(std::size_t kept_bytes) {
-    std::lock_guard lock(applying_);  // keeps needed_behind() valid
+    std::lock_guard lock(applying_);  // keeps retain_after() valid
     Result<AppliedState> durable = machine_.durable();
     if (suspended_.load() || !durable.ok() || durable->index <= 1) return;
     if (durable->index > delivered_) return;  // the snapshot is ahead of the log
-    if (gate_.has_two_phases() &&
+    if (gate_.is_byzantine_mode() &&
         durable->index > std::min(gate_.provable(), core_->status().commit))
         return;
     RaftIndex first = kept_.front().first;
     std::size_t bytes = kept_bytes_;
-    const RaftIndex last = std::min({durable->index, options_.needed_behind(), known_to_members()});
+    const RaftIndex last = std::min({durable->index, options_.retain_after(), known_to_members()});
     for (const auto& [index, size] : kept_) {
         if (bytes <= kept_bytes || index > last) break;
         bytes -= size;
@@ -234,11 +243,11 @@ void RaftReplica::forget(std::size_t kept_bytes) {
     // Rewrite the term and vote, because their segment may now be deleted.
     store_hard_state();
     compacted_to_ = first - 1;
-    least_state_.store(std::max(least_state_.load(), compacted_to_));
+    min_state_.store(std::max(min_state_.load(), compacted_to_));
 }
 
 /// Rewrites the retained entries, so that a quiet group does not pin log segments shared with busy groups.
-void RaftReplica::move_up_log() {
+void RaftReplica::rewrite_retained_entries() {
     RaftAppend again{core_->status().first_index, {}};
     store_hard_state();
     if (kept_.empty()) return;

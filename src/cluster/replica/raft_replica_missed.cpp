@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-void RaftReplica::committed_behind(RaftIndex index, RaftNode to,
-                                   std::function<void(Result<std::string>)> then) {
+void RaftReplica::committed_after(RaftIndex index, RaftNode to,
+                                  std::function<void(Result<std::string>)> then) {
     enqueue([this, index, to, then = std::move(then)] {
         const RaftEntry* before = core_->entry(index);
         AppendEntries page{index, RaftTerm{index != 0}, machine_.applied().index, {}};
@@ -56,8 +56,8 @@ void RaftReplica::go_on_with_missed() {
 void RaftReplica::forget_need_of_state() {
     if (!needs_state_.load() || suspended_.load()) return;
     const RaftIndex applied = machine_.applied().index;
-    if (!installing_ && applied >= least_state_.load()) needs_state_.store(false);
-    if (installing_ && applied >= installing_->index) parts_are_here(installing_->index);
+    if (!installing_ && applied >= min_state_.load()) needs_state_.store(false);
+    if (installing_ && applied >= installing_->index) on_parts_fetched(installing_->index);
 }
 
 }  // namespace aerolith

@@ -16,7 +16,7 @@ void RaftReplica::keep_alive(const Send& send) {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     std::lock_guard lock(mutex_);
     const std::int64_t silent = now - sent_at_;
-    if (!is_stepped_ || !leads_ || is_resting() ||
+    if (!is_stepped_ || !leads_ || is_quiesced() ||
         silent < 3 * nanos(options_.raft.heartbeat) / 2 || silent > kBusyNanos)
         return;
     for (const auto& [to, message] : heartbeats_)
@@ -57,7 +57,7 @@ void RaftReplica::announce_commit() {
 
 /// Sends this turn's new certificates and confirmations to replicas that get no other message.
 void RaftReplica::send_news() {
-    if (!gate_.has_two_phases()) return;
+    if (!gate_.is_byzantine_mode()) return;
     for (const RaftMember& member : core_->status().configuration) {
         if (member.id == self() || !gate_.has_news_for(member.id)) continue;
         RaftFrame frame;
@@ -74,7 +74,7 @@ void RaftReplica::send_news() {
 void RaftReplica::hold_back_appends() {
     if (!core_->leads()) return thrifty_.clear();
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    if (gate_.has_two_phases() || !loud_.empty() || now < asked_at_ + kInterestNanos)
+    if (gate_.is_byzantine_mode() || !loud_.empty() || now < asked_at_ + kInterestNanos)
         return thrifty_.release(outbox_);
     const RaftConfiguration members = core_->status().configuration;
     const std::size_t quorum = count_voters(members) / 2 + 1;
@@ -91,13 +91,13 @@ void RaftReplica::send_messages() {
     for (auto& [to, message] : std::exchange(unbacked_, {})) outbox_[to].push_back(message);
     for (auto& [to, messages] : outbox_) {
         std::erase_if(messages, [&, to = to](RaftMessage& message) {
-            if (gate_.may_leave(message)) return false;
+            if (gate_.may_send(message)) return false;
             unbacked_[to] = std::move(message);
             return true;
         });
         for (RaftMessage& message : messages) {
             if (auto* append = std::get_if<AppendEntries>(&message.body)) {
-                append->commit = append->entries.empty() || gate_.has_two_phases()
+                append->commit = append->entries.empty() || gate_.is_byzantine_mode()
                                      ? std::min(append->commit, applied)
                                      : std::min(known, append->prev_index + append->entries.size());
             }
@@ -108,7 +108,7 @@ void RaftReplica::send_messages() {
     gate_.prepare_own();
     gate_.sign();
     // Before a confirmation leaves: ReadQuorum relies on it.
-    if (gate_.has_two_phases()) certified_index_.store(gate_.highest_certified());
+    if (gate_.is_byzantine_mode()) certified_index_.store(gate_.highest_certified());
     std::erase_if(outbox_, [](const auto& each) { return each.second.empty(); });
     if (!outbox_.empty()) {
         std::lock_guard lock(mutex_);
@@ -122,7 +122,7 @@ void RaftReplica::send_messages() {
         frame.certified = gate_.signs() ? gate_.certified() : 0;
         frame.echo = lease_.echo_to(to, term);
         frame.echo_term = frame.echo == 0 ? 0 : term;
-        frame.rest = rest_for(to);
+        frame.rest = quiesce_signal_for(to);
         // Split large batches into several frames to respect the network's message size limit.
         std::size_t bytes = 0;
         for (RaftMessage& message : messages) {

@@ -14,10 +14,10 @@ void RaftReplica::begin_turn() {
     record_evidence();
     propose_waiting();
     if (is_time_to_tick()) {
-        if (core_->leads() && !is_deposed() && members_are_there()) core_->keep_lead();
+        if (core_->leads() && !is_deposed() && majority_is_alive()) core_->extend_leadership();
         take(core_->tick());
     }
-    say_awake();
+    notify_leader_awake();
     end_handover();
     if (lacks_state() && core_->leads() && !lease_.released()) take(begin_handover(0));
     compact();
@@ -25,7 +25,7 @@ void RaftReplica::begin_turn() {
 
 bool RaftReplica::is_time_to_tick() const {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    return !is_resting() && !is_outside() && now >= nanos(timer_) && now >= tick_from_ &&
+    return !is_quiesced() && !is_spare() && now >= nanos(timer_) && now >= tick_from_ &&
            !leader_is_sending() && may_campaign();
 }
 
@@ -90,18 +90,18 @@ void RaftReplica::end_turn() {
     announce_commit();
     send_messages();
     if (is_deposed()) complain();
-    if (is_resting() || is_outside())
-        judge_stored_evidence();
+    if (is_quiesced() || is_spare())
+        verify_stored_evidence();
     else
         gossip();
 }
 
 std::int64_t RaftReplica::next_turn() const {
-    if (failed_ || is_resting()) return INT64_MAX;
+    if (failed_ || is_quiesced()) return INT64_MAX;
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    std::int64_t due = is_outside() ? INT64_MAX : std::max(nanos(timer_), tick_from_);
+    std::int64_t due = is_spare() ? INT64_MAX : std::max(nanos(timer_), tick_from_);
     if (lease_.released()) due = std::min(due, handover_until_);
-    if (gate_.signs() && !is_outside()) due = std::min(due, gossip_at_);
+    if (gate_.signs() && !is_spare()) due = std::min(due, gossip_at_);
     if (tell_by_ != 0) due = std::min(due, tell_by_);
     due = std::min(due, thrifty_.due());
     if (suspended_.load() || !waiting_.empty()) due = std::min(due, now + kAgainNanos);

@@ -9,7 +9,7 @@
 namespace aerolith {
 
 class OriginRegistry;
-struct PartName;
+struct PartRef;
 
 struct ProposeOptions {
     /// If false, the entry may be applied and acknowledged before it is durable.
@@ -42,7 +42,7 @@ class Replica {
     /// Calls `then` once visible() has reached `timestamp`: immediately, or later on a log thread.
     virtual void when_visible(Timestamp timestamp, std::function<void()> then) = 0;
     /// Returns whether this replica is still writing table files for the transaction with that first part.
-    virtual bool is_preparing(const PartName& /*first*/) { return false; }
+    virtual bool is_preparing(const PartRef& /*first*/) { return false; }
     /// Sets the registry to notify when an entry with an origin (OriginatedCommand) becomes visible.
     /// REQUIRES: the replica has not been started.
     virtual void set_origins(OriginRegistry* origins) = 0;

@@ -83,7 +83,7 @@ std::int64_t ThriftyAppends::deadline(RaftNode member, const RaftMessage& next,
     if (held != held_.end() && std::get<AppendEntries>(held->second.message.body).prev_index >=
                                    std::get<AppendEntries>(next.body).commit)
         return held->second.until;
-    return now + kPatienceNanos;
+    return now + kTimeoutNanos;
 }
 
 void ThriftyAppends::release(Outbox& outbox) {

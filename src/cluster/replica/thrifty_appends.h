@@ -33,7 +33,7 @@ class ThriftyAppends {
 
   private:
     /// Maximum delay of an entry. If a fast follower fails, commits stall once for this long.
-    static constexpr std::int64_t kPatienceNanos = 10'000'000;
+    static constexpr std::int64_t kTimeoutNanos = 10'000'000;
     static constexpr std::int64_t kAskAllNanos = 100'000'000;
 
     struct Held {

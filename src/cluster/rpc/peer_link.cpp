@@ -155,7 +155,8 @@ void PeerLink::give_up(PeerService service) {
 Status PeerLink::secured(const TlsSubject& peer) {
     RaftNode node = TRY(identify(peer, shared_.options));
     if (node != peer_)
-        return error(SqlState::kProtocolViolation, "the peer presented the certificate of node {}", node);
+        return error(SqlState::kProtocolViolation, "the peer presented the certificate of node {}",
+                     node);
     connection_->write(encode_frame(make_hello(shared_.options)));
     return {};
 }
@@ -176,7 +177,8 @@ Status PeerLink::received(proto::Envelope& envelope) {
                 (shared_.io.clock().monotonic_nanos() - pinged_at_) / 1000);
             return {};
         default:
-            return Error(SqlState::kProtocolViolation, "the peer sent an unexpected message instead of a response");
+            return Error(SqlState::kProtocolViolation,
+                         "the peer sent an unexpected message instead of a response");
     }
 }
 
@@ -185,7 +187,7 @@ Status PeerLink::greeted(const proto::Hello& hello) {
     TRY(check_hello(hello, peer_, shared_.options));
     TRY(check_replication(hello, shared_.options));
     if (hello.refusal() == static_cast<std::uint32_t>(PeerRefusal::kRemoved))
-        shared_.options.told_of_removal();
+        shared_.options.on_removed();
     if (hello.refusal() != 0)
         return error(SqlState::kInsufficientPrivilege, "the peer reports that this node {}",
                      reason_of(static_cast<PeerRefusal>(std::min(hello.refusal(), 255u))));
@@ -288,8 +290,8 @@ Error PeerLink::not_connected() const {
 Result<std::string> PeerLink::call(PeerService service, std::string request, Deadline deadline,
                                    CancelToken* cancel) {
     if (request.size() > kMaxPeerBodyBytes)
-        return error(SqlState::kProgramLimitExceeded, "a request of {} bytes to another node is too long",
-                     request.size());
+        return error(SqlState::kProgramLimitExceeded,
+                     "a request of {} bytes to another node is too long", request.size());
     if (!connected()) return not_connected();
     proto::Envelope envelope;
     proto::Request& body = *envelope.mutable_request();

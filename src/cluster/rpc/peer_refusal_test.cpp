@@ -181,8 +181,8 @@ TEST_SUITE("peer network refuses") {
             raw.read_all();
         }
         CHECK(reports.mentions("the peer belongs to another cluster"));
-        CHECK(reports.mentions(
-            fmt::format("the peer supports cluster versions {0} to {0}", newest_cluster_version() + 1)));
+        CHECK(reports.mentions(fmt::format("the peer supports cluster versions {0} to {0}",
+                                           newest_cluster_version() + 1)));
     }
 
     TEST_CASE("a node that supports only older versions") {
@@ -195,15 +195,15 @@ TEST_SUITE("peer network refuses") {
         hello.mutable_hello()->set_version_max(kOldestClusterVersion - 1);
         raw.send(encode_frame(hello));
         raw.read_all();
-        CHECK(
-            reports.mentions(fmt::format("the peer supports cluster versions 1 to {}", kOldestClusterVersion - 1)));
+        CHECK(reports.mentions(
+            fmt::format("the peer supports cluster versions 1 to {}", kOldestClusterVersion - 1)));
     }
 
     TEST_CASE("a version mismatch, which the dialling node also reports") {
         PeerClusterForTest cluster(2);
         RefusalReports reports;
         const PeerNetworkOptions upgraded = cluster.options(1);
-        upgraded.least_version->store(newest_cluster_version() + 1);
+        upgraded.min_version->store(newest_cluster_version() + 1);
         PeerForTest one(upgraded, {});
         PeerForTest two(reports.watch(cluster.options(2)), cluster.book());
         CHECK(reports.mentions(

@@ -78,7 +78,8 @@ void PeerSession::disconnect_handlers() {
 Status PeerSession::secured(const TlsSubject& peer) {
     node_ = TRY(identify(peer, shared_.options));
     if (node_ == shared_.options.self)
-        return error(SqlState::kProtocolViolation, "the peer presented a certificate with this node's own number, {}", node_);
+        return error(SqlState::kProtocolViolation,
+                     "the peer presented a certificate with this node's own number, {}", node_);
     counters_ = shared_.counters_of(node_);
     connection_->frames().set_limit(1024);  // until Hello has been received
     return {};
@@ -199,8 +200,8 @@ void PeerSession::run(std::uint64_t id, PeerHandler& handler, std::string reques
 void PeerSession::answer(std::uint64_t id, Result<std::string> outcome) {
     if (!connection_) return;
     if (outcome.ok() && outcome->size() > kMaxPeerBodyBytes)
-        outcome = error(SqlState::kProgramLimitExceeded, "a response of {} bytes to another node is too long",
-                        outcome->size());
+        outcome = error(SqlState::kProgramLimitExceeded,
+                        "a response of {} bytes to another node is too long", outcome->size());
     proto::Envelope envelope;
     proto::Response& response = *envelope.mutable_response();
     response.set_id(id);
@@ -209,7 +210,7 @@ void PeerSession::answer(std::uint64_t id, Result<std::string> outcome) {
     } else {
         *response.mutable_failure() = encode_remote_error(outcome.error());
     }
-    shared_.options.before_words();
+    shared_.options.before_send();
     PeerCounters::add(counters_->frames_sent, 1);
     connection_->queue(encode_frame(envelope));
     if (connection_->unsent_bytes() > kMaxUnsentBytes) end("the peer is not reading its responses");
@@ -220,7 +221,8 @@ Status PeerSession::take_cancel(const proto::Cancel& cancel) {
     if (found == requests_.end()) return {};  // answered meanwhile
     if (cancel.reason() == 0 ||
         cancel.reason() > static_cast<std::uint32_t>(CancelReason::kShutdown))
-        return Error(SqlState::kProtocolViolation, "the peer cancelled a request with an unknown reason code");
+        return Error(SqlState::kProtocolViolation,
+                     "the peer cancelled a request with an unknown reason code");
     // Hold a reference, because cancelling may end the request.
     std::shared_ptr<Running> running = found->second;
     running->cancel.cancel(static_cast<CancelReason>(cancel.reason()));

@@ -9,7 +9,7 @@ namespace aerolith {
 namespace {
 
 std::uint32_t min_peer_version(const PeerNetworkOptions& options) {
-    return std::max(kOldestClusterVersion, options.least_version->load());
+    return std::max(kOldestClusterVersion, options.min_version->load());
 }
 
 }  // namespace
@@ -48,14 +48,15 @@ std::string_view reason_of(PeerRefusal refusal) {
 Result<RaftNode> node_of_certificate(const TlsSubject& subject, const std::string& cluster) {
     constexpr std::string_view kPrefix = "node-";
     if (subject.organization != cluster)
-        return error(SqlState::kProtocolViolation, "the peer's certificate belongs to cluster \"{}\"",
-                     subject.organization);
+        return error(SqlState::kProtocolViolation,
+                     "the peer's certificate belongs to cluster \"{}\"", subject.organization);
     const std::string& name = subject.common_name;
     RaftNode node = 0;
     if (name.starts_with(kPrefix))
         std::from_chars(name.data() + kPrefix.size(), name.data() + name.size(), node);
     if (node == 0 || node_common_name(node) != name)
-        return error(SqlState::kProtocolViolation, "the peer's certificate has common name \"{}\", which is not a node name",
+        return error(SqlState::kProtocolViolation,
+                     "the peer's certificate has common name \"{}\", which is not a node name",
                      name);
     return node;
 }
@@ -73,8 +74,9 @@ Status check_replication(const proto::Hello& hello, const PeerNetworkOptions& op
         return Error(SqlState::kProtocolViolation, "the peer uses an unknown replication mode");
     theirs->first = *first;
     if (theirs == options.replication) return {};
-    if (options.replicates_otherwise) options.replicates_otherwise(*theirs);
-    return error(SqlState::kProtocolViolation, "the peer uses replication mode \"{}\", but this node uses \"{}\"",
+    if (options.on_replication_mismatch) options.on_replication_mismatch(*theirs);
+    return error(SqlState::kProtocolViolation,
+                 "the peer uses replication mode \"{}\", but this node uses \"{}\"",
                  hello.replication(), signed_name(options.replication));
 }
 
@@ -90,8 +92,8 @@ Status check_peer_version(const proto::Hello& hello, const PeerNetworkOptions& o
 Status check_hello(const proto::Hello& hello, RaftNode node, const PeerNetworkOptions& options) {
     if (hello.node() != node)
         return error(SqlState::kProtocolViolation,
-                     "the peer claims to be node {}, but presented the certificate of node {}", hello.node(),
-                     node);
+                     "the peer claims to be node {}, but presented the certificate of node {}",
+                     hello.node(), node);
     if (hello.cluster() != options.cluster)
         return Error(SqlState::kProtocolViolation, "the peer belongs to another cluster");
     return {};

@@ -42,13 +42,13 @@ struct PeerNetworkOptions {
     std::function<void(Severity, const std::string&)> report;
     Replication replication;
     /// Called on the I/O thread with the replication mode of a peer that is rejected for using a different one.
-    std::function<void(const Replication&)> replicates_otherwise;
+    std::function<void(const Replication&)> on_replication_mismatch;
     /// Called on the I/O thread whenever a peer reports that this node has been removed.
-    std::function<void()> told_of_removal = [] {};
+    std::function<void()> on_removed = [] {};
     /// Called before each request or response is sent. Runs on any thread and must return quickly.
-    std::function<void()> before_words = [] {};
+    std::function<void()> before_send = [] {};
     /// The cluster version, which peers must support; 0 until it is known. See cluster_version.h.
-    std::shared_ptr<std::atomic<std::uint32_t>> least_version =
+    std::shared_ptr<std::atomic<std::uint32_t>> min_version =
         std::make_shared<std::atomic<std::uint32_t>>(0);
     /// Called on the I/O thread with a peer's verified certificate, before any of its messages is handled.
     std::function<void(RaftNode, const TlsSubject&)> identified;
@@ -94,7 +94,7 @@ struct PeerShared {
     std::shared_ptr<TlsContext> tls;
     std::array<PeerHandler*, 16> handlers{};
     std::unique_ptr<char[]> scratch;
-    std::size_t running_requests = 0;     // io thread
+    std::size_t running_requests = 0;  // io thread
     // I/O thread; after stop(), called once no request is running
     std::function<void()> requests_done;
     IoExecutor io;  // declared last: its pending tasks use the other members

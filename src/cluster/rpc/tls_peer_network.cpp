@@ -85,7 +85,7 @@ void TlsPeerNetwork::accept() {
 }
 
 void TlsPeerNetwork::accepted(PeerConnection::Socket socket) {
-    if (sessions_.size() - admitted_.size() >= kMaxStrangers) return;
+    if (sessions_.size() - admitted_.size() >= kMaxPendingHandshakes) return;
     PeerSession::Keeper& keeper = *this;
     auto session = std::make_shared<PeerSession>(shared_, keeper, std::move(socket));
     sessions_.insert(session);
@@ -148,8 +148,10 @@ void TlsPeerNetwork::send(RaftNode to, PeerService service, std::string message)
 Result<std::string> TlsPeerNetwork::call(RaftNode to, PeerService service, std::string request,
                                          Deadline deadline, CancelToken* cancel) {
     const std::shared_ptr<PeerLink> way = link(to);
-    if (!way) return error(SqlState::kConnectionFailure, "could not contact node {}: its address is not known", to);
-    shared_.options.before_words();
+    if (!way)
+        return error(SqlState::kConnectionFailure,
+                     "could not contact node {}: its address is not known", to);
+    shared_.options.before_send();
     return way->call(service, std::move(request), deadline, cancel);
 }
 
@@ -178,7 +180,8 @@ void TlsPeerNetwork::refuse(const PeerRefusals& nodes) {
             if (found == admitted_.end()) continue;
             shared_.report(
                 Severity::kWarning,
-                fmt::format("rejecting all messages from node {}: it {}", node, reason_of(why))); found->second->end("the peer is rejected");
+                fmt::format("rejecting all messages from node {}: it {}", node, reason_of(why)));
+            found->second->end("the peer is rejected");
         }
     });
 }

@@ -52,7 +52,7 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Keeper {
     AddressBook introduced() const override;
     std::uint32_t version_of(RaftNode peer) const override;
     void require_version(std::uint32_t version) override {
-        shared_.options.least_version->store(version);
+        shared_.options.min_version->store(version);
     }
     void refuse(const PeerRefusals& nodes) override;
     /// Returns the traffic counters of every peer seen since the start.
@@ -60,7 +60,7 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Keeper {
 
   private:
     /// Limit on incoming connections that have not completed the handshake.
-    static constexpr std::size_t kMaxStrangers = 128;
+    static constexpr std::size_t kMaxPendingHandshakes = 128;
     using Links = std::map<RaftNode, std::shared_ptr<PeerLink>>;
 
     Status listen();

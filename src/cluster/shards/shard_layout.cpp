@@ -12,8 +12,8 @@ namespace {
 
 class ShardPlacer {
   public:
-    ShardPlacer(std::vector<Shard> shards, bool by_itself)
-        : shards_(std::move(shards)), by_itself_(by_itself) {
+    ShardPlacer(std::vector<Shard> shards, bool is_automatic)
+        : shards_(std::move(shards)), by_itself_(is_automatic) {
         for (const Shard& shard : shards_) {
             last_id_ = std::max(last_id_, shard.id.value);
             last_group_ = std::max(last_group_, shard.group);
@@ -26,11 +26,11 @@ class ShardPlacer {
             return Error(SqlState::kInvalidParameterValue, "the system shard cannot be split");
         const bool is_new = shards_[at].start != start.key;
         if (start.group == ShardStart::Group::kNone) {
-            if (!is_new) end_shard(shards_, at);
+            if (!is_new) merge_with_previous(shards_, at);
             return {};
         }
         if (is_new) TRY(cut(at++, start.key));
-        shards_[at].by_itself = by_itself_ && (is_new || shards_[at].by_itself);
+        shards_[at].is_automatic = by_itself_ && (is_new || shards_[at].is_automatic);
         choose_group(start, at, is_new);
         return {};
     }
@@ -49,11 +49,11 @@ class ShardPlacer {
 
     void choose_group(const ShardStart& start, std::size_t at, bool is_new) {
         using Group = ShardStart::Group;
-        const std::size_t end = by_itself_ ? at + 1 : behind_offcuts(at);
+        const std::size_t end = by_itself_ ? at + 1 : end_of_auto_splits(at);
         const std::uint64_t before = shards_[at].group;
         const auto in_group =
             static_cast<std::size_t>(std::ranges::count(shards_, before, &Shard::group));
-        if (before != kLocalGroup && in_group == end - at) return;
+        if (before != kSystemGroup && in_group == end - at) return;
         std::uint64_t group;
         if (start.group == Group::kLike)
             group = shards_[shard_at(shards_, start.like)].group;
@@ -68,9 +68,9 @@ class ShardPlacer {
     }
 
     /// Returns the position after the shards that were automatically split off shard `at`. They move with it.
-    std::size_t behind_offcuts(std::size_t at) const {
+    std::size_t end_of_auto_splits(std::size_t at) const {
         std::size_t end = at + 1;
-        while (end < shards_.size() && shards_[end].by_itself &&
+        while (end < shards_.size() && shards_[end].is_automatic &&
                shards_[end].group == shards_[at].group)
             ++end;
         return end;
@@ -98,19 +98,20 @@ bool is_within_index(const Shard& shard) {
     return first == behind || (first + 1 == behind && shard.end.size() == kIndexBytes);
 }
 
-bool is_alike(const Shard& one, const Shard& other) {
+bool is_colocated(const Shard& one, const Shard& other) {
     DEBUG_ASSERT(is_within_index(one));
     return one.group == other.group && is_within_index(other) &&
            one.start.substr(kIndexBytes) == other.start.substr(kIndexBytes) &&
            one.end.substr(kIndexBytes) == other.end.substr(kIndexBytes);
 }
 
-std::vector<std::string> boundaries_alike(const std::vector<Shard>& shards, std::string_view key) {
+std::vector<std::string> colocated_split_keys(const std::vector<Shard>& shards,
+                                              std::string_view key) {
     std::vector<std::string> keys;
     const Shard& cut = shards[shard_at(shards, key)];
     if (!is_within_index(cut)) return keys;
     for (const Shard& shard : shards) {
-        if (shard.id != cut.id && is_alike(cut, shard))
+        if (shard.id != cut.id && is_colocated(cut, shard))
             keys.push_back(shard.start.substr(0, kIndexBytes) +
                            std::string(key.substr(kIndexBytes)));
     }
@@ -118,8 +119,8 @@ std::vector<std::string> boundaries_alike(const std::vector<Shard>& shards, std:
 }
 
 Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
-                                        std::span<const ShardStart> starts, bool by_itself) {
-    ShardPlacer placer(std::move(shards), by_itself);
+                                        std::span<const ShardStart> starts, bool is_automatic) {
+    ShardPlacer placer(std::move(shards), is_automatic);
     for (const ShardStart& start : starts) TRY(placer.place(start));
     return placer.take();
 }

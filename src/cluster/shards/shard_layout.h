@@ -7,8 +7,8 @@ namespace aerolith {
 /// A request to start a shard at `key`, and how to choose the shard's Raft group.
 struct ShardStart {
     enum class Group : std::uint8_t {
-        kNew = 0,  ///< a dedicated group, unless the shard already exists
-        kOwn = 1,  ///< a dedicated group, even for an existing shard that shares one
+        kNew = 0,   ///< a dedicated group, unless the shard already exists
+        kOwn = 1,   ///< a dedicated group, even for an existing shard that shares one
         kLike = 2,  ///< the group of the shard that contains the key `like`
         kSame = 3,  ///< the group of the shard being split; only marks the end of a range
         kNone = 4,  ///< removes the boundary: the shard is merged into the previous one
@@ -22,10 +22,11 @@ struct ShardStart {
 
 /// Returns `shards` with `starts` applied in order. Several shards may share a group. The last shard of a group keeps
 /// that group, because commits to it may be in flight. Shards that were automatically split off a shard move with it,
-/// unless `by_itself` marks this change as automatic too. Fails with 22023 for a key in the system shard, and with
+/// unless `is_automatic` marks this change as automatic too. Fails with 22023 for a key in the system shard, and with
 /// 54000 if there would be more than kMaxShards shards.
 Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
-                                        std::span<const ShardStart> starts, bool by_itself = false);
+                                        std::span<const ShardStart> starts,
+                                        bool is_automatic = false);
 /// Like place_shards(), with a dedicated group for each new shard. Existing boundaries are ignored.
 Result<std::vector<Shard>> split_shards(std::vector<Shard> shards,
                                         std::span<const std::string_view> boundaries);
@@ -34,8 +35,9 @@ Result<std::vector<Shard>> split_shards(std::vector<Shard> shards,
 bool is_within_index(const Shard& shard);
 /// Returns whether two shards belong to colocated tables: they have the same group and the same key range within their
 /// indexes. REQUIRES: is_within_index(one).
-bool is_alike(const Shard& one, const Shard& other);
+bool is_colocated(const Shard& one, const Shard& other);
 /// Returns the keys at which colocated shards must be split when a shard is split at `key`.
-std::vector<std::string> boundaries_alike(const std::vector<Shard>& shards, std::string_view key);
+std::vector<std::string> colocated_split_keys(const std::vector<Shard>& shards,
+                                              std::string_view key);
 
 }  // namespace aerolith

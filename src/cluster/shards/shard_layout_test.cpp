@@ -27,7 +27,7 @@ TEST_CASE("what lies behind a table stays in the group it was in") {
     REQUIRE(shards.size() == 5);
     CHECK(group_at(shards, kFirst) == 2);
     CHECK(group_at(shards, kInner) == 3);
-    CHECK(group_at(shards, kBehind) == kLocalGroup);
+    CHECK(group_at(shards, kBehind) == kSystemGroup);
     CHECK(place_shards(shards, {}).value() == shards);
     const ShardStart again{Group::kOwn, kInner, {}};
     CHECK(place_shards(shards, {&again, 1}).value() == shards);
@@ -40,7 +40,7 @@ TEST_CASE("shards of two tables share groups") {
     std::vector<Shard> shards = place_shards(one_table(), starts).value();
     CHECK(group_at(shards, kSecond) == 2);
     CHECK(group_at(shards, kSecondInner) == 3);
-    CHECK(group_at(shards, kBehindSecond) == kLocalGroup);
+    CHECK(group_at(shards, kBehindSecond) == kSystemGroup);
     CHECK(ShardMap::decode(ShardMap::encode(shards)).value() == shards);
 
     const ShardStart apart{Group::kOwn, kSecond, {}}, left{Group::kLike, kFirst, kSecond};
@@ -58,11 +58,11 @@ TEST_CASE("shards of colocated tables are cut alike") {
                                  {Group::kLike, kSecondInner, kInner}};
     const std::vector<Shard> shards = place_shards(one_table(), starts).value();
     using Keys = std::vector<std::string>;
-    CHECK(boundaries_alike(shards, kFirst + "a") == Keys{kSecond + "a"});
-    CHECK(boundaries_alike(shards, kSecondInner + "b") == Keys{kInner + "b"});
-    CHECK(boundaries_alike(shards, kBehind + "c").empty());
-    CHECK(boundaries_alike(shards, kBehindSecond + "c").empty());
-    CHECK(boundaries_alike(one_table(), kFirst + "a").empty());
+    CHECK(colocated_split_keys(shards, kFirst + "a") == Keys{kSecond + "a"});
+    CHECK(colocated_split_keys(shards, kSecondInner + "b") == Keys{kInner + "b"});
+    CHECK(colocated_split_keys(shards, kBehind + "c").empty());
+    CHECK(colocated_split_keys(shards, kBehindSecond + "c").empty());
+    CHECK(colocated_split_keys(one_table(), kFirst + "a").empty());
 }
 
 TEST_CASE("what was cut off a shard for its size goes where that goes") {
@@ -70,12 +70,12 @@ TEST_CASE("what was cut off a shard for its size goes where that goes") {
     const ShardStart for_size[] = {{Group::kSame, kInner, {}}, {Group::kSame, third, {}}};
     std::vector<Shard> shards = place_shards(ShardMap::initial(), for_size, true).value();
     CHECK(shards.size() == 4);
-    CHECK(group_at(shards, third) == kLocalGroup);
+    CHECK(group_at(shards, third) == kSystemGroup);
 
     const ShardStart asked_for[] = {{Group::kSame, kBehind, {}}, {Group::kNew, kFirst, {}}};
     shards = place_shards(shards, asked_for).value();
     for (const std::string& key : {kFirst, kInner, third}) CHECK(group_at(shards, key) == 2);
-    CHECK(group_at(shards, kBehind) == kLocalGroup);
+    CHECK(group_at(shards, kBehind) == kSystemGroup);
     // They are all there is of group 2, which cannot end.
     const ShardStart again{Group::kOwn, kFirst, {}};
     CHECK(place_shards(shards, {&again, 1}).value() == shards);

@@ -28,7 +28,7 @@ Status check_shards(const std::vector<Shard>& shards) {
 std::vector<Shard> ShardMap::initial() {
     std::string boundary;
     append_big(boundary, kFirstUserIndexId);
-    return {{kSystemShard, kLocalGroup, "", boundary}, {{2}, kLocalGroup, boundary, ""}};
+    return {{kSystemShard, kSystemGroup, "", boundary}, {{2}, kSystemGroup, boundary, ""}};
 }
 
 ShardMap::ShardMap(std::vector<Shard> shards) {
@@ -39,7 +39,7 @@ std::string ShardMap::encode(const std::vector<Shard>& shards) {
     ByteWriter writer;
     writer.put(static_cast<std::uint32_t>(shards.size()));
     for (const Shard& shard : shards) {
-        writer.put(shard.id.value | (shard.by_itself ? kByItself : 0))
+        writer.put(shard.id.value | (shard.is_automatic ? kByItself : 0))
             .put(shard.group)
             .put(std::string_view(shard.start))
             .put(std::string_view(shard.end));
@@ -54,7 +54,7 @@ Result<std::vector<Shard>> ShardMap::decode(std::string_view bytes) {
         Shard shard;
         const auto id = TRY(reader.get<std::uint64_t>());
         shard.id = {id & ~kByItself};
-        shard.by_itself = (id & kByItself) != 0;
+        shard.is_automatic = (id & kByItself) != 0;
         shard.group = TRY(reader.get<std::uint64_t>());
         shard.start = TRY(reader.get_string());
         shard.end = TRY(reader.get_string());
@@ -74,7 +74,7 @@ void ShardMap::replace(std::vector<Shard> shards) {
     auto next = std::make_shared<const std::vector<Shard>>(std::move(shards));
     std::lock_guard lock(mutex_);
     one_group_.store(std::ranges::all_of(*next, [](const Shard& shard) {
-        return shard.group == kLocalGroup || has_no_keys(shard);
+        return shard.group == kSystemGroup || has_no_keys(shard);
     }));
     shards_ = std::move(next);
 }

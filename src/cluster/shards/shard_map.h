@@ -28,16 +28,16 @@ inline constexpr std::uint32_t kCatalogIndexIds[] = {1, 2};
 inline constexpr ShardId kSystemShard{1};
 /// The id of the system group: the Raft group that always exists and replicates every shard not assigned to another
 /// group. A group may have several shards.
-inline constexpr std::uint64_t kLocalGroup = 1;
+inline constexpr std::uint64_t kSystemGroup = 1;
 
 /// A key range [start, end) and the Raft group that replicates it. An empty `end` means no upper bound.
 struct Shard {
     ShardId id;
-    std::uint64_t group = kLocalGroup;
+    std::uint64_t group = kSystemGroup;
     std::string start;
     std::string end;
     /// True if the shard was split off automatically because of size or load. It may be merged automatically too.
-    bool by_itself = false;
+    bool is_automatic = false;
     bool operator==(const Shard&) const = default;
 };
 
@@ -49,7 +49,7 @@ inline bool has_no_keys(const Shard& shard) {
 
 /// Partitions the key space into shards, without gaps or overlaps. Thread-safe: readers get an immutable list, which
 /// replace() swaps. Stored as:
-/// count(u32) { id(u64, highest bit: by_itself) group(u64) start(u32 size, bytes) end(u32 size, bytes) }*
+/// count(u32) { id(u64, highest bit: is_automatic) group(u64) start(u32 size, bytes) end(u32 size, bytes) }*
 class ShardMap {
   public:
     /// Returns the map of a new database: the system shard and one shard for all other keys.

@@ -11,15 +11,15 @@ namespace {
 
 /// Called after a shard has left its group. Adds an empty placeholder shard if it was the group's last.
 void leave_group(std::vector<Shard>& shards, Shard left) {
-    if (left.group == kLocalGroup || std::ranges::count(shards, left.group, &Shard::group) > 0)
+    if (left.group == kSystemGroup || std::ranges::count(shards, left.group, &Shard::group) > 0)
         return;
     left.start = left.end = shards.front().end;
-    left.by_itself = false;
+    left.is_automatic = false;
     shards.insert(shards.begin() + 1, std::move(left));
 }
 
 bool takes_others(const Shard& shard) {
-    return shard.group == kLocalGroup || !is_within_index(shard);
+    return shard.group == kSystemGroup || !is_within_index(shard);
 }
 
 bool begins_user_keys(const std::vector<Shard>& shards, std::size_t at) {
@@ -28,7 +28,7 @@ bool begins_user_keys(const std::vector<Shard>& shards, std::size_t at) {
 
 }  // namespace
 
-void end_shard(std::vector<Shard>& shards, std::size_t at) {
+void merge_with_previous(std::vector<Shard>& shards, std::size_t at) {
     if (begins_user_keys(shards, at)) return;
     Shard ended = std::move(shards[at]);
     shards[at - 1].end = ended.end;
@@ -46,20 +46,22 @@ std::vector<std::string> inner_boundaries(const std::vector<Shard>& shards,
     return keys;
 }
 
-std::vector<std::string> joints_alike(const std::vector<Shard>& shards, std::string_view key) {
+std::vector<std::string> colocated_boundaries(const std::vector<Shard>& shards,
+                                              std::string_view key) {
     std::vector<std::string> keys{std::string(key)};
     const std::size_t at = shard_at(shards, key);
     if (begins_user_keys(shards, at) || !is_within_index(shards[at]) ||
         !is_within_index(shards[at - 1]))
         return keys;
     for (std::size_t i = 1; i < shards.size(); ++i) {
-        if (i != at && is_alike(shards[at], shards[i]) && is_alike(shards[at - 1], shards[i - 1]))
+        if (i != at && is_colocated(shards[at], shards[i]) &&
+            is_colocated(shards[at - 1], shards[i - 1]))
             keys.push_back(shards[i].start);
     }
     return keys;
 }
 
-std::vector<std::size_t> join_lightest(std::vector<std::uint64_t> weights, std::size_t count) {
+std::vector<std::size_t> choose_merges(std::vector<std::uint64_t> weights, std::size_t count) {
     std::vector<std::size_t> positions, joined;
     for (std::size_t i = 0; i < weights.size(); ++i) positions.push_back(i);
     while (weights.size() > std::max<std::size_t>(count, 1)) {
@@ -81,22 +83,22 @@ std::vector<Shard> without_index(std::vector<Shard> shards, std::uint32_t index)
     std::string prefix;
     append_big(prefix, index);
     for (const std::string& key : inner_boundaries(shards, prefix))
-        end_shard(shards, shard_at(shards, key));
+        merge_with_previous(shards, shard_at(shards, key));
     std::size_t at = shard_at(shards, prefix);
     if (shards[at].start != prefix) return shards;
     if (!begins_user_keys(shards, at) && takes_others(shards[at - 1])) {
-        end_shard(shards, at);
+        merge_with_previous(shards, at);
         at = shard_at(shards, prefix);
-    } else if (shards[at].group != kLocalGroup) {
+    } else if (shards[at].group != kSystemGroup) {
         Shard before = shards[at];
-        shards[at].group = kLocalGroup;
+        shards[at].group = kSystemGroup;
         leave_group(shards, std::move(before));
         at = shard_at(shards, prefix);
     }
     // The boundary that marked the end of the index is no longer needed.
-    if (at + 1 < shards.size() && shards[at].group == kLocalGroup &&
-        shards[at + 1].group == kLocalGroup)
-        end_shard(shards, at + 1);
+    if (at + 1 < shards.size() && shards[at].group == kSystemGroup &&
+        shards[at + 1].group == kSystemGroup)
+        merge_with_previous(shards, at + 1);
     return shards;
 }
 

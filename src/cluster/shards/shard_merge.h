@@ -9,18 +9,19 @@ namespace aerolith {
 // needs one.
 
 /// Merges the shard at position `at` into the previous one. Does nothing if that would extend the system shard.
-void end_shard(std::vector<Shard>& shards, std::size_t at);
+void merge_with_previous(std::vector<Shard>& shards, std::size_t at);
 
 /// Returns the start keys of the shards that begin inside `prefix`, excluding `prefix` itself.
 std::vector<std::string> inner_boundaries(const std::vector<Shard>& shards,
                                           std::string_view prefix);
 
 /// Returns `key`, followed by the corresponding shard boundaries of colocated tables, which must be removed with it.
-std::vector<std::string> joints_alike(const std::vector<Shard>& shards, std::string_view key);
+std::vector<std::string> colocated_boundaries(const std::vector<Shard>& shards,
+                                              std::string_view key);
 
 /// Returns the positions of the ranges to merge into their predecessors so that `count` ranges remain. Greedily merges
 /// the adjacent pair with the lowest total weight.
-std::vector<std::size_t> join_lightest(std::vector<std::uint64_t> weights, std::size_t count);
+std::vector<std::size_t> choose_merges(std::vector<std::uint64_t> weights, std::size_t count);
 
 /// Returns the map without the shards of a dropped index. The index's key range goes to the system group, or to a
 /// neighbouring shard that is not dedicated to one table.

@@ -56,7 +56,7 @@ TEST_CASE("a group that has lost its last shard waits for the next") {
     CHECK(has_no_keys(merged[1]));
     CHECK(merged[1].group == 3);
     CHECK(group_of_key(merged, b) == 2);
-    CHECK(group_of_key(merged, merged[1].start) == kLocalGroup);
+    CHECK(group_of_key(merged, merged[1].start) == kSystemGroup);
     CHECK(ShardMap::decode(ShardMap::encode(merged)).value() == merged);
     CHECK(changed(merged, {{Group::kNone, b}}) == merged);
 
@@ -78,9 +78,9 @@ TEST_CASE("the system shard takes no others") {
 
 TEST_CASE("shards of colocated tables are merged alike") {
     std::vector<Shard> shards = colocated();
-    const Keys joints = joints_alike(shards, key_in(kOther, "q"));
+    const Keys joints = colocated_boundaries(shards, key_in(kOther, "q"));
     CHECK(joints == Keys{key_in(kOther, "q"), key_in(kTable, "q")});
-    CHECK(joints_alike(shards, key_in(kOther)) == Keys{key_in(kOther)});
+    CHECK(colocated_boundaries(shards, key_in(kOther)) == Keys{key_in(kOther)});
     for (const std::string& key : joints)
         shards = changed(std::move(shards), {{Group::kNone, key}});
     CHECK(inner_boundaries(shards, key_in(kTable)) == Keys{key_in(kTable, "h")});
@@ -90,17 +90,17 @@ TEST_CASE("shards of colocated tables are merged alike") {
 
 TEST_CASE("what weighs least goes together first") {
     using Positions = std::vector<std::size_t>;
-    CHECK(join_lightest({5, 5, 5, 5}, 2) == Positions{1, 3});
-    CHECK(join_lightest({9, 1, 1, 9}, 3) == Positions{2});
-    CHECK(join_lightest({9, 1, 1, 9}, 1) == Positions{2, 1, 3});
-    CHECK(join_lightest({9, 1}, 2).empty());
-    CHECK(join_lightest({}, 0).empty());
+    CHECK(choose_merges({5, 5, 5, 5}, 2) == Positions{1, 3});
+    CHECK(choose_merges({9, 1, 1, 9}, 3) == Positions{2});
+    CHECK(choose_merges({9, 1, 1, 9}, 1) == Positions{2, 1, 3});
+    CHECK(choose_merges({9, 1}, 2).empty());
+    CHECK(choose_merges({}, 0).empty());
 }
 
 TEST_CASE("nothing is left of tables that are gone") {
     std::vector<Shard> shards = without_index(colocated(), kOther);
     CHECK(inner_boundaries(shards, key_in(kOther)).empty());
-    CHECK(group_of_key(shards, key_in(kOther)) == kLocalGroup);
+    CHECK(group_of_key(shards, key_in(kOther)) == kSystemGroup);
     CHECK(inner_boundaries(shards, key_in(kTable)).size() == 2);
     CHECK(without_index(shards, kOther) == shards);
     shards = without_index(std::move(shards), kTable);
@@ -114,9 +114,9 @@ TEST_CASE("what lies between tables with shards of their own stays apart") {
                                                               {Group::kOwn, key_in(kTable + 1)},
                                                               {Group::kOwn, key_in(kTable + 2)}});
     shards = without_index(std::move(shards), kTable + 1);
-    CHECK(group_of_key(shards, key_in(kTable)) != kLocalGroup);
-    CHECK(group_of_key(shards, key_in(kTable + 1)) == kLocalGroup);
-    CHECK(group_of_key(shards, key_in(kTable + 2)) != kLocalGroup);
+    CHECK(group_of_key(shards, key_in(kTable)) != kSystemGroup);
+    CHECK(group_of_key(shards, key_in(kTable + 1)) == kSystemGroup);
+    CHECK(group_of_key(shards, key_in(kTable + 2)) != kSystemGroup);
 }
 
 }  // namespace

@@ -19,56 +19,57 @@ Status read_head(ByteReader& reader, Digest& digest) {
     return {};
 }
 
-void put_statements(std::string& bytes, const std::vector<SignedStatement>& statements) {
+void put_statements(std::string& bytes, const std::vector<SignedAttestation>& statements) {
     append_little(bytes, static_cast<std::uint32_t>(statements.size()));
-    for (const SignedStatement& each : statements) encode_statement(bytes, each);
+    for (const SignedAttestation& each : statements) encode_attestation(bytes, each);
 }
 
-Result<std::vector<SignedStatement>> read_statements(ByteReader& reader) {
+Result<std::vector<SignedAttestation>> read_statements(ByteReader& reader) {
     const auto count = TRY(reader.get<std::uint32_t>());
     if (count > kMaxStatements) return malformed_certificate();
-    std::vector<SignedStatement> statements;
+    std::vector<SignedAttestation> statements;
     statements.reserve(count);
-    for (std::uint32_t i = 0; i < count; ++i) statements.push_back(TRY(decode_statement(reader)));
+    for (std::uint32_t i = 0; i < count; ++i) statements.push_back(TRY(decode_attestation(reader)));
     return statements;
 }
 
 }  // namespace
 
-std::size_t StatementJudge::count_signers(const Certificate& certificate, StatementKind kind,
-                                          const RaftConfiguration& members) const {
+std::size_t AttestationVerifier::count_signers(const Certificate& certificate, AttestationKind kind,
+                                               const RaftConfiguration& members) const {
     std::vector<Digest> heads{certificate.head};
     RaftIndex index = certificate.index;
     for (const ChainLink& link : certificate.links)
         heads.push_back(extend_chain(heads.back(), ++index, link.term, link.kind, link.content));
     std::set<RaftNode> signers;
-    for (const SignedStatement& each : certificate.statements) {
-        const Statement& said = each.statement;
+    for (const SignedAttestation& each : certificate.statements) {
+        const Attestation& said = each.statement;
         if (said.kind != kind || said.term != certificate.term || said.index < certificate.index ||
             said.index - certificate.index >= heads.size() ||
             heads[said.index - certificate.index] != said.head || !is_voter(members, said.signer) ||
-            signers.contains(said.signer) || !is_genuine(context, signatures, each))
+            signers.contains(said.signer) || !has_valid_signature(context, signatures, each))
             continue;
         signers.insert(said.signer);
     }
     return signers.size();
 }
 
-bool StatementJudge::certifies(const Certificate& certificate, StatementKind kind,
-                               const RaftConfiguration& members) const {
+bool AttestationVerifier::certifies(const Certificate& certificate, AttestationKind kind,
+                                    const RaftConfiguration& members) const {
     return !members.empty() &&
            count_signers(certificate, kind, members) >= quorum_of(mode, count_voters(members));
 }
 
-bool is_elected(const StatementJudge& judge, const NewTerm& new_term,
+bool is_elected(const AttestationVerifier& judge, const NewTerm& new_term,
                 const RaftConfiguration& members) {
     std::set<RaftNode> voters;
-    for (const SignedStatement& each : new_term.votes) {
-        const Statement& said = each.statement;
-        if (said.kind != StatementKind::kVote || said.term != new_term.term ||
+    for (const SignedAttestation& each : new_term.votes) {
+        const Attestation& said = each.statement;
+        if (said.kind != AttestationKind::kVote || said.term != new_term.term ||
             said.candidate != new_term.leader || !is_voter(members, said.signer) ||
             CertificateRank(said.certified_term, said.certified_index) > new_term.base.rank() ||
-            voters.contains(said.signer) || !is_genuine(judge.context, judge.signatures, each))
+            voters.contains(said.signer) ||
+            !has_valid_signature(judge.context, judge.signatures, each))
             continue;
         voters.insert(said.signer);
     }

@@ -3,9 +3,9 @@
 #include <optional>
 
 #include "cluster/raft/raft_configuration.h"
+#include "cluster/signing/attestation.h"
 #include "cluster/signing/hash_chain.h"
 #include "cluster/signing/replication_mode.h"
-#include "cluster/signing/statement.h"
 
 namespace aerolith {
 
@@ -18,23 +18,23 @@ struct Certificate {
     RaftTerm term = 0;  ///< of the attestations and of the entry at `index`; 0 if empty
     RaftIndex index = 0;
     Digest head{};
-    std::vector<SignedStatement> statements;
+    std::vector<SignedAttestation> statements;
     std::vector<ChainLink> links;  ///< follow `index`; their heads are not encoded
 
     CertificateRank rank() const { return {term, index}; }
 };
 
 /// Verifies quorum certificates, using a group's signing context and the nodes' public keys.
-struct StatementJudge {
+struct AttestationVerifier {
     ReplicationMode mode = ReplicationMode::kUnsigned;
     const Digest& context;
     const Signatures& signatures;
 
     /// Returns how many voters of `members` have a valid attestation of this kind in the certificate.
-    std::size_t count_signers(const Certificate& certificate, StatementKind kind,
+    std::size_t count_signers(const Certificate& certificate, AttestationKind kind,
                               const RaftConfiguration& members) const;
     /// Returns whether those signers form a quorum of `members`.
-    bool certifies(const Certificate& certificate, StatementKind kind,
+    bool certifies(const Certificate& certificate, AttestationKind kind,
                    const RaftConfiguration& members) const;
 };
 
@@ -43,12 +43,12 @@ struct StatementJudge {
 struct NewTerm {
     RaftTerm term = 0;
     RaftNode leader = 0;
-    std::vector<SignedStatement> votes;
+    std::vector<SignedAttestation> votes;
     Certificate base;
 };
 /// Returns whether a quorum of `members` voted for the leader without having a certificate above the base. Does not
 /// verify the base; the caller must do so with the configuration at its index.
-bool is_elected(const StatementJudge& judge, const NewTerm& new_term,
+bool is_elected(const AttestationVerifier& judge, const NewTerm& new_term,
                 const RaftConfiguration& members);
 
 /// The proofs that accompany a RaftFrame in byzantine mode.
@@ -57,7 +57,7 @@ struct Backing {
     std::vector<Certificate> certificates;
     std::optional<NewTerm> new_term;
     std::optional<Certificate> snapshot;  ///< confirmations of the snapshot in the frame
-    std::string snapshot_members;  ///< the encoded configuration for verifying them
+    std::string snapshot_members;         ///< the encoded configuration for verifying them
     /// The chain head at the prev_index of each AppendEntries in the frame. Index and term alone do not identify an
     /// entry of a Byzantine leader.
     std::vector<std::pair<RaftIndex, Digest>> previous;

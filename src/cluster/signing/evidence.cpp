@@ -11,8 +11,8 @@ namespace {
 constexpr std::uint8_t kEvidenceVersion = 2;
 
 /// Returns the head that `longer` implies at the index of `shorter`, or nullptr if the links do not connect them.
-const Digest* implied_head(const Evidence& evidence, const Statement& shorter,
-                           const Statement& longer) {
+const Digest* implied_head(const Evidence& evidence, const Attestation& shorter,
+                           const Attestation& longer) {
     if (shorter.index + evidence.links.size() != longer.index) return nullptr;
     Digest head = evidence.implied;
     RaftIndex index = shorter.index;
@@ -22,30 +22,30 @@ const Digest* implied_head(const Evidence& evidence, const Statement& shorter,
 }
 
 bool are_two_segments(const Evidence& evidence) {
-    const Statement& first = evidence.first.statement;
-    const Statement& second = evidence.second.statement;
-    if (first.kind != StatementKind::kSegment || second.kind != StatementKind::kSegment)
+    const Attestation& first = evidence.first.statement;
+    const Attestation& second = evidence.second.statement;
+    if (first.kind != AttestationKind::kSegment || second.kind != AttestationKind::kSegment)
         return false;
     if (first.index == second.index) return first.head != second.head;
     const Digest* implied = implied_head(evidence, first, second);
     return implied && *implied != first.head;
 }
 
-bool are_two_votes(const Statement& first, const Statement& second) {
-    return first.kind == StatementKind::kVote && second.kind == StatementKind::kVote &&
+bool are_two_votes(const Attestation& first, const Attestation& second) {
+    return first.kind == AttestationKind::kVote && second.kind == AttestationKind::kVote &&
            first.candidate != second.candidate;
 }
 
 /// In one term a member follows one leader, whose log has one head at each index.
-bool are_two_acks(const Statement& first, const Statement& second) {
+bool are_two_acks(const Attestation& first, const Attestation& second) {
     return first.kind == second.kind &&
-           (first.kind == StatementKind::kAck || first.kind == StatementKind::kCertAck) &&
+           (first.kind == AttestationKind::kAck || first.kind == AttestationKind::kCertAck) &&
            first.index == second.index && first.head != second.head;
 }
 
 /// An honest member stores a certificate before confirming it, and reports its highest in every later vote.
-bool hides_certificate(const Statement& confirmed, const Statement& vote) {
-    return confirmed.kind == StatementKind::kCertAck && vote.kind == StatementKind::kVote &&
+bool hides_certificate(const Attestation& confirmed, const Attestation& vote) {
+    return confirmed.kind == AttestationKind::kCertAck && vote.kind == AttestationKind::kVote &&
            confirmed.signer == vote.signer && confirmed.term < vote.term &&
            std::pair(vote.certified_term, vote.certified_index) <
                std::pair(confirmed.term, confirmed.index);
@@ -53,11 +53,11 @@ bool hides_certificate(const Statement& confirmed, const Statement& vote) {
 
 /// Returns whether the links lead to the segment `second`, and the first one has the first entry.
 bool is_signed_log(const Evidence& evidence) {
-    const Statement& segment = evidence.second.statement;
-    if (segment.kind != StatementKind::kSegment || evidence.links.empty() ||
+    const Attestation& segment = evidence.second.statement;
+    if (segment.kind != AttestationKind::kSegment || evidence.links.empty() ||
         evidence.links.size() > segment.index)
         return false;
-    Statement before;
+    Attestation before;
     before.index = segment.index - evidence.links.size();
     return implied_head(evidence, before, segment) &&
            evidence.links.front().content == digest_of(evidence.entries.front());
@@ -65,8 +65,8 @@ bool is_signed_log(const Evidence& evidence) {
 
 /// A leader's log only grows within its term, and it attests a commit after it has applied it.
 bool attests_other_entry(const Evidence& evidence) {
-    const Statement& attested = evidence.first.statement;
-    if (attested.kind != StatementKind::kCommitted ||
+    const Attestation& attested = evidence.first.statement;
+    if (attested.kind != AttestationKind::kCommitted ||
         attested.index != evidence.second.statement.index - evidence.links.size() + 1)
         return false;
     const Result<CheckedCommit> entry = CheckedCommit::of_entry(evidence.entries.front());
@@ -89,8 +89,8 @@ bool has_falling_timestamps(const Evidence& evidence) {
 }
 
 std::optional<std::string> contradiction_in_log(const Evidence& evidence) {
-    const Statement& first = evidence.first.statement;
-    const Statement& segment = evidence.second.statement;
+    const Attestation& first = evidence.first.statement;
+    const Attestation& segment = evidence.second.statement;
     if (first.signer != segment.signer || first.term != segment.term || !is_signed_log(evidence))
         return std::nullopt;
     if (evidence.entries.size() == 1 && attests_other_entry(evidence))
@@ -110,12 +110,12 @@ Digest name_of_commit(const Origin& origin) {
 
 std::optional<std::string> contradiction(const Digest& context, const Evidence& evidence) {
     if (!evidence.entries.empty()) return contradiction_in_log(evidence);
-    const Statement& first = evidence.first.statement;
-    const Statement& second = evidence.second.statement;
+    const Attestation& first = evidence.first.statement;
+    const Attestation& second = evidence.second.statement;
     // An acknowledgement includes the hash of the leader's segment that it answers.
-    if (first.kind == StatementKind::kAck && second.kind == StatementKind::kSegment &&
+    if (first.kind == AttestationKind::kAck && second.kind == AttestationKind::kSegment &&
         first.term == second.term && first.index == second.index && first.head != second.head &&
-        first.about == statement_hash(context, second))
+        first.about == attestation_hash(context, second))
         return "acknowledged another log than it was sent";
     if (hides_certificate(first, second)) return "hid a certificate that it had confirmed";
     if (first.signer != second.signer || first.term != second.term) return std::nullopt;
@@ -126,15 +126,16 @@ std::optional<std::string> contradiction(const Digest& context, const Evidence& 
 }
 
 bool convicts(const Digest& context, const Signatures& signatures, const Evidence& evidence) {
-    return contradiction(context, evidence) && is_genuine(context, signatures, evidence.first) &&
-           is_genuine(context, signatures, evidence.second);
+    return contradiction(context, evidence) &&
+           has_valid_signature(context, signatures, evidence.first) &&
+           has_valid_signature(context, signatures, evidence.second);
 }
 
 std::string encode_evidence(const Evidence& evidence) {
     std::string bytes;
     append_little(bytes, kEvidenceVersion);
-    encode_statement(bytes, evidence.first);
-    encode_statement(bytes, evidence.second);
+    encode_attestation(bytes, evidence.first);
+    encode_attestation(bytes, evidence.second);
     bytes.append(bytes_of(evidence.implied));
     append_little(bytes, static_cast<std::uint32_t>(evidence.links.size()));
     for (const ChainLink& link : evidence.links) {
@@ -153,10 +154,11 @@ std::string encode_evidence(const Evidence& evidence) {
 Result<Evidence> decode_evidence(std::string_view bytes) {
     ByteReader reader(bytes);
     if (TRY(reader.get<std::uint8_t>()) != kEvidenceVersion)
-        return Error(SqlState::kProtocolViolation, "evidence against a node has an unknown format version");
+        return Error(SqlState::kProtocolViolation,
+                     "evidence against a node has an unknown format version");
     Evidence evidence;
-    evidence.first = TRY(decode_statement(reader));
-    evidence.second = TRY(decode_statement(reader));
+    evidence.first = TRY(decode_attestation(reader));
+    evidence.second = TRY(decode_attestation(reader));
     auto read_digest = [&reader](Digest& digest) -> Status {
         for (std::uint8_t& octet : digest) octet = TRY(reader.get<std::uint8_t>());
         return {};
@@ -164,7 +166,8 @@ Result<Evidence> decode_evidence(std::string_view bytes) {
     TRY(read_digest(evidence.implied));
     const auto count = TRY(reader.get<std::uint32_t>());
     if (count > Evidence::kMaxLinks)
-        return Error(SqlState::kProtocolViolation, "evidence against a node has too many hash chain links");
+        return Error(SqlState::kProtocolViolation,
+                     "evidence against a node has too many hash chain links");
     for (std::uint32_t i = 0; i < count; ++i) {
         ChainLink link;
         link.term = TRY(reader.get<RaftTerm>());

@@ -2,8 +2,8 @@
 
 #include <optional>
 
+#include "cluster/signing/attestation.h"
 #include "cluster/signing/hash_chain.h"
-#include "cluster/signing/statement.h"
 #include "cluster/state/origin.h"
 
 namespace aerolith {
@@ -14,7 +14,7 @@ struct Evidence {
     static constexpr std::uint32_t kMaxLinks = 1u << 16;
     static constexpr std::size_t kMaxEntryBytes = 256u << 10;
 
-    SignedStatement first, second;
+    SignedAttestation first, second;
     /// For two segments of different length: the chain head that the longer one implies at the shorter one's index.
     /// `links` lead from there to the longer one's head.
     Digest implied{};

@@ -49,7 +49,7 @@ MerklePath MerkleTree::path(std::uint32_t leaf) const {
     return path;
 }
 
-bool leads_to(const MerklePath& path, const Digest& leaf, Digest& root) {
+bool compute_merkle_root(const MerklePath& path, const Digest& leaf, Digest& root) {
     if (path.leaf >= path.leaves) return false;
     root = leaf_node(leaf);
     std::size_t place = path.leaf;

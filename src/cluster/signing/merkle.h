@@ -30,6 +30,6 @@ class MerkleTree {
 };
 
 /// Computes into `root` the root hash implied by `leaf` and `path`. Returns false if the path is malformed.
-bool leads_to(const MerklePath& path, const Digest& leaf, Digest& root);
+bool compute_merkle_root(const MerklePath& path, const Digest& leaf, Digest& root);
 
 }  // namespace aerolith

@@ -4,23 +4,23 @@
 
 namespace aerolith {
 
-void QuorumOfStatements::add(const SignedStatement& statement) {
-    const Statement& added = statement.statement;
+void AttestationQuorum::add(const SignedAttestation& statement) {
+    const Attestation& added = statement.statement;
     const auto [place, is_new] = newest_.try_emplace(added.signer, statement);
-    const Statement& known = place->second.statement;
+    const Attestation& known = place->second.statement;
     if (!is_new && std::pair(known.term, known.index) < std::pair(added.term, added.index))
         place->second = statement;
 }
 
-const SignedStatement* QuorumOfStatements::of(RaftNode member, RaftTerm term) const {
+const SignedAttestation* AttestationQuorum::of(RaftNode member, RaftTerm term) const {
     const auto found = newest_.find(member);
     return found != newest_.end() && found->second.statement.term == term ? &found->second
                                                                           : nullptr;
 }
 
-RaftIndex QuorumOfStatements::covered(ReplicationMode mode, const RaftConfiguration& members,
-                                      RaftTerm term, RaftNode self, RaftIndex own,
-                                      const Agrees& agrees) const {
+RaftIndex AttestationQuorum::covered(ReplicationMode mode, const RaftConfiguration& members,
+                                     RaftTerm term, RaftNode self, RaftIndex own,
+                                     const Agrees& agrees) const {
     std::vector<RaftIndex> indexes;
     for (const RaftMember& member : members) {
         if (member.role != RaftRole::kVoter) continue;
@@ -28,7 +28,7 @@ RaftIndex QuorumOfStatements::covered(ReplicationMode mode, const RaftConfigurat
             indexes.push_back(own);
             continue;
         }
-        const SignedStatement* statement = of(member.id, term);
+        const SignedAttestation* statement = of(member.id, term);
         indexes.push_back(statement && agrees(statement->statement) ? statement->statement.index
                                                                     : 0);
     }
@@ -39,12 +39,12 @@ RaftIndex QuorumOfStatements::covered(ReplicationMode mode, const RaftConfigurat
     return indexes[quorum - 1];
 }
 
-std::vector<const SignedStatement*> QuorumOfStatements::covering(RaftTerm term, RaftIndex index,
-                                                                 RaftNode except,
-                                                                 const Agrees& agrees) const {
-    std::vector<const SignedStatement*> found;
+std::vector<const SignedAttestation*> AttestationQuorum::covering(RaftTerm term, RaftIndex index,
+                                                                  RaftNode except,
+                                                                  const Agrees& agrees) const {
+    std::vector<const SignedAttestation*> found;
     for (const auto& [member, statement] : newest_) {
-        const Statement& said = statement.statement;
+        const Attestation& said = statement.statement;
         if (member != except && said.term == term && said.index >= index && agrees(said))
             found.push_back(&statement);
     }

@@ -26,18 +26,22 @@ std::vector<Digest> heads_of(const Receipt& receipt) {
 }
 
 Status check_acknowledgement(const Receipt& receipt, const std::vector<Digest>& heads,
-                             const Statement& said, RaftTerm term) {
-    const StatementKind kind = receipt.replication.mode == ReplicationMode::kByzantine
-                                   ? StatementKind::kCertAck
-                                   : StatementKind::kAck;
-    if (said.kind != kind) return invalid("the receipt contains a signature that is not an acknowledgement");
-    if (said.term != term) return invalid("the acknowledgements in the receipt are from different terms");
+                             const Attestation& said, RaftTerm term) {
+    const AttestationKind kind = receipt.replication.mode == ReplicationMode::kByzantine
+                                     ? AttestationKind::kCertAck
+                                     : AttestationKind::kAck;
+    if (said.kind != kind)
+        return invalid("the receipt contains a signature that is not an acknowledgement");
+    if (said.term != term)
+        return invalid("the acknowledgements in the receipt are from different terms");
     if (said.index < receipt.index || said.index - receipt.index >= heads.size() ||
         heads[said.index - receipt.index] != said.head)
         return invalid("node {} acknowledged a log that does not match the receipt", said.signer);
     if (said.configuration != digest_of(encode_configuration(receipt.members)))
-        return invalid("node {} acknowledged a member list that does not match the receipt", said.signer);
-    if (!is_voter(receipt.members, said.signer)) return invalid("the receipt is signed by node {}, which is not a voter", said.signer);
+        return invalid("node {} acknowledged a member list that does not match the receipt",
+                       said.signer);
+    if (!is_voter(receipt.members, said.signer))
+        return invalid("the receipt is signed by node {}, which is not a voter", said.signer);
     return {};
 }
 
@@ -56,12 +60,14 @@ Result<std::vector<RaftNode>> verify_receipt(const Receipt& receipt,
         return invalid("the CA certificate does not belong to cluster \"{}\"", receipt.cluster);
     if (!receipt.data.empty() && digest_of(receipt.data) != receipt.entry.content)
         return invalid("the entry data in the receipt does not match its hash");
-    if (receipt.acknowledgements.empty()) return invalid("the receipt contains no acknowledgements");
+    if (receipt.acknowledgements.empty())
+        return invalid("the receipt contains no acknowledgements");
     std::map<RaftNode, PublicKey> keys;
     for (const auto& [node, pem] : receipt.certificates) {
         const NodeCertificate certificate = TRY(read_node_certificate(pem, authority_pem));
         if (certificate.node != node || certificate.cluster != receipt.cluster)
-            return invalid("the certificate given for node {} belongs to another node or cluster", node);
+            return invalid("the certificate given for node {} belongs to another node or cluster",
+                           node);
         keys[node] = certificate.key;
     }
     const NodeSignatures signatures(SigningKey::from_seed({}), std::move(keys));
@@ -70,16 +76,16 @@ Result<std::vector<RaftNode>> verify_receipt(const Receipt& receipt,
     const std::vector<Digest> heads = heads_of(receipt);
     const RaftTerm term = receipt.acknowledgements.front().statement.term;
     std::map<RaftNode, RaftIndex> covered;
-    for (const SignedStatement& ack : receipt.acknowledgements) {
+    for (const SignedAttestation& ack : receipt.acknowledgements) {
         TRY(check_acknowledgement(receipt, heads, ack.statement, term));
-        if (!is_genuine(context, signatures, ack))
+        if (!has_valid_signature(context, signatures, ack))
             return invalid("the signature of node {} is invalid", ack.statement.signer);
         covered[ack.statement.signer] = ack.statement.index;
     }
     const std::size_t quorum = quorum_of(receipt.replication.mode, count_voters(receipt.members));
     if (covered.size() < quorum)
-        return invalid("only {} of {} voters have acknowledged the entry, but a quorum is {}", covered.size(),
-                       count_voters(receipt.members), quorum);
+        return invalid("only {} of {} voters have acknowledged the entry, but a quorum is {}",
+                       covered.size(), count_voters(receipt.members), quorum);
     RaftIndex certified = UINT64_MAX;
     std::vector<RaftNode> signers;
     for (const auto& [node, index] : covered) {

@@ -16,14 +16,14 @@ struct Receipt {
     std::uint64_t group = 0;
     Replication replication;  ///< the mode at the time of signing
     RaftIndex index = 0;
-    ChainLink entry;  ///< its head is omitted and recomputed
+    ChainLink entry;   ///< its head is omitted and recomputed
     std::string data;  ///< the entry's data; empty if omitted
     Digest previous_head{};
     std::vector<ChainLink> links;  ///< the links after the entry
     RaftConfiguration members;
-    std::vector<SignedStatement> acknowledgements;
+    std::vector<SignedAttestation> acknowledgements;
     std::map<RaftNode, std::string> certificates;  ///< PEM
-    std::optional<RowProof> row;  ///< set if the receipt is for one row
+    std::optional<RowProof> row;                   ///< set if the receipt is for one row
 };
 
 std::string receipt_to_json(const Receipt& receipt);

@@ -115,9 +115,9 @@ std::string receipt_to_json(const Receipt& receipt) {
                     to_hex(encode_configuration(receipt.members)));
     json += fmt::format(R"("acknowledgements":[{}],"certificates":{{{}}})",
                         joined(receipt.acknowledgements,
-                               [](const SignedStatement& statement) {
+                               [](const SignedAttestation& statement) {
                                    std::string bytes;
-                                   encode_statement(bytes, statement);
+                                   encode_attestation(bytes, statement);
                                    return json_string(to_hex(bytes));
                                }),
                         joined(receipt.certificates, [](const auto& each) {
@@ -158,7 +158,7 @@ Result<Receipt> receipt_from_json(std::string_view json) {
         if (each.get(text) != simdjson::SUCCESS) return malformed_receipt();
         const std::string bytes = TRY(from_hex(text));
         ByteReader reader(bytes);
-        receipt.acknowledgements.push_back(TRY(decode_statement(reader)));
+        receipt.acknowledgements.push_back(TRY(decode_attestation(reader)));
     }
     for (const auto& [name, value] : TRY(field<Object>(object, "certificates"))) {
         std::string_view pem;

@@ -40,8 +40,8 @@ struct Signed {
     }
 
     void acknowledge(RaftNode node, RaftIndex index, RaftTerm term = 2) {
-        Statement ack;
-        ack.kind = StatementKind::kAck;
+        Attestation ack;
+        ack.kind = AttestationKind::kAck;
         ack.signer = node;
         ack.term = term;
         ack.index = index;
@@ -50,8 +50,8 @@ struct Signed {
         const CertificatePair& pair = nodes.at(node);
         const NodeSignatures signatures(SigningKey::from_pem(pair.key_pem).value());
         receipt.acknowledgements.push_back(
-            sign_statements(signing_context("test", 1, signed_name(receipt.replication)),
-                            signatures, {ack})
+            sign_attestations(signing_context("test", 1, signed_name(receipt.replication)),
+                              signatures, {ack})
                 .front());
         receipt.certificates[node] = pair.certificate_pem;
     }
@@ -131,7 +131,8 @@ TEST_SUITE("receipt") {
         const Receipt read = receipt_from_json(receipt_to_json(made.receipt)).value();
         CHECK(row_of_receipt(read).value().row == "row of a part");
         made.receipt.row->writes = writes_of("there", "another row");
-        CHECK(made.failure() == "the transaction parts in the row proof do not match the log entry");
+        CHECK(made.failure() ==
+              "the transaction parts in the row proof do not match the log entry");
         made.receipt.row->group = 0;
         CHECK(made.failure() == "the transaction did not write the row");
         made.receipt.row->key = "here";
@@ -151,7 +152,8 @@ TEST_SUITE("receipt") {
         made.receipt.row->key = "forged";
         CHECK(made.failure() == "the transaction did not write the row");
         made.receipt.row->writes = second;
-        CHECK(made.failure() == "the transaction parts in the row proof do not match the log entry");
+        CHECK(made.failure() ==
+              "the transaction parts in the row proof do not match the log entry");
         made.receipt.row->writes = first;
         CHECK(made.failure() == "the transaction did not write the row");
     }
@@ -204,7 +206,8 @@ TEST_SUITE("receipt") {
         CHECK(few.failure() == "only 1 of 3 voters have acknowledged the entry, but a quorum is 2");
         Signed twice;
         twice.receipt.acknowledgements.back() = twice.receipt.acknowledgements.front();
-        CHECK(twice.failure() == "only 1 of 3 voters have acknowledged the entry, but a quorum is 2");
+        CHECK(twice.failure() ==
+              "only 1 of 3 voters have acknowledged the entry, but a quorum is 2");
         Signed later;
         later.receipt.acknowledgements.clear();
         later.acknowledge(1, 9, 3);
@@ -219,10 +222,12 @@ TEST_SUITE("receipt") {
               "node certificate was not issued by this cluster's CA");
         Signed swapped;
         swapped.receipt.certificates[1] = swapped.nodes.at(3).certificate_pem;
-        CHECK(swapped.failure() == "the certificate given for node 1 belongs to another node or cluster");
+        CHECK(swapped.failure() ==
+              "the certificate given for node 1 belongs to another node or cluster");
         Signed smaller;
         smaller.receipt.members.pop_back();
-        CHECK(smaller.failure() == "node 1 acknowledged a member list that does not match the receipt");
+        CHECK(smaller.failure() ==
+              "node 1 acknowledged a member list that does not match the receipt");
     }
 }
 

@@ -9,8 +9,8 @@ namespace aerolith {
 
 /// The failure model that replication tolerates.
 enum class ReplicationMode : std::uint8_t {
-    kUnsigned,  ///< crash faults only; messages are not signed
-    kCrash,  ///< crash faults; signatures make equivocation provable
+    kUnsigned,   ///< crash faults only; messages are not signed
+    kCrash,      ///< crash faults; signatures make equivocation provable
     kByzantine,  ///< arbitrary faults of fewer than a third of the voters
 };
 
@@ -19,14 +19,14 @@ std::string_view name_of(ReplicationMode mode);
 std::optional<ReplicationMode> replication_mode_of(std::string_view name);
 
 /// Returns the number f of Byzantine voters that are tolerated, with voters >= 3f + 1. It is 0 in the other modes.
-constexpr std::size_t liars_of(ReplicationMode mode, std::size_t voters) {
+constexpr std::size_t max_faulty_voters(ReplicationMode mode, std::size_t voters) {
     return mode == ReplicationMode::kByzantine && voters > 0 ? (voters - 1) / 3 : 0;
 }
 
 /// Returns the quorum size. Any two quorums intersect; in byzantine mode they share an honest voter (Castro and Liskov,
 /// "Practical Byzantine Fault Tolerance", 1999).
 constexpr std::size_t quorum_of(ReplicationMode mode, std::size_t voters) {
-    return (voters + liars_of(mode, voters)) / 2 + 1;
+    return (voters + max_faulty_voters(mode, voters)) / 2 + 1;
 }
 
 /// A cluster's replication mode and its history of changes.

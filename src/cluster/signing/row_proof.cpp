@@ -41,15 +41,16 @@ Result<WriteTransaction> transaction_in(std::string_view entry) {
 }
 
 /// Checks that the proof's writes are a prefix of the group's parts that the entry references.
-Status check_parts(const std::vector<PartName>& parts, const RowProof& proof) {
+Status check_parts(const std::vector<PartRef>& parts, const RowProof& proof) {
     std::string_view rest = proof.writes;
-    for (const PartName& part : parts) {
+    for (const PartRef& part : parts) {
         if (part.group != proof.group || rest.empty()) continue;
         if (part.bytes > rest.size() || digest_of(rest.substr(0, part.bytes)) != part.digest)
             return not_proven("the transaction parts in the row proof do not match the log entry");
         rest.remove_prefix(part.bytes);
     }
-    if (!rest.empty()) return not_proven("the transaction parts in the row proof do not match the log entry");
+    if (!rest.empty())
+        return not_proven("the transaction parts in the row proof do not match the log entry");
     return {};
 }
 
@@ -59,7 +60,7 @@ Result<RowWrite> proven_write(std::string_view entry, const RowProof& proof) {
     const WriteTransaction transaction = TRY(transaction_in(entry));
     std::string_view writes = transaction.writes;
     if (proof.group != 0) {
-        TRY(check_parts(TRY(named_parts(entry)), proof));
+        TRY(check_parts(TRY(referenced_parts(entry)), proof));
         writes = TRY(whole_writes(proof.writes));
     }
     std::optional<RowWrite> found;

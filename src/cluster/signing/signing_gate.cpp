@@ -54,7 +54,7 @@ void SigningGate::appended(const RaftAppend& append) {
             members_[index] = decode_configuration(*entry.data).value();
         ++index;
     }
-    if (has_two_phases() && !std::exchange(is_replacing_, false)) {
+    if (is_byzantine_mode() && !std::exchange(is_replacing_, false)) {
         accept_new_term();
         certify();
     }
@@ -88,7 +88,7 @@ RaftTerm SigningGate::known_term(RaftIndex index) const {
     return chain_.term_at(index);
 }
 
-bool SigningGate::agrees(const Statement& statement) const {
+bool SigningGate::agrees(const Attestation& statement) const {
     const Digest* head = known_head(statement.index);
     return head && *head == statement.head;
 }
@@ -101,20 +101,20 @@ RaftIndex SigningGate::own_index() const {
 
 RaftIndex SigningGate::certified() const {
     if (!signs() || !guards(SigningGuards::kCertificates)) return UINT64_MAX;
-    return has_two_phases() && guards(SigningGuards::kSecondPhase) ? confirmed_ : certified_;
+    return is_byzantine_mode() && guards(SigningGuards::kSecondPhase) ? confirmed_ : certified_;
 }
 
 CertificateStatus SigningGate::certificate() const {
-    const QuorumOfStatements& said = has_two_phases() ? certacks_ : acks_;
-    const RaftIndex own = has_two_phases() ? reach_of(own_certack_) : own_index();
+    const AttestationQuorum& said = is_byzantine_mode() ? certacks_ : acks_;
+    const RaftIndex own = is_byzantine_mode() ? reach_of(own_certack_) : own_index();
     CertificateStatus status;
-    status.index = has_two_phases() ? confirmed_ : certified_;
+    status.index = is_byzantine_mode() ? confirmed_ : certified_;
     status.refused = refused_;
     if (const Digest* head = chain_.head_at(status.index)) status.head = *head;
     status.term = chain_.term_at(status.index);
     if (own >= status.index) status.signers.push_back(self_);
-    for (const SignedStatement* each : said.covering(
-             term_, status.index, 0, [this](const Statement& one) { return agrees(one); }))
+    for (const SignedAttestation* each : said.covering(
+             term_, status.index, 0, [this](const Attestation& one) { return agrees(one); }))
         status.signers.push_back(each->statement.signer);
     std::ranges::sort(status.signers);
     return status;
@@ -122,10 +122,10 @@ CertificateStatus SigningGate::certificate() const {
 
 /// As in Raft, entries of earlier terms are certified only together with one of the current term.
 void SigningGate::certify() {
-    if (has_two_phases()) return certify_in_two_phases();
+    if (is_byzantine_mode()) return certify_in_two_phases();
     RaftIndex covered =
         acks_.covered(options_.replication.mode, members(), term_, self_, own_index(),
-                      [this](const Statement& ack) { return agrees(ack); });
+                      [this](const Attestation& ack) { return agrees(ack); });
     // Stop before a configuration entry that is not appended yet, because it changes the quorum.
     const auto changes =
         std::ranges::find(judged_, RaftEntryKind::kConfiguration, &ChainLink::kind);

@@ -78,7 +78,7 @@ class SigningGate {
 
     // --- Incoming messages
     /// Verifies and records the attestations of a frame. Call before admit().
-    void take(const std::vector<SignedStatement>& statements);
+    void take(const std::vector<SignedAttestation>& statements);
     /// Records that `member` claims to know a certificate up to `index`.
     void certified_at(RaftNode member, RaftIndex index) { told_[member] = index; }
     /// Processes the encoded Backing of a frame. `bytes` may be empty.
@@ -90,7 +90,7 @@ class SigningGate {
     std::vector<RaftMessage> released() { return std::exchange(released_, {}); }
     /// Returns synthetic messages that the core must receive before the one just admitted. They make it discard entries
     /// that have the leader's index and term but different content.
-    std::vector<RaftMessage> forerunners();
+    std::vector<RaftMessage> take_truncation_messages();
     /// Returns rejections to send directly to a leader whose log differs from the local one.
     std::vector<RaftMessage> replies() { return std::exchange(replies_, {}); }
 
@@ -106,16 +106,16 @@ class SigningGate {
     /// Returns whether there is something to sign, store or release.
     bool is_busy() const { return wants_stored_ || !released_.empty() || wants_own(); }
     /// Appends to `statements` the signed attestations to send with the message.
-    void accompany(const RaftMessage& message, std::vector<SignedStatement>& statements) const;
+    void accompany(const RaftMessage& message, std::vector<SignedAttestation>& statements) const;
 
     /// Returns the encoded Backing for a frame with these messages, if any. Empty except in byzantine mode.
     std::string backing(RaftNode to, std::span<const RaftMessage> messages);
     /// Returns whether `member` needs a certificate or confirmation that no message has carried yet.
     bool has_news_for(RaftNode member) const;
     /// Appends this replica's confirmation, for its leader.
-    void add_confirmation(std::vector<SignedStatement>& statements);
+    void add_confirmation(std::vector<SignedAttestation>& statements);
     /// Returns false for a snapshot whose confirmation cannot be proven yet.
-    bool may_leave(const RaftMessage& message) const;
+    bool may_send(const RaftMessage& message) const;
 
     /// Returns the highest index that may be applied; UINT64_MAX in an unsigned group.
     RaftIndex certified() const;
@@ -125,7 +125,7 @@ class SigningGate {
     /// from index `first` to its end. Returns `nullopt` if this replica has no such segment.
     std::optional<Evidence> signed_range(RaftTerm term, RaftIndex first, RaftIndex last) const;
     /// Returns recent attestations to gossip, so that other replicas can detect equivocation.
-    std::vector<SignedStatement> heard_lately() const;
+    std::vector<SignedAttestation> recent_attestations() const;
     /// Verifies the evidence and, if it is valid, convicts the accused node.
     void accuse(Evidence evidence);
     /// Convicts the accused node. REQUIRES: the evidence has been verified.
@@ -139,7 +139,9 @@ class SigningGate {
     const Digest& context() const { return context_; }
     bool signs() const { return options_.replication.mode != ReplicationMode::kUnsigned; }
     /// Returns whether the group is in byzantine mode.
-    bool has_two_phases() const { return options_.replication.mode == ReplicationMode::kByzantine; }
+    bool is_byzantine_mode() const {
+        return options_.replication.mode == ReplicationMode::kByzantine;
+    }
 
   private:
     using Place = std::tuple<RaftTerm, RaftIndex, RaftNode>;
@@ -152,20 +154,20 @@ class SigningGate {
     // --- Byzantine mode: certificates
     void certify_in_two_phases();
     /// Returns the highest index that a quorum has attested, using the configuration in effect at each index.
-    RaftIndex covered_by(const QuorumOfStatements& said, RaftIndex own) const;
+    RaftIndex covered_by(const AttestationQuorum& said, RaftIndex own) const;
     /// Returns a proof that the log is confirmed up to a snapshot's `index`, or `nullopt`.
     std::optional<Certificate> proof_of(RaftIndex index) const;
     void add_later_signers(Certificate& proof) const;
-    std::optional<Certificate> assemble(const QuorumOfStatements& said,
-                                        const std::optional<SignedStatement>& own,
+    std::optional<Certificate> assemble(const AttestationQuorum& said,
+                                        const std::optional<SignedAttestation>& own,
                                         RaftIndex index) const;
     void adopt(Certificate certificate);
     void adopt_heard();
-    bool certifies(const Certificate& certificate, StatementKind kind,
+    bool certifies(const Certificate& certificate, AttestationKind kind,
                    const RaftConfiguration& members) const;
     const RaftConfiguration& configuration_at(RaftIndex index) const;
     /// Returns the index of this replica's attestation if it is from the current term; otherwise 0.
-    RaftIndex reach_of(const std::optional<SignedStatement>& own) const;
+    RaftIndex reach_of(const std::optional<SignedAttestation>& own) const;
     RaftIndex acknowledgeable() const;
     bool wants_own() const;
     bool wants_confirmation() const;
@@ -176,9 +178,9 @@ class SigningGate {
     bool hold_result(RaftMessage& message, AppendEntriesResult& result);
 
     // --- Byzantine mode: terms
-    void judge_candidate(const RaftMessage& message, RequestVote& request) const;
+    void rewrite_vote_request(const RaftMessage& message, RequestVote& request) const;
     bool hold_vote(const RaftMessage& message);
-    Statement vote_for(RaftNode candidate) const;
+    Attestation vote_for(RaftNode candidate) const;
     void accept_new_term();
     NewTerm own_new_term() const;
     /// Returns whether the leader's entries may replace conflicting local entries.
@@ -196,22 +198,23 @@ class SigningGate {
         ++refused_;
         return false;
     }
-    void take_segment(const SignedStatement& segment);
+    void take_segment(const SignedAttestation& segment);
     /// Convicts a leader whose segment contradicts a longer chain that it has also signed.
-    void compare_with_chain(const SignedStatement& segment);
-    void note(const SignedStatement& statement);
-    void compare_with_votes(const Statement& said,
-                            const std::function<void(const SignedStatement&)>& hold_against) const;
-    bool agrees(const Statement& statement) const;
+    void compare_with_chain(const SignedAttestation& segment);
+    void note(const SignedAttestation& statement);
+    void compare_with_votes(
+        const Attestation& said,
+        const std::function<void(const SignedAttestation&)>& hold_against) const;
+    bool agrees(const Attestation& statement) const;
     const Digest* known_head(RaftIndex index) const;
     RaftTerm known_term(RaftIndex index) const;
     void certify();
-    const SignedStatement* segment(RaftTerm term, RaftIndex index, RaftNode leader) const;
+    const SignedAttestation* segment(RaftTerm term, RaftIndex index, RaftNode leader) const;
     bool has_said(RaftIndex index) const;
-    Statement acknowledgement(RaftIndex index, RaftNode leader) const;
+    Attestation acknowledgement(RaftIndex index, RaftNode leader) const;
     void add_certificate(RaftIndex index, RaftNode to,
-                         const std::function<void(const SignedStatement&)>& add) const;
-    Statement statement_at(StatementKind kind, RaftIndex index) const;
+                         const std::function<void(const SignedAttestation&)>& add) const;
+    Attestation statement_at(AttestationKind kind, RaftIndex index) const;
     Digest members_at(RaftIndex index) const;
     const RaftConfiguration& members() const;
     RaftIndex own_index() const;
@@ -228,47 +231,47 @@ class SigningGate {
     RaftIndex durable_ = 0;
     RaftIndex certified_ = 0;
     RaftIndex confirmed_ = 0;  // byzantine mode
-    ChainAnchor applied_;  // as passed to begin()
+    ChainAnchor applied_;      // as passed to begin()
     /// Links of received entries that are being verified and are not in chain_ yet.
     RaftIndex judged_from_ = 0;
     std::vector<ChainLink> judged_;
 
-    QuorumOfStatements acks_;
-    std::map<Place, SignedStatement> segments_;  // by term, index and claimed leader
-    std::map<std::pair<RaftTerm, RaftNode>, SignedStatement> votes_;  // by voter
-    std::optional<SignedStatement> own_ack_;
+    AttestationQuorum acks_;
+    std::map<Place, SignedAttestation> segments_;  // by term, index and claimed leader
+    std::map<std::pair<RaftTerm, RaftNode>, SignedAttestation> votes_;  // by voter
+    std::optional<SignedAttestation> own_ack_;
     std::map<RaftNode, RaftIndex> told_;
-    std::vector<Statement> prepared_;
+    std::vector<Attestation> prepared_;
     std::map<RaftNode, Evidence> convicted_;
     /// Recent attestations of each signer, kept to detect equivocation.
-    std::map<std::tuple<RaftNode, StatementKind, RaftTerm, RaftIndex>, SignedStatement> said_;
+    std::map<std::tuple<RaftNode, AttestationKind, RaftTerm, RaftIndex>, SignedAttestation> said_;
     std::uint64_t refused_ = 0;
 
     // Byzantine mode.
     Certificate certificate_;  // the highest that matches the local log
     bool wants_stored_ = false;
     bool is_storing_ = false;
-    QuorumOfStatements certacks_;
-    std::optional<SignedStatement> own_certack_;
-    std::map<RaftTerm, RaftIndex> starts_;  // first index of each term
+    AttestationQuorum certacks_;
+    std::optional<SignedAttestation> own_certack_;
+    std::map<RaftTerm, RaftIndex> starts_;   // first index of each term
     std::map<RaftNode, Certificate> heard_;  // higher certificates that do not match the local log
     /// By sender: the confirmations for an expected snapshot, and the encoded configuration for verifying them.
     std::map<RaftNode, std::pair<Certificate, std::string>> snapshots_;
     std::map<RaftNode, CertificateRank> highest_;
     std::optional<NewTerm> new_term_;  // received from a claimed leader; unverified
-    ChainAnchor accepted_;  // base of the verified NewTerm
-    Certificate base_;  // base of this replica's own NewTerm
+    ChainAnchor accepted_;             // base of the verified NewTerm
+    Certificate base_;                 // base of this replica's own NewTerm
     RaftNode leader_ = 0;
     std::vector<RaftMessage> released_;
     std::map<RaftNode, RaftMessage> held_votes_;
     std::map<RaftNode, RaftMessage> held_results_;
-    std::map<RaftNode, RaftIndex> shown_;  // index last released to the core
+    std::map<RaftNode, RaftIndex> shown_;       // index last released to the core
     std::map<RaftNode, CertificateRank> sent_;  // highest certificate sent to each member
     RaftIndex certack_sent_ = 0;
-    Certificate confirmation_;  // quorum of confirmations for the last confirmed index
+    Certificate confirmation_;              // quorum of confirmations for the last confirmed index
     std::map<RaftIndex, Digest> previous_;  // Backing::previous of the current frame
-    RaftIndex matched_ = 0;  // the log matches the leader's up to here
-    RaftTerm matched_in_ = 0;  // the term of that leader
+    RaftIndex matched_ = 0;                 // the log matches the leader's up to here
+    RaftTerm matched_in_ = 0;               // the term of that leader
     std::vector<RaftMessage> forerunners_;
     std::vector<RaftMessage> replies_;
     bool is_replacing_ = false;

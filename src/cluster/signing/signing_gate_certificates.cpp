@@ -5,7 +5,7 @@ namespace aerolith {
 
 /// Ignores certificates from before a mode change, which would outrank the entries written since.
 Status SigningGate::restore(std::string_view bytes) {
-    if (!has_two_phases() || bytes.empty()) return {};
+    if (!is_byzantine_mode() || bytes.empty()) return {};
     ByteReader reader(bytes);
     Certificate certificate = TRY(decode_certificate(reader));
     Certificate confirmation = TRY(decode_certificate(reader));
@@ -34,16 +34,16 @@ const RaftConfiguration& SigningGate::configuration_at(RaftIndex index) const {
     return behind->second;
 }
 
-RaftIndex SigningGate::reach_of(const std::optional<SignedStatement>& own) const {
+RaftIndex SigningGate::reach_of(const std::optional<SignedAttestation>& own) const {
     return own && own->statement.term == term_ ? own->statement.index : 0;
 }
 
-RaftIndex SigningGate::covered_by(const QuorumOfStatements& said, RaftIndex own) const {
+RaftIndex SigningGate::covered_by(const AttestationQuorum& said, RaftIndex own) const {
     RaftIndex end = UINT64_MAX;
     for (auto each = members_.rbegin(); each != members_.rend(); ++each) {
         const RaftIndex covered =
             std::min(end, said.covered(options_.replication.mode, each->second, term_, self_, own,
-                                       [this](const Statement& one) { return agrees(one); }));
+                                       [this](const Attestation& one) { return agrees(one); }));
         if (covered >= each->first) return covered;
         end = each->first - 1;
     }
@@ -67,23 +67,23 @@ void SigningGate::certify_in_two_phases() {
 }
 
 /// Chooses the signers whose logs extend least beyond the index, to minimize the links.
-std::optional<Certificate> SigningGate::assemble(const QuorumOfStatements& said,
-                                                 const std::optional<SignedStatement>& own,
+std::optional<Certificate> SigningGate::assemble(const AttestationQuorum& said,
+                                                 const std::optional<SignedAttestation>& own,
                                                  RaftIndex index) const {
     if (!chain_.head_at(index)) return std::nullopt;
     Certificate formed{term_, index, *chain_.head_at(index), {}, {}};
-    std::vector<const SignedStatement*> all =
-        said.covering(term_, index, self_, [this](const Statement& each) { return agrees(each); });
+    std::vector<const SignedAttestation*> all = said.covering(
+        term_, index, self_, [this](const Attestation& each) { return agrees(each); });
     if (index > 0 && reach_of(own) >= index) all.push_back(&*own);
     const RaftConfiguration& members = configuration_at(index);
-    std::erase_if(all, [&members](const SignedStatement* each) {
+    std::erase_if(all, [&members](const SignedAttestation* each) {
         return !is_voter(members, each->statement.signer);
     });
-    std::ranges::sort(all, {}, [](const SignedStatement* each) { return each->statement.index; });
+    std::ranges::sort(all, {}, [](const SignedAttestation* each) { return each->statement.index; });
     const std::size_t quorum = quorum_of(options_.replication.mode, count_voters(members));
     if (all.size() < quorum) return std::nullopt;
     all.resize(quorum);
-    for (const SignedStatement* each : all) formed.statements.push_back(*each);
+    for (const SignedAttestation* each : all) formed.statements.push_back(*each);
     for (RaftIndex next = index + 1; next <= all.back()->statement.index; ++next)
         formed.links.push_back(*chain_.at(next));
     return formed;
@@ -105,15 +105,15 @@ std::optional<Certificate> SigningGate::proof_of(RaftIndex index) const {
 /// Adds signers beyond the original quorum, because a returning member may know only those as voters.
 void SigningGate::add_later_signers(Certificate& proof) const {
     if (proof.term != term_) return;
-    auto add = [&](const SignedStatement& each) {
+    auto add = [&](const SignedAttestation& each) {
         proof.statements.push_back(each);
         while (proof.index + proof.links.size() < each.statement.index)
             proof.links.push_back(*chain_.at(proof.index + proof.links.size() + 1));
     };
     if (reach_of(own_certack_) >= confirmation_.index) add(*own_certack_);
-    for (const SignedStatement* each :
+    for (const SignedAttestation* each :
          certacks_.covering(term_, confirmation_.index, self_,
-                            [this](const Statement& one) { return agrees(one); }))
+                            [this](const Attestation& one) { return agrees(one); }))
         add(*each);
 }
 
@@ -139,7 +139,7 @@ void SigningGate::adopt_heard() {
         Certificate certificate = std::move(each->second);
         each = heard_.erase(each);
         if (!is_ours || certificate.rank() <= certificate_.rank()) continue;
-        if (!certifies(certificate, StatementKind::kAck, configuration_at(certificate.index))) {
+        if (!certifies(certificate, AttestationKind::kAck, configuration_at(certificate.index))) {
             ++refused_;
             continue;
         }
@@ -148,9 +148,9 @@ void SigningGate::adopt_heard() {
     }
 }
 
-bool SigningGate::certifies(const Certificate& certificate, StatementKind kind,
+bool SigningGate::certifies(const Certificate& certificate, AttestationKind kind,
                             const RaftConfiguration& members) const {
-    return StatementJudge{options_.replication.mode, context_, *options_.signatures}.certifies(
+    return AttestationVerifier{options_.replication.mode, context_, *options_.signatures}.certifies(
         certificate, kind, members);
 }
 
@@ -162,7 +162,7 @@ RaftIndex SigningGate::acknowledgeable() const {
 
 /// A leader needs its own signed vote for the first messages of its term.
 bool SigningGate::wants_own() const {
-    if (!has_two_phases()) return false;
+    if (!is_byzantine_mode()) return false;
     return acknowledgeable() != 0 || wants_confirmation() ||
            (leads_ && !votes_.contains({term_, self_}));
 }
@@ -173,11 +173,11 @@ bool SigningGate::wants_confirmation() const {
 }
 
 void SigningGate::prepare_own() {
-    if (!has_two_phases()) return;
+    if (!is_byzantine_mode()) return;
     if (const RaftIndex index = acknowledgeable())
         prepared_.push_back(acknowledgement(index, leads_ ? self_ : leader_));
     if (wants_confirmation()) {
-        Statement said = statement_at(StatementKind::kCertAck, certificate_.index);
+        Attestation said = statement_at(AttestationKind::kCertAck, certificate_.index);
         said.configuration = members_at(certificate_.index);
         prepared_.push_back(said);
     }
@@ -198,7 +198,7 @@ bool SigningGate::hold_result(RaftMessage& message, AppendEntriesResult& result)
     if (result.rejected != 0) return true;
     const RaftIndex limit = shown_limit();
     if (result.last_index <= limit) return true;
-    const SignedStatement* ack = acks_.of(message.from, message.term);
+    const SignedAttestation* ack = acks_.of(message.from, message.term);
     if (!ack || ack->statement.index < result.last_index || !agrees(ack->statement))
         return refuse();
     held_results_.insert_or_assign(message.from, message);
@@ -221,7 +221,7 @@ void SigningGate::release_results() {
 
 void SigningGate::take_backing(RaftNode from, std::string_view bytes) {
     previous_.clear();
-    if (!has_two_phases() || bytes.empty()) return;
+    if (!is_byzantine_mode() || bytes.empty()) return;
     Result<Backing> decoded = decode_backing(bytes);
     if (!decoded.ok()) {
         ++refused_;
@@ -247,7 +247,7 @@ void SigningGate::take_backing(RaftNode from, std::string_view bytes) {
 }
 
 std::string SigningGate::backing(RaftNode to, std::span<const RaftMessage> messages) {
-    if (!has_two_phases()) return {};
+    if (!is_byzantine_mode()) return {};
     Backing backing;
     backing.highest = certificate_.rank();
     bool is_quiet = true;  // only heartbeats, so resending is cheap
@@ -264,7 +264,7 @@ std::string SigningGate::backing(RaftNode to, std::span<const RaftMessage> messa
     const bool is_new = leads_ && to != 0 && !acks_.of(to, term_);
     if (is_new) backing.new_term = own_new_term();
     CertificateRank& sent = sent_[to];
-    const SignedStatement* confirmed = certacks_.of(to, term_);
+    const SignedAttestation* confirmed = certacks_.of(to, term_);
     const bool has_it = confirmed && confirmed->statement.index >= certificate_.index;
     const bool is_due = sent < certificate_.rank() || is_quiet || is_new || to == 0;
     if (certificate_.term != 0 && !has_it && is_due && (leads_ || to == 0)) {
@@ -275,22 +275,22 @@ std::string SigningGate::backing(RaftNode to, std::span<const RaftMessage> messa
 }
 
 bool SigningGate::has_news_for(RaftNode member) const {
-    if (!has_two_phases()) return false;
+    if (!is_byzantine_mode()) return false;
     if (!leads_) return member == leader_ && reach_of(own_certack_) > certack_sent_;
     const auto sent = sent_.find(member);
     return certificate_.term == term_ &&
            (sent == sent_.end() || sent->second < certificate_.rank());
 }
 
-void SigningGate::add_confirmation(std::vector<SignedStatement>& statements) {
+void SigningGate::add_confirmation(std::vector<SignedAttestation>& statements) {
     if (reach_of(own_certack_) == 0) return;
     statements.push_back(*own_certack_);
     certack_sent_ = own_certack_->statement.index;
 }
 
-bool SigningGate::may_leave(const RaftMessage& message) const {
+bool SigningGate::may_send(const RaftMessage& message) const {
     const auto* install = std::get_if<InstallSnapshot>(&message.body);
-    if (!has_two_phases() || !install || message.term != term_) return true;
+    if (!is_byzantine_mode() || !install || message.term != term_) return true;
     return proof_of(install->snapshot.index).has_value();
 }
 

@@ -10,42 +10,42 @@ constexpr std::size_t kVotes = 256;
 /// No honest group advances by this many terms while a member is away.
 constexpr RaftTerm kTermsAhead = 1u << 20;
 /// Returns the key under which an honest signer makes only one attestation: a term's vote, or the log up to an index.
-std::tuple<RaftNode, StatementKind, RaftTerm, RaftIndex> matter_of(const Statement& said) {
-    const bool is_vote = said.kind == StatementKind::kVote;
+std::tuple<RaftNode, AttestationKind, RaftTerm, RaftIndex> matter_of(const Attestation& said) {
+    const bool is_vote = said.kind == AttestationKind::kVote;
     return {said.signer, said.kind, said.term, is_vote ? 0 : said.index};
 }
 
 }  // namespace
 
-void SigningGate::take(const std::vector<SignedStatement>& statements) {
-    for (const SignedStatement& each : statements) {
-        const Statement& said = each.statement;
+void SigningGate::take(const std::vector<SignedAttestation>& statements) {
+    for (const SignedAttestation& each : statements) {
+        const Attestation& said = each.statement;
         if (said.signer == self_ || convicted_.contains(said.signer)) continue;
         const auto known = said_.find(matter_of(said));
         if (known != said_.end() && known->second.statement == said) continue;
         if (guards(SigningGuards::kSignatures) &&
-            !is_genuine(context_, *options_.signatures, each)) {
+            !has_valid_signature(context_, *options_.signatures, each)) {
             ++refused_;
             continue;
         }
         note(each);
         switch (said.kind) {
-            case StatementKind::kSegment:
+            case AttestationKind::kSegment:
                 take_segment(each);
                 break;
-            case StatementKind::kAck:
+            case AttestationKind::kAck:
                 acks_.add(each);
                 break;
-            case StatementKind::kVote:
+            case AttestationKind::kVote:
                 votes_.try_emplace({said.term, said.signer}, each);
                 std::erase_if(votes_,
                               [this](const auto& vote) { return vote.first.first < term_; });
                 while (votes_.size() > kVotes) votes_.erase(std::prev(votes_.end()));
                 break;
-            case StatementKind::kCertAck:
+            case AttestationKind::kCertAck:
                 certacks_.add(each);
                 break;
-            case StatementKind::kCommitted:
+            case AttestationKind::kCommitted:
                 break;  // it counts only within evidence
         }
     }
@@ -66,26 +66,27 @@ void SigningGate::convict(Evidence evidence) {
 }
 
 /// Records the attestation and compares it with earlier ones of the same signer.
-void SigningGate::note(const SignedStatement& statement) {
-    const Statement& said = statement.statement;
+void SigningGate::note(const SignedAttestation& statement) {
+    const Attestation& said = statement.statement;
     const auto [place, is_new] = said_.try_emplace(matter_of(said), statement);
-    auto hold_against = [&](const SignedStatement& other) {
+    auto hold_against = [&](const SignedAttestation& other) {
         Evidence evidence{statement, other, {}, {}};
-        if (said.kind == StatementKind::kVote && other.statement.kind == StatementKind::kCertAck)
+        if (said.kind == AttestationKind::kVote &&
+            other.statement.kind == AttestationKind::kCertAck)
             std::swap(evidence.first, evidence.second);
         if (contradiction(context_, evidence)) convict(std::move(evidence));
     };
     if (!is_new) hold_against(place->second);
-    if (said.kind == StatementKind::kAck) {
+    if (said.kind == AttestationKind::kAck) {
         for (auto each = segments_.lower_bound({said.term, said.index, 0});
              each != segments_.end() && each->second.statement.index == said.index; ++each)
             hold_against(each->second);
     }
-    if (has_two_phases()) compare_with_votes(said, hold_against);
+    if (is_byzantine_mode()) compare_with_votes(said, hold_against);
     if (said_.size() > kRemembered) {
         std::erase_if(said_, [this](const auto& each) {
             return std::get<2>(each.first) < term_ || std::get<2>(each.first) > term_ + kVotes ||
-                   (std::get<1>(each.first) != StatementKind::kVote &&
+                   (std::get<1>(each.first) != AttestationKind::kVote &&
                     std::get<3>(each.first) + kRemembered / 16 < chain_.last_index());
         });
     }
@@ -93,10 +94,11 @@ void SigningGate::note(const SignedStatement& statement) {
 
 /// Compares a signer's confirmations with its votes.
 void SigningGate::compare_with_votes(
-    const Statement& said, const std::function<void(const SignedStatement&)>& hold_against) const {
-    if (said.kind != StatementKind::kVote && said.kind != StatementKind::kCertAck) return;
-    const StatementKind other =
-        said.kind == StatementKind::kVote ? StatementKind::kCertAck : StatementKind::kVote;
+    const Attestation& said,
+    const std::function<void(const SignedAttestation&)>& hold_against) const {
+    if (said.kind != AttestationKind::kVote && said.kind != AttestationKind::kCertAck) return;
+    const AttestationKind other =
+        said.kind == AttestationKind::kVote ? AttestationKind::kCertAck : AttestationKind::kVote;
     for (auto each = said_.lower_bound({said.signer, other, 0, 0});
          each != said_.end() && std::get<0>(each->first) == said.signer &&
          std::get<1>(each->first) == other;
@@ -104,8 +106,8 @@ void SigningGate::compare_with_votes(
         hold_against(each->second);
 }
 
-void SigningGate::take_segment(const SignedStatement& segment) {
-    const Statement& said = segment.statement;
+void SigningGate::take_segment(const SignedAttestation& segment) {
+    const Attestation& said = segment.statement;
     const auto place = segments_.try_emplace({said.term, said.index, said.signer}, segment).first;
     compare_with_chain(segment);
     // Never evict the new segment: a lagging member needs it now, even if it is the oldest.
@@ -113,13 +115,13 @@ void SigningGate::take_segment(const SignedStatement& segment) {
         segments_.erase(place == segments_.begin() ? std::next(place) : segments_.begin());
 }
 
-void SigningGate::compare_with_chain(const SignedStatement& segment) {
-    const Statement& said = segment.statement;
+void SigningGate::compare_with_chain(const SignedAttestation& segment) {
+    const Attestation& said = segment.statement;
     const Digest* head = chain_.head_at(said.index);
     if (!head || *head == said.head) return;
     for (auto other = segments_.lower_bound({said.term, said.index + 1, 0});
          other != segments_.end(); ++other) {
-        const Statement& longer = other->second.statement;
+        const Attestation& longer = other->second.statement;
         if (longer.term != said.term) return;
         if (longer.signer != said.signer || !agrees(longer)) continue;
         Evidence evidence{segment, other->second, *head, {}};
@@ -134,7 +136,7 @@ std::optional<Evidence> SigningGate::signed_range(RaftTerm term, RaftIndex first
                                                   RaftIndex last) const {
     if (!chain_.at(first)) return std::nullopt;
     for (auto each = segments_.lower_bound({term, last, 0}); each != segments_.end(); ++each) {
-        const Statement& said = each->second.statement;
+        const Attestation& said = each->second.statement;
         if (said.term != term || said.index - first >= Evidence::kMaxLinks) break;
         if (!chain_.at(said.index) || !agrees(said)) continue;
         Evidence evidence{each->second, each->second, *chain_.head_at(first - 1), {}};
@@ -154,11 +156,11 @@ bool SigningGate::admit(RaftMessage& message) {
     if (auto* append = std::get_if<AppendEntries>(&message.body))
         return admit_entries(message, *append);
     if (auto* result = std::get_if<AppendEntriesResult>(&message.body)) {
-        if (has_two_phases() && message.term == term_) return hold_result(message, *result);
+        if (is_byzantine_mode() && message.term == term_) return hold_result(message, *result);
         return admit_acknowledgement(message, *result);
     }
     if (auto* request = std::get_if<RequestVote>(&message.body)) {
-        if (has_two_phases()) judge_candidate(message, *request);
+        if (is_byzantine_mode()) rewrite_vote_request(message, *request);
         return true;
     }
     if (const auto* install = std::get_if<InstallSnapshot>(&message.body))
@@ -168,7 +170,7 @@ bool SigningGate::admit(RaftMessage& message) {
 }
 
 bool SigningGate::admit_entries(RaftMessage& message, AppendEntries& append) {
-    if (has_two_phases()) {
+    if (is_byzantine_mode()) {
         if (!follows(message, append)) return refuse();
         if (matched_in_ != message.term) matched_ = 0;
         matched_in_ = message.term;
@@ -188,22 +190,22 @@ bool SigningGate::admit_entries(RaftMessage& message, AppendEntries& append) {
                                                 : prev == chain_.base_index();
     // The leader's log conflicts with a certified local entry.
     const bool differs = guards(SigningGuards::kCertified) && !fits && chain_.head_at(prev) &&
-                         prev <= (has_two_phases() ? confirmed_ : certified_);
+                         prev <= (is_byzantine_mode() ? confirmed_ : certified_);
     bool backed = !differs;
     if (fits && !entries.empty()) {
         const RaftIndex last = prev + entries.size();
         std::vector<ChainLink> links = chain_.links(prev, *chain_.head_at(prev), entries);
-        const SignedStatement* said = segment(message.term, last, message.from);
+        const SignedAttestation* said = segment(message.term, last, message.from);
         backed = (said && said->statement.head == links.back().head) ||
                  !guards(SigningGuards::kSegments);
-        backed = backed && (has_two_phases() ? may_replace(message, prev, entries, links)
-                                             : keeps_certified(prev + 1, links));
-        if (backed && !has_two_phases()) {
+        backed = backed && (is_byzantine_mode() ? may_replace(message, prev, entries, links)
+                                                : keeps_certified(prev + 1, links));
+        if (backed && !is_byzantine_mode()) {
             judged_from_ = prev;
             judged_ = std::move(links);
             certify();
         }
-    } else if (!has_two_phases()) {
+    } else if (!is_byzantine_mode()) {
         certify();
     }
     append.commit = std::min(append.commit, certified());
@@ -231,13 +233,14 @@ bool SigningGate::admit_acknowledgement(const RaftMessage& message,
                                         const AppendEntriesResult& result) {
     if (result.rejected != 0 || message.term > term_) return true;
     if (result.last_index < chain_.base_index()) return true;  // cannot advance the commit index
-    const SignedStatement* ack = acks_.of(message.from, message.term);
+    const SignedAttestation* ack = acks_.of(message.from, message.term);
     return (ack && ack->statement.index >= result.last_index && agrees(ack->statement)) || refuse();
 }
 
 bool SigningGate::admit_snapshot(const RaftMessage& message, const InstallSnapshot& install) {
-    const SignedStatement* said = segment(message.term, install.snapshot.index, message.from);
-    if (has_two_phases() && guards(SigningGuards::kCertificates) && !is_confirmed(message, install))
+    const SignedAttestation* said = segment(message.term, install.snapshot.index, message.from);
+    if (is_byzantine_mode() && guards(SigningGuards::kCertificates) &&
+        !is_confirmed(message, install))
         return refuse();
     return (said && install.snapshot.data->ends_with(bytes_of(said->statement.head))) || refuse();
 }
@@ -245,7 +248,7 @@ bool SigningGate::admit_snapshot(const RaftMessage& message, const InstallSnapsh
 bool SigningGate::admit_vote(const RaftMessage& message) {
     const auto& result = std::get<RequestVoteResult>(message.body);
     if (!result.granted || result.pre_vote) return true;
-    if (has_two_phases()) return message.term == term_ && hold_vote(message);
+    if (is_byzantine_mode()) return message.term == term_ && hold_vote(message);
     const auto vote = votes_.find({message.term, message.from});
     return (vote != votes_.end() && vote->second.statement.candidate == self_) || refuse();
 }

@@ -6,20 +6,20 @@ namespace aerolith {
 std::optional<Receipt> SigningGate::receipt(RaftIndex index, const RaftEntry& entry) {
     const Digest* previous = chain_.head_at(index - 1);
     if (!signs() || !previous || !chain_.at(index) || index > certified()) return std::nullopt;
-    const QuorumOfStatements& said = has_two_phases() ? certacks_ : acks_;
-    const std::optional<SignedStatement>& own = has_two_phases() ? own_certack_ : own_ack_;
-    if (!has_two_phases() && leads_ && !has_said(durable_))
+    const AttestationQuorum& said = is_byzantine_mode() ? certacks_ : acks_;
+    const std::optional<SignedAttestation>& own = is_byzantine_mode() ? own_certack_ : own_ack_;
+    if (!is_byzantine_mode() && leads_ && !has_said(durable_))
         prepared_.push_back(acknowledgement(durable_, self_));
     sign();
-    std::vector<const SignedStatement*> acks =
-        said.covering(term_, index, self_, [this](const Statement& each) { return agrees(each); });
+    std::vector<const SignedAttestation*> acks = said.covering(
+        term_, index, self_, [this](const Attestation& each) { return agrees(each); });
     if (reach_of(own) >= index) acks.push_back(&*own);
     const Digest configuration = members_at(chain_.last_index());
-    std::erase_if(acks, [&](const SignedStatement* ack) {
+    std::erase_if(acks, [&](const SignedAttestation* ack) {
         return !is_voter(members(), ack->statement.signer) ||
                ack->statement.configuration != configuration;
     });
-    std::ranges::sort(acks, {}, [](const SignedStatement* ack) { return ack->statement.index; });
+    std::ranges::sort(acks, {}, [](const SignedAttestation* ack) { return ack->statement.index; });
     const std::size_t quorum = quorum_of(options_.replication.mode, count_voters(members()));
     // The acknowledgements must end at an entry of their own term.
     while (acks.size() > quorum && chain_.term_at(acks.front()->statement.index) != term_)
@@ -33,7 +33,7 @@ std::optional<Receipt> SigningGate::receipt(RaftIndex index, const RaftEntry& en
     for (RaftIndex next = index + 1; next <= acks.back()->statement.index; ++next)
         receipt.links.push_back(*chain_.at(next));
     receipt.members = members();
-    for (const SignedStatement* ack : acks) {
+    for (const SignedAttestation* ack : acks) {
         receipt.acknowledgements.push_back(*ack);
         const RaftNode signer = ack->statement.signer;
         receipt.certificates[signer] = options_.signatures->certificate_of(signer);

@@ -18,8 +18,8 @@ void SigningGate::set_term(RaftTerm term, bool leads) {
     leads_ = leads;
 }
 
-Statement SigningGate::vote_for(RaftNode candidate) const {
-    Statement said = statement_at(StatementKind::kVote, chain_.last_index());
+Attestation SigningGate::vote_for(RaftNode candidate) const {
+    Attestation said = statement_at(AttestationKind::kVote, chain_.last_index());
     said.candidate = candidate;
     said.certified_term = certificate_.term;
     said.certified_index = certificate_.index;
@@ -30,7 +30,7 @@ Statement SigningGate::vote_for(RaftNode candidate) const {
 /// Elections compare certificates, but the core compares log ends. The request is therefore rewritten to a log equal to
 /// the local one, or to an empty log. If neither side has a certificate it is left alone, because the longest log has
 /// everything committed before the mode change.
-void SigningGate::judge_candidate(const RaftMessage& message, RequestVote& request) const {
+void SigningGate::rewrite_vote_request(const RaftMessage& message, RequestVote& request) const {
     const auto told = highest_.find(message.from);
     const bool is_high = told != highest_.end() && told->second >= certificate_.rank();
     if (is_high && told->second == CertificateRank()) return;
@@ -43,7 +43,7 @@ void SigningGate::judge_candidate(const RaftMessage& message, RequestVote& reque
 bool SigningGate::hold_vote(const RaftMessage& message) {
     const auto vote = votes_.find({message.term, message.from});
     if (vote == votes_.end() || vote->second.statement.candidate != self_) return refuse();
-    const Statement& said = vote->second.statement;
+    const Attestation& said = vote->second.statement;
     if (guards(SigningGuards::kNewTerm) &&
         CertificateRank(said.certified_term, said.certified_index) > certificate_.rank())
         return refuse();
@@ -62,7 +62,7 @@ NewTerm SigningGate::own_new_term() const {
     NewTerm own{term_, self_, {}, base_};
     for (auto vote = votes_.lower_bound({term_, 0});
          vote != votes_.end() && vote->first.first == term_; ++vote) {
-        const Statement& said = vote->second.statement;
+        const Attestation& said = vote->second.statement;
         if (said.candidate == self_ &&
             CertificateRank(said.certified_term, said.certified_index) <= base_.rank())
             own.votes.push_back(vote->second);
@@ -79,12 +79,12 @@ void SigningGate::accept_new_term() {
     const Certificate& base = new_term_->base;
     const Digest* head = chain_.head_at(base.index);
     if (base.term != 0 && !head) return;
-    const StatementJudge judge{options_.replication.mode, context_, *options_.signatures};
+    const AttestationVerifier judge{options_.replication.mode, context_, *options_.signatures};
     bool holds = is_elected(judge, *new_term_, configuration_at(start->second - 1));
     if (base.term != 0) {
         holds = holds && base.index < start->second && *head == base.head &&
                 chain_.term_at(base.index) == base.term &&
-                judge.certifies(base, StatementKind::kAck, configuration_at(base.index));
+                judge.certifies(base, AttestationKind::kAck, configuration_at(base.index));
     }
     if (holds) {
         accepted_ = {base.index, term_, base.head};
@@ -135,7 +135,7 @@ void SigningGate::replace_from(const RaftMessage& message, RaftIndex first) {
         {message.group, message.from, message.to, message.term, std::move(other)});
 }
 
-std::vector<RaftMessage> SigningGate::forerunners() {
+std::vector<RaftMessage> SigningGate::take_truncation_messages() {
     is_replacing_ = !forerunners_.empty();
     return std::exchange(forerunners_, {});
 }
@@ -158,7 +158,7 @@ bool SigningGate::follows(const RaftMessage& message, const AppendEntries& appen
 
 void SigningGate::bound(RaftMessage& message) const {
     auto* result = std::get_if<AppendEntriesResult>(&message.body);
-    if (has_two_phases() && result && result->rejected == 0 && message.term == term_)
+    if (is_byzantine_mode() && result && result->rejected == 0 && message.term == term_)
         result->last_index =
             std::min(result->last_index, std::max(matched_in_ == term_ ? matched_ : 0, confirmed_));
 }
@@ -181,11 +181,11 @@ bool SigningGate::has_higher_base(const RaftMessage& message, RaftIndex prev,
         }
         return configuration_at(prev);
     };
-    const StatementJudge judge{options_.replication.mode, context_, *options_.signatures};
+    const AttestationVerifier judge{options_.replication.mode, context_, *options_.signatures};
     // A higher certificate by itself proves that the local one was superseded.
     const auto heard = heard_.find(message.from);
     if (heard != heard_.end() && heard->second.term <= message.term && is_higher(heard->second) &&
-        judge.certifies(heard->second, StatementKind::kAck,
+        judge.certifies(heard->second, AttestationKind::kAck,
                         members_at_end(heard->second.index - prev))) {
         adopt(Certificate(heard->second));
         return true;
@@ -197,7 +197,7 @@ bool SigningGate::has_higher_base(const RaftMessage& message, RaftIndex prev,
     const auto begin = std::ranges::find(links, message.term, &ChainLink::term);
     if (!is_elected(judge, *new_term_,
                     members_at_end(static_cast<std::size_t>(begin - links.begin()))) ||
-        !judge.certifies(base, StatementKind::kAck, members_at_end(base.index - prev)))
+        !judge.certifies(base, AttestationKind::kAck, members_at_end(base.index - prev)))
         return false;
     adopt(base);
     return true;
@@ -210,7 +210,7 @@ namespace {
 std::optional<RaftConfiguration> members_of(const Certificate& proof, const std::string& encoded,
                                             const RaftConfiguration& at_beginning) {
     RaftIndex reached = UINT64_MAX;
-    for (const SignedStatement& each : proof.statements)
+    for (const SignedAttestation& each : proof.statements)
         reached = std::min(reached, each.statement.index);
     if (reached < proof.index || reached - proof.index > proof.links.size()) return std::nullopt;
     for (RaftIndex count = reached - proof.index; count > 0; --count) {
@@ -236,12 +236,13 @@ bool SigningGate::is_confirmed(const RaftMessage& message, const InstallSnapshot
         snapshot.index <= std::min(confirmed_, chain_.last_index()) ||
         !snapshot.data->ends_with(bytes_of(proof.head)) || !judges)
         return false;
-    const StatementJudge judge{options_.replication.mode, context_, *options_.signatures};
-    if (!judge.certifies(proof, StatementKind::kCertAck, *judges)) return false;
+    const AttestationVerifier judge{options_.replication.mode, context_, *options_.signatures};
+    if (!judge.certifies(proof, AttestationKind::kCertAck, *judges)) return false;
     // Require at least one honest signer among the voters known here, even if the group has since grown by one member
     // and tolerates one more fault.
     const std::size_t known = count_voters(members());
-    return known == 0 || judge.count_signers(proof, StatementKind::kCertAck, members()) > known / 3;
+    return known == 0 ||
+           judge.count_signers(proof, AttestationKind::kCertAck, members()) > known / 3;
 }
 
 }  // namespace aerolith

@@ -40,16 +40,16 @@ HashChain chain_of(const std::vector<RaftEntry>& entries) {
 
 const Digest kContext = signing_context("test", 1, "crash");
 
-SignedStatement say(RaftNode signer, StatementKind kind, RaftTerm term, RaftIndex index,
-                    const Digest& head, RaftNode candidate = 0) {
-    Statement statement;
+SignedAttestation say(RaftNode signer, AttestationKind kind, RaftTerm term, RaftIndex index,
+                      const Digest& head, RaftNode candidate = 0) {
+    Attestation statement;
     statement.kind = kind;
     statement.signer = signer;
     statement.term = term;
     statement.index = index;
     statement.head = head;
     statement.candidate = candidate;
-    return sign_statements(kContext, signatures_of(signer), {statement}).front();
+    return sign_attestations(kContext, signatures_of(signer), {statement}).front();
 }
 
 }  // namespace
@@ -86,45 +86,46 @@ TEST_SUITE("signing") {
             const MerkleTree tree(leaves);
             for (std::uint32_t i = 0; i < count; ++i) {
                 Digest root;
-                REQUIRE(leads_to(tree.path(i), leaves[i], root));
+                REQUIRE(compute_merkle_root(tree.path(i), leaves[i], root));
                 CHECK(root == tree.root());
-                REQUIRE(leads_to(tree.path(i), digest_of("other"), root));
+                REQUIRE(compute_merkle_root(tree.path(i), digest_of("other"), root));
                 CHECK(root != tree.root());
                 MerklePath elsewhere = tree.path(i);
                 elsewhere.leaf = (i + 1) % count;
-                CHECK((count == 1 || !leads_to(elsewhere, leaves[i], root) || root != tree.root()));
+                CHECK((count == 1 || !compute_merkle_root(elsewhere, leaves[i], root) ||
+                       root != tree.root()));
                 MerklePath longer = tree.path(i);
                 longer.siblings.push_back(leaves[i]);
-                CHECK(!leads_to(longer, leaves[i], root));
+                CHECK(!compute_merkle_root(longer, leaves[i], root));
             }
         }
     }
 
     TEST_CASE("statements signed together are genuine one by one, and only as they are") {
         const NodeSignatures signatures = signatures_of(2);
-        std::vector<Statement> said(3);
+        std::vector<Attestation> said(3);
         for (std::size_t i = 0; i < said.size(); ++i) {
             said[i].signer = 2;
             said[i].index = i + 1;
         }
-        for (const SignedStatement& each : sign_statements(kContext, signatures, said)) {
-            CHECK(is_genuine(kContext, signatures, each));
-            CHECK(!is_genuine(signing_context("other", 1, "crash"), signatures, each));
-            SignedStatement changed = each;
+        for (const SignedAttestation& each : sign_attestations(kContext, signatures, said)) {
+            CHECK(has_valid_signature(kContext, signatures, each));
+            CHECK(!has_valid_signature(signing_context("other", 1, "crash"), signatures, each));
+            SignedAttestation changed = each;
             changed.statement.term = 9;
-            CHECK(!is_genuine(kContext, signatures, changed));
+            CHECK(!has_valid_signature(kContext, signatures, changed));
             changed = each;
             changed.statement.signer = 3;
-            CHECK(!is_genuine(kContext, signatures, changed));
+            CHECK(!has_valid_signature(kContext, signatures, changed));
             changed.statement.signer = 9;  // nobody's key
-            CHECK(!is_genuine(kContext, signatures, changed));
+            CHECK(!has_valid_signature(kContext, signatures, changed));
         }
     }
 
     TEST_CASE("statements and evidence survive their bytes, and bytes do no harm") {
         const HashChain chain = chain_of(entries_of(1, {"a", "b", "c"}));
-        Evidence evidence{say(1, StatementKind::kSegment, 1, 2, digest_of("lie")),
-                          say(1, StatementKind::kSegment, 1, 3, *chain.head_at(3)),
+        Evidence evidence{say(1, AttestationKind::kSegment, 1, 2, digest_of("lie")),
+                          say(1, AttestationKind::kSegment, 1, 3, *chain.head_at(3)),
                           *chain.head_at(2),
                           {*chain.at(3)}};
         CHECK(convicts(kContext, signatures_of(4), evidence));
@@ -145,24 +146,24 @@ TEST_SUITE("signing") {
     TEST_CASE("what contradicts itself convicts, what does not does not") {
         const HashChain chain = chain_of(entries_of(1, {"a", "b", "c"}));
         const NodeSignatures judge = signatures_of(4);
-        auto guilty = [&](const SignedStatement& first, const SignedStatement& second) {
+        auto guilty = [&](const SignedAttestation& first, const SignedAttestation& second) {
             return convicts(kContext, judge, {first, second, {}, {}});
         };
         const Digest a = digest_of("a"), b = digest_of("b");
-        for (StatementKind kind :
-             {StatementKind::kSegment, StatementKind::kAck, StatementKind::kCertAck}) {
+        for (AttestationKind kind :
+             {AttestationKind::kSegment, AttestationKind::kAck, AttestationKind::kCertAck}) {
             CHECK(guilty(say(1, kind, 3, 7, a), say(1, kind, 3, 7, b)));
             CHECK(!guilty(say(1, kind, 3, 7, a), say(1, kind, 3, 7, a)));
             CHECK(!guilty(say(1, kind, 3, 7, a), say(1, kind, 4, 7, b)));  // another term
             CHECK(!guilty(say(1, kind, 3, 7, a), say(1, kind, 3, 8, b)));
             CHECK(!guilty(say(1, kind, 3, 7, a), say(2, kind, 3, 7, b)));  // another signer
         }
-        const auto vote = StatementKind::kVote;
+        const auto vote = AttestationKind::kVote;
         CHECK(guilty(say(1, vote, 3, 7, a, 2), say(1, vote, 3, 7, a, 3)));
         CHECK(!guilty(say(1, vote, 3, 7, a, 2), say(1, vote, 3, 8, b, 2)));
         // Segments of different length that agree.
-        Evidence agreeing{say(1, StatementKind::kSegment, 1, 2, *chain.head_at(2)),
-                          say(1, StatementKind::kSegment, 1, 3, *chain.head_at(3)),
+        Evidence agreeing{say(1, AttestationKind::kSegment, 1, 2, *chain.head_at(2)),
+                          say(1, AttestationKind::kSegment, 1, 3, *chain.head_at(3)),
                           *chain.head_at(2),
                           {*chain.at(3)}};
         CHECK(!convicts(kContext, judge, agreeing));
@@ -184,8 +185,8 @@ TEST_SUITE("signing") {
                                std::make_shared<const std::string>(entry)});
         const HashChain chain = chain_of(entries);
         const auto showing = [&](RaftIndex first, RaftIndex last, std::vector<std::string> shown) {
-            const SignedStatement end =
-                say(1, StatementKind::kSegment, 2, last, *chain.head_at(last));
+            const SignedAttestation end =
+                say(1, AttestationKind::kSegment, 2, last, *chain.head_at(last));
             Evidence evidence{end, end, *chain.head_at(first - 1), {}, std::move(shown)};
             for (RaftIndex index = first; index <= last; ++index)
                 evidence.links.push_back(*chain.at(index));
@@ -205,9 +206,9 @@ TEST_SUITE("signing") {
 
         const auto attested = [&](Evidence evidence, RaftNode signer, RaftTerm term,
                                   RaftIndex index, std::uint64_t number) {
-            Statement said{StatementKind::kCommitted, signer, term, index};
+            Attestation said{AttestationKind::kCommitted, signer, term, index};
             said.about = name_of_commit({2, number});
-            evidence.first = sign_statements(kContext, signatures_of(signer), {said}).front();
+            evidence.first = sign_attestations(kContext, signatures_of(signer), {said}).front();
             return evidence;
         };
         CHECK(guilty(attested(showing(2, 3, {log[1]}), 1, 2, 2, 9)));
@@ -220,20 +221,21 @@ TEST_SUITE("signing") {
     }
 
     TEST_CASE("an acknowledgement of another head than its segment's convicts who made it") {
-        const SignedStatement segment = say(1, StatementKind::kSegment, 1, 5, digest_of("sent"));
-        Statement ack;
-        ack.kind = StatementKind::kAck;
+        const SignedAttestation segment =
+            say(1, AttestationKind::kSegment, 1, 5, digest_of("sent"));
+        Attestation ack;
+        ack.kind = AttestationKind::kAck;
         ack.signer = 2;
         ack.term = 1;
         ack.index = 5;
         ack.head = digest_of("other");
-        ack.about = statement_hash(kContext, segment.statement);
+        ack.about = attestation_hash(kContext, segment.statement);
         const NodeSignatures signer = signatures_of(2);
         CHECK(convicts(kContext, signatures_of(4),
-                       {sign_statements(kContext, signer, {ack}).front(), segment, {}, {}}));
+                       {sign_attestations(kContext, signer, {ack}).front(), segment, {}, {}}));
         ack.about = {};
         CHECK(!convicts(kContext, signatures_of(4),
-                        {sign_statements(kContext, signer, {ack}).front(), segment, {}, {}}));
+                        {sign_attestations(kContext, signer, {ack}).front(), segment, {}, {}}));
     }
 
     TEST_CASE("two quorums of a byzantine group have an honest member in common") {

@@ -31,11 +31,11 @@ struct CheckedLog {
     /// Applies so many entries at a time, and returns the rejections.
     auto verdicts(std::size_t at_once, bool collects) const {
         MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
-        StateMachine machine(kLocalGroup, store);
+        StateMachine machine(kSystemGroup, store);
         REQUIRE(machine.load().ok());
         std::vector<LogRecord> records;
         for (const std::string& entry : entries)
-            records.push_back({LogRecordKind::kEntry, kLocalGroup, records.size() + 1, 1, entry});
+            records.push_back({LogRecordKind::kEntry, kSystemGroup, records.size() + 1, 1, entry});
         for (std::size_t at = 0; at < records.size(); at += at_once) {
             const std::size_t count = std::min(at_once, records.size() - at);
             REQUIRE(machine.apply(std::span(records).subspan(at, count)).ok());

@@ -80,7 +80,7 @@ void OriginRegistry::dropped_locks(std::uint64_t node) {
 }
 
 // An intermediate leader under which no transaction committed is harmless.
-bool OriginRegistry::had_others(std::uint64_t known_in, std::uint64_t next) {
+bool OriginRegistry::had_commits_between(std::uint64_t known_in, std::uint64_t next) {
     std::lock_guard lock(mutex_);
     return (newest_term_ < next ? newest_term_ : earlier_term_) > known_in;
 }

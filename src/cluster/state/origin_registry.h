@@ -20,7 +20,7 @@ class OriginRegistry {
 
     /// The progress of one expected entry.
     struct Outcome {
-        Event applied;  ///< set once the entry is visible on this node
+        Event applied;                        ///< set once the entry is visible on this node
         std::atomic<std::uint64_t> index{0};  ///< log index; set before the entry is visible
         std::atomic<bool> missed{false};  ///< a snapshot was installed, which may include the entry
         // Used only for a CheckedCommit.
@@ -56,7 +56,7 @@ class OriginRegistry {
     /// may have taken locks that this node's sessions last held at the leader of `known_in` and want to reacquire at
     /// the leader of `next`.
     /// REQUIRES: all entries before term `next` have been applied.
-    bool had_others(std::uint64_t known_in, std::uint64_t next);
+    bool had_commits_between(std::uint64_t known_in, std::uint64_t next);
 
   private:
     /// Returns nullptr if the origin belongs to another node or is not tracked.

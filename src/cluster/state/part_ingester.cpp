@@ -7,20 +7,20 @@ namespace aerolith {
 /// The files of one transaction. Thread-safe.
 class PartIngester::Job {
   public:
-    Job(MvccStore& store, const PartName& first, const Placement* placement,
+    Job(MvccStore& store, const PartRef& first, const Placement* placement,
         std::optional<Timestamp> commit)
         : first(first), store_(store), placement_(placement), commit_(commit) {}
     ~Job() {
         if (staged_) store_.engine().discard_staging(staged_->id);
     }
 
-    void add(std::vector<PartName> parts, bool is_last) {
+    void add(std::vector<PartRef> parts, bool is_last) {
         const std::lock_guard lock(queue_mutex_);
         parts_.insert(parts_.end(), parts.begin(), parts.end());
         is_complete_ = is_last;
         is_busy.store(true);
     }
-    bool has_exactly(const std::vector<PartName>& parts) {
+    bool has_exactly(const std::vector<PartRef>& parts) {
         const std::lock_guard lock(queue_mutex_);
         return is_complete_ && parts_ == parts;
     }
@@ -39,19 +39,22 @@ class PartIngester::Job {
     Result<StagedCommit> take_result() {
         const std::lock_guard lock(work_mutex_);
         if (failure_) return failure_->clone();
-        if (!staged_) return Error(SqlState::kDataCorrupted, "cannot apply a large transaction: one of its parts is missing");
-        failure_ = Error(SqlState::kInternalError, "the staged table files of the transaction were already taken");
+        if (!staged_)
+            return Error(SqlState::kDataCorrupted,
+                         "cannot apply a large transaction: one of its parts is missing");
+        failure_ = Error(SqlState::kInternalError,
+                         "the staged table files of the transaction were already taken");
         return *std::exchange(staged_, std::nullopt);
     }
 
-    const PartName first;
+    const PartRef first;
     std::atomic<bool> is_busy{false};
 
   private:
     Result<bool> advance() {
         std::unique_lock lock(queue_mutex_);
         if (done_ == parts_.size() && !is_complete_) return is_busy = false;
-        const std::optional<PartName> next =
+        const std::optional<PartRef> next =
             done_ < parts_.size() ? std::optional(parts_[done_]) : std::nullopt;
         lock.unlock();
         if (!writer_) writer_.emplace(store_, commit_);
@@ -84,7 +87,7 @@ class PartIngester::Job {
     const std::optional<Timestamp> commit_;
 
     std::mutex queue_mutex_;  // lock after work_mutex_
-    std::vector<PartName> parts_;
+    std::vector<PartRef> parts_;
     bool is_complete_ = false;
 
     std::mutex work_mutex_;
@@ -104,7 +107,7 @@ void PartIngester::stop() {
     discarded_.clear();
 }
 
-void PartIngester::prepare(const PartName& first, std::vector<PartName> parts, bool is_last,
+void PartIngester::prepare(const PartRef& first, std::vector<PartRef> parts, bool is_last,
                            const Placement* placement) {
     constexpr std::chrono::milliseconds kLookForPartsEvery{50};
     if (!scheduler_) return;
@@ -131,13 +134,13 @@ bool PartIngester::step() {
     return has_advanced;
 }
 
-bool PartIngester::is_busy(const PartName& first) {
+bool PartIngester::is_busy(const PartRef& first) {
     const std::lock_guard lock(mutex_);
     const auto job = std::ranges::find(jobs_, first, &Job::first);
     return job != jobs_.end() && (*job)->is_busy.load();
 }
 
-PartIngester::JobPtr PartIngester::take(const PartName& first) {
+PartIngester::JobPtr PartIngester::take(const PartRef& first) {
     const std::lock_guard lock(mutex_);
     const auto found = std::ranges::find(jobs_, first, &Job::first);
     if (found == jobs_.end()) return nullptr;
@@ -146,7 +149,7 @@ PartIngester::JobPtr PartIngester::take(const PartName& first) {
     return job;
 }
 
-Result<StagedCommit> PartIngester::finish(const PartName& first, std::vector<PartName> parts,
+Result<StagedCommit> PartIngester::finish(const PartRef& first, std::vector<PartRef> parts,
                                           Timestamp commit, const Placement* placement,
                                           const std::function<void()>& on_progress) {
     JobPtr job = take(first);
@@ -159,10 +162,10 @@ Result<StagedCommit> PartIngester::finish(const PartName& first, std::vector<Par
     return job->take_result();
 }
 
-void PartIngester::discard(const std::vector<PartName>& parts) {
+void PartIngester::discard(const std::vector<PartRef>& parts) {
     const std::lock_guard lock(mutex_);
     std::erase_if(jobs_, [&](const JobPtr& job) {
-        const auto is_first = [&](const PartName& part) {
+        const auto is_first = [&](const PartRef& part) {
             return part.group == job->first.group && part.index == job->first.index;
         };
         if (std::ranges::none_of(parts, is_first)) return false;

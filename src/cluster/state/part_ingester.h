@@ -21,14 +21,14 @@ class PartIngester {
     ~PartIngester();
 
     /// Queues parts of the transaction whose first part is `first`. `is_last`: no more will follow.
-    void prepare(const PartName& first, std::vector<PartName> parts, bool is_last,
+    void prepare(const PartRef& first, std::vector<PartRef> parts, bool is_last,
                  const Placement* placement);
     /// Returns the files for exactly these parts. Calls `on_progress`, if set, after each part.
-    Result<StagedCommit> finish(const PartName& first, std::vector<PartName> parts,
-                                Timestamp commit, const Placement* placement,
+    Result<StagedCommit> finish(const PartRef& first, std::vector<PartRef> parts, Timestamp commit,
+                                const Placement* placement,
                                 const std::function<void()>& on_progress);
     /// Discards the work for transactions that start with one of these parts.
-    void discard(const std::vector<PartName>& parts);
+    void discard(const std::vector<PartRef>& parts);
     /// Removes the files of a result of finish() that could not be ingested.
     void discard(const StagedCommit& staged);
     /// Discards all work, because it cannot be committed any more or the node's rows have changed.
@@ -37,14 +37,14 @@ class PartIngester {
     void stop();
 
     /// Returns whether the service has work left for the transaction that it is able to do.
-    bool is_busy(const PartName& first);
+    bool is_busy(const PartRef& first);
 
   private:
     class Job;
     using JobPtr = std::shared_ptr<Job>;
 
     /// Removes the job from the list. Returns null if there is none.
-    JobPtr take(const PartName& first);
+    JobPtr take(const PartRef& first);
     bool step();
 
     MvccStore& store_;

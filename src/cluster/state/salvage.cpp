@@ -8,8 +8,8 @@ namespace aerolith {
 namespace {
 
 /// Returns the entries after the applied index; none if the state is a snapshot that the log does not continue.
-std::vector<LogRecord> entries_behind(const AppliedState& applied, std::uint64_t group,
-                                      const RaftPersisted& log) {
+std::vector<LogRecord> entries_after(const AppliedState& applied, std::uint64_t group,
+                                     const RaftPersisted& log) {
     std::vector<LogRecord> entries;
     if (log.first_index > applied.index + 1) return entries;
     RaftIndex index = log.first_index;
@@ -28,7 +28,7 @@ Result<bool> has_parts_of(const LogRecord& entry, MvccStore& store, const Placem
     if (entry.kind != LogRecordKind::kEntry || entry.data.empty() || drops_parts(entry.data))
         return true;
     std::string body;
-    for (const PartName& part : TRY(needed_parts(entry.data, &placement))) {
+    for (const PartRef& part : TRY(needed_parts(entry.data, &placement))) {
         if (!TRY(store.get_state(state_names::part(part.group, part.index), body))) return false;
         ByteReader reader(body);
         if (digest_of(TRY(StagePart::decode(reader)).writes) != part.digest) return false;
@@ -39,13 +39,13 @@ Result<bool> has_parts_of(const LogRecord& entry, MvccStore& store, const Placem
 /// The logs of the other groups contain only transaction parts, which have no effect until a commit names them.
 Status stage_parts(const std::map<std::uint64_t, RecoveredLog>& logs, MvccStore& store) {
     for (const auto& [group, log] : logs) {
-        if (group == kLocalGroup) continue;
+        if (group == kSystemGroup) continue;
         StateMachine machine(group, store);
         TRY(machine.load());
         AppliedState applied = machine.applied();
         // The entry that created this group has not been applied yet.
         if (applied.index == 0) applied = {.index = log.persisted.first_index - 1};
-        for (const LogRecord& entry : entries_behind(applied, group, log.persisted))
+        for (const LogRecord& entry : entries_after(applied, group, log.persisted))
             TRY(machine.apply({&entry, 1}));
     }
     return {};
@@ -56,11 +56,11 @@ Status forget_cluster(MvccStore& store, const SalvagedLog& salvaged) {
     ApplyBatch batch(store, false);
     for (const KeySpan& span : salvaged.missing) batch.drop_span(span);
     for (const std::string_view names :
-         {kAppliedPrefix, kShardMap, kMemberPrefix, kEvidencePrefix, kStandingPrefix, kLabelsPrefix,
-          kVersion, kReplication, kPartPrefix, kDigestsPrefix, kPlacedPrefix, kPlacesChanged,
-          kLostRows, kCommitSlotPrefix, kTableLocksPrefix})
+         {kAppliedPrefix, kShardMap, kMemberPrefix, kEvidencePrefix, kAdminStatePrefix,
+          kLabelsPrefix, kVersion, kReplication, kPartPrefix, kDigestsPrefix, kPlacedPrefix,
+          kPlacesChanged, kLostRows, kCommitSlotPrefix, kTableLocksPrefix})
         batch.erase_states(names);
-    batch.put_state(applied(kLocalGroup), encode_applied({salvaged.index, salvaged.commit}));
+    batch.put_state(applied(kSystemGroup), encode_applied({salvaged.index, salvaged.commit}));
     TRY(batch.commit());
     return store.engine().flush();
 }
@@ -70,15 +70,17 @@ Status forget_cluster(MvccStore& store, const SalvagedLog& salvaged) {
 Result<SalvagedLog> salvage_member(RaftNode self, MvccStore& store, LogStore& log) {
     if (std::string had; TRY(store.get_state(state_names::kTakeover, had)))
         return Error(SqlState::kObjectNotInPrerequisiteState,
-                     "cannot salvage this node: it was installing a snapshot and its data is incomplete").hint("Use another surviving node, or restore a backup.");
+                     "cannot salvage this node: it was installing a snapshot and its data is "
+                     "incomplete")
+            .hint("Use another surviving node, or restore a backup.");
     std::map<std::uint64_t, RecoveredLog> logs = TRY(recover_logs(log));
     TRY(stage_parts(logs, store));
     Placement placement(self);
-    StateMachine machine(kLocalGroup, store);
+    StateMachine machine(kSystemGroup, store);
     machine.set_placement(&placement);
     TRY(machine.load());
     const std::vector<LogRecord> entries =
-        entries_behind(machine.applied(), kLocalGroup, logs[kLocalGroup].persisted);
+        entries_after(machine.applied(), kSystemGroup, logs[kSystemGroup].persisted);
     std::size_t done = 0;
     for (; done < entries.size() && TRY(has_parts_of(entries[done], store, placement)); ++done)
         TRY(machine.apply({&entries[done], 1}));

@@ -82,7 +82,7 @@ void StateMachine::show(Timestamp timestamp, const std::vector<std::string>* cat
 bool StateMachine::is_large(const LogRecord& entry) const {
     if (entry.kind != LogRecordKind::kEntry) return false;
     if (ingests_files(entry.data)) return true;
-    const Result<std::vector<PartName>> parts = named_parts(entry.data);
+    const Result<std::vector<PartRef>> parts = referenced_parts(entry.data);
     return parts.ok() && total_bytes(*parts) >= large_bytes_;
 }
 

@@ -108,7 +108,7 @@ class StateMachine {
         placement_ = placement;
     }
     /// See Replica::is_preparing(). Thread-safe.
-    bool is_preparing(const PartName& first) { return ingester_.is_busy(first); }
+    bool is_preparing(const PartRef& first) { return ingester_.is_busy(first); }
     /// Ends the background work. REQUIRES: nothing is applied afterwards.
     void stop() { ingester_.stop(); }
     /// See Replica::set_origins.

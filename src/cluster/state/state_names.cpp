@@ -49,7 +49,7 @@ std::string evidence(std::uint64_t node) {
 }
 
 std::string standing(std::uint64_t node) {
-    std::string name(kStandingPrefix);
+    std::string name(kAdminStatePrefix);
     append_big(name, node);
     return name;
 }

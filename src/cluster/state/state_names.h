@@ -18,10 +18,10 @@ namespace aerolith::state_names {
 //   shards                              -> see ShardMap
 //   member node(u64)                    -> the node's peer address; empty if the node was removed
 //   evidence node(u64)                  -> see signing/evidence.h
-//   standing node(u64)                  -> see node_standing.h
+//   standing node(u64)                  -> see node_admin_state.h
 //   labels node(u64)                    -> see node_labels.h
 //   version                             -> cluster version(u32), see cluster_version.h; absent: the oldest
-//   replication                         -> see encode_order in replication_order.h; absent: never changed
+//   replication                         -> see encode_mode_change in replication_mode_change.h; absent: never changed
 //   part group(u64) index(u64)           -> see StagePart
 //   digests index(u64)                  -> the plan of a TakeDigests
 //   digests index(u64) node(u64)        -> see NodeDigests
@@ -40,7 +40,7 @@ inline constexpr std::string_view kTakeover = "takeover";
 inline constexpr std::string_view kDroppedIndexPrefix = "dropped ";
 inline constexpr std::string_view kMemberPrefix = "member ";
 inline constexpr std::string_view kEvidencePrefix = "evidence ";
-inline constexpr std::string_view kStandingPrefix = "standing ";
+inline constexpr std::string_view kAdminStatePrefix = "standing ";
 inline constexpr std::string_view kLabelsPrefix = "labels ";
 inline constexpr std::string_view kVersion = "version";
 inline constexpr std::string_view kReplication = "replication";

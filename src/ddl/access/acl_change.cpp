@@ -14,7 +14,7 @@ Privileges options_of(const Acl& acl, Oid role, Oid owner) {
     return options;
 }
 
-Privileges inherited_options(const Acl& acl, Oid role, Oid owner, const Authority& authority) {
+Privileges inherited_options(const Acl& acl, Oid role, Oid owner, const AccessChecker& authority) {
     if (authority.owns(role, owner)) return static_cast<Privileges>(~0);
     Privileges options = 0;
     for (const AclItem& item : acl)
@@ -23,7 +23,7 @@ Privileges inherited_options(const Acl& acl, Oid role, Oid owner, const Authorit
 }
 
 /// Recursively revokes the privileges that `grantor` granted using the grant options in `lost`.
-Status revoke_abandoned(Oid grantor, Privileges lost, Oid owner, const Authority& authority,
+Status revoke_abandoned(Oid grantor, Privileges lost, Oid owner, const AccessChecker& authority,
                         bool cascade, Acl& acl) {
     lost &= static_cast<Privileges>(~inherited_options(acl, grantor, owner, authority));
     if (!lost) return {};
@@ -55,7 +55,7 @@ Status revoke_abandoned(Oid grantor, Privileges lost, Oid owner, const Authority
 
 /// The grantor's options must not depend on the grantee's, or neither could be revoked.
 Status check_not_circular(const AclChange& change, Oid grantee, Oid owner,
-                          const Authority& authority, Acl acl) {
+                          const AccessChecker& authority, Acl acl) {
     if (change.grantor == owner) return {};
     Privileges lost = 0;
     for (AclItem& item : acl)
@@ -68,7 +68,7 @@ Status check_not_circular(const AclChange& change, Oid grantee, Oid owner,
 
 }  // namespace
 
-Status apply_change(const AclChange& change, Oid owner, const Authority& authority, Acl& acl) {
+Status apply_change(const AclChange& change, Oid owner, const AccessChecker& authority, Acl& acl) {
     for (Oid grantee : change.grantees) {
         auto find = [&] {
             return std::ranges::find_if(acl, [&](const AclItem& item) {
@@ -96,7 +96,7 @@ Status apply_change(const AclChange& change, Oid owner, const Authority& authori
     return {};
 }
 
-Oid best_grantor(const Authority& authority, const Catalog& catalog, Oid role, const Acl& acl,
+Oid best_grantor(const AccessChecker& authority, const Catalog& catalog, Oid role, const Acl& acl,
                  Oid owner, Privileges wanted, Privileges& allowed, AclKind kind) {
     if (authority.owns(role, owner)) {
         allowed = all_privileges(kind);

@@ -60,7 +60,7 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
     if (object.head.owner == wanted) return alter_tag(statement.object_type);
     TRY(require_owner_of(object.head, object.kind, context));
     const Oid owner = TRY(new_owner(*statement.owner, context));
-    TRY(require_may_receive(owner, object.head.schema, context));
+    TRY(require_new_owner_can_create(owner, object.head.schema, context));
     const bool is_trigger = statement.object_type == ast::ObjectType::kEventTrigger;
     if ((is_trigger || statement.object_type == ast::ObjectType::kForeignDataWrapper) &&
         !authority_of(context).is_superuser(owner))

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-Authority authority_of(CatalogView& context) {
+AccessChecker authority_of(CatalogView& context) {
     return {context.catalog(), context.database()};
 }
 
@@ -39,7 +39,7 @@ Status require_owner(const RelationDescriptor& relation, StatementContext& conte
     return not_owner(relation_kind_name(relation.kind), relation.name);
 }
 
-Status require_owner(const Catalog::IndexPlace& index, StatementContext& context) {
+Status require_owner(const Catalog::IndexLocation& index, StatementContext& context) {
     if (authority_of(context).owns(context.current_role(), index.table->owner)) return {};
     return not_owner("index", index.index->name);
 }
@@ -75,7 +75,7 @@ Status require_schema_usage(std::string_view schema, CatalogView& context) {
     return authority_of(context).require(context.current_role(), AclKind::kSchema, found->oid);
 }
 
-Status require_may_receive(Oid owner, Oid schema, StatementContext& context) {
+Status require_new_owner_can_create(Oid owner, Oid schema, StatementContext& context) {
     const SchemaDescriptor* found = context.catalog().schema(schema);
     if (!found || authority_of(context).is_superuser(context.current_role())) return {};
     return require_create_as(owner, *found, context);

@@ -8,7 +8,7 @@ namespace aerolith {
 
 /// Fails with 42501 ("must be owner of table t") unless the current role has the privileges of the object's owner.
 Status require_owner(const RelationDescriptor& relation, StatementContext& context);
-Status require_owner(const Catalog::IndexPlace& index, StatementContext& context);
+Status require_owner(const Catalog::IndexLocation& index, StatementContext& context);
 Status require_owner(const SchemaDescriptor& schema, StatementContext& context);
 Status require_owner(const DatabaseDescriptor& database, StatementContext& context);
 /// Fails with 42501 unless the current role has the CREATE privilege on `schema`.
@@ -20,7 +20,7 @@ Status require_create_in_database(StatementContext& context);
 Status require_schema_usage(std::string_view schema, CatalogView& context);
 /// Fails with 42501 unless an object in `schema` may be transferred to `owner`: the new owner needs the CREATE
 /// privilege on the schema, unless the current role is a superuser.
-Status require_may_receive(Oid owner, Oid schema, StatementContext& context);
+Status require_new_owner_can_create(Oid owner, Oid schema, StatementContext& context);
 /// Fails with 42501 unless the current role has the USAGE privilege on the language. Succeeds if the language does not
 /// exist.
 Status require_language(std::string_view name, CatalogView& context);
@@ -40,7 +40,7 @@ Result<Oid> new_owner(const ast::RoleSpec& spec, StatementContext& context);
 void change_owner(std::optional<Acl>& acl, Oid before, Oid after);
 
 /// Returns a privilege checker for the session's catalog and database.
-Authority authority_of(CatalogView& context);
+AccessChecker authority_of(CatalogView& context);
 
 /// Fails with 42501 unless the current role has the USAGE privilege on `type`.
 Status require_usage(Oid type, StatementContext& context);

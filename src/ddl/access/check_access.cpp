@@ -10,7 +10,7 @@ namespace {
 /// A table-level privilege covers all columns. Otherwise the role needs the privilege on every referenced column, or on
 /// any one column if none is referenced.
 bool has_for_columns(Oid role, const RelationDescriptor& relation, Privileges one,
-                     const std::set<std::int16_t>& columns, const Authority& authority) {
+                     const std::set<std::int16_t>& columns, const AccessChecker& authority) {
     if (authority.on(role, relation) & one) return true;
     if (relation.sequence) return false;
     auto has = [&](std::int16_t number) {
@@ -23,7 +23,7 @@ bool has_for_columns(Oid role, const RelationDescriptor& relation, Privileges on
 }
 
 bool is_allowed(Oid role, const RelationDescriptor& relation, const RelationAccess& access,
-                const Authority& authority) {
+                const AccessChecker& authority) {
     bool reads = (access.needed & privilege::kSelect) || !access.selected.empty();
     if (reads && !has_for_columns(role, relation, privilege::kSelect, access.selected, authority))
         return false;
@@ -38,7 +38,7 @@ bool is_allowed(Oid role, const RelationDescriptor& relation, const RelationAcce
 }
 
 Status check_relation(Oid role, const RelationAccess& access, const Catalog& catalog,
-                      const Authority& authority) {
+                      const AccessChecker& authority) {
     const auto check = [&](const RelationDescriptor& relation) -> Status {
         if (is_allowed(role, relation, access, authority)) return {};
         return permission_denied(relation);
@@ -66,7 +66,7 @@ Error history_denied(const RelationDescriptor& table, std::string reason) {
 
 Status check_privileges(std::span<const RelationAccess> relations,
                         std::span<const ObjectAccess> objects, CatalogView& context) {
-    const Authority authority = authority_of(context);
+    const AccessChecker authority = authority_of(context);
     const Oid user = context.current_role();
     for (const RelationAccess& access : relations) {
         const Oid role = access.role != kInvalidOid ? access.role : user;
@@ -84,7 +84,7 @@ Status check_privileges(std::span<const RelationAccess> relations,
 
 Status check_history_access(std::span<const RelationAccess> relations, Oid reader,
                             CatalogView& context) {
-    const Authority authority = authority_of(context);
+    const AccessChecker authority = authority_of(context);
     if (authority.is_superuser(reader)) return {};
     for (const RelationAccess& access : relations) {
         const RelationPtr table = context.catalog().relation(access.relation);

@@ -4,7 +4,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
 #include "ddl/access/default_privileges.h"
-#include "ddl/access/role_rights.h"
+#include "ddl/access/role_privileges.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/large_object.h"
@@ -47,7 +47,7 @@ class Grant {
             case ast::ObjectType::kTable:
             case ast::ObjectType::kSequence: {
                 ast::RelationName name = relation_name(object.name);
-                if (Catalog::IndexPlace place = TRY(find_index(name, context_, true));
+                if (Catalog::IndexLocation place = TRY(find_index(name, context_, true));
                     place.index) {
                     return error(SqlState::kWrongObjectType, "\"{}\" is an index", name.name);
                 }
@@ -181,7 +181,8 @@ class Grant {
                                  "column privileges are only valid for relations");
                 continue;
             }
-            Privileges one = item.name == "all" ? all_privileges(kind) : privilege_named(item.name);
+            Privileges one =
+                item.name == "all" ? all_privileges(kind) : privilege_from_name(item.name);
             if (!one)
                 return error(SqlState::kSyntaxError, "unrecognized privilege type \"{}\"",
                              item.name);
@@ -204,7 +205,7 @@ class Grant {
     Status change_acl(std::optional<Acl>& acl, AclKind kind, Oid owner, const Acl& options_from,
                       Privileges wanted, std::string_view name, Error denied) {
         if (!wanted) return {};
-        Authority authority = authority_of(context_);
+        AccessChecker authority = authority_of(context_);
         Privileges allowed = 0;
         AclChange change = change_;
         change.grantor = best_grantor(authority, context_.catalog(), context_.current_role(),
@@ -326,7 +327,7 @@ class Grant {
                                  "column \"{}\" of relation \"{}\" does not exist", name.name,
                                  relation.name);
                 Privileges one = item.name == "all" ? all_privileges(AclKind::kColumn)
-                                                    : privilege_named(item.name);
+                                                    : privilege_from_name(item.name);
                 if (!one || one & ~all_privileges(AclKind::kColumn)) {
                     return error(SqlState::kInvalidGrantOperation,
                                  "invalid privilege type {} for column", privilege_name(one));
@@ -336,7 +337,7 @@ class Grant {
         }
         // Revoking from the table also revokes from its columns, which requires a column privilege.
         const Privileges for_columns = all_privileges(AclKind::kColumn);
-        const Authority authority = authority_of(context_);
+        const AccessChecker authority = authority_of(context_);
         if (!statement_.is_grant && (wanted & for_columns) &&
             !authority.owns(context_.current_role(), relation.owner) &&
             !(authority.on(context_.current_role(), relation) & for_columns))

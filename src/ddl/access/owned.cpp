@@ -46,7 +46,7 @@ class Owned {
     /// Returns copies of the descriptors, which remain valid across catalog changes.
     static auto all(const auto& by_oid) {
         std::vector<std::decay_t<decltype(*by_oid.begin()->second)>> objects;
-        // NOLINTNEXTLINE(performance-inefficient-vector-operation): SharedMap has no size()
+        // NOLINTNEXTLINE(performance-inefficient-vector-operation): CopyOnWriteMap has no size()
         for (const auto& [oid, object] : by_oid) objects.push_back(*object);
         return objects;
     }
@@ -59,7 +59,7 @@ class Owned {
         for (const SchemaObject& object : all_objects(context_))
             if (moves(object.head.owner) && object.object_class != ObjectClass::kType &&
                 object.head.schema != kInvalidOid)
-                TRY(require_may_receive(heir, object.head.schema, context_));
+                TRY(require_new_owner_can_create(heir, object.head.schema, context_));
         return {};
     }
 
@@ -125,7 +125,7 @@ class Owned {
             plan.add_schema(schema);
             names.push_back("schema " + schema.name);
         }
-        TRY(plan.settle(cascade, names.size() == 1 ? names[0] : ""));
+        TRY(plan.check_dependents(cascade, names.size() == 1 ? names[0] : ""));
         if (drops_extensions) TRY(put_extensions(std::move(extensions), context_));
         TRY(plan.execute());
         for (const SchemaDescriptor& schema : schemas) TRY(erase_schema(schema, context_));

@@ -2,7 +2,7 @@
 
 #include "ddl/access/authorize.h"
 #include "ddl/access/role_dependents.h"
-#include "ddl/access/role_rights.h"
+#include "ddl/access/role_privileges.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "parser/ast/grant.h"

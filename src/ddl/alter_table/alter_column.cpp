@@ -3,7 +3,7 @@
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/drop/drop_plan.h"
-#include "ddl/sharding/row_places.h"
+#include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 #include "executor/expression/evaluator.h"
@@ -41,7 +41,8 @@ Status TableAlteration::add_column(const ast::AlterTableCommand& command) {
     TRY(fill_new_column(changed));
     TRY(builder.finish_columns());
     TRY(builder.finish_references());
-    if (TRY(provide_overflow(changed, context_))) TRY(place_rows_of(changed, context_));
+    if (TRY(ensure_overflow_storage(changed, context_)))
+        TRY(place_table_replicas(changed, context_));
     return save(changed);
 }
 
@@ -83,7 +84,7 @@ Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
     dependents.add_column(table_, number);
     std::string what =
         fmt::format("column {} of {}", quoted_name(column->name), dependents.describe(*table_));
-    TRY(dependents.settle(command.behavior == ast::DropBehavior::kCascade, what));
+    TRY(dependents.check_dependents(command.behavior == ast::DropBehavior::kCascade, what));
     TRY(dependents.execute());
     // Reload the descriptor: some of the dropped dependents were stored in it.
     table_ = context_.catalog().relation(table_->oid);
@@ -104,7 +105,8 @@ Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
     // Otherwise, every later update would have to look for a reference in the dropped column.
     if (ColumnDescriptor& dropped = changed.columns.begin()[number - 1];
         may_have_references(dropped) &&
-        !TRY(has_large_values(changed, context_.transaction(), NewestRows(context_).snapshot())))
+        !TRY(has_large_values(changed, context_.transaction(),
+                              LatestRowsSnapshot(context_).snapshot())))
         dropped.storage = 'p';
     if (keys_rows) {
         // Without its primary key, the table is rewritten with hidden row ids.

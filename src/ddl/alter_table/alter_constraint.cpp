@@ -18,7 +18,7 @@ Status drop_readers_of_key(const RelationDescriptor& table, Oid key,
     const std::string what =
         fmt::format("constraint {} on {}", quoted_name(command.name), plan.describe(table));
     plan.add_readers({key}, what);
-    TRY(plan.settle(command.behavior == ast::DropBehavior::kCascade, what));
+    TRY(plan.check_dependents(command.behavior == ast::DropBehavior::kCascade, what));
     return plan.is_empty() ? Status() : plan.execute();
 }
 
@@ -145,7 +145,7 @@ Status TableAlteration::adopt_index(const ast::Constraint& syntax) {
     return add_constraint({.constraint = &key});
 }
 
-void TableAlteration::place_under_key(RelationDescriptor& changed) {
+void TableAlteration::rekey_by_primary_key(RelationDescriptor& changed) {
     TableBuilder(changed, context_).place_rows();
     writes_rows_ = true;
 }
@@ -160,7 +160,7 @@ Status TableAlteration::add_constraint(const ast::AlterTableCommand& command) {
     TRY(builder.add_constraint(*command.constraint));
     if (command.constraint->kind == ast::ConstraintKind::kPrimaryKey &&
         !command.constraint->deferrable && changed.key_columns.empty())
-        place_under_key(changed);
+        rekey_by_primary_key(changed);
     return save(changed);
 }
 

@@ -98,7 +98,7 @@ Status drop_identity(const ast::AlterTableCommand& command, RelationDescriptor& 
     TRY(context.catalog_changed());
     DropPlan plan(context);
     plan.add_relation(sequence);
-    TRY(plan.settle(true, ""));
+    TRY(plan.check_dependents(true, ""));
     return plan.execute();
 }
 

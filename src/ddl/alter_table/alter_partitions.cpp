@@ -29,7 +29,7 @@ Status check_attachable(const RelationDescriptor& table, const RelationDescripto
                          "table \"{}\" contains column \"{}\" not found in parent \"{}\"",
                          table.name, column.name, parent.name)
                 .detail("The new partition may contain only the columns present in parent.");
-    return check_fits(table, parent, context);
+    return check_inheritance_compatible(table, parent, context);
 }
 
 /// With ONLY, a column can be made NOT NULL only if it is already NOT NULL in every partition.
@@ -102,8 +102,10 @@ Status TableAlteration::check_partitioning(const ast::AlterTableCommand& command
         context_.catalog().relation(table_->parents[0])->find_column(column->name)->not_null)
         return error(SqlState::kInvalidTableDefinition,
                      "column \"{}\" is marked NOT NULL in parent table", column->name);
-    if (places_rows(command) && table_->partition_key)
-        return error(SqlState::kWrongObjectType, "cannot split or merge the shards of partitioned table \"{}\"", table_->name).hint("Split or merge its partitions.");
+    if (changes_shards(command) && table_->partition_key)
+        return error(SqlState::kWrongObjectType,
+                     "cannot split or merge the shards of partitioned table \"{}\"", table_->name)
+            .hint("Split or merge its partitions.");
     if (!leaves_partitions) return {};
     TRY(check_partitions_not_null(command, *table_, context_.catalog()));
     if (command.kind == kDropColumn || command.kind == kDropConstraint ||
@@ -127,7 +129,7 @@ Status TableAlteration::leave_indexes_invalid() {
     return save(changed);
 }
 
-Status TableAlteration::follow_partitioned() {
+Status TableAlteration::sync_with_parent() {
     table_ = context_.catalog().relation(table_->oid);
     const RelationPtr parent = context_.catalog().relation(table_->parents[0]);
     RelationDescriptor changed = *table_;
@@ -148,9 +150,9 @@ Status TableAlteration::follow_partitioned() {
     std::erase_if(changed.constraints, is_orphan_of(parent->constraints));
     std::erase_if(changed.triggers, is_orphan_of(parent->triggers));
     const bool had_key = changed.primary_key();
-    TRY(take_parts(changed, context_));
+    TRY(inherit_partition_objects(changed, context_));
     if (!had_key && changed.primary_key() && changed.primary_key()->unique)
-        place_under_key(changed);
+        rekey_by_primary_key(changed);
     return save(changed);
 }
 
@@ -166,14 +168,14 @@ Status TableAlteration::follow_triggers(const ast::AlterTableCommand& command) {
     return save(changed);
 }
 
-Status TableAlteration::pass_on(const RelationDescriptor& table, RelationLockMode mode,
-                                StatementContext& context) {
+Status TableAlteration::propagate_to_partitions(const RelationDescriptor& table,
+                                                RelationLockMode mode, StatementContext& context) {
     if (!table.partition_key) return {};
     for (RelationPtr& partition : TRY(lock_descendants(table.oid, mode, context))) {
         TRY(require_unused(*partition, "ALTER TABLE", context));
         TableAlteration alteration(std::move(partition), context);
-        TRY(alteration.follow_partitioned());
-        TRY(alteration.settle_rows());
+        TRY(alteration.sync_with_parent());
+        TRY(alteration.rewrite_or_validate_rows());
     }
     return {};
 }
@@ -191,10 +193,12 @@ Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) 
     // Block writes to the referenced tables until other transactions can see the new partition's foreign keys.
     for (const ConstraintDescriptor& key : table_->constraints)
         if (key.kind == 'f')
-            TRY(lock_family(key.referenced_table, RelationLockMode::kShareRowExclusive, context_));
+            TRY(lock_with_descendants(key.referenced_table, RelationLockMode::kShareRowExclusive,
+                                      context_));
     RelationDescriptor changed = *table;
     changed.parents = {table_->oid};
-    changed.partition_bound = TRY(admit_bound(*command.bound, table->name, *table_, context_));
+    changed.partition_bound =
+        TRY(validate_partition_bound(*command.bound, table->name, *table_, context_));
     if (const std::string within = TRY(print_partition_condition(changed, portable_sql(context_)));
         !within.empty()) {
         if (const RelationPtr holder =
@@ -209,15 +213,15 @@ Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) 
             !check.is_inheritable() || inherited_count(changed, check, context_.catalog()) == 0;
     TableAlteration partition(table, context_);
     TRY(partition.save(changed));
-    TRY(partition.follow_partitioned());
-    TRY(partition.settle_rows());
-    return pass_on(*table, kMode, context_);
+    TRY(partition.sync_with_parent());
+    TRY(partition.rewrite_or_validate_rows());
+    return propagate_to_partitions(*table, kMode, context_);
 }
 
 Status attach_index_partition(const ast::AlterTableStatement& statement,
                               StatementContext& context) {
     const auto lock = [&](const ast::RelationName& name) -> Status {
-        const Catalog::IndexPlace place = TRY(find_index(name, context));
+        const Catalog::IndexLocation place = TRY(find_index(name, context));
         TRY(require_owner(place, context));
         TRY(context.transaction().lock_relation(place.table->oid,
                                                 RelationLockMode::kShareUpdateExclusive));

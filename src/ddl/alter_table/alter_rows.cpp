@@ -1,7 +1,7 @@
 // The data phase of ALTER TABLE: rewrites or validates the rows once the new definition is complete.
 #include <algorithm>
 
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/command_progress.h"
@@ -11,7 +11,7 @@
 
 namespace aerolith {
 
-Status TableAlteration::settle_rows() {
+Status TableAlteration::rewrite_or_validate_rows() {
     TRY(writes_rows_ ? write_rows() : check_rows());
     TRY(verify_references());
     before_ = table_;
@@ -22,7 +22,7 @@ Status TableAlteration::settle_rows() {
 
 Result<RelationDescriptor> TableAlteration::renewed() {
     RelationDescriptor placed = *table_;
-    TRY(renew_storage(placed, context_));
+    TRY(allocate_new_storage(placed, context_));
     return placed;
 }
 
@@ -62,7 +62,7 @@ Status TableAlteration::check_rows() {
     const auto rows = TRY(AlteredRows::make(before_, table_, values_, context_));
     if (rows->has_checks())
         TRY(scan_rows(table_, context_, [&](const Chunk& chunk, const std::string_view*) {
-            const ActingAs owner(table_->owner, context_);
+            const ScopedRoleSwitch owner(table_->owner, context_);
             return rows->check(chunk);
         }));
     return build_new_indexes();
@@ -96,7 +96,7 @@ Status TableAlteration::verify_references() {
         const bool has_new_values = std::ranges::any_of(
             constraint.columns, [&](std::int16_t column) { return values_.contains(column); });
         if ((constraint.kind == 'f' && is_new(constraint)) ||
-            (constraint.is_checked_late() && (is_new(constraint) || has_new_values)))
+            (constraint.is_checked_after_statement() && (is_new(constraint) || has_new_values)))
             uses.push_back(foreign_key_use(table_, i, context_.catalog()));
     }
     for (const auto& [column, value] : values_) {
@@ -106,7 +106,7 @@ Status TableAlteration::verify_references() {
     std::set<Oid> verified;
     for (const ForeignKeyUse& use : uses) {
         if (use.table->partition_key) continue;  // each partition checks its own rows
-        const ActingAs owner(use.table->owner, context_);
+        const ScopedRoleSwitch owner(use.table->owner, context_);
         if (use.constraint().validated && verified.insert(use.constraint().oid).second)
             TRY(verify_foreign_key(use, context_.internal_queries(), context_.eval().format()));
     }

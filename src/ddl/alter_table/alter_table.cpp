@@ -1,6 +1,6 @@
 #include "parser/ast/alter_table.h"
 #include "ddl/access/authorize.h"
-#include "ddl/alter_table/online_alteration.h"
+#include "ddl/alter_table/online_alter_table.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
@@ -11,7 +11,7 @@
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/view_options.h"
 #include "types/large_value.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -107,15 +107,15 @@ bool switches_triggers(const ast::AlterTableCommand& command) {
            command.kind == ast::AlterTableKind::kDisableTrigger;
 }
 
-bool concerns_partitions(const ast::AlterTableCommand& command) {
-    return concerns_children(command) || switches_triggers(command) ||
+bool recurses_to_partitions(const ast::AlterTableCommand& command) {
+    return recurses_to_children(command) || switches_triggers(command) ||
            command.kind == ast::AlterTableKind::kAddConstraint ||
            command.kind == ast::AlterTableKind::kAlterConstraint;
 }
 
 }  // namespace
 
-bool places_rows(const ast::AlterTableCommand& command) {
+bool changes_shards(const ast::AlterTableCommand& command) {
     return command.kind == ast::AlterTableKind::kSplitAt ||
            command.kind == ast::AlterTableKind::kSplitInto ||
            command.kind == ast::AlterTableKind::kMergeInto;
@@ -125,7 +125,7 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
     std::vector<TableAlteration> descendants;
     const bool is_partitioned = table_->partition_key.has_value();
     if (std::ranges::any_of(statement.commands,
-                            is_partitioned ? concerns_partitions : concerns_children)) {
+                            is_partitioned ? recurses_to_partitions : recurses_to_children)) {
         for (RelationPtr& table :
              TRY(lock_descendants(table_->oid, lock_of(statement), context_))) {
             // The parent's owner may enable or disable the triggers that partitions inherit.
@@ -142,16 +142,16 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
     };
     for (const ast::AlterTableCommand* command : in_order(statement)) {
         if (pass_of(*command) > Pass::kAlterType) TRY(finish_all_types());
-        if (places_rows(*command)) TRY(settle_rows());
+        if (changes_shards(*command)) TRY(rewrite_or_validate_rows());
         TRY(check_inherited(*command, statement.only));
         TRY(check_partitioning(*command, statement.only));
         TRY(apply(*command));
         if (is_partitioned && statement.only) TRY(leave_indexes_invalid());
         for (TableAlteration& descendant : descendants) {
-            if (concerns_children(*command))
+            if (recurses_to_children(*command))
                 TRY(descendant.follow(*command, *table_, statement.only));
             if (!is_partitioned) continue;
-            TRY(descendant.follow_partitioned());
+            TRY(descendant.sync_with_parent());
             if (switches_triggers(*command) && !statement.only)
                 TRY(descendant.follow_triggers(*command));
         }
@@ -159,10 +159,10 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
         table_ = context_.catalog().relation(table_->oid);
     }
     TRY(finish_all_types());
-    TRY(settle_rows());
+    TRY(rewrite_or_validate_rows());
     for (TableAlteration& descendant : descendants) {
         descendant.table_ = context_.catalog().relation(descendant.table_->oid);
-        TRY(descendant.settle_rows());
+        TRY(descendant.rewrite_or_validate_rows());
     }
     return {};
 }
@@ -180,7 +180,7 @@ Status TableAlteration::define(const ast::AlterTableStatement& statement) {
 }
 
 /// Fails if a column stores values of the table's row type: stored values keep the layout they were written with.
-Status TableAlteration::check_shape_unused() const {
+Status TableAlteration::check_row_type_unused() const {
     if (table_->row_type == kInvalidOid) return {};
     const std::string column = column_storing(table_->row_type, context_.catalog());
     if (column.empty()) return {};
@@ -192,7 +192,7 @@ Status TableAlteration::check_shape_unused() const {
 Status TableAlteration::apply(const ast::AlterTableCommand& command) {
     using Kind = ast::AlterTableKind;
     if (command.kind == Kind::kDropColumn || command.kind == Kind::kAlterColumnType)
-        TRY(check_shape_unused());
+        TRY(check_row_type_unused());
     switch (command.kind) {
         case ast::AlterTableKind::kAddColumn: {
             const RelationPtr had = table_;
@@ -200,8 +200,8 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
             if (had->row_type == kInvalidOid || table_->columns.size() == had->columns.size())
                 return {};
             if (writes_rows_ || table_->columns.back().missing_value ||
-                !column_beyond_widening(had->row_type, context_.catalog()).empty())
-                return check_shape_unused();
+                !column_blocking_widening(had->row_type, context_.catalog()).empty())
+                return check_row_type_unused();
             return widen_stored_values(had->row_type, had->columns, 1, context_);
         }
         case ast::AlterTableKind::kDropColumn:
@@ -323,7 +323,7 @@ Status TableAlteration::change_owner(const ast::AlterTableCommand& command) {
             .detail(fmt::format("Sequence \"{}\" is linked to table \"{}\".", table_->name,
                                 table->name));
     TRY(new_owner(*command.owner, context_));
-    TRY(require_may_receive(owner, table_->schema, context_));
+    TRY(require_new_owner_can_create(owner, table_->schema, context_));
     std::vector<RelationPtr> owned{table_};
     for (const auto& [oid, relation] : context_.catalog().relations()) {
         if (relation->sequence && relation->sequence->owner_table == table_->oid)
@@ -403,7 +403,7 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
         return error(SqlState::kWrongObjectType, "\"{}\" is not a view", relation->name);
     TRY(require_unused(*relation, "ALTER TABLE", context));
     if (may_alter_online(statement, *relation, context) &&
-        TRY(OnlineAlteration(statement, context).run()))
+        TRY(OnlineAlterTable(statement, context).run()))
         return std::string("ALTER TABLE");
     if (relation->kind == RelationKind::kTable) {
         relation = TRY(lock_table(statement.relation, lock_of(statement), context));

@@ -8,7 +8,7 @@
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/drop/drop_plan.h"
-#include "ddl/sharding/row_places.h"
+#include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
@@ -61,14 +61,14 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
     column->type = type;
     column->collation = collation;
     column->storage = column->compression = 0;  // as in PostgreSQL
-    if (keeps_rows && TRY(provide_overflow(changed, context_)))
-        TRY(place_rows_of(changed, context_));
+    if (keeps_rows && TRY(ensure_overflow_storage(changed, context_)))
+        TRY(place_table_replicas(changed, context_));
     if (!keeps_rows) column->missing_value.reset();
     if (column->identity)
         TRY(retype_identity(*command.definition->type, changed, *column, context_));
     if (retyped_.empty()) before_retyping_ = table_;
     retyped_.push_back(number);
-    TRY(forget_statistics(number));
+    TRY(drop_column_statistics(number));
     TRY(save(changed));
     values_[number] = {std::move(value), keeps_rows};
     writes_rows_ |= !keeps_rows;
@@ -86,7 +86,7 @@ Status TableAlteration::finish_types() {
     return {};
 }
 
-Status TableAlteration::forget_statistics(std::int16_t column) {
+Status TableAlteration::drop_column_statistics(std::int16_t column) {
     const TableStatisticsPtr known = context_.catalog().statistics(table_->oid);
     if (!known || !known->columns.contains(column)) return {};
     TableStatistics others = *known;

@@ -19,11 +19,11 @@ Result<RelationPtr> lock_partition(const ast::RelationName& name, const Relation
 
 /// Calls `hide`, which removes the partition's rows from the parent. Fails with 23503 if a foreign key still references
 /// one of those rows.
-Status take_rows_away(const RelationDescriptor& partition, const RelationDescriptor& parent,
-                      StatementContext& context, const std::function<Status()>& hide) {
+Status hide_partition_rows(const RelationDescriptor& partition, const RelationDescriptor& parent,
+                           StatementContext& context, const std::function<Status()>& hide) {
     std::map<Oid, std::string> names;
     for (const ForeignKeyUse& use : references_to_rows(parent, context.catalog(), true)) {
-        TRY(lock_family(use.table->oid, RelationLockMode::kShare, context));
+        TRY(lock_with_descendants(use.table->oid, RelationLockMode::kShare, context));
         names[use.constraint().oid] =
             name_at_partition(use.constraint(), *use.table, partition.oid, context.catalog());
     }
@@ -59,7 +59,7 @@ Status check_may_begin_detach(const RelationDescriptor& parent, const Catalog& c
 
 }  // namespace
 
-Status TableAlteration::leave_parent() {
+Status TableAlteration::detach_from_parent() {
     RelationDescriptor changed = *context_.catalog().relation(table_->oid);
     changed.parents.clear();
     changed.partition_bound.reset();
@@ -69,8 +69,8 @@ Status TableAlteration::leave_parent() {
     std::erase_if(changed.triggers,
                   [](const TriggerDescriptor& trigger) { return trigger.parent; });
     TRY(save(changed));
-    TRY(settle_orphans(true, ast::DropBehavior::kRestrict));
-    return pass_on(*table_, RelationLockMode::kAccessExclusive, context_);
+    TRY(resolve_orphans(true, ast::DropBehavior::kRestrict));
+    return propagate_to_partitions(*table_, RelationLockMode::kAccessExclusive, context_);
 }
 
 Status TableAlteration::detach_partition(const ast::AlterTableCommand& command) {
@@ -87,8 +87,8 @@ Status TableAlteration::detach_partition(const ast::AlterTableCommand& command) 
                      table->name)
             .detail("The partition is being detached concurrently or has an unfinished detach.")
             .hint(kFinalizeHint);
-    const auto leave = [&] { return TableAlteration(table, context_).leave_parent(); };
-    return finalizes ? leave() : take_rows_away(*table, *table_, context_, leave);
+    const auto leave = [&] { return TableAlteration(table, context_).detach_from_parent(); };
+    return finalizes ? leave() : hide_partition_rows(*table, *table_, context_, leave);
 }
 
 /// First hides the partition from new statements, then waits for transactions that have used the table.
@@ -99,7 +99,7 @@ Status TableAlteration::detach_concurrently(const ast::RelationName& name) {
                      "ALTER TABLE ... DETACH CONCURRENTLY cannot run inside a transaction block");
     const RelationPtr table = TRY(lock_partition(name, *table_, kMode, context_));
     TRY(check_may_begin_detach(*table_, context_.catalog()));
-    TRY(take_rows_away(*table, *table_, context_, [&] {
+    TRY(hide_partition_rows(*table, *table_, context_, [&] {
         RelationDescriptor pending = *context_.catalog().relation(table->oid);
         pending.detach_pending = true;
         return TableAlteration(table, context_).save(pending);
@@ -124,7 +124,7 @@ Status TableAlteration::detach_concurrently(const ast::RelationName& name) {
                      parent ? table->name : table_->name);
     before_ = table_ = parent;
     // Another session may have run FINALIZE meanwhile.
-    return left->detach_pending ? TableAlteration(left, context_).leave_parent() : Status();
+    return left->detach_pending ? TableAlteration(left, context_).detach_from_parent() : Status();
 }
 
 }  // namespace aerolith

@@ -16,8 +16,8 @@ Status set_copy(const RelationDescriptor& table, std::optional<RowCopy> copy, Ca
     return store.put(changed);
 }
 
-Result<bool> drop_left_copies(const Catalog& catalog, const JobTable& jobs, CatalogStore& store,
-                              Transaction& transaction) {
+Result<bool> drop_abandoned_copies(const Catalog& catalog, const JobTable& jobs,
+                                   CatalogStore& store, Transaction& transaction) {
     std::vector<StoredJob> copying = TRY(jobs.list());
     std::erase_if(copying, [](const StoredJob& job) { return job.record.has_ended(); });
     bool found = false;

@@ -12,7 +12,7 @@ Status set_copy(const RelationDescriptor& table, std::optional<RowCopy> copy, Ca
 
 /// Abandons table copies that have no unfinished job, skipping tables that cannot be locked immediately. Returns true
 /// if it abandoned any.
-Result<bool> drop_left_copies(const Catalog& catalog, const JobTable& jobs, CatalogStore& store,
-                              Transaction& transaction);
+Result<bool> drop_abandoned_copies(const Catalog& catalog, const JobTable& jobs,
+                                   CatalogStore& store, Transaction& transaction);
 
 }  // namespace aerolith

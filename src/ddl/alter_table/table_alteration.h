@@ -6,9 +6,9 @@
 namespace aerolith {
 
 /// Returns true for SPLIT and MERGE commands, which change the table's shards immediately and cannot be rolled back.
-bool places_rows(const ast::AlterTableCommand& command);
+bool changes_shards(const ast::AlterTableCommand& command);
 /// Returns true if the command may have to be applied to the table's descendants too.
-bool concerns_children(const ast::AlterTableCommand& command);
+bool recurses_to_children(const ast::AlterTableCommand& command);
 /// Returns the TriggerDescriptor::enabled code that an ENABLE or DISABLE command selects.
 char firing_mode(const ast::AlterTableCommand& command);
 /// Executes ALTER INDEX ... SET (...) and RESET (...).
@@ -27,11 +27,11 @@ class TableAlteration {
     Status apply(const ast::AlterTableStatement& statement);
     /// Propagates the indexes, foreign keys and triggers of a partitioned table to its partitions, locking them in
     /// `mode`. Does nothing for other tables.
-    static Status pass_on(const RelationDescriptor& table, RelationLockMode mode,
-                          StatementContext& context);
+    static Status propagate_to_partitions(const RelationDescriptor& table, RelationLockMode mode,
+                                          StatementContext& context);
 
-    // --- Used by OnlineAlteration, which copies the rows itself while the table accepts writes.
-    /// Changes only the definition and leaves the rows alone. REQUIRES: places_rows() is false for every subcommand.
+    // --- Used by OnlineAlterTable, which copies the rows itself while the table accepts writes.
+    /// Changes only the definition and leaves the rows alone. REQUIRES: changes_shards() is false for every subcommand.
     Status define(const ast::AlterTableStatement& statement);
     /// Returns true if the changes so far require a table rewrite.
     bool writes_rows() const { return writes_rows_; }
@@ -45,7 +45,7 @@ class TableAlteration {
   private:
     Status apply(const ast::AlterTableCommand& command);
     /// Rewrites or validates the rows to match the new definition.
-    Status settle_rows();
+    Status rewrite_or_validate_rows();
     /// Rewrites the rows and all indexes into new storage.
     Status write_rows();
     Status check_rows();
@@ -55,7 +55,7 @@ class TableAlteration {
     Status verify_references();
     Status save(const RelationDescriptor& changed);
     Result<ColumnDescriptor*> column_of(RelationDescriptor& table, std::string_view name);
-    Status check_shape_unused() const;
+    Status check_row_type_unused() const;
     Status add_column(const ast::AlterTableCommand& command);
     /// Arranges for existing rows to get the default value of the newly added last column.
     Status fill_new_column(RelationDescriptor& changed);
@@ -69,7 +69,7 @@ class TableAlteration {
     Status alter_type(const ast::AlterTableCommand& command);
     /// Adapts checks, indexes and foreign keys to the new types, once all columns have theirs.
     Status finish_types();
-    Status forget_statistics(std::int16_t column);
+    Status drop_column_statistics(std::int16_t column);
     /// Returns the foreign keys that include `column` on the referencing or the referenced side.
     std::vector<ForeignKeyUse> foreign_keys_with(std::int16_t column);
     Status check_references(std::int16_t column);
@@ -81,7 +81,7 @@ class TableAlteration {
     Status alter_identity(const ast::AlterTableCommand& command);
     Status add_constraint(const ast::AlterTableCommand& command);
     /// Rekeys the rows from hidden row ids to the primary key, so that a lookup by key takes one read.
-    void place_under_key(RelationDescriptor& changed);
+    void rekey_by_primary_key(RelationDescriptor& changed);
     /// Implements ADD CONSTRAINT ... USING INDEX.
     Status adopt_index(const ast::Constraint& syntax);
     Status alter_constraint(const ast::AlterTableCommand& command);
@@ -101,7 +101,7 @@ class TableAlteration {
     /// Locks the table and all tables colocated with it, and returns them with this table first.
     Result<std::vector<RelationPtr>> lock_colocated();
     /// Stores the new shard count in the descriptors of the hash-sharded `tables`.
-    Status remember_shards(const std::vector<RelationPtr>& tables, std::size_t count);
+    Status store_shard_count(const std::vector<RelationPtr>& tables, std::size_t count);
     Status require_cluster();
     Status set_options(const ast::AlterTableCommand& command);
     // alter_details.cpp
@@ -111,7 +111,7 @@ class TableAlteration {
     /// Supports only the option `compression`, the form in which pg_dump prints zstd and none.
     Status set_column_options(const ast::AlterTableCommand& command);
     Status enable_triggers(const ast::AlterTableCommand& command);
-    // alter_family.cpp
+    // alter_inheritance.cpp
     /// Rejects a command that would make the table, or with ONLY its children, inconsistent with the inherited
     /// definition.
     Status check_inherited(const ast::AlterTableCommand& command, bool only) const;
@@ -120,7 +120,7 @@ class TableAlteration {
     Status follow_columns(const ast::AlterTableCommand& command, const RelationDescriptor& root);
     /// Handles inherited columns and constraints that no parent has any more: makes them local if `keeps` is true, and
     /// drops them otherwise.
-    Status settle_orphans(bool keeps, ast::DropBehavior behavior);
+    Status resolve_orphans(bool keeps, ast::DropBehavior behavior);
     /// Implements ADD CONSTRAINT for a CHECK that the table already inherits, by also marking it as local.
     Status adopt_check(const ast::Constraint& syntax);
     Status add_parent(const ast::AlterTableCommand& command);
@@ -130,14 +130,14 @@ class TableAlteration {
     /// Marks new indexes of ALTER TABLE ONLY on a partitioned table invalid, until every partition has one attached.
     Status leave_indexes_invalid();
     /// Synchronizes this partition's indexes, constraints and triggers with those of its parent.
-    Status follow_partitioned();
+    Status sync_with_parent();
     Status follow_triggers(const ast::AlterTableCommand& command);
     Status attach_partition(const ast::AlterTableCommand& command);
     // detach_partition.cpp
     Status detach_partition(const ast::AlterTableCommand& command);
     Status detach_concurrently(const ast::RelationName& name);
     /// Detaches this partition from its parent, making it a standalone table.
-    Status leave_parent();
+    Status detach_from_parent();
     // cluster.cpp
     Status set_clustered(const ast::AlterTableCommand& command);
     // rule.cpp

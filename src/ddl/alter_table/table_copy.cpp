@@ -1,6 +1,6 @@
 #include "ddl/alter_table/table_copy.h"
 
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/maintenance/table_job.h"
@@ -8,16 +8,16 @@
 #include "executor/rows/table_format.h"
 #include "runtime/clock.h"
 #include "runtime/failpoint.h"
-#include "txn/rows/rows_ahead.h"
+#include "txn/rows/prefetched_rows.h"
 
 namespace aerolith {
 namespace {
 
 /// The size limits of one copy transaction.
-constexpr std::size_t kMostRows = 2'000, kMostBytes = 8u << 20;
+constexpr std::size_t kMaxRows = 2'000, kMaxBytes = 8u << 20;
 /// The limit in single-node mode while no other transaction commits. A batch this large is written directly to the
 /// store's files, but occupies the log for longer.
-constexpr std::size_t kMostBytesAlone = 48u << 20;
+constexpr std::size_t kMaxBytesAlone = 48u << 20;
 /// After this long the copy catches up and advances its snapshot, so that old row versions do not pile up.
 constexpr std::int64_t kSliceNanos = 5'000'000'000;
 
@@ -25,7 +25,7 @@ constexpr std::int64_t kSliceNanos = 5'000'000'000;
 
 TableCopy::TableCopy(const RelationPtr& from, const RelationPtr& to, const NewValues& values,
                      IndexId places, Position from_position, StatementContext& context,
-                     LastingJob& job)
+                     DurableJob& job)
     : from_(from),
       to_(to),
       values_(values),
@@ -35,8 +35,8 @@ TableCopy::TableCopy(const RelationPtr& from, const RelationPtr& to, const NewVa
       side_(context),
       position_(std::move(from_position)) {
     if (position_.key.empty()) position_.key = index_prefix(from->storage);
-    expect_rows_of(*from, context.catalog(), context.storage(), context.cancel_token(),
-                   job.shown());
+    set_estimated_row_total(*from, context.catalog(), context.storage(), context.cancel_token(),
+                            job.shown());
     expected_ = job.shown().record().total;
 }
 
@@ -79,7 +79,7 @@ Status TableCopy::write(const std::function<Status(ExecContext&)>& work) {
     });
 }
 
-Status TableCopy::copy_for_a_while(const std::function<Status(const Position&)>& reached) {
+Status TableCopy::copy_time_slice(const std::function<Status(const Position&)>& reached) {
     const std::int64_t begin = system_clock().monotonic_nanos();
     const std::string end = KeySpan::of_prefix(index_prefix(from_->storage)).end;
     auto rows = TRY(context_.transaction().scan(*seen_, {position_.key, end}));
@@ -99,15 +99,15 @@ Status TableCopy::copy_next(ScanCursor& rows) {
     const std::size_t batch_rows =
         TRY(has_large_values(*from_, context_.transaction(), *seen_)) ? 16 : kVectorSize;
     TRY(write([&](ExecContext& exec) -> Status {
-        const ActingAs owner(to_->owner, context_);
+        const ScopedRoleSwitch owner(to_->owner, context_);
         TableWriter writer(to_, exec);
         KeyValueBatch batch;
         const auto has_room = [&] {
             const std::size_t bytes = exec.transaction.write_bytes();
-            if (copied < kMostRows && bytes < kMostBytes) return true;
+            if (copied < kMaxRows && bytes < kMaxBytes) return true;
             NodeStorage& node = context_.storage();
             return !node.cluster() && node.transactions().visible() == exec.snapshot.timestamp &&
-                   copied < position_.rows && bytes < kMostBytesAlone;
+                   copied < position_.rows && bytes < kMaxBytesAlone;
         };
         while (has_room()) {
             TRY(context_.eval().check_interrupts());
@@ -146,7 +146,7 @@ Result<std::size_t> TableCopy::catch_up() {
         changed += keys.size();
         return remove(keys);
     }));
-    if (changed > 0) TRY(read_changes(before, [&](const Keys& keys) { return add_again(keys); }));
+    if (changed > 0) TRY(read_changes(before, [&](const Keys& keys) { return recopy_rows(keys); }));
     if (before) transaction.unpin(*before);
     journals_.erase(journals_.begin(), journals_.end() - 1);
     journals_.back().is_new = false;
@@ -155,7 +155,7 @@ Result<std::size_t> TableCopy::catch_up() {
 
 /// Copies changed rows again if they still exist and are in the copied range. Skips a row that was already added back
 /// because two journals list it.
-Status TableCopy::add_again(const Keys& changed) {
+Status TableCopy::recopy_rows(const Keys& changed) {
     KeyValueBatch batch;
     RowBuffer row;
     Keys keys;
@@ -166,9 +166,9 @@ Status TableCopy::add_again(const Keys& changed) {
         }
         return {};
     }));
-    RowsAhead ahead;
+    PrefetchedRows ahead;
     ahead.clear(seen_->timestamp);
-    TRY(context_.transaction().get_ahead(*seen_, keys, ahead));
+    TRY(context_.transaction().prefetch_remote_rows(*seen_, keys, ahead));
     for (const std::string& key : keys) {
         TRY(context_.eval().check_interrupts());
         if (TRY(context_.transaction().get(*seen_, key, row, &ahead))) batch.add(key, row.view());
@@ -176,7 +176,7 @@ Status TableCopy::add_again(const Keys& changed) {
     batch.finish();
     if (batch.empty()) return {};
     return write([&](ExecContext& exec) {
-        const ActingAs owner(to_->owner, context_);
+        const ScopedRoleSwitch owner(to_->owner, context_);
         TableWriter writer(to_, exec);
         return add(batch, exec, writer);
     });
@@ -186,13 +186,13 @@ Status TableCopy::add(const KeyValueBatch& rows, ExecContext& exec, TableWriter&
     const auto copy = [&](const Chunk& old, const std::string_view* keys) -> Status {
         Chunk converted;
         {
-            const ActingAs author(caller_, context_);
+            const ScopedRoleSwitch author(caller_, context_);
             converted = TRY(rows_->convert(old));
             TRY(rows_->check(converted));
         }
         std::vector<std::string_view> places;
         Status inserted = writer.insert(converted, &places);
-        if (!inserted.ok()) return while_building(inserted.take_error(), *to_, context_);
+        if (!inserted.ok()) return as_index_build_error(inserted.take_error(), *to_, context_);
         for (std::size_t i = 0; i < old.size; ++i)
             TRY(exec.transaction.put(place_key(keys[i]), places[i], PutKind::kInsertNew));
         return {};
@@ -213,19 +213,21 @@ Status TableCopy::remove(const Keys& keys) {
             copied.emplace_back(row.view());
             places.push_back(std::move(place));
         }
-        RowsAhead ahead;
+        PrefetchedRows ahead;
         ahead.clear(exec.snapshot.timestamp);
-        TRY(transaction.get_ahead(exec.snapshot, copied, ahead));
+        TRY(transaction.prefetch_remote_rows(exec.snapshot, copied, ahead));
         KeyValueBatch batch;
         for (const std::string& key : copied) {
             TRY(context_.eval().check_interrupts());
             if (!TRY(transaction.get(exec.snapshot, key, row, &ahead)))
-                return Error(SqlState::kDataCorrupted, "online table rewrite could not find a row that it had already copied");
+                return Error(
+                    SqlState::kDataCorrupted,
+                    "online table rewrite could not find a row that it had already copied");
             batch.add(key, row.view());
         }
         batch.finish();
         if (batch.empty()) return {};
-        const ActingAs owner(to_->owner, context_);
+        const ScopedRoleSwitch owner(to_->owner, context_);
         TableWriter writer(to_, exec);
         for (const std::string& place : places) TRY(transaction.erase(place));
         return decode_live(writer.format(), batch, exec.snapshot, transaction,

@@ -2,9 +2,9 @@
 
 #include "ddl/alter_table/altered_rows.h"
 #include "ddl/alter_table/change_journal.h"
-#include "ddl/side_transactions.h"
+#include "ddl/autonomous_transactions.h"
 #include "executor/rows/table_writer.h"
-#include "jobs/lasting_job.h"
+#include "jobs/durable_job.h"
 
 namespace aerolith {
 
@@ -25,7 +25,7 @@ class TableCopy {
     /// copy. `from_position` may come from an earlier copy into the same storage, in which case follow() must be called
     /// for all journals of that copy.
     TableCopy(const RelationPtr& from, const RelationPtr& to, const NewValues& values,
-              IndexId places, Position from_position, StatementContext& context, LastingJob& job);
+              IndexId places, Position from_position, StatementContext& context, DurableJob& job);
 
     /// Adds a journal that writers are about to use. By the next catch_up(), they must use no other journal.
     void follow(IndexId journal);
@@ -35,15 +35,15 @@ class TableCopy {
     /// Replays the changes made since the previous call. Returns the number of changed rows.
     Result<std::size_t> catch_up();
     /// Returns true if the current journal has grown so long that a new one should be started.
-    bool has_long_journal() const { return noted_ > kMostNoted; }
+    bool has_long_journal() const { return noted_ > kMaxNoted; }
     /// Copies further rows for about five seconds, calling `reached` after each committed batch. REQUIRES: catch_up()
     /// has been called.
-    Status copy_for_a_while(const std::function<Status(const Position&)>& reached);
+    Status copy_time_slice(const std::function<Status(const Position&)>& reached);
     bool has_all_rows() const { return has_all_rows_; }
 
   private:
     using Keys = ChangeJournal::Keys;
-    static constexpr std::size_t kMostNoted = 200'000;
+    static constexpr std::size_t kMaxNoted = 200'000;
 
     struct Source {
         ChangeJournal journal;
@@ -56,7 +56,7 @@ class TableCopy {
     Status copy_next(ScanCursor& rows);
     /// Converts `rows` and inserts them into the copy.
     Status add(const KeyValueBatch& rows, ExecContext& exec, TableWriter& writer);
-    Status add_again(const Keys& keys);
+    Status recopy_rows(const Keys& keys);
     Status remove(const Keys& keys);
     std::string place_key(std::string_view row_key) const;
 
@@ -65,14 +65,14 @@ class TableCopy {
     IndexId places_;
     StatementContext& context_;
     const Oid caller_ = context_.current_role();  // the author of USING and the new defaults
-    LastingJob& job_;
-    SideTransactions side_;
+    DurableJob& job_;
+    AutonomousTransactions side_;
     std::unique_ptr<AlteredRows> rows_;
     Position position_;
     bool has_all_rows_ = false;
-    std::uint64_t expected_ = 0;  // estimated number of rows
+    std::uint64_t expected_ = 0;    // estimated number of rows
     std::vector<Source> journals_;  // only the last still receives writes
-    std::size_t noted_ = 0;  // number of entries in the last journal
+    std::size_t noted_ = 0;         // number of entries in the last journal
     std::optional<Snapshot> seen_;  // the pinned snapshot that the copy reflects
 };
 

@@ -1,7 +1,7 @@
 #include "ddl/alter_table/table_rewrite.h"
 
 #include "catalog/key_forms.h"
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/maintenance/table_job.h"
 #include "ddl/sharding/sharding.h"
@@ -32,7 +32,7 @@ Status scan_rows(const RelationPtr& table, StatementContext& context, const RowV
 
 Status scan_rows(const RelationPtr& table, KeySpan span, StatementContext& context,
                  const RowVisitor& each) {
-    const NewestRows newest(context);
+    const LatestRowsSnapshot newest(context);
     return scan_rows(table, std::move(span), newest.snapshot(), context.transaction(),
                      context.eval(), each);
 }
@@ -53,17 +53,17 @@ Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapsho
 Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementContext& context,
                      const std::function<Result<Chunk>(const Chunk&)>& convert) {
     const Oid caller = context.current_role();
-    const ActingAs owner(to->owner, context);
+    const ScopedRoleSwitch owner(to->owner, context);
     std::unique_ptr<ExecContext> exec = context.make_exec_context();
     TableWriter writer(to, *exec);
     writer.begin_load();
     const auto write = [&](const Chunk& rows) -> Status {
         const Chunk converted = TRY([&] {
-            const ActingAs author(caller, context);
+            const ScopedRoleSwitch author(caller, context);
             return convert(rows);
         }());
         Status inserted = writer.insert(converted);
-        if (!inserted.ok()) return while_building(inserted.take_error(), *to, context);
+        if (!inserted.ok()) return as_index_build_error(inserted.take_error(), *to, context);
         return {};
     };
     TRY(run_as_table_job("ALTER TABLE", from->name, *from, context, [&](Job& job) {
@@ -84,7 +84,7 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
     std::unique_ptr<ExecContext> exec = context.make_exec_context();
     TableWriter writer(to, *exec);
     writer.begin_load();
-    const NewestRows newest(context);
+    const LatestRowsSnapshot newest(context);
     const TableFormat format(from);
     auto cursor =
         TRY(transaction.scan(newest.snapshot(), KeySpan::of_prefix(index_prefix(order.storage))));
@@ -101,7 +101,9 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
                 const std::string key = TRY(format.row_key_of(entries.key(i), entries.value(i)));
                 if (!TRY(transaction.get(newest.snapshot(), key, row)))
                     return error(SqlState::kIndexCorrupted,
-                                 "index \"{}\" has an entry for a row that does not exist", order.name).hint("Please REINDEX it.");
+                                 "index \"{}\" has an entry for a row that does not exist",
+                                 order.name)
+                        .hint("Please REINDEX it.");
                 rows.add(key, row.view());
             }
             rows.finish();
@@ -123,7 +125,7 @@ void drop_storage(const RelationDescriptor& table, StatementContext& context) {
     for (const IndexId storage : table.copy->storages) transaction.drop_index_on_commit(storage);
 }
 
-Result<bool> provide_overflow(RelationDescriptor& table, StatementContext& context) {
+Result<bool> ensure_overflow_storage(RelationDescriptor& table, StatementContext& context) {
     const auto is_large = [](const ColumnDescriptor& column) {
         return !column.dropped && may_be_large(column.type);
     };
@@ -134,20 +136,20 @@ Result<bool> provide_overflow(RelationDescriptor& table, StatementContext& conte
     return true;
 }
 
-Status renew_storage(RelationDescriptor& table, StatementContext& context) {
+Status allocate_new_storage(RelationDescriptor& table, StatementContext& context) {
     IndexId old = table.storage;
     table.storage = TRY(context.new_oid());
     for (IndexDescriptor& index : table.indexes) {
         index.storage = index.storage == old ? table.storage : TRY(context.new_oid());
-        renew_collation_versions(index);
+        refresh_collation_versions(index);
     }
     for (ColumnDescriptor& column : table.columns)
         if (column.dropped) column.storage = 'p';  // the new rows have NULL there
     table.overflow = 0;
-    TRY(provide_overflow(table, context));
+    TRY(ensure_overflow_storage(table, context));
     table.copy.reset();
     table.was_copied = false;
-    return place_renewed_table(table, old, context);
+    return shard_rewritten_table(table, old, context);
 }
 
 }  // namespace aerolith

@@ -11,15 +11,15 @@ namespace aerolith {
 /// Provides a snapshot of the latest committed rows, regardless of the transaction's own snapshot, because a table's
 /// new definition, constraints and indexes must cover all rows. The reads need no SERIALIZABLE conflict check, since
 /// the table lock excludes writers.
-class NewestRows {
+class LatestRowsSnapshot {
   public:
-    explicit NewestRows(StatementContext& context) : transaction_(context.transaction()) {
+    explicit LatestRowsSnapshot(StatementContext& context) : transaction_(context.transaction()) {
         snapshot_ = transaction_.advance_command();
         snapshot_.timestamp = context.storage().transactions().visible();
         transaction_.begin_guarded_reads();
     }
-    ~NewestRows() { transaction_.end_guarded_reads(true); }
-    NewestRows(const NewestRows&) = delete;
+    ~LatestRowsSnapshot() { transaction_.end_guarded_reads(true); }
+    LatestRowsSnapshot(const LatestRowsSnapshot&) = delete;
 
     const Snapshot& snapshot() const { return snapshot_; }
 
@@ -54,8 +54,8 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
 void drop_storage(const RelationDescriptor& table, StatementContext& context);
 /// Allocates storage for large values. Returns false if the table needs none or
 /// already has it. REQUIRES: no other transaction uses the table.
-Result<bool> provide_overflow(RelationDescriptor& table, StatementContext& context);
+Result<bool> ensure_overflow_storage(RelationDescriptor& table, StatementContext& context);
 /// Allocates new, empty storage for a table and its indexes, and creates its shards.
-Status renew_storage(RelationDescriptor& table, StatementContext& context);
+Status allocate_new_storage(RelationDescriptor& table, StatementContext& context);
 
 }  // namespace aerolith

@@ -101,7 +101,7 @@ Status check_columns(Oid type, std::string_view name,
     for (const ColumnDescriptor& column : columns) {
         if (column.dropped) continue;
         TRY(check_column_type(column.name, column.type));
-        if (is_made_of(column.type.oid, type))
+        if (type_contains(column.type.oid, type))
             return error(SqlState::kInvalidTableDefinition,
                          "composite type {} cannot be made a member of itself", quoted_name(name));
     }
@@ -124,7 +124,7 @@ Result<DescriptorKey> parse_descriptor_key(std::string_view key) {
     return DescriptorKey{static_cast<ObjectClass>(key[8]), load_big<Oid>(key.data() + 9)};
 }
 
-Status decode_apart(std::string_view key, std::string_view row, Catalog& catalog) {
+Status decode_foreign_catalog_row(std::string_view key, std::string_view row, Catalog& catalog) {
     switch (TRY(parse_descriptor_key(key)).object_class) {
         case ObjectClass::kFunction: {
             const FunctionDescriptor function = TRY(decode_object<FunctionDescriptor>(row));

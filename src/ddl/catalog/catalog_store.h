@@ -46,7 +46,7 @@ Result<DescriptorKey> parse_descriptor_key(std::string_view key);
 /// relation, type or trigger function), and ignores other rows. `catalog` may describe another cluster, so its types
 /// are not registered in this process, where the same OIDs may denote other types. Statements cannot be bound against
 /// such a catalog.
-Status decode_apart(std::string_view key, std::string_view row, Catalog& catalog);
+Status decode_foreign_catalog_row(std::string_view key, std::string_view row, Catalog& catalog);
 
 /// Returns true if `key` is the descriptor key of `database` or the name-index key of the database name `name`.
 bool is_key_of_database(std::string_view key, Oid database, std::string_view name);

@@ -13,7 +13,8 @@ Error no_object(Oid object) {
 }
 
 Result<std::int32_t> page_of(std::string_view key) {
-    if (key.size() != 16) return Error(SqlState::kDataCorrupted, "large object page key is corrupt: invalid length");
+    if (key.size() != 16)
+        return Error(SqlState::kDataCorrupted, "large object page key is corrupt: invalid length");
     return load_big<std::int32_t>(key.data() + 12);
 }
 
@@ -155,8 +156,8 @@ Result<std::int64_t> LargeObjectStore::size(const Snapshot& snapshot, Oid object
 Result<std::string> LargeObjectStore::read(const Snapshot& snapshot, Oid object,
                                            std::int64_t offset, std::int64_t size) {
     std::string bytes;
-    if (size <= 0 || offset >= kMostBytes) return bytes;
-    const std::int64_t end = std::min(offset + size, kMostBytes);
+    if (size <= 0 || offset >= kMaxBytes) return bytes;
+    const std::int64_t end = std::min(offset + size, kMaxBytes);
     const KeySpan pages{page_key(object, offset / kPageBytes),
                         page_key(object, (end - 1) / kPageBytes) + '\0'};
     TRY(scan(snapshot, pages, [&](std::string_view key, std::string_view page) -> Status {
@@ -225,7 +226,7 @@ Status LargeObjectStore::resize(Oid object, std::int64_t size) {
     const LatestVersion before = TRY(transaction.latest(key, row));
     std::string page(before.exists() ? row.view() : std::string_view());
     page.resize(static_cast<std::size_t>(size % kPageBytes));
-    if (size < kMostBytes) TRY(erase_pages(object, size / kPageBytes + 1));
+    if (size < kMaxBytes) TRY(erase_pages(object, size / kPageBytes + 1));
     return transaction.put(key, page, PutKind::kReplace);
 }
 

@@ -22,7 +22,7 @@ inline constexpr IndexId kLargeObjectPageIndex = 5;
 class LargeObjectStore {
   public:
     static constexpr std::int64_t kPageBytes = 2048;
-    static constexpr std::int64_t kMostBytes = INT32_MAX * kPageBytes;
+    static constexpr std::int64_t kMaxBytes = INT32_MAX * kPageBytes;
 
     explicit LargeObjectStore(CatalogView& context)
         : LargeObjectStore(context, context.database()) {}

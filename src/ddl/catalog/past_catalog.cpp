@@ -66,25 +66,33 @@ CatalogPtr changed(const CatalogPtr& newest, const Catalog& then, Change change)
 
 }  // namespace
 
-Status check_has_past(const RelationDescriptor& table, const Catalog& newest, const Catalog& then) {
+Status check_readable_as_of(const RelationDescriptor& table, const Catalog& newest,
+                            const Catalog& then) {
     if (!table.has_rows()) return {};
     if (!then.relation(table.oid)) {
         if (!table.parents.empty()) return {};
-        return error(SqlState::kUndefinedTable, "table \"{}\" did not exist at the requested time", table.name).hint("Use UNDROP TABLE ... AS to restore a dropped table that had this name.");
+        return error(SqlState::kUndefinedTable, "table \"{}\" did not exist at the requested time",
+                     table.name)
+            .hint("Use UNDROP TABLE ... AS to restore a dropped table that had this name.");
     }
     std::vector<Oid> children;
     for (const Oid child : newest.children(table.oid))
         if (then.relation(child)) children.push_back(child);
     if (std::ranges::is_permutation(children, then.children(table.oid))) return {};
-    return error(SqlState::kFeatureNotSupported, "table \"{}\" had different partitions or child tables at the requested time", table.name).hint("Query each partition or child table separately. Use UNDROP TABLE to restore a dropped one.");
+    return error(SqlState::kFeatureNotSupported,
+                 "table \"{}\" had different partitions or child tables at the requested time",
+                 table.name)
+        .hint(
+            "Query each partition or child table separately. Use UNDROP TABLE to restore a dropped "
+            "one.");
 }
 
-CatalogPtr for_older_snapshot(const CatalogPtr& newest, const Catalog& then) {
+CatalogPtr catalog_for_older_snapshot(const CatalogPtr& newest, const Catalog& then) {
     return changed(newest, then, with_marks);
 }
 
-CatalogPtr for_past(const CatalogPtr& newest, const Catalog& then,
-                    const std::function<bool(const RelationDescriptor&)>& has_written) {
+CatalogPtr catalog_as_of(const CatalogPtr& newest, const Catalog& then,
+                         const std::function<bool(const RelationDescriptor&)>& has_written) {
     return changed(newest, then,
                    [&](const RelationDescriptor& table, const RelationDescriptor* old) {
                        return has_written(table) ? with_marks(table, old) : as_it_was(table, old);

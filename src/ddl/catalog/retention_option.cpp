@@ -6,7 +6,7 @@
 namespace aerolith {
 
 Result<std::chrono::milliseconds> parse_retention(std::string_view text) {
-    constexpr __int128 kDay = 86'400'000, kMost = 3660 * kDay;
+    constexpr __int128 kDay = 86'400'000, kMax = 3660 * kDay;
     if (text.empty()) return std::chrono::milliseconds();
     std::string bytes;
     const Result<Datum> datum = type_info(type_oid::kInterval).parse(text, -1, {}, bytes);
@@ -14,7 +14,7 @@ Result<std::chrono::milliseconds> parse_retention(std::string_view text) {
         const auto interval = datum->as<Interval>();
         const __int128 millis =
             interval.microseconds / 1000 + (interval.days + 30LL * interval.months) * kDay;
-        if (millis > 0 && millis <= kMost)
+        if (millis > 0 && millis <= kMax)
             return std::chrono::milliseconds(static_cast<std::int64_t>(millis));
     }
     return error(SqlState::kInvalidParameterValue, "invalid value for option \"retention\": {}",

@@ -26,7 +26,8 @@ Result<std::vector<Value>> get_values(ByteReader& in, const std::function<Oid(Oi
     if (map_type) type = map_type(type);
     const TypeInfo* info = find_type(type);
     if (count > 0 && !info)
-        return error(SqlState::kDataCorrupted, "table statistics refer to unknown type OID {}", type);
+        return error(SqlState::kDataCorrupted, "table statistics refer to unknown type OID {}",
+                     type);
     FormatSettings settings;
     for (std::uint32_t i = 0; i < count; ++i) {
         std::string bytes;
@@ -52,7 +53,8 @@ std::string encode_statistics(const TableStatistics& statistics) {
         put_values(column.common_values, out);
         for (double frequency : column.common_frequencies) out.put(frequency);
         put_values(column.histogram, out);
-        out.put(column.terms.of_others).put(static_cast<std::uint32_t>(column.terms.shares.size()));
+        out.put(column.terms.other_term_frequency)
+            .put(static_cast<std::uint32_t>(column.terms.shares.size()));
         for (const auto& [term, share] : column.terms.shares)
             out.put(std::string_view(term)).put(share);
         out.put(static_cast<std::uint32_t>(column.sample.size()));
@@ -81,7 +83,7 @@ Result<TableStatistics> decode_statistics(std::string_view bytes,
         for (std::size_t j = 0; j < column.common_values.size(); ++j)
             column.common_frequencies.push_back(TRY(in.get<double>()));
         column.histogram = TRY(get_values(in, map_type));
-        column.terms.of_others = TRY(in.get<float>());
+        column.terms.other_term_frequency = TRY(in.get<float>());
         for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left) {
             const std::string_view term = TRY(in.get_string());
             column.terms.shares.emplace_back(term, TRY(in.get<float>()));

@@ -1,3 +1,4 @@
+#include "parser/ast/drop.h"
 #include "ddl/access/authorize.h"
 #include "ddl/dependency_lock.h"
 #include "ddl/drop/drop_absent.h"
@@ -8,7 +9,6 @@
 #include "ddl/objects/extension.h"
 #include "ddl/objects/objects.h"
 #include "ddl/tables/table_parts.h"
-#include "parser/ast/drop.h"
 #include "planner/deparse/catalog_names.h"
 
 namespace aerolith {
@@ -100,7 +100,7 @@ Status drop_relations(const DropKind& kind, const ast::DropStatement& statement,
     }
     for (const RelationPtr& relation : relations) plan.add_relation(relation);
     std::string what = relations.size() == 1 ? plan.describe(*relations[0]) : std::string();
-    TRY(plan.settle(statement.behavior == ast::DropBehavior::kCascade, what));
+    TRY(plan.check_dependents(statement.behavior == ast::DropBehavior::kCascade, what));
     return plan.execute();
 }
 
@@ -122,8 +122,8 @@ Status drop_schema_named(const ast::ObjectReference& object, const ast::DropStat
     const SchemaDescriptor dropped = *schema;
     DropPlan plan(context);
     plan.add_schema(*schema);
-    TRY(plan.settle(statement.behavior == ast::DropBehavior::kCascade,
-                    "schema " + quoted_name(name)));
+    TRY(plan.check_dependents(statement.behavior == ast::DropBehavior::kCascade,
+                              "schema " + quoted_name(name)));
     TRY(lock_for_dependency(dropped.oid, true, context));
     TRY(plan.execute());
     return erase_schema(dropped, context);
@@ -158,7 +158,7 @@ Result<std::string> drop_objects(const ast::DropStatement& statement, StatementC
     DropPlan plan(context);
     for (const SchemaObject& object : found) plan.add_object(object);
     const std::string what = found.size() == 1 ? found[0].text() : std::string();
-    TRY(plan.settle(statement.behavior == ast::DropBehavior::kCascade, what));
+    TRY(plan.check_dependents(statement.behavior == ast::DropBehavior::kCascade, what));
     TRY(plan.execute());
     return tag;
 }
@@ -188,7 +188,7 @@ Result<std::string> execute_drop(const ast::Statement& syntax, StatementContext&
         return std::string("DROP EXTENSION");
     }
     if (is_schema_object(statement.object_type)) return drop_objects(statement, context);
-    if (is_table_part(statement.object_type)) return drop_table_part(statement, context);
+    if (is_table_scoped_object(statement.object_type)) return drop_table_part(statement, context);
     return drop_absent(statement, statement.objects, context);
 }
 

@@ -47,10 +47,10 @@ constexpr AbsentKind kAbsentKinds[] = {
 };
 
 /// Reports one missing object of a DROP statement, in PostgreSQL's wording.
-class AbsentObject {
+class MissingDropObject {
   public:
-    AbsentObject(const AbsentKind& kind, const ast::ObjectReference& object,
-                 StatementContext& context)
+    MissingDropObject(const AbsentKind& kind, const ast::ObjectReference& object,
+                      StatementContext& context)
         : kind_(kind), object_(object), context_(context) {}
 
     Status drop(bool if_exists) {
@@ -164,7 +164,7 @@ Result<std::string> drop_absent(const ast::DropStatement& statement,
     for (const AbsentKind& kind : kAbsentKinds) {
         if (kind.type != statement.object_type) continue;
         for (const ast::ObjectReference& object : objects)
-            TRY(AbsentObject(kind, object, context).drop(statement.if_exists));
+            TRY(MissingDropObject(kind, object, context).drop(statement.if_exists));
         return std::string(kind.tag);
     }
     return not_supported("dropping this kind of object");

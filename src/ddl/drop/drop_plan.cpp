@@ -2,9 +2,9 @@
 
 #include "catalog/inheritance.h"
 #include "catalog/operator_classes/operator_class.h"
-#include "ddl/access/acting_as.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/dependency_lock.h"
 #include "ddl/names.h"
@@ -50,13 +50,13 @@ Status erase_schema(const SchemaDescriptor& schema, StatementContext& context) {
 }
 
 std::string dependency_lines(const std::vector<std::string>& lines) {
-    constexpr std::size_t kMost = 100;
+    constexpr std::size_t kMax = 100;
     std::string text;
-    for (std::size_t i = 0; i < std::min(lines.size(), kMost); ++i)
+    for (std::size_t i = 0; i < std::min(lines.size(), kMax); ++i)
         text += (i ? "\n" : "") + lines[i];
-    if (lines.size() > kMost)
+    if (lines.size() > kMax)
         text +=
-            fmt::format("\nand {} other objects (see server log for list)", lines.size() - kMost);
+            fmt::format("\nand {} other objects (see server log for list)", lines.size() - kMax);
     return text;
 }
 
@@ -332,7 +332,7 @@ void DropPlan::find_column_users(const RelationPtr& table, std::int16_t column,
         dependents);
 }
 
-Status DropPlan::settle(bool cascade, std::string_view what) {
+Status DropPlan::check_dependents(bool cascade, std::string_view what) {
     std::vector<std::string> lines;
     for (std::size_t i = items_.size(); i-- > 0;) {
         const Item& item = items_[i];
@@ -374,7 +374,7 @@ Status erase_relation(const RelationDescriptor& relation, CatalogStore& store,
         TRY(store.release_name(ObjectClass::kRelation, relation.schema, index.name));
     if (relation.has_rows()) drop_storage(relation, context);
     if (relation.sequence)
-        context.forget_sequence_on_commit(relation.oid, relation.sequence->generation);
+        context.discard_sequence_on_commit(relation.oid, relation.sequence->generation);
     TRY(store.erase(ObjectClass::kRelation, relation.oid));
     return store.erase(ObjectClass::kStatistics, relation.oid);
 }
@@ -388,7 +388,7 @@ Status DropPlan::execute_parts() {
                                               object->key));
     // Process parents first: a child cannot drop an inherited part while its parent still has it.
     std::ranges::stable_sort(items_, {}, [&](const Item& item) {
-        return item.relation ? generation_of(*item.relation, context_.catalog()) : 0;
+        return item.relation ? inheritance_depth(*item.relation, context_.catalog()) : 0;
     });
     for (const Item& item : items_) {
         if (item.removal.empty() || (item.relation && seen_.contains({item.relation->oid, 0})))
@@ -402,7 +402,7 @@ Status DropPlan::execute_parts() {
         // CASCADE requires no privileges on the dependent objects.
         const Oid role = item.relation ? item.relation->owner : item.owner;
         const bool is_trusted = authority_of(context_).owns(context_.current_role(), role);
-        const ActingAs owner(role, context_, kCascadedDrop);
+        const ScopedRoleSwitch owner(role, context_, kCascadedDrop);
         if (!is_trusted) TRY(owner.use_safe_search_path());
         TRY(find_utility(statement.kind)(statement, context_));
     }
@@ -421,7 +421,9 @@ Status DropPlan::check_no_new_children() {
             if (column != 0 || seen_.contains({child, 0})) continue;
             return Error(SqlState::kSerializationFailure,
                          "could not serialize access due to concurrent update")
-                .detail("Another transaction concurrently added a child to a table that is being dropped.");
+                .detail(
+                    "Another transaction concurrently added a child to a table that is being "
+                    "dropped.");
         }
     }
     return {};

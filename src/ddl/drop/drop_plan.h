@@ -27,7 +27,7 @@ class DropPlan {
     /// Checks the plan for dependent objects. If there are any, fails with 2BP01 without `cascade`, and lists them in a
     /// notice with it. `what` describes the dropped object in the message, and is empty if the statement names several
     /// objects.
-    Status settle(bool cascade, std::string_view what);
+    Status check_dependents(bool cascade, std::string_view what);
     /// Drops everything in the plan. The caller drops the schema or column passed to add_schema() or add_column().
     Status execute();
 
@@ -38,8 +38,7 @@ class DropPlan {
   private:
     struct Item {
         RelationPtr relation;
-        std::int16_t column =
-            0;  // > 0: this column's default; < 0: see foreign_key_part()
+        std::int16_t column = 0;  // > 0: this column's default; < 0: see foreign_key_part()
         Oid oid = kInvalidOid;
         bool named = false;  // named by the statement, or part of such an object
         std::string text, on;

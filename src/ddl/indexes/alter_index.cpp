@@ -6,7 +6,7 @@
 namespace aerolith {
 
 Status set_index_options(const ast::AlterTableStatement& statement, StatementContext& context) {
-    const Catalog::IndexPlace found =
+    const Catalog::IndexLocation found =
         TRY(find_index(statement.relation, context, statement.if_exists));
     if (!found.index) {
         skip_notice("relation", statement.relation.name, context);
@@ -16,7 +16,7 @@ Status set_index_options(const ast::AlterTableStatement& statement, StatementCon
     TRY(context.transaction().lock_relation(found.table->oid,
                                             RelationLockMode::kShareUpdateExclusive));
     TRY(context.refresh_catalog());
-    const Catalog::IndexPlace place = TRY(find_index(statement.relation, context));
+    const Catalog::IndexLocation place = TRY(find_index(statement.relation, context));
     RelationDescriptor changed = *place.table;
     IndexDescriptor& index =
         *std::ranges::find(changed.indexes, place.index->oid, &IndexDescriptor::oid);

@@ -4,17 +4,17 @@
 #include <boost/unordered/unordered_flat_set.hpp>
 
 #include "catalog/index_methods.h"
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/command_progress.h"
 #include "ddl/indexes/drop_index.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/indexes/inverted_build.h"
 #include "ddl/maintenance/table_job.h"
-#include "executor/inverted/pending_fold.h"
+#include "executor/inverted/pending_merge.h"
 #include "executor/inverted/run_builder.h"
 #include "executor/rows/ordered_writer.h"
-#include "jobs/lasting_job.h"
+#include "jobs/durable_job.h"
 #include "runtime/failpoint.h"
 
 namespace aerolith {
@@ -29,16 +29,16 @@ struct BuildTask {
 };
 
 struct BuildProgress {
-    IndexId storage = 0;  // the index storage being filled
+    IndexId storage = 0;   // the index storage being filled
     std::string position;  // rows before this key are indexed...
-    Keys busy;  // ...except these, which were locked by writers
+    Keys busy;             // ...except these, which were locked by writers
 
     void fields(auto& archive) { archive(storage, position, busy); }
 };
 
 class ConcurrentBuild {
   public:
-    ConcurrentBuild(const BuildTask& task, StatementContext& context, LastingJob& job)
+    ConcurrentBuild(const BuildTask& task, StatementContext& context, DurableJob& job)
         : task_(task), context_(context), job_(job) {}
 
     Status run() {
@@ -50,9 +50,9 @@ class ConcurrentBuild {
         TRY(in_transaction([&] { return wait_for_writers(); }));
         shown.set_phase("building index");
         CommandProgress::follow(job_.shown(), *table_, context_);
-        expect_rows_of(*table_, context_.catalog(), context_.storage(), context_.cancel_token(),
-                       job_.shown());
-        const ActingAs owner(table_->owner, context_);
+        set_estimated_row_total(*table_, context_.catalog(), context_.storage(),
+                                context_.cancel_token(), job_.shown());
+        const ScopedRoleSwitch owner(table_->owner, context_);
         if (!index_.valid) TRY(kind_of(index_) == IndexKind::kInverted ? fill_inverted() : fill());
         return task_.replaced ? in_transaction([&] { return exchange_entries(); }) : Status();
     }
@@ -81,7 +81,7 @@ class ConcurrentBuild {
         const KeySpan all = KeySpan::of_prefix(index_prefix(table_->storage));
         if (progress_.storage != index_.storage) {
             if (runs_for(all) == 1) {
-                TRY(renew_inverted(table_, index_, context_, job_.shown()));
+                TRY(rebuild_inverted(table_, index_, context_, job_.shown()));
                 return Next();
             }
             const bool is_clear = TRY(clear_inverted(index_, context_));
@@ -103,10 +103,10 @@ class ConcurrentBuild {
 
     /// Returns the number of runs needed for each to cover about maintenance_work_mem of table data.
     std::size_t runs_for(const KeySpan& rows) const {
-        constexpr std::size_t kMost = 256;
+        constexpr std::size_t kMax = 256;
         NodeStorage& storage = context_.storage();
         return std::min(
-            kMost, 1 + storage.approximate_bytes(rows) / RunBuilder::memory_of(context_.eval()));
+            kMax, 1 + storage.approximate_bytes(rows) / RunBuilder::memory_of(context_.eval()));
     }
 
     Status fill() {
@@ -135,11 +135,11 @@ class ConcurrentBuild {
     /// fails.
     template <class Work>
     Status in_transaction(Work work) {
-        constexpr int kMostRuns = 50;
+        constexpr int kMaxRuns = 50;
         for (int runs = 1;; ++runs) {
             Status done = work();
             if (done.ok()) done = context_.next_transaction();
-            if (done.ok() || runs == kMostRuns) return done;
+            if (done.ok() || runs == kMaxRuns) return done;
             const SqlState state = done.error().state();
             if (state != SqlState::kSerializationFailure && state != SqlState::kDeadlockDetected)
                 return done;
@@ -167,9 +167,10 @@ class ConcurrentBuild {
 
     Status find_index() {
         TRY(context_.refresh_catalog());
-        const Catalog::IndexPlace place = context_.catalog().index(task_.index);
+        const Catalog::IndexLocation place = context_.catalog().index(task_.index);
         if (!place.index)
-            return error(SqlState::kUndefinedObject, "index \"{}\" was dropped while it was being built",
+            return error(SqlState::kUndefinedObject,
+                         "index \"{}\" was dropped while it was being built",
                          job_.stored().record.target);
         table_ = place.table;
         index_ = *place.index;
@@ -227,7 +228,7 @@ class ConcurrentBuild {
                 // A row inserted meanwhile was indexed by its writer.
                 if (!locked.contains(row_keys[row])) continue;
                 Result<bool> added = writer.add_missing({rows, row, row_keys[row]}, policy);
-                if (!added.ok()) return while_building(added.take_error(), *table_, context_);
+                if (!added.ok()) return as_index_build_error(added.take_error(), *table_, context_);
                 if (!*added) progress_.busy.emplace_back(row_keys[row]);
             }
             return {};
@@ -260,7 +261,7 @@ class ConcurrentBuild {
 
     const BuildTask task_;
     StatementContext& context_;
-    LastingJob& job_;
+    DurableJob& job_;
     BuildProgress progress_;
     RelationPtr table_;
     IndexDescriptor index_;
@@ -271,13 +272,13 @@ class ConcurrentBuild {
 Status build_index_concurrently(const RelationPtr& table, const IndexDescriptor& index,
                                 StatementContext& context, Oid replaced) {
     const BuildTask task{table->oid, index.oid, replaced};
-    LastingJob job(context.storage(), std::string(kIndexBuildJob), index.name, context.job_origin(),
+    DurableJob job(context.storage(), std::string(kIndexBuildJob), index.name, context.job_origin(),
                    task);
     return job.run(context.cancel_token(),
                    [&] { return ConcurrentBuild(task, context, job).run(); });
 }
 
-Status resume_index_build(LastingJob& job, StatementContext& context) {
+Status resume_index_build(DurableJob& job, StatementContext& context) {
     return job.run(context.cancel_token(), [&]() -> Status {
         BuildTask task;
         TRY(job.read_task(task));

@@ -1,11 +1,11 @@
 #include "catalog/inheritance.h"
-#include "ddl/access/acting_as.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/command_progress.h"
 #include "ddl/handlers.h"
 #include "ddl/indexes/index_build.h"
-#include "ddl/sharding/row_places.h"
+#include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/partition_parts.h"
 #include "ddl/tables/table_builder.h"
 #include "executor/expression/evaluator.h"
@@ -18,7 +18,7 @@ namespace {
 Status try_constant_conditions(const RelationDescriptor& table, const IndexDescriptor& index,
                                StatementContext& context) {
     if (!index.predicate) return {};
-    const ActingAs owner(table.owner, context);
+    const ScopedRoleSwitch owner(table.owner, context);
     std::vector<ScanColumn> row;
     for (const ColumnDescriptor& column : table.columns)
         if (!column.dropped)
@@ -76,7 +76,7 @@ Result<std::string> execute_create_index(const ast::Statement& syntax, Statement
     TRY(context.catalog_changed());
     const RelationPtr indexed = context.catalog().relation(table->oid);
     if (!index.valid && !table->partition_key) {
-        TRY(place_rows_of(*indexed, context));
+        TRY(place_table_replicas(*indexed, context));
         TRY(context.next_transaction());
         TRY(build_index_concurrently(indexed, index, context));
         return std::string("CREATE INDEX");
@@ -88,7 +88,8 @@ Result<std::string> execute_create_index(const ast::Statement& syntax, Statement
         for (const RelationPtr& partition : descendants_of(table->oid, context.catalog()))
             if (!partition->partition_key) progress.add("partitions_total", 1);
         if (!statement.only)
-            TRY(TableAlteration::pass_on(*indexed, RelationLockMode::kShare, context));
+            TRY(TableAlteration::propagate_to_partitions(*indexed, RelationLockMode::kShare,
+                                                         context));
     } else {
         TRY(build_index(indexed, index, context));
     }

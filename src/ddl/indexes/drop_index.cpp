@@ -9,9 +9,9 @@ namespace aerolith {
 namespace {
 
 /// The result has no index if it does not exist and IF EXISTS was specified.
-Result<Catalog::IndexPlace> find_dropped(const ast::RelationName& name, bool if_exists,
-                                         StatementContext& context) {
-    Catalog::IndexPlace place = TRY(find_index(name, context, true));
+Result<Catalog::IndexLocation> find_dropped(const ast::RelationName& name, bool if_exists,
+                                            StatementContext& context) {
+    Catalog::IndexLocation place = TRY(find_index(name, context, true));
     if (place.index) return place;
     if (RelationPtr other = TRY(find_relation(name, context, true)))
         return error(SqlState::kWrongObjectType, "\"{}\" is not an index", name.name)
@@ -30,15 +30,15 @@ Result<Catalog::IndexPlace> find_dropped(const ast::RelationName& name, bool if_
 }
 
 /// Locks the index's table and looks the index up again. The result is empty if it was dropped meanwhile.
-Result<Catalog::IndexPlace> lock_table_of(const Catalog::IndexPlace& found, RelationLockMode mode,
-                                          StatementContext& context) {
+Result<Catalog::IndexLocation> lock_table_of(const Catalog::IndexLocation& found,
+                                             RelationLockMode mode, StatementContext& context) {
     const Oid index = found.index->oid;
     TRY(context.transaction().lock_relation(found.table->oid, mode));
     TRY(context.refresh_catalog());
     return context.catalog().index(index);
 }
 
-Status check_free(const Catalog::IndexPlace& place, const Catalog& catalog) {
+Status check_free(const Catalog::IndexLocation& place, const Catalog& catalog) {
     if (const IndexDescriptor* parent = catalog.index(place.index->parent).index)
         return error(SqlState::kDependentObjectsStillExist,
                      "cannot drop index {} because index {} requires it", place.index->name,
@@ -53,9 +53,9 @@ Status check_free(const Catalog::IndexPlace& place, const Catalog& catalog) {
 }
 
 /// Finds and locks the index to drop. The result is empty if it is missing and IF EXISTS was specified.
-Result<Catalog::IndexPlace> lock_dropped(const ast::RelationName& name, bool if_exists,
-                                         RelationLockMode mode, StatementContext& context) {
-    Catalog::IndexPlace place = TRY(find_dropped(name, if_exists, context));
+Result<Catalog::IndexLocation> lock_dropped(const ast::RelationName& name, bool if_exists,
+                                            RelationLockMode mode, StatementContext& context) {
+    Catalog::IndexLocation place = TRY(find_dropped(name, if_exists, context));
     if (!place.index) return place;
     TRY(require_owner(place, context));
     place = TRY(lock_table_of(place, mode, context));
@@ -65,7 +65,7 @@ Result<Catalog::IndexPlace> lock_dropped(const ast::RelationName& name, bool if_
     return place;
 }
 
-Status remove(const Catalog::IndexPlace& place, StatementContext& context) {
+Status remove(const Catalog::IndexLocation& place, StatementContext& context) {
     RelationDescriptor changed = *place.table;
     const Oid oid = place.index->oid;
     context.transaction().drop_index_on_commit(place.index->storage);
@@ -76,18 +76,19 @@ Status remove(const Catalog::IndexPlace& place, StatementContext& context) {
 }
 
 Status drop(const ast::RelationName& name, bool if_exists, StatementContext& context) {
-    const Catalog::IndexPlace place =
+    const Catalog::IndexLocation place =
         TRY(lock_dropped(name, if_exists, RelationLockMode::kAccessExclusive, context));
     if (!place.index) return {};
     TRY(require_unused(*place.table, "DROP INDEX", context));
     TRY(remove(place, context));
-    return TableAlteration::pass_on(*place.table, RelationLockMode::kAccessExclusive, context);
+    return TableAlteration::propagate_to_partitions(*place.table,
+                                                    RelationLockMode::kAccessExclusive, context);
 }
 
 /// Drops an index in two phases: first statements stop reading it, then they stop maintaining it.
 Status drop_concurrently(const ast::RelationName& name, bool if_exists, StatementContext& context) {
     constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
-    Catalog::IndexPlace place = TRY(lock_dropped(name, if_exists, kMode, context));
+    Catalog::IndexLocation place = TRY(lock_dropped(name, if_exists, kMode, context));
     if (!place.index) return {};
     if (place.table->partition_key)
         return error(SqlState::kFeatureNotSupported,
@@ -107,7 +108,7 @@ Status drop_unread_indexes(Oid table, const std::vector<Oid>& indexes, Statement
     TRY(context.refresh_catalog());
     std::vector<IndexId> storages;
     for (Oid oid : indexes) {
-        const Catalog::IndexPlace place = context.catalog().index(oid);
+        const Catalog::IndexLocation place = context.catalog().index(oid);
         if (!place.index) continue;
         storages.push_back(place.index->storage);
         TRY(remove(place, context));

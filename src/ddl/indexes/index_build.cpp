@@ -3,14 +3,14 @@
 #include <algorithm>
 
 #include "catalog/index_methods.h"
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/indexes/inverted_build.h"
 #include "ddl/indexes/packed_entries.h"
 #include "ddl/indexes/sorted_entries.h"
 #include "ddl/maintenance/gather_rows.h"
 #include "ddl/maintenance/table_job.h"
-#include "ddl/sharding/row_places.h"
+#include "ddl/sharding/replica_placement.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/integer_entries.h"
 #include "executor/rows/ordered_writer.h"
@@ -20,13 +20,13 @@ namespace aerolith {
 namespace {
 
 /// `parts` and `packed` each have one element per thread.
-Result<std::unique_ptr<SortedRun>> sort_entries(std::deque<GatheredEntries> parts,
+Result<std::unique_ptr<SortedRun>> sort_entries(std::deque<IndexEntryBuffer> parts,
                                                 std::deque<PackedEntries> packed,
-                                                const Crew& crew) {
-    if (std::ranges::all_of(parts, [](const GatheredEntries& part) { return part.bytes() == 0; }))
+                                                const WorkerGroup& crew) {
+    if (std::ranges::all_of(parts, [](const IndexEntryBuffer& part) { return part.bytes() == 0; }))
         if (std::unique_ptr<SortedRun> run = TRY(PackedEntries::sort(packed, crew))) return run;
     TRY(crew.run(parts.size(), [&](std::size_t part) {
-        packed[part].drain(std::bind_front(&GatheredEntries::add, &parts[part]));
+        packed[part].drain(std::bind_front(&IndexEntryBuffer::add, &parts[part]));
         return Status();
     }));
     auto sorted = std::make_unique<SortedEntries>();
@@ -34,10 +34,11 @@ Result<std::unique_ptr<SortedRun>> sort_entries(std::deque<GatheredEntries> part
     return std::unique_ptr<SortedRun>(std::move(sorted));
 }
 
-class EntryGatherer final : public RowGatherer {
+class EntryGatherer final : public IndexRowConsumer {
   public:
-    EntryGatherer(const IndexedTable& table, const IndexDescriptor& index, GatheredEntries& entries,
-                  PackedEntries& packed, SortedBatches& spilled, std::size_t threads)
+    EntryGatherer(const IndexedTable& table, const IndexDescriptor& index,
+                  IndexEntryBuffer& entries, PackedEntries& packed, SortedBatches& spilled,
+                  std::size_t threads)
         : table_(table),
           index_(index),
           entries_(entries),
@@ -55,7 +56,7 @@ class EntryGatherer final : public RowGatherer {
 
     Status add_all(const Chunk& rows, const std::string_view* keys) override {
         if (!integers_.encode(table_.format, index_, rows, keys))
-            return RowGatherer::add_all(rows, keys);
+            return IndexRowConsumer::add_all(rows, keys);
         packed_.add(integers_.entries(), {integers_.key_bytes(), integers_.entry_bytes()});
         return bound_memory();
     }
@@ -63,7 +64,7 @@ class EntryGatherer final : public RowGatherer {
   private:
     Status bound_memory() {
         if (entries_.bytes() + packed_.bytes() <= spilled_.memory_limit() / threads_) return {};
-        std::deque<GatheredEntries> entries;
+        std::deque<IndexEntryBuffer> entries;
         std::deque<PackedEntries> packed;
         entries.push_back(std::exchange(entries_, {}));
         packed.push_back(std::exchange(packed_, {}));
@@ -73,7 +74,7 @@ class EntryGatherer final : public RowGatherer {
 
     const IndexedTable table_;
     const IndexDescriptor& index_;
-    GatheredEntries& entries_;
+    IndexEntryBuffer& entries_;
     PackedEntries& packed_;
     SortedBatches& spilled_;
     const std::size_t threads_;
@@ -90,21 +91,23 @@ Status refuse_duplicate(const RelationPtr& table, const IndexDescriptor& index,
     const TableFormatPtr format = table_format(table);
     const auto refuse = [&](const Chunk& rows, const std::string_view* row_keys) -> Status {
         const IndexKeys::Values computed = TRY(keys.compute(index, rows, 0));
-        return while_building(OrderedWriter({*format, keys, *exec}, index)
-                                  .duplicate({rows, 0, row_keys[0]}, computed.values),
-                              *table, context);
+        return as_index_build_error(OrderedWriter({*format, keys, *exec}, index)
+                                        .duplicate({rows, 0, row_keys[0]}, computed.values),
+                                    *table, context);
     };
     TRY(scan_rows(table, KeySpan::of_key(TRY(format->row_key_of(key, value))), snapshot,
                   context.transaction(), context.eval(), refuse));
-    return Error(SqlState::kInternalError, "index build could not find the row of a duplicate key although the table is locked");
+    return Error(
+        SqlState::kInternalError,
+        "index build could not find the row of a duplicate key although the table is locked");
 }
 
 /// The entries need no locks because the index has no concurrent writers. If the commit follows immediately, the sorted
 /// run is passed to the transaction whole instead of entry by entry.
 Status fill_index(const RelationPtr& table, const IndexDescriptor& index, StatementContext& context,
                   Job& job) {
-    const NewestRows newest(context);
-    std::deque<GatheredEntries> parts;
+    const LatestRowsSnapshot newest(context);
+    std::deque<IndexEntryBuffer> parts;
     std::deque<PackedEntries> packed;
     SortedBatches spilled(context.transaction().spill_space(), context.cancel_token());
     TRY(gather_rows(
@@ -113,8 +116,8 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
             return std::make_unique<EntryGatherer>(indexed, index, parts.emplace_back(),
                                                    packed.emplace_back(), spilled, threads);
         }));
-    std::unique_ptr<SortedRun> entries =
-        TRY(sort_entries(std::move(parts), std::move(packed), maintenance_crew(*table, context)));
+    std::unique_ptr<SortedRun> entries = TRY(
+        sort_entries(std::move(parts), std::move(packed), maintenance_workers(*table, context)));
     if (!spilled.empty()) {
         TRY(spilled.add(std::bind_front(&SortedRun::read, entries.get())));
         entries.reset();
@@ -145,14 +148,15 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
 
 }  // namespace
 
-Status set_valid(const Catalog::IndexPlace& place, bool valid, StatementContext& context) {
+Status set_valid(const Catalog::IndexLocation& place, bool valid, StatementContext& context) {
     RelationDescriptor changed = *place.table;
     std::ranges::find(changed.indexes, place.index->oid, &IndexDescriptor::oid)->valid = valid;
     TRY(context.store().put(changed));
     return context.catalog_changed();
 }
 
-Error while_building(Error failure, const RelationDescriptor& table, StatementContext& context) {
+Error as_index_build_error(Error failure, const RelationDescriptor& table,
+                           StatementContext& context) {
     const std::string index = failure.diagnostic().constraint_name;
     std::string detail = failure.diagnostic().detail;
     if (failure.state() == SqlState::kExclusionViolation) {
@@ -178,8 +182,8 @@ Error while_building(Error failure, const RelationDescriptor& table, StatementCo
 
 Status build_index(const RelationPtr& table, const IndexDescriptor& index,
                    StatementContext& context) {
-    TRY(place_rows_of(*table, context));
-    const ActingAs owner(table->owner, context);
+    TRY(place_table_replicas(*table, context));
+    const ScopedRoleSwitch owner(table->owner, context);
     return run_as_table_job("index build", index.name, *table, context, [&](Job& job) {
         return kind_of(index) == IndexKind::kInverted ? build_inverted(table, index, context, job)
                                                       : fill_index(table, index, context, job);

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-class LastingJob;
+class DurableJob;
 
 /// Fills an index that the table's descriptor already has. Fails with 23505 on duplicates.
 Status build_index(const RelationPtr& table, const IndexDescriptor& index,
@@ -23,13 +23,14 @@ Status build_index_concurrently(const RelationPtr& table, const IndexDescriptor&
                                 StatementContext& context, Oid replaced = kInvalidOid);
 inline constexpr std::string_view kIndexBuildJob = "index build";
 /// Continues an interrupted build_index_concurrently() job from its last checkpoint.
-Status resume_index_build(LastingJob& job, StatementContext& context);
+Status resume_index_build(DurableJob& job, StatementContext& context);
 
 /// Marks an index as valid or invalid. After the transaction commits, queries read the index only if it is valid.
-Status set_valid(const Catalog::IndexPlace& place, bool valid, StatementContext& context);
+Status set_valid(const Catalog::IndexLocation& place, bool valid, StatementContext& context);
 
 /// Converts a unique or exclusion violation raised during an index build into PostgreSQL's "could not create ..."
 /// error. Returns other errors unchanged.
-Error while_building(Error failure, const RelationDescriptor& table, StatementContext& context);
+Error as_index_build_error(Error failure, const RelationDescriptor& table,
+                           StatementContext& context);
 
 }  // namespace aerolith

@@ -1,6 +1,6 @@
 #include "ddl/indexes/inverted_build.h"
 
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/indexes/table_terms.h"
 #include "ddl/maintenance/table_job.h"
@@ -13,7 +13,7 @@ namespace {
 /// Erases all runs, the pending list, and as much of the tail as fits in one transaction. Returns false if some of the
 /// tail remains. REQUIRES: the PendingState row is locked.
 Result<bool> erase_parts(IndexId storage, ExecContext& context) {
-    constexpr std::size_t kMostTailKeys = 4'000'000;
+    constexpr std::size_t kMaxTailKeys = 4'000'000;
     const std::string state_key = PendingState::key(storage);
     RowBuffer bytes;
     if (TRY(context.transaction.get(context.snapshot, state_key, bytes))) {
@@ -27,7 +27,7 @@ Result<bool> erase_parts(IndexId storage, ExecContext& context) {
     for (const PostingKind kind : {PostingKind::kRunBlock, PostingKind::kPending})
         TRY(erase_postings(KeySpan::of_prefix(posting_prefix(storage, kind)), context));
     return erase_postings(KeySpan::of_prefix(PostingPart::tail(storage).prefix), context,
-                          kMostTailKeys);
+                          kMaxTailKeys);
 }
 
 }  // namespace
@@ -44,15 +44,15 @@ Result<bool> clear_inverted(const IndexDescriptor& index, StatementContext& cont
 
 Status add_inverted_run(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
                         StatementContext& context, Job& job) {
-    const NewestRows newest(context);
+    const LatestRowsSnapshot newest(context);
     const auto run = TRY(gather_terms(table, index, newest.snapshot(), context, job, span));
     if (run->postings() == 0) return {};
     return run->write_run(index.storage, newest.snapshot().timestamp, *context.make_exec_context(),
-                          maintenance_crew(*table, context));
+                          maintenance_workers(*table, context));
 }
 
-Status renew_inverted(const RelationPtr& table, const IndexDescriptor& index,
-                      StatementContext& context, Job& job) {
+Status rebuild_inverted(const RelationPtr& table, const IndexDescriptor& index,
+                        StatementContext& context, Job& job) {
     const Snapshot snapshot = context.transaction().advance_command();
     const auto run = TRY(gather_terms(table, index, snapshot, context, job));
     const std::unique_ptr<ExecContext> exec = context.make_exec_context();
@@ -61,7 +61,7 @@ Status renew_inverted(const RelationPtr& table, const IndexDescriptor& index,
     if (is_clean && run->postings() == 0) return {};
     // Writers that did not see a new index yet may have left stale terms in its tail.
     return run->write_run(index.storage, is_clean ? snapshot.timestamp : Timestamp(), *exec,
-                          maintenance_crew(*table, context));
+                          maintenance_workers(*table, context));
 }
 
 Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContext& context) {
@@ -70,7 +70,7 @@ Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContex
         LockOutcome::kNotAvailable)
         return {};
     TRY(context.refresh_catalog());
-    const Catalog::IndexPlace place = context.catalog().index(index);
+    const Catalog::IndexLocation place = context.catalog().index(index);
     if (!place.index || !place.index->valid) return {};
     // An index that this transaction built may cover rows that its snapshot does not see.
     if (transaction.isolation() != IsolationLevel::kReadCommitted &&
@@ -78,9 +78,9 @@ Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContex
         return {};
     TRY(PendingState::lock(place.index->storage, WaitPolicy::kBlock, transaction));
     TRY(transaction.begin_statement());
-    const ActingAs owner(place.table->owner, context);
+    const ScopedRoleSwitch owner(place.table->owner, context);
     return run_as_table_job("index build", place.index->name, *place.table, context, [&](Job& job) {
-        return renew_inverted(place.table, *place.index, context, job);
+        return rebuild_inverted(place.table, *place.index, context, job);
     });
 }
 

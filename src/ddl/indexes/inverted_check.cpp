@@ -3,7 +3,7 @@
 #include <list>
 #include <unordered_set>
 
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/indexes/table_terms.h"
 #include "executor/inverted/posting_reader.h"
@@ -90,9 +90,9 @@ class PostingCheck {
 
 Status check_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context) {
-    const ActingAs owner(table->owner, context);
+    const ScopedRoleSwitch owner(table->owner, context);
     return run_as_job("index check", index.name, context.cancel_token(), [&](Job& job) -> Status {
-        const NewestRows newest(context);
+        const LatestRowsSnapshot newest(context);
         const auto expected = TRY(gather_terms(table, index, newest.snapshot(), context, job));
         const std::unique_ptr<ExecContext> exec = context.make_exec_context();
         exec->snapshot = newest.snapshot();

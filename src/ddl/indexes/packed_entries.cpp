@@ -23,7 +23,7 @@ class PackedEntries::Run final : public SortedRun {
   public:
     explicit Run(RowPacking packing) : packing_(std::move(packing)) {}
 
-    Status sort(std::deque<PackedEntries>& parts, const Crew& crew) {
+    Status sort(std::deque<PackedEntries>& parts, const WorkerGroup& crew) {
         std::vector<Counts> places(parts.size(), Counts(kBuckets));
         TRY(crew.run(parts.size(), [&](std::size_t part) {
             for_each_number(parts[part],
@@ -97,9 +97,9 @@ class PackedEntries::Run final : public SortedRun {
 
     /// Splits a large bucket first, so that cancellation is noticed promptly.
     static void sort_bucket(std::span<Number> numbers) {
-        constexpr std::size_t kMostAtOnce = 1 << 20;
+        constexpr std::size_t kMaxAtOnce = 1 << 20;
         stop_point();
-        if (numbers.size() <= kMostAtOnce)
+        if (numbers.size() <= kMaxAtOnce)
             return boost::sort::pdqsort_branchless(numbers.begin(), numbers.end());
         const std::size_t half = numbers.size() / 2;
         std::nth_element(numbers.begin(), numbers.begin() + std::ptrdiff_t(half), numbers.end());
@@ -158,7 +158,7 @@ void PackedEntries::drain(
 }
 
 Result<std::unique_ptr<SortedRun>> PackedEntries::sort(std::deque<PackedEntries>& parts,
-                                                       const Crew& crew) {
+                                                       const WorkerGroup& crew) {
     using Sorted = std::unique_ptr<SortedRun>;
     const Block* any = nullptr;
     std::string differing;

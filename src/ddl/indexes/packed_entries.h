@@ -3,7 +3,7 @@
 #include <deque>
 #include <vector>
 
-#include "executor/parallel/crew.h"
+#include "executor/parallel/worker_group.h"
 #include "txn/writes/sorted_run.h"
 
 namespace aerolith {
@@ -27,7 +27,7 @@ class PackedEntries {
     /// Sorts the entries of all `parts` into one run and empties `parts`. Returns nullptr and leaves `parts` unchanged
     /// if there are no entries, or if they differ in size or in more than 128 bits.
     static Result<std::unique_ptr<SortedRun>> sort(std::deque<PackedEntries>& parts,
-                                                   const Crew& crew);
+                                                   const WorkerGroup& crew);
 
   private:
     struct Block {

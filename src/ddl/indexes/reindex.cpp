@@ -6,7 +6,7 @@
 #include "ddl/indexes/drop_index.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/names.h"
-#include "ddl/sharding/row_places.h"
+#include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/storage_clauses.h"
 #include "parser/ast/maintenance.h"
 
@@ -52,7 +52,8 @@ class Reindexing {
             else if (option.name == "verbose")
                 verbose_ = option_is_on(option);
             else if (option.name == "tablespace")
-                TRY(index_storage({{}, option.text}, context_));  // validates only: there is one tablespace
+                TRY(index_storage({{}, option.text},
+                                  context_));  // validates only: there is one tablespace
             else
                 return error(SqlState::kSyntaxError, "unrecognized REINDEX option \"{}\"",
                              option.name)
@@ -62,13 +63,13 @@ class Reindexing {
     }
 
     Status reindex_index() {
-        const Catalog::IndexPlace place = TRY(find_index(statement_.relation, context_, true));
+        const Catalog::IndexLocation place = TRY(find_index(statement_.relation, context_, true));
         if (!place.index) {
             const RelationPtr other = TRY(find_relation(statement_.relation, context_));
             return error(SqlState::kWrongObjectType, "\"{}\" is not an index", other->name);
         }
         TRY(require_owner(place, context_));
-        return reindex_family(*place.table, place.index->oid);
+        return reindex_with_partitions(*place.table, place.index->oid);
     }
 
     Status reindex_table() {
@@ -77,7 +78,7 @@ class Reindexing {
             return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
                          table->name);
         TRY(require_owner(*table, context_));
-        return reindex_family(*table, kInvalidOid);
+        return reindex_with_partitions(*table, kInvalidOid);
     }
 
     Status reindex_schema() {
@@ -124,14 +125,15 @@ class Reindexing {
     }
 
     /// Here and below, kInvalidOid as the index means all indexes of the table.
-    Status reindex_family(const RelationDescriptor& table, Oid index) {
+    Status reindex_with_partitions(const RelationDescriptor& table, Oid index) {
         if (!table.partition_key) return reindex(table.oid, index);
         std::vector<RelationPtr> partitions;
         for (Oid child : context_.catalog().children(table.oid))
             partitions.push_back(context_.catalog().relation(child));
         for (const RelationPtr& partition : partitions) {
             const IndexDescriptor* own = index ? partition_of_index(*partition, index) : nullptr;
-            if (own || !index) TRY(reindex_family(*partition, own ? own->oid : kInvalidOid));
+            if (own || !index)
+                TRY(reindex_with_partitions(*partition, own ? own->oid : kInvalidOid));
         }
         return {};
     }
@@ -190,7 +192,7 @@ class Reindexing {
         for (Oid index : indexes) {
             const RelationPtr now = TRY(lock(table.oid, RelationLockMode::kShareUpdateExclusive));
             if (!now || !now->find_index(index)) continue;
-            const IndexDescriptor twin = TRY(add_twin(*now, *now->find_index(index)));
+            const IndexDescriptor twin = TRY(add_duplicate_index(*now, *now->find_index(index)));
             const RelationPtr with_twin = context_.catalog().relation(table.oid);
             TRY(context_.next_transaction());
             TRY(build_index_concurrently(with_twin, twin, context_, index));
@@ -200,17 +202,17 @@ class Reindexing {
         return drop_unread_indexes(table.oid, twins, context_);
     }
 
-    Result<IndexDescriptor> add_twin(RelationDescriptor table, IndexDescriptor twin) {
+    Result<IndexDescriptor> add_duplicate_index(RelationDescriptor table, IndexDescriptor twin) {
         twin.oid = TRY(context_.new_oid());
         twin.storage = TRY(context_.new_oid());
-        renew_collation_versions(twin);
+        refresh_collation_versions(twin);
         twin.name = choose_name(twin.name, "", "ccnew", table.schema, context_);
         twin.constraint = twin.parent = kInvalidOid;
         twin.valid = twin.primary = twin.clustered = false;
         TRY(claim_relation_name(table.schema, twin.name, twin.oid, context_));
         table.indexes.push_back(twin);
         TRY(save(table));
-        TRY(place_rows_of(table, context_));
+        TRY(place_table_replicas(table, context_));
         return twin;
     }
 
@@ -233,7 +235,7 @@ Status rebuild_index(Oid table, Oid index, StatementContext& context) {
     context.transaction().drop_index_on_commit(built.storage);
     built.storage = TRY(context.new_oid());
     built.valid = true;
-    renew_collation_versions(built);
+    refresh_collation_versions(built);
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     CommandProgress progress(ProgressView::kCreateIndex, "REINDEX", table, "building index",

@@ -56,7 +56,7 @@ std::size_t range_of_key(std::string_view key, std::span<const std::string> boun
 
 }  // namespace
 
-void GatheredEntries::add(std::string_view key, std::string_view value) {
+void IndexEntryBuffer::add(std::string_view key, std::string_view value) {
     // Blocks have a uniform size so that the allocator can reuse freed ones.
     constexpr std::size_t kBlockBytes = 32 * 1024;
     const std::size_t size = kEntrySizesBytes + key.size() + value.size();
@@ -71,7 +71,7 @@ void GatheredEntries::add(std::string_view key, std::string_view value) {
     bytes_ += size;
 }
 
-void SortedEntries::for_each_in(const GatheredEntries::Block& block, const auto& visit) {
+void SortedEntries::for_each_in(const IndexEntryBuffer::Block& block, const auto& visit) {
     for (const char *at = block.bytes.get(), *end = at + block.size; at < end;) {
         const std::string_view key(at + kEntrySizesBytes, load_little<std::uint32_t>(at));
         const std::string_view value(key.end(), load_little<std::uint32_t>(at + 4));
@@ -81,15 +81,15 @@ void SortedEntries::for_each_in(const GatheredEntries::Block& block, const auto&
 }
 
 std::vector<std::string> SortedEntries::choose_bounds(
-    const std::deque<GatheredEntries>& parts) const {
-    constexpr std::size_t kRangeBytes = 512 * 1024, kMostRanges = 512;
+    const std::deque<IndexEntryBuffer>& parts) const {
+    constexpr std::size_t kRangeBytes = 512 * 1024, kMaxRanges = 512;
     std::vector<std::string_view> samples;
-    for (const GatheredEntries& part : parts)
-        for (const GatheredEntries::Block& block : part.blocks_)
+    for (const IndexEntryBuffer& part : parts)
+        for (const IndexEntryBuffer::Block& block : part.blocks_)
             samples.emplace_back(block.bytes.get() + kEntrySizesBytes,
                                  load_little<std::uint32_t>(block.bytes.get()));
     std::ranges::sort(samples);
-    const std::size_t ranges = std::min(bytes_ / kRangeBytes, kMostRanges);
+    const std::size_t ranges = std::min(bytes_ / kRangeBytes, kMaxRanges);
     std::vector<std::string> bounds;
     for (std::size_t i = 1; i < ranges; ++i)
         bounds.emplace_back(samples[i * samples.size() / ranges]);
@@ -97,14 +97,14 @@ std::vector<std::string> SortedEntries::choose_bounds(
 }
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): frees the unsorted entries on return
-GatheredEntries SortedEntries::sort_range(std::vector<GatheredEntries> shares) {
+IndexEntryBuffer SortedEntries::sort_range(std::vector<IndexEntryBuffer> shares) {
     constexpr std::size_t kComparisonsPerStop = 1 << 20;
     std::size_t count = 0, comparisons = 0;
-    for (const GatheredEntries& share : shares) count += share.count_;
+    for (const IndexEntryBuffer& share : shares) count += share.count_;
     std::vector<EntryToSort> entries;
     entries.reserve(count);
-    for (const GatheredEntries& share : shares)
-        for (const GatheredEntries::Block& block : share.blocks_)
+    for (const IndexEntryBuffer& share : shares)
+        for (const IndexEntryBuffer::Block& block : share.blocks_)
             for_each_in(block, [&](std::string_view key, std::string_view value) {
                 entries.push_back({head_of_key(key), key.data(),
                                    static_cast<std::uint32_t>(key.size()),
@@ -118,22 +118,22 @@ GatheredEntries SortedEntries::sort_range(std::vector<GatheredEntries> shares) {
                 return left.has_less_bytes(right);
             return left.head < right.head;
         });
-    GatheredEntries sorted;
+    IndexEntryBuffer sorted;
     for (const EntryToSort& entry : entries) sorted.add(entry.key(), entry.value());
     return sorted;
 }
 
-Status SortedEntries::sort(std::deque<GatheredEntries> parts, const Crew& crew) {
-    for (const GatheredEntries& part : parts) count_ += part.count_, bytes_ += part.bytes_;
+Status SortedEntries::sort(std::deque<IndexEntryBuffer> parts, const WorkerGroup& crew) {
+    for (const IndexEntryBuffer& part : parts) count_ += part.count_, bytes_ += part.bytes_;
     const std::vector<std::string> bounds = choose_bounds(parts);
     std::vector<unsigned __int128> heads;
     heads.reserve(bounds.size());
     for (const std::string& bound : bounds) heads.push_back(head_of_key(bound));
     ranges_.resize(bounds.size() + 1);
-    std::vector<std::vector<GatheredEntries>> dealt(parts.size());  // by part, by range
+    std::vector<std::vector<IndexEntryBuffer>> dealt(parts.size());  // by part, by range
     TRY(crew.run(parts.size(), [&](std::size_t part) {
         dealt[part].resize(ranges_.size());
-        for (GatheredEntries::Block& block : parts[part].blocks_) {
+        for (IndexEntryBuffer::Block& block : parts[part].blocks_) {
             stop_point();
             for_each_in(block, [&](std::string_view key, std::string_view value) {
                 dealt[part][range_of_key(key, bounds, heads)].add(key, value);
@@ -144,17 +144,17 @@ Status SortedEntries::sort(std::deque<GatheredEntries> parts, const Crew& crew) 
     }));
     return crew.run(ranges_.size(), [&](std::size_t range) {
         stop_point();
-        std::vector<GatheredEntries> shares;
+        std::vector<IndexEntryBuffer> shares;
         shares.reserve(dealt.size());
-        for (std::vector<GatheredEntries>& part : dealt) shares.push_back(std::move(part[range]));
+        for (std::vector<IndexEntryBuffer>& part : dealt) shares.push_back(std::move(part[range]));
         ranges_[range] = sort_range(std::move(shares));
         return Status();
     });
 }
 
 Status SortedEntries::read(const Reader& visit) const {
-    for (const GatheredEntries& range : ranges_) {
-        for (const GatheredEntries::Block& block : range.blocks_) {
+    for (const IndexEntryBuffer& range : ranges_) {
+        for (const IndexEntryBuffer::Block& block : range.blocks_) {
             Status status;
             for_each_in(block, [&](std::string_view key, std::string_view value) {
                 if (status.ok()) status = visit(key, value);

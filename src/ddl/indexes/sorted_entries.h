@@ -4,13 +4,13 @@
 #include <functional>
 #include <vector>
 
-#include "executor/parallel/crew.h"
+#include "executor/parallel/worker_group.h"
 #include "txn/writes/sorted_run.h"
 
 namespace aerolith {
 
 /// An append-only buffer of the index entries (keys and values) collected by one thread.
-class GatheredEntries {
+class IndexEntryBuffer {
   public:
     void add(std::string_view key, std::string_view value);
     std::size_t bytes() const { return bytes_; }
@@ -36,19 +36,19 @@ class GatheredEntries {
 class SortedEntries final : public SortedRun {
   public:
     /// Sorts the entries of `parts`, consuming them. Must be called only once.
-    Status sort(std::deque<GatheredEntries> parts, const Crew& crew);
+    Status sort(std::deque<IndexEntryBuffer> parts, const WorkerGroup& crew);
 
     Status read(const Reader& visit) const override;
     std::size_t count() const override { return count_; }
     std::size_t bytes() const override { return bytes_; }
 
   private:
-    static void for_each_in(const GatheredEntries::Block& block, const auto& visit);
+    static void for_each_in(const IndexEntryBuffer::Block& block, const auto& visit);
     /// Returns the splitters: the first key of every range except the first.
-    std::vector<std::string> choose_bounds(const std::deque<GatheredEntries>& parts) const;
-    static GatheredEntries sort_range(std::vector<GatheredEntries> shares);
+    std::vector<std::string> choose_bounds(const std::deque<IndexEntryBuffer>& parts) const;
+    static IndexEntryBuffer sort_range(std::vector<IndexEntryBuffer> shares);
 
-    std::vector<GatheredEntries> ranges_;
+    std::vector<IndexEntryBuffer> ranges_;
     std::size_t count_ = 0, bytes_ = 0;
 };
 

@@ -16,7 +16,7 @@
 #include "planner/bind/expr/column_names.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -171,7 +171,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     index.constraint = constraint.oid;
     TRY(require_create(table_.schema, context_));
     TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
-    tell_of_index(primary ? "PRIMARY KEY" : "UNIQUE", index.name);
+    report_implicit_index(primary ? "PRIMARY KEY" : "UNIQUE", index.name);
     table_.indexes.insert(primary ? table_.indexes.begin() : table_.indexes.end(),
                           std::move(index));
     table_.constraints.push_back(std::move(constraint));
@@ -203,7 +203,7 @@ Status TableBuilder::remove_same_key(const IndexDescriptor& index, const ast::Co
     return {};
 }
 
-void TableBuilder::tell_of_index(std::string_view constraint, std::string_view index) {
+void TableBuilder::report_implicit_index(std::string_view constraint, std::string_view index) {
     context_.notice(Severity::kDebug,
                     fmt::format("{} {} will create implicit index \"{}\" for table \"{}\"",
                                 is_new() ? "CREATE TABLE /" : "ALTER TABLE / ADD", constraint,
@@ -255,7 +255,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     index.constraint = constraint.oid;
     TRY(require_create(table_.schema, context_));
     TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
-    tell_of_index("EXCLUDE", index.name);
+    report_implicit_index("EXCLUDE", index.name);
     table_.indexes.push_back(std::move(index));
     table_.constraints.push_back(std::move(constraint));
     return {};
@@ -365,10 +365,10 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
     choose_key_forms(index, table_);
     index.stores_included = can_store_included(index);
     if (kind_of(index) == IndexKind::kInverted) {
-        constexpr std::size_t kMostColumns = 32;
-        if (index.columns.size() > kMostColumns)
+        constexpr std::size_t kMaxColumns = 32;
+        if (index.columns.size() > kMaxColumns)
             return error(SqlState::kTooManyColumns, "cannot use more than {} columns in an index",
-                         kMostColumns);
+                         kMaxColumns);
     }
     index.name = syntax.name.empty() ? choose_name(table_.name, joined_names(index), "idx",
                                                    table_.schema, context_, own_names())

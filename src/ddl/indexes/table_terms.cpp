@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-class TermGatherer final : public RowGatherer {
+class TermGatherer final : public IndexRowConsumer {
   public:
     TermGatherer(const IndexedTable& table, const IndexDescriptor& index, RunBuilder& run)
         : terms_(table, index), run_(run) {}

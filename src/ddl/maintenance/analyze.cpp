@@ -17,7 +17,7 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
     if (table->partition_key)
         members = TRY(lock_descendants(table->oid, RelationLockMode::kAccessShare, context));
     RowSample sample(table, context.eval(), job);
-    const NewestRows newest(context);
+    const LatestRowsSnapshot newest(context);
     const bool shows_children = progress && table->partition_key;
     const auto is_leaf = [](const RelationPtr& member) { return !member->partition_key; };
     if (shows_children)

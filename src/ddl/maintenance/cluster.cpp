@@ -2,8 +2,8 @@
 // stores rows in insertion order and can be rewritten in the order of an index.
 #include "catalog/inheritance.h"
 #include "catalog/partitions.h"
-#include "ddl/access/acting_as.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/command_progress.h"
@@ -61,13 +61,13 @@ Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index,
         return not_supported("CLUSTER on an index other than the primary key")
             .hint("The rows of a table are always kept in the order of its primary key.");
     RelationDescriptor changed = marked_for_cluster(*table, index.oid);
-    if (!is_in_order) TRY(renew_storage(changed, context));
+    if (!is_in_order) TRY(allocate_new_storage(changed, context));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     CommandProgress progress(ProgressView::kCluster, "CLUSTER", table->oid, "index scanning heap",
                              context);
     progress.set("cluster_index_relid", index.oid);
-    const ActingAs owner(table->owner, context);
+    const ScopedRoleSwitch owner(table->owner, context);
     return is_in_order
                ? Status()
                : rewrite_in_order(table, index, context.catalog().relation(table->oid), context);
@@ -81,7 +81,7 @@ Status cluster_each(const std::vector<Oid>& indexes, StatementContext& context) 
         if (!table || !authority_of(context).owns(context.current_role(), table->owner)) continue;
         TRY(context.transaction().lock_relation(table->oid, RelationLockMode::kAccessExclusive));
         TRY(context.refresh_catalog());
-        const Catalog::IndexPlace place = context.catalog().index(oid);
+        const Catalog::IndexLocation place = context.catalog().index(oid);
         if (!place.index) continue;
         TRY(check_clusterable(*place.index));
         TRY(cluster_rows(place.table, *place.index, context));

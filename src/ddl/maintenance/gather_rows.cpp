@@ -34,8 +34,10 @@ class IndexedRowReader {
         }
     }
 
-    bool runs_anywhere(const IndexDescriptor& index) { return computed_.runs_anywhere(index); }
-    void begin(const MakeGatherer& make, std::size_t threads) {
+    bool is_parallel_safe(const IndexDescriptor& index) {
+        return computed_.is_parallel_safe(index);
+    }
+    void begin(const MakeRowConsumer& make, std::size_t threads) {
         gatherer_ = make({*format_, computed_, exec_}, threads);
     }
 
@@ -104,30 +106,30 @@ class IndexedRowReader {
     std::vector<std::int16_t> numbers_;
     std::vector<Type> types_;
     KeyValueBatch batch_;
-    std::unique_ptr<RowGatherer> gatherer_;
+    std::unique_ptr<IndexRowConsumer> gatherer_;
 };
 
 }  // namespace
 
-Status RowGatherer::add_all(const Chunk& rows, const std::string_view* keys) {
+Status IndexRowConsumer::add_all(const Chunk& rows, const std::string_view* keys) {
     for (std::size_t row = 0; row < rows.size; ++row) TRY(add({rows, row, keys[row]}));
     return {};
 }
 
-Crew maintenance_crew(const RelationDescriptor& table, StatementContext& context) {
+WorkerGroup maintenance_workers(const RelationDescriptor& table, StatementContext& context) {
     if (context.stored_bytes(table) <
         number_setting(context.eval(), "min_parallel_table_scan_size"))
         return {};
-    return Crew::for_maintenance(context.workers(), *context.make_exec_context());
+    return WorkerGroup::for_maintenance(context.workers(), *context.make_exec_context());
 }
 
 Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
                    const Snapshot& snapshot, StatementContext& context, Job& job,
-                   const MakeGatherer& make) {
+                   const MakeRowConsumer& make) {
     constexpr std::size_t kPartsPerThread = 8;
     const std::unique_ptr<ExecContext> exec = context.make_exec_context();
     exec->snapshot = snapshot;
-    const std::size_t threads = maintenance_crew(*table, context).threads;
+    const std::size_t threads = maintenance_workers(*table, context).threads;
     std::mutex job_mutex;
     auto count = [&](std::size_t rows) {
         std::lock_guard lock(job_mutex);
@@ -138,7 +140,7 @@ Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const
     std::deque<IndexedRowReader> workers;
     bool is_shared = threads > 1;
     while (is_shared && workers.size() < threads)
-        is_shared = workers.emplace_back(table, index, *exec, eval).runs_anywhere(index);
+        is_shared = workers.emplace_back(table, index, *exec, eval).is_parallel_safe(index);
     if (!is_shared) {
         IndexedRowReader alone(table, index, *exec, context.eval());
         alone.begin(make, 1);

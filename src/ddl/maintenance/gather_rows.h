@@ -1,7 +1,7 @@
 #pragma once
 
 #include "ddl/statement_context.h"
-#include "executor/parallel/crew.h"
+#include "executor/parallel/worker_group.h"
 #include "executor/rows/index_writer.h"
 #include "runtime/jobs.h"
 
@@ -9,26 +9,26 @@ namespace aerolith {
 
 /// Returns the workers for a maintenance scan of `table`: up to max_parallel_maintenance_workers additional threads, or
 /// none if the table is smaller than min_parallel_table_scan_size.
-Crew maintenance_crew(const RelationDescriptor& table, StatementContext& context);
+WorkerGroup maintenance_workers(const RelationDescriptor& table, StatementContext& context);
 
 /// Consumes table rows during an index build. Each thread has its own instance.
-class RowGatherer {
+class IndexRowConsumer {
   public:
-    virtual ~RowGatherer() = default;
+    virtual ~IndexRowConsumer() = default;
     virtual Status add(const IndexedRow& row) = 0;
     virtual Status add_all(const Chunk& rows, const std::string_view* keys);
     /// Called at the end of a key range. Later rows belong to a different range.
     virtual void end_part() {}
 };
 /// Creates the gatherer of one thread. `threads` is the total number of threads.
-using MakeGatherer =
-    std::function<std::unique_ptr<RowGatherer>(const IndexedTable& table, std::size_t threads)>;
+using MakeRowConsumer = std::function<std::unique_ptr<IndexRowConsumer>(const IndexedTable& table,
+                                                                        std::size_t threads)>;
 
 /// Scans the rows of `span` that are visible at `snapshot` and passes each to one gatherer. Scans in parallel with
-/// maintenance_crew(), unless the index's expressions must run on the session's thread. Columns that the index does not
+/// maintenance_workers(), unless the index's expressions must run on the session's thread. Columns that the index does not
 /// use may be passed as NULL.
 Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
                    const Snapshot& snapshot, StatementContext& context, Job& job,
-                   const MakeGatherer& make);
+                   const MakeRowConsumer& make);
 
 }  // namespace aerolith

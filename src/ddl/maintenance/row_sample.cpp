@@ -18,7 +18,7 @@ namespace {
 
 /// Rows sampled per unit of statistics target, as in PostgreSQL.
 constexpr std::size_t kRowsPerTarget = 300;
-constexpr std::size_t kMostSampleRows = 300000;
+constexpr std::size_t kMaxSampleRows = 300000;
 
 /// Returns the column's statistics target: the number of most common values and of histogram buckets.
 std::size_t target_of(const ColumnDescriptor& column, EvalContext& eval) {
@@ -31,7 +31,7 @@ std::size_t sample_rows(const RelationDescriptor& table, EvalContext& eval) {
     std::size_t target = 1;
     for (const ColumnDescriptor& column : table.columns)
         target = std::max(target, target_of(column, eval));
-    return std::min(target * kRowsPerTarget, kMostSampleRows);
+    return std::min(target * kRowsPerTarget, kMaxSampleRows);
 }
 
 /// As in PostgreSQL, longer values are not kept and are assumed to be distinct.
@@ -221,7 +221,7 @@ RowSample::RowSample(RelationPtr table, EvalContext& eval, Job* job)
     for (std::int16_t number : live_) classes_.push_back(default_class_of(table_->column(number)));
 }
 
-Status RowSample::last_as(LastingJob& job) {
+Status RowSample::make_resumable(DurableJob& job) {
     lasting_ = &job;
     SampleProgress progress;
     TRY(job.read_progress(progress));
@@ -242,7 +242,7 @@ Status RowSample::last_as(LastingJob& job) {
 
 /// A checkpoint contains the whole sample, so write one only after reading many times that many rows.
 Status RowSample::checkpoint(std::string position) {
-    constexpr std::size_t kReadPerSampled = 256, kMostBytes = 32u << 20, kBytesOfField = 9;
+    constexpr std::size_t kReadPerSampled = 256, kMaxBytes = 32u << 20, kBytesOfField = 9;
     if (!lasting_ || seen_ - saved_at_ < kReadPerSampled * most_) return {};
     SampleProgress progress{encode_descriptor(*table_), std::move(position), saved_at_ = seen_};
     std::size_t bytes = 0;
@@ -253,7 +253,7 @@ Status RowSample::checkpoint(std::string position) {
             if (!value.is_null()) fields.back().bytes = sampled_bytes(value);
             bytes += kBytesOfField + (value.is_null() ? 0 : width);
         }
-        if (bytes > kMostBytes) return {};
+        if (bytes > kMaxBytes) return {};
     }
     return lasting_->checkpoint(progress);
 }

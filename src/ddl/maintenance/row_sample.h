@@ -5,7 +5,7 @@
 #include "catalog/operator_classes/common_terms.h"
 #include "ddl/statement_context.h"
 #include "executor/rows/table_format.h"
-#include "jobs/lasting_job.h"
+#include "jobs/durable_job.h"
 #include "planner/nodes/node.h"
 
 namespace aerolith {
@@ -14,7 +14,7 @@ class SegmentCursor;
 
 /// One column value of a sampled row.
 struct SampledValue {
-    Value value;  // also NULL if too wide to keep
+    Value value;            // also NULL if too wide to keep
     std::size_t width = 0;  // in bytes; 0 for SQL NULL
 };
 
@@ -27,9 +27,9 @@ class RowSample {
 
     /// Makes the scan resumable: restores the checkpoint of `job`, unless the table was altered since, and saves
     /// further checkpoints to it. Call before read(). REQUIRES: the table is not partitioned.
-    Status last_as(LastingJob& job);
+    Status make_resumable(DurableJob& job);
     /// Sets a throttling callback, which is called after every few thousand rows read from the store.
-    void rest_by(std::function<void()> rest) { rest_ = std::move(rest); }
+    void set_throttle(std::function<void()> rest) { rest_ = std::move(rest); }
 
     /// Samples the rows of `member`, which is the table or one of its partitions.
     Status read(const RelationPtr& member, const Snapshot& snapshot, Transaction& transaction);
@@ -65,7 +65,7 @@ class RowSample {
     std::vector<std::vector<SampledValue>> rows_;
     std::uint64_t seen_ = 0, rested_at_ = 0, saved_at_ = 0;
     std::function<void()> rest_ = [] {};
-    LastingJob* lasting_ = nullptr;
+    DurableJob* lasting_ = nullptr;
     std::string first_key_;
 };
 

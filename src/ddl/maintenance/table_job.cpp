@@ -9,10 +9,10 @@ namespace {
 
 Result<std::uint64_t> extrapolate_rows(const RelationDescriptor& table,
                                        TransactionManager& transactions, CancelToken& cancel) {
-    constexpr std::uint64_t kPartBytes = 256 << 10, kMostParts = 64;
+    constexpr std::uint64_t kPartBytes = 256 << 10, kMaxParts = 64;
     CommittedRows& rows = transactions.rows();
     const KeySpan all = KeySpan::of_prefix(index_prefix(table.storage));
-    const std::uint64_t wanted = std::min(rows.approximate_bytes(all) / kPartBytes, kMostParts);
+    const std::uint64_t wanted = std::min(rows.approximate_bytes(all) / kPartBytes, kMaxParts);
     const std::vector<KeySpan> parts =
         wanted > 1 ? TRY(rows.divide(all, wanted, cancel)) : std::vector{all};
     const auto cursor =
@@ -27,8 +27,8 @@ Result<std::uint64_t> extrapolate_rows(const RelationDescriptor& table,
 
 }  // namespace
 
-void expect_rows_of(const RelationDescriptor& table, const Catalog& catalog, NodeStorage& storage,
-                    CancelToken& cancel, Job& job) {
+void set_estimated_row_total(const RelationDescriptor& table, const Catalog& catalog,
+                             NodeStorage& storage, CancelToken& cancel, Job& job) {
     const TableStatisticsPtr statistics = catalog.statistics(table.oid);
     Result<std::uint64_t> rows = static_cast<std::uint64_t>(statistics ? statistics->rows : 0);
     if (*rows == 0 && table.has_rows())
@@ -43,7 +43,7 @@ Status run_as_table_job(std::string kind, std::string target, const RelationDesc
                         StatementContext& context, const std::function<Status(Job&)>& work) {
     CancelToken& cancel = context.cancel_token();
     return run_as_job(std::move(kind), std::move(target), cancel, [&](Job& job) -> Status {
-        expect_rows_of(table, context.catalog(), context.storage(), cancel, job);
+        set_estimated_row_total(table, context.catalog(), context.storage(), cancel, job);
         CommandProgress::follow(job, table, context);
         TRY(work(job));
         const std::uint64_t done = job.record().done;

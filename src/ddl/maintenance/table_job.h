@@ -7,8 +7,8 @@ namespace aerolith {
 
 /// Sets the progress total of `job` to the table's estimated row count, taken from statistics or else extrapolated from
 /// a scan of part of the table.
-void expect_rows_of(const RelationDescriptor& table, const Catalog& catalog, NodeStorage& storage,
-                    CancelToken& cancel, Job& job);
+void set_estimated_row_total(const RelationDescriptor& table, const Catalog& catalog,
+                             NodeStorage& storage, CancelToken& cancel, Job& job);
 
 /// Like run_as_job(), for work whose progress is measured in rows of `table`.
 Status run_as_table_job(std::string kind, std::string target, const RelationDescriptor& table,

@@ -31,12 +31,12 @@ struct VacuumOptions {
 
 /// A VACUUM option whose behavior is fixed here. Rows never need freezing, so FREEZE is always satisfied. Requesting a
 /// different behavior is not supported.
-struct Manner {
+struct FixedVacuumOption {
     std::string_view name;
     bool always;  ///< satisfied whether or not it is requested
-    bool ours;  ///< the value that matches our behavior
+    bool ours;    ///< the value that matches our behavior
 };
-constexpr Manner kManners[] = {
+constexpr FixedVacuumOption kFixedVacuumOptions[] = {
     {"freeze", true, true},
     {"index_cleanup", false, true},
     {"process_toast", false, true},
@@ -45,9 +45,9 @@ constexpr Manner kManners[] = {
     {"parallel", false, false},
 };
 
-Status check_manner(const ast::Option& option, bool on, bool is_vacuum) {
-    auto manner = std::ranges::find(kManners, option.name, &Manner::name);
-    if (!is_vacuum || manner == std::end(kManners)) {
+Status check_fixed_option(const ast::Option& option, bool on, bool is_vacuum) {
+    auto manner = std::ranges::find(kFixedVacuumOptions, option.name, &FixedVacuumOption::name);
+    if (!is_vacuum || manner == std::end(kFixedVacuumOptions)) {
         return error(SqlState::kSyntaxError, "unrecognized {} option \"{}\"",
                      is_vacuum ? "VACUUM" : "ANALYZE", option.name)
             .at(option.location);
@@ -71,7 +71,7 @@ Result<VacuumOptions> read_options(const ast::VacuumStatement& statement) {
         else if (option.name == "skip_locked")
             options.skip_locked = on;
         else
-            TRY(check_manner(option, on, statement.is_vacuum));
+            TRY(check_fixed_option(option, on, statement.is_vacuum));
     }
     return options;
 }
@@ -88,7 +88,8 @@ std::string names_of(const std::vector<RelationPtr>& tables) {
 }
 
 /// Garbage-collects the keys with these prefixes, or the whole store if `prefixes` is empty.
-Status vacuum_prefixes(std::span<const std::string> prefixes, bool is_full, StatementContext& context) {
+Status vacuum_prefixes(std::span<const std::string> prefixes, bool is_full,
+                       StatementContext& context) {
     Status status;
     run_blocking(&context.cancel_token(), [&](std::atomic<bool>& cancelled) {
         status = context.storage().vacuum(true, prefixes, &cancelled, is_full);
@@ -99,7 +100,8 @@ Status vacuum_prefixes(std::span<const std::string> prefixes, bool is_full, Stat
 }
 
 /// The rows first, then the indexes.
-Status vacuum_storages_of(const RelationDescriptor& table, bool is_full, StatementContext& context) {
+Status vacuum_storages_of(const RelationDescriptor& table, bool is_full,
+                          StatementContext& context) {
     CommandProgress progress(ProgressView::kVacuum, {}, table.oid, "vacuuming heap", context);
     const auto blocks = blocks_for(static_cast<std::uint64_t>(context.stored_bytes(table)));
     progress.set("heap_blks_total", blocks);
@@ -114,7 +116,8 @@ Status vacuum_storages_of(const RelationDescriptor& table, bool is_full, Stateme
 }
 
 /// Garbage-collects the tables and their indexes, or the whole store if `tables` is empty.
-Status collect_garbage(const std::vector<RelationPtr>& tables, bool is_full, StatementContext& context) {
+Status collect_garbage(const std::vector<RelationPtr>& tables, bool is_full,
+                       StatementContext& context) {
     return run_as_job("VACUUM", names_of(tables), context.cancel_token(), [&](Job&) -> Status {
         for (const RelationPtr& table : tables) TRY(vacuum_storages_of(*table, is_full, context));
         if (!tables.empty()) return {};
@@ -139,7 +142,7 @@ bool is_system_table(const ast::RelationName& name, StatementContext& context) {
 }
 
 bool may_vacuum(const RelationDescriptor& table, StatementContext& context) {
-    Authority authority = authority_of(context);
+    AccessChecker authority = authority_of(context);
     if (authority.owns(context.current_role(), table.owner)) return true;
     auto database = context.catalog().databases().find(context.database());
     return database != context.catalog().databases().end() &&
@@ -166,11 +169,11 @@ Result<LockOutcome> lock_next(const RelationDescriptor& table, bool waits,
                               StatementContext& context) {
     constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
     // Locking the partitions may require waiting.
-    if (table.partition_key && context.is_whole_transaction()) TRY(context.next_transaction());
+    if (table.partition_key && context.is_sole_statement()) TRY(context.next_transaction());
     const LockOutcome outcome =
         TRY(context.transaction().lock_relation(table.oid, kMode, WaitPolicy::kSkipLocked));
     if (outcome != LockOutcome::kNotAvailable || !waits) return outcome;
-    if (context.is_whole_transaction()) TRY(context.next_transaction());
+    if (context.is_sole_statement()) TRY(context.next_transaction());
     return context.transaction().lock_relation(table.oid, kMode);
 }
 
@@ -215,10 +218,10 @@ bool needs_recount(const RelationDescriptor& table, StatementContext& context) {
 }
 
 /// Updates statistics and returns the tables that could be locked.
-Result<std::vector<RelationPtr>> renew_statistics(const std::vector<RelationPtr>& tables,
-                                                  const ast::VacuumStatement& statement,
-                                                  const VacuumOptions& options,
-                                                  StatementContext& context) {
+Result<std::vector<RelationPtr>> update_table_statistics(const std::vector<RelationPtr>& tables,
+                                                         const ast::VacuumStatement& statement,
+                                                         const VacuumOptions& options,
+                                                         StatementContext& context) {
     std::vector<RelationPtr> done;
     for (const RelationPtr& wanted : tables) {
         const RelationPtr table = TRY(lock_permitted(wanted, statement, options, context));
@@ -290,10 +293,10 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
     if (statement.is_vacuum)
         TRY(compact_inverted_indexes(tables, !statement.relations.empty() && !options.skip_locked,
                                      context));
-    tables = TRY(renew_statistics(tables, statement, options, context));
+    tables = TRY(update_table_statistics(tables, statement, options, context));
     if (statement.is_vacuum && (statement.relations.empty() || !tables.empty())) {
-        if (TRY(drop_left_copies(context.catalog(), JobTable(context.storage().transactions()),
-                                 context.store(), context.transaction())))
+        if (TRY(drop_abandoned_copies(context.catalog(), JobTable(context.storage().transactions()),
+                                      context.store(), context.transaction())))
             TRY(context.catalog_changed());
         TRY(collect_garbage(statement.relations.empty() ? std::vector<RelationPtr>() : tables,
                             options.full, context));
@@ -302,7 +305,7 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
 }
 
 Result<std::string> execute_checkpoint(const ast::Statement&, StatementContext& context) {
-    const Authority authority = authority_of(context);
+    const AccessChecker authority = authority_of(context);
     const Oid role = context.current_role();
     if (!authority.is_superuser(role) && !authority.acts_as(role, kCheckpointRole))
         return Error(SqlState::kInsufficientPrivilege,

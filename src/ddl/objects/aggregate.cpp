@@ -80,7 +80,7 @@ class AggregateMaker {
             if (std::ranges::count(kAggregateOptions, name) > 0)
                 options_[std::string(name)] = &each;
             else
-                warn_of_option("aggregate", each, context_);
+                warn_unknown_option("aggregate", each, context_);
         }
     }
 
@@ -121,7 +121,7 @@ class AggregateMaker {
         const QualifiedName name = TRY(option_name(*option(option_key)));
         TRY(require_schema_usage(name.schema, context_));
         std::pair<const ScalarFunction*, Oid> best{nullptr, kInvalidOid};
-        std::size_t most_exact = 0;
+        std::size_t max_exact = 0;
         for (const ScalarFunction* candidate : functions_named(name, context_)) {
             const Oid result =
                 result_for_arguments(candidate->signature, arguments, context_.catalog());
@@ -129,8 +129,8 @@ class AggregateMaker {
             std::size_t exact = 1;
             for (std::size_t i = 0; i < arguments.size(); ++i)
                 exact += candidate->signature.arguments[i] == arguments[i];
-            if (exact <= most_exact) continue;
-            most_exact = exact;
+            if (exact <= max_exact) continue;
+            max_exact = exact;
             best = {candidate, result};
         }
         if (!best.first) return no_such_function(name, arguments, context_);
@@ -144,7 +144,7 @@ class AggregateMaker {
         const auto [function, result] = TRY(find(option_key, arguments));
         if (result == arguments.front()) return function;
         return error(SqlState::kDatatypeMismatch, "return type of {} function {} is not {}", word,
-                     function->signature.name, shown_type_name(arguments.front(), context_));
+                     function->signature.name, display_type_name(arguments.front(), context_));
     }
 
     std::vector<Oid> with_inputs(Oid state) const {
@@ -198,7 +198,7 @@ class AggregateMaker {
 
     Result<Oid> read_final(const std::string& prefix, AggregateMethod& method) {
         if (const ast::Option* extra = option(prefix + "finalfunc_extra"))
-            method.final_extra = TRY(option_truth(*extra));
+            method.final_extra = TRY(option_boolean(*extra));
         if (const ast::Option* modify = option(prefix + "finalfunc_modify")) {
             const std::string text = TRY(option_value(*modify));
             if (text != "read_only" && text != "shareable" && text != "read_write")
@@ -230,7 +230,7 @@ class AggregateMaker {
         return wrong(
             "moving-aggregate implementation returns type {}, but plain implementation returns "
             "type {}",
-            shown_type_name(result, context_), shown_type_name(function_.result, context_));
+            display_type_name(result, context_), display_type_name(function_.result, context_));
     }
 
     Result<Oid> sort_operator() {
@@ -241,7 +241,7 @@ class AggregateMaker {
         if (const OperatorSpec* found = exact_operator(name, inputs[0], inputs[0], context_))
             return found->oid;
         return error(SqlState::kUndefinedFunction, "operator does not exist: {0} {1} {0}",
-                     shown_type_name(inputs[0], context_), name.text());
+                     display_type_name(inputs[0], context_), name.text());
     }
 
     const ast::CreateAggregateStatement& statement_;

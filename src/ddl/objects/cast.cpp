@@ -80,8 +80,8 @@ Status check_without_function(const TypeInfo& source, const TypeInfo& target,
 
 SchemaObject object_of(const CastDescriptor& cast, StatementContext& context) {
     return {class_of(cast), cast, "cast",
-            fmt::format("from {} to {}", shown_type_name(cast.spec.source, context),
-                        shown_type_name(cast.spec.target, context)),
+            fmt::format("from {} to {}", display_type_name(cast.spec.source, context),
+                        display_type_name(cast.spec.target, context)),
             cast.name};
 }
 
@@ -101,7 +101,7 @@ Status require_owner_of_cast(const CastSpec& cast, StatementContext& context) {
                                        owner_of_type(type, context.catalog())))
             return {};
     return error(SqlState::kInsufficientPrivilege, "must be owner of type {} or type {}",
-                 shown_type_name(cast.source, context), shown_type_name(cast.target, context));
+                 display_type_name(cast.source, context), display_type_name(cast.target, context));
 }
 
 Result<std::string> execute_create_cast(const ast::Statement& syntax, StatementContext& context) {
@@ -132,7 +132,8 @@ Result<std::string> execute_create_cast(const ast::Statement& syntax, StatementC
         return wrong_cast("source data type and target data type are the same");
     if (context.catalog().cast(source.oid, target.oid) || !TRY(put_new_object(cast, context)))
         return error(SqlState::kDuplicateObject, "cast from type {} to type {} already exists",
-                     shown_type_name(source.oid, context), shown_type_name(target.oid, context));
+                     display_type_name(source.oid, context),
+                     display_type_name(target.oid, context));
     return std::string("CREATE CAST");
 }
 

@@ -1,7 +1,7 @@
 #include "parser/ast/comment.h"
 
 #include "ddl/access/authorize.h"
-#include "ddl/access/role_rights.h"
+#include "ddl/access/role_privileges.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/extension.h"
@@ -84,7 +84,7 @@ Status on_column(const ast::CommentStatement& statement, std::string text,
 
 Status on_index(const ast::CommentStatement& statement, const std::string& text,
                 StatementContext& context) {
-    Catalog::IndexPlace place = TRY(find_index(relation_name(statement.object.name), context));
+    Catalog::IndexLocation place = TRY(find_index(relation_name(statement.object.name), context));
     TRY(require_owner(place, context));
     RelationDescriptor changed = *place.table;
     for (IndexDescriptor& index : changed.indexes) {

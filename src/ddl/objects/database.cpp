@@ -212,7 +212,7 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
         TRY(inside.release_name(ObjectClass::kSchema, kInvalidOid, schema->name));
         TRY(inside.erase(ObjectClass::kSchema, schema_oid));
     }
-    TRY(forget_role_settings(oid, context));
+    TRY(remove_role_settings(oid, context));
     TRY(context.store().release_name(ObjectClass::kDatabase, kInvalidOid, statement.name));
     TRY(context.store().erase(ObjectClass::kDatabase, oid));
     TRY(context.catalog_changed());

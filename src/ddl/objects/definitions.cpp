@@ -26,7 +26,7 @@ Result<std::string> option_value(const ast::Option& option) {
     }
 }
 
-Result<bool> option_truth(const ast::Option& option) {
+Result<bool> option_boolean(const ast::Option& option) {
     const std::string text =
         option.type == ast::Option::Type::kNone ? "1" : TRY(option_value(option));
     if (text == "true" || text == "on" || text == "1") return true;
@@ -52,8 +52,8 @@ Result<Oid> option_type(const ast::Option& option, StatementContext& context) {
     return TRY(types_named({&name, 1}, context)).front();
 }
 
-void warn_of_option(std::string_view object, const ast::Option& unknown,
-                    StatementContext& context) {
+void warn_unknown_option(std::string_view object, const ast::Option& unknown,
+                         StatementContext& context) {
     Diagnostic warning;
     warning.severity = Severity::kWarning;
     warning.state = SqlState::kSyntaxError;
@@ -61,7 +61,7 @@ void warn_of_option(std::string_view object, const ast::Option& unknown,
     context.notice(std::move(warning));
 }
 
-std::string shown_type_name(Oid type, StatementContext& context) {
+std::string display_type_name(Oid type, StatementContext& context) {
     return CatalogNames{context.catalog(), context.search_path()}.type({type});
 }
 
@@ -81,7 +81,7 @@ std::vector<const ScalarFunction*> functions_named(const QualifiedName& name,
 Error no_such_function(const QualifiedName& name, std::span<const Oid> arguments,
                        StatementContext& context) {
     std::vector<std::string> types;
-    for (Oid type : arguments) types.push_back(shown_type_name(type, context));
+    for (Oid type : arguments) types.push_back(display_type_name(type, context));
     return error(SqlState::kUndefinedFunction, "function {}({}) does not exist", name.text(),
                  fmt::join(types, ", "));
 }

@@ -10,7 +10,7 @@ namespace aerolith {
 /// Returns the option's value as text. Fails with 42601 if it has no value.
 Result<std::string> option_value(const ast::Option& option);
 /// Returns the option's Boolean value, or true if it has no value. Fails with 42601 for any other value.
-Result<bool> option_truth(const ast::Option& option);
+Result<bool> option_boolean(const ast::Option& option);
 Result<Oid> option_type(const ast::Option& option, StatementContext& context);
 /// The name of a function or operator. `schema` is empty if the name is unqualified.
 struct QualifiedName {
@@ -22,10 +22,11 @@ struct QualifiedName {
     std::string text() const { return schema.empty() ? name : schema + "." + name; }
 };
 Result<QualifiedName> option_name(const ast::Option& option);
-void warn_of_option(std::string_view object, const ast::Option& unknown, StatementContext& context);
+void warn_unknown_option(std::string_view object, const ast::Option& unknown,
+                         StatementContext& context);
 
 /// Returns the type's name for messages, schema-qualified if the search path would not find it.
-std::string shown_type_name(Oid type, StatementContext& context);
+std::string display_type_name(Oid type, StatementContext& context);
 /// Returns the functions called `name`: built-in ones first, then user-defined ones in search path order.
 std::vector<const ScalarFunction*> functions_named(const QualifiedName& name,
                                                    StatementContext& context);

@@ -146,7 +146,7 @@ Status drop_extension(std::string_view name, bool if_exists, bool cascade,
             else if (context.catalog().catalog_of(member))
                 plan.add_object(object_of(member, context));
         }
-        TRY(plan.settle(cascade, "extension " + found->name));
+        TRY(plan.check_dependents(cascade, "extension " + found->name));
         all.erase(found);
         TRY(put_extensions(std::move(all), context));
         return plan.execute();

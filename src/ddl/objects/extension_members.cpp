@@ -3,7 +3,7 @@
 #include <boost/algorithm/string/replace.hpp>
 
 #include "catalog/built_in_access.h"
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/names.h"
 #include "ddl/objects/objects.h"
 #include "functions/text/text_functions.h"
@@ -72,7 +72,7 @@ class MemberMaker {
         object.owner = kBootstrapRole;
         return object;
     }
-    Oid actual(Oid type) const { return type == AvailableExtension::kOwnType ? type_ : type; }
+    Oid actual(Oid type) const { return type == AvailableExtension::kExtensionType ? type_ : type; }
 
     Status add(auto& object) {
         if (!TRY(put_new_object(object, context_))) {
@@ -149,8 +149,9 @@ class MemberMaker {
         op.result = actual(source.result);
         std::vector<Oid> operands{source.left, source.right};
         std::erase(operands, kInvalidOid);
-        op.function = source.own_function.empty() ? source.function
-                                                  : functions_.at({source.own_function, operands});
+        op.function = source.extension_function.empty()
+                          ? source.function
+                          : functions_.at({source.extension_function, operands});
         if (!source.commutator.empty()) op.commutator = {schema_, std::string(source.commutator)};
         if (!source.negator.empty()) op.negator = {schema_, std::string(source.negator)};
         for (const TypeFunction& function : type_functions()) {
@@ -177,14 +178,14 @@ class MemberMaker {
         AggregateMethod& method = function.make_aggregate().plain;
         method.state = type_;
         method.transition =
-            functions_.at({source.transition, std::vector(2, AvailableExtension::kOwnType)});
+            functions_.at({source.transition, std::vector(2, AvailableExtension::kExtensionType)});
         return add(function);
     }
 
     Status add_view(const AvailableExtension::View& source) {
         const std::string name =
             quoted_name(context_.catalog().schema(schema_)->name) + "." + quoted_name(source.name);
-        const ActingAs undoes_settings(context_.current_role(), context_);
+        const ScopedRoleSwitch undoes_settings(context_.current_role(), context_);
         TRY(context_.eval().set_setting("search_path", "pg_catalog", true));
         for (const RawStatement& raw : TRY(Parser().parse(fmt::format(
                  "CREATE VIEW {0} AS {1}; GRANT SELECT ON {0} TO PUBLIC", name, source.query)))) {

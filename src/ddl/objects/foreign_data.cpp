@@ -81,8 +81,8 @@ Result<std::string> execute_create_foreign_server(const ast::Statement& syntax,
     return std::string("CREATE SERVER");
 }
 
-Status become_foreign_table(RelationDescriptor& table, const ast::CreateTableStatement& statement,
-                            StatementContext& context) {
+Status make_foreign_table(RelationDescriptor& table, const ast::CreateTableStatement& statement,
+                          StatementContext& context) {
     for (const ConstraintDescriptor& constraint : table.constraints) {
         if (constraint.kind == 'c') continue;
         return error(SqlState::kFeatureNotSupported,

@@ -7,7 +7,7 @@ namespace aerolith {
 
 /// Turns `table` into a foreign table for CREATE FOREIGN TABLE. Its columns and constraints must already be built, as
 /// for any table. Fails with 0A000 for constraints other than CHECK.
-Status become_foreign_table(RelationDescriptor& table, const ast::CreateTableStatement& statement,
-                            StatementContext& context);
+Status make_foreign_table(RelationDescriptor& table, const ast::CreateTableStatement& statement,
+                          StatementContext& context);
 
 }  // namespace aerolith

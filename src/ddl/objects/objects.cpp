@@ -1,7 +1,7 @@
 #include "ddl/objects/objects.h"
 
-#include "ddl/access/acting_as.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/command_tag.h"
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
@@ -159,10 +159,10 @@ std::string alter_tag(ObjectType type) {
 Result<std::optional<SchemaObject>> find_object(ObjectType type,
                                                 const ast::ObjectReference& reference,
                                                 StatementContext& context) {
-    if (reference.name.qualified() && context.role_pinned_by() != kCascadedDrop)
+    if (reference.name.qualified() && context.role_restriction() != kCascadedDrop)
         TRY(require_schema_usage(QualifiedName(reference.name).schema, context));
     if (type == ObjectType::kOperator) return find_operator_object(reference, context);
-    if (is_text_search_type(type)) return find_own_text_search(type, reference.name, context);
+    if (is_text_search_type(type)) return find_user_text_search(type, reference.name, context);
     if (type == ObjectType::kCast) return find_cast_object(reference, context);
     if (type == ObjectType::kEventTrigger)
         return find_without_schema<EventTriggerDescriptor>(reference, context);
@@ -252,7 +252,7 @@ Error missing_object(ObjectType type, const ast::ObjectReference& reference,
     if (!types.ok()) return types.take_error();
     std::vector<std::string> shown;
     for (Oid each : *types)
-        shown.push_back(each == kInvalidOid ? "" : shown_type_name(each, context));
+        shown.push_back(each == kInvalidOid ? "" : display_type_name(each, context));
     if (type == ObjectType::kOperator)
         return error(SqlState::kUndefinedFunction, "operator does not exist: {}{}{} {}", shown[0],
                      shown[0].empty() ? "" : " ", name, shown[1]);

@@ -125,14 +125,14 @@ Result<std::string> execute_create_operator(const ast::Statement& syntax,
         else if (option.name == "restrict" || option.name == "join")
             TRY(set_estimator(option, op, context));
         else if (option.name == "hashes")
-            op.hashes = TRY(option_truth(option));
+            op.hashes = TRY(option_boolean(option));
         else if (option.name == "merges")
-            op.merges = TRY(option_truth(option));
+            op.merges = TRY(option_boolean(option));
         else if (option.name == "sort1" || option.name == "sort2" || option.name == "ltcmp" ||
                  option.name == "gtcmp")
             op.merges = true;
         else
-            warn_of_option("operator", option, context);
+            warn_unknown_option("operator", option, context);
     }
     if (!function_name) return wrong_operator("operator function must be specified");
     if (op.right == kInvalidOid)

@@ -32,7 +32,7 @@ Status rename_relation(const RelationPtr& relation, std::string_view new_name,
     return put_renamed(changed, context);
 }
 
-Status rename_index(const Catalog::IndexPlace& place, std::string_view new_name,
+Status rename_index(const Catalog::IndexLocation& place, std::string_view new_name,
                     StatementContext& context) {
     RelationDescriptor changed = *place.table;
     Oid oid = place.index->oid;
@@ -93,8 +93,8 @@ Status rename_constraint(const RelationPtr& relation, const ast::RenameStatement
 }
 
 /// Renames a column or constraint in a table and in all descendants that inherit it.
-Status rename_in_family(const RelationPtr& relation, const ast::RenameStatement& statement,
-                        StatementContext& context) {
+Status rename_with_descendants(const RelationPtr& relation, const ast::RenameStatement& statement,
+                               StatementContext& context) {
     const bool is_column = statement.object_type == ast::ObjectType::kColumn;
     const std::string_view word = is_column ? "column" : "constraint";
     const auto passes_on = [&](const RelationDescriptor& table) {
@@ -185,7 +185,7 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
         TRY(rename_object(object, statement.new_name, context));
         return alter_tag(statement.object_type);
     }
-    if (is_table_part(statement.object_type)) {
+    if (is_table_scoped_object(statement.object_type)) {
         TRY(rename_table_part(statement, context));
         return alter_tag(statement.object_type);
     }
@@ -200,7 +200,7 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
     if (!of_relation && !is_relation) return not_supported("renaming this kind of object");
     if (statement.object_type == ast::ObjectType::kIndex ||
         (is_relation && !TRY(find_relation(statement.relation, context, true)))) {
-        Catalog::IndexPlace place = TRY(find_index(statement.relation, context, true));
+        Catalog::IndexLocation place = TRY(find_index(statement.relation, context, true));
         if (place.index) {
             TRY(require_owner(place, context));
             TRY(require_create(place.table->schema, context));
@@ -214,7 +214,7 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
     if (!relation) return alter_tag(statement.object_type);
     if (!of_relation) TRY(require_create(relation->schema, context));
     if (of_relation)
-        TRY(rename_in_family(relation, statement, context));
+        TRY(rename_with_descendants(relation, statement, context));
     else
         TRY(rename_relation(relation, statement.new_name, context));
     return alter_tag(of_relation ? ast::ObjectType::kTable : statement.object_type);

@@ -12,7 +12,7 @@
 #include "ddl/tables/stored_expressions.h"
 #include "planner/bind/polymorphic.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 /// CREATE and ALTER of functions and procedures.
 namespace aerolith {

@@ -2,7 +2,7 @@
 
 #include "common/wait_event.h"
 #include "ddl/access/authorize.h"
-#include "ddl/access/role_rights.h"
+#include "ddl/access/role_privileges.h"
 #include "ddl/handlers.h"
 #include "parser/ast/database.h"
 #include "parser/ast/role.h"
@@ -11,7 +11,7 @@ namespace aerolith {
 namespace {
 
 Status check_may_set(const RoleDescriptor& role, StatementContext& context) {
-    const Authority authority = authority_of(context);
+    const AccessChecker authority = authority_of(context);
     const Oid self = context.current_role();
     TRY(check_not_predefined(role));
     if (authority.is_superuser(self)) return {};
@@ -79,7 +79,7 @@ Status change_settings(std::vector<std::string>& settings, const ast::SetStateme
     return {};
 }
 
-Status forget_role_settings(Oid database, StatementContext& context) {
+Status remove_role_settings(Oid database, StatementContext& context) {
     for (const auto& [oid, known] : context.catalog().roles()) {
         RoleDescriptor role = *known;
         auto is_of_it = [&](const RoleSettings& entry) { return entry.database == database; };

@@ -8,6 +8,6 @@ namespace aerolith {
 Status change_settings(std::vector<std::string>& settings, const ast::SetStatement& statement,
                        StatementContext& context);
 /// Removes every role's settings for a database that is being dropped.
-Status forget_role_settings(Oid database, StatementContext& context);
+Status remove_role_settings(Oid database, StatementContext& context);
 
 }  // namespace aerolith

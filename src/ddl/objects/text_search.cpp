@@ -149,7 +149,8 @@ Status alter_text_search(const ast::TextSearchStatement& statement, StatementCon
         TRY(context.store().put(changed));
         return context.catalog_changed();
     }
-    DictionaryDescriptor changed = context.catalog().objects<OwnDictionary>().find(oid)->descriptor;
+    DictionaryDescriptor changed =
+        context.catalog().objects<UserDictionary>().find(oid)->descriptor;
     TRY(set_dictionary_options(changed.source, {statement.options.begin(), statement.options.end()},
                                true, context));
     TRY(context.store().put(changed));
@@ -169,9 +170,9 @@ SchemaObject object_of(const ConfigurationDescriptor& configuration, StatementCo
     return text_search_object(configuration, context);
 }
 
-Result<std::optional<SchemaObject>> find_own_text_search(ast::ObjectType type,
-                                                         const ast::ObjectName& written,
-                                                         StatementContext& context) {
+Result<std::optional<SchemaObject>> find_user_text_search(ast::ObjectType type,
+                                                          const ast::ObjectName& written,
+                                                          StatementContext& context) {
     const QualifiedName name(written);
     const Oid oid = find_text_search_object(
         type == ast::ObjectType::kTextSearchDictionary ? fts::kRegdictionary : fts::kRegconfig,
@@ -179,7 +180,9 @@ Result<std::optional<SchemaObject>> find_own_text_search(ast::ObjectType type,
     if (oid == kInvalidOid) return std::optional<SchemaObject>();
     if (oid >= kFirstUserOid) return std::optional(object_of(oid, context));
     return not_supported("changing a built-in text search configuration or dictionary")
-        .hint("Create a copy and change that instead, for example with CREATE TEXT SEARCH CONFIGURATION ... (COPY = ...).");
+        .hint(
+            "Create a copy and change that instead, for example with CREATE TEXT SEARCH "
+            "CONFIGURATION ... (COPY = ...).");
 }
 
 Result<std::string> execute_text_search(const ast::Statement& syntax, StatementContext& context) {

@@ -8,9 +8,9 @@ namespace aerolith {
 
 // text_search.cpp
 /// Like find_object(), for a text search dictionary or configuration. Fails with 0A000 for a built-in one.
-Result<std::optional<SchemaObject>> find_own_text_search(ast::ObjectType type,
-                                                         const ast::ObjectName& name,
-                                                         StatementContext& context);
+Result<std::optional<SchemaObject>> find_user_text_search(ast::ObjectType type,
+                                                          const ast::ObjectName& name,
+                                                          StatementContext& context);
 
 // dictionary_source.cpp
 /// Adds `options` to a dictionary's definition and rereads its files. If `replaces` is true, each option overrides its

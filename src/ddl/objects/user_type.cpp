@@ -11,7 +11,7 @@
 #include "executor/foreign_keys/foreign_keys.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 /// CREATE and ALTER of enums, composite types and domains.
 namespace aerolith {
@@ -219,7 +219,7 @@ class TypeChange {
     /// Stored values keep the attributes that they were written with.
     Status check_unused(bool adds) const {
         const std::string column =
-            (adds ? column_beyond_widening : column_storing)(type_.oid, context_.catalog());
+            (adds ? column_blocking_widening : column_storing)(type_.oid, context_.catalog());
         if (!column.empty())
             return error(SqlState::kFeatureNotSupported,
                          "cannot alter type \"{}\" because column \"{}\" uses it", type_.name,
@@ -274,7 +274,7 @@ class TypeChange {
                         CatalogNames{context_.catalog(), context_.search_path()}.type({type_.oid}));
         DropPlan plan(context_);
         plan.add_readers({type_.relation, attribute.number}, what);
-        TRY(plan.settle(behavior == ast::DropBehavior::kCascade, what));
+        TRY(plan.check_dependents(behavior == ast::DropBehavior::kCascade, what));
         if (!plan.is_empty()) TRY(plan.execute());
         attribute = {attribute.number,
                      fmt::format("........pg.dropped.{}........", attribute.number),

@@ -3,7 +3,7 @@
 
 #include "catalog/authority.h"
 #include "ddl/handlers.h"
-#include "ddl/sharding/row_places.h"
+#include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/storage_clauses.h"
 #include "txn/node/cluster_node.h"
 
@@ -30,11 +30,13 @@ Result<ClusterNode*> cluster_to_administer(std::string_view tag, StatementContex
     if (context.in_transaction_block())
         return error(SqlState::kActiveSqlTransaction, "{} cannot run inside a transaction block",
                      tag);
-    if (!Authority(context.catalog(), context.database()).is_superuser(context.current_role()))
+    if (!AccessChecker(context.catalog(), context.database()).is_superuser(context.current_role()))
         return Error(SqlState::kInsufficientPrivilege, "must be superuser to administer a cluster");
     ClusterNode* cluster = context.storage().cluster();
     if (!cluster)
-        return Error(SqlState::kObjectNotInPrerequisiteState, "this node is not a member of a cluster").hint("Run `aerolith cluster init` to create a cluster from this node's data.");
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "this node is not a member of a cluster")
+            .hint("Run `aerolith cluster init` to create a cluster from this node's data.");
     return cluster;
 }
 
@@ -52,7 +54,8 @@ void warn_unless(bool done, StatementContext& context, std::string what) {
     warning.severity = Severity::kWarning;
     warning.state = SqlState::kWarning;
     warning.message = std::move(what);
-    warning.hint = "The operation continues in the background. Check its progress in aerolith.raft_groups.";
+    warning.hint =
+        "The operation continues in the background. Check its progress in aerolith.raft_groups.";
     context.notice(std::move(warning));
 }
 
@@ -60,7 +63,9 @@ Status lead(const ast::AdministrationStatement& statement, RaftNode node,
             ClusterAdministration& administration, StatementContext& context) {
     const std::uint64_t group = TRY(shard_of(statement, context)).group;
     if (TRY(administration.transfer_leadership(group, node, &context.cancel_token()))) return {};
-    return error(SqlState::kCannotConnectNow, "node {} has not yet become the leader of shard {}", node, statement.shard).hint("Try again.");
+    return error(SqlState::kCannotConnectNow, "node {} has not yet become the leader of shard {}",
+                 node, statement.shard)
+        .hint("Try again.");
 }
 
 /// Sets the replication mode. Nodes restart to switch to it.
@@ -68,13 +73,16 @@ Status replicate(const std::string_view mode, ClusterNode& cluster, StatementCon
     ClusterAdministration administration = cluster.administration();
     if (!TRY(administration.set_replication(mode, &context.cancel_token()))) return {};
     context.notice(Severity::kNotice,
-                   "all nodes will restart in the new replication mode; client connections will be closed within a second");
+                   "all nodes will restart in the new replication mode; client connections will be "
+                   "closed within a second");
     if (mode == name_of(ReplicationMode::kUnsigned))
         context.notice(Severity::kWarning, "switching to this replication mode cannot be undone");
     const std::size_t voters = count_voters(cluster.replica().status().configuration);
     if (mode == name_of(ReplicationMode::kByzantine) && voters < 4)
         context.notice(Severity::kWarning,
-                       fmt::format("a cluster with {} voting nodes cannot tolerate a Byzantine node: at least four are required", voters));
+                       fmt::format("a cluster with {} voting nodes cannot tolerate a Byzantine "
+                                   "node: at least four are required",
+                                   voters));
     return {};
 }
 
@@ -98,8 +106,9 @@ Status administer(const ast::AdministrationStatement& statement, ClusterNode& cl
     const auto node = static_cast<RaftNode>(statement.node);
     switch (statement.verb) {
         case Verb::kDrain:
-            warn_unless(TRY(administration.drain_node(node, cancel)), context,
-                        fmt::format("node {} is still the leader of at least one Raft group", node));
+            warn_unless(
+                TRY(administration.drain_node(node, cancel)), context,
+                fmt::format("node {} is still the leader of at least one Raft group", node));
             return {};
         case Verb::kResume:
             return administration.resume_node(node, cancel);

@@ -1,6 +1,6 @@
 #include "ddl/sharding/key_value.h"
 
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "executor/expression/evaluator.h"
 
 namespace aerolith {
@@ -14,7 +14,7 @@ Result<Value> evaluate_key_value(ExprPtr value, Type type, const RelationDescrip
         value = make_constant(TRY(evaluate_scalar(*value, *context.make_exec_context())),
                               value->location);
     value = TRY(coercer.coerce(std::move(value), type, CastContext::kAssignment));
-    const ActingAs owner(table.owner, context);
+    const ScopedRoleSwitch owner(table.owner, context);
     return evaluate_scalar(*value, *context.make_exec_context());
 }
 

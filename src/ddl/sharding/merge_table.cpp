@@ -51,7 +51,7 @@ Status TableAlteration::merge_into(const ast::AlterTableCommand& command) {
     TRY(run_as_job("shard merge", table.name, [&](Job&) {
         return storage.cluster()->transactions().place_shards(starts, context_.cancel_token());
     }));
-    return remember_shards(tables, count);
+    return store_shard_count(tables, count);
 }
 
 }  // namespace aerolith

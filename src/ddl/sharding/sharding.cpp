@@ -5,7 +5,7 @@
 
 #include "ddl/access/authorize.h"
 #include "ddl/names.h"
-#include "ddl/sharding/row_places.h"
+#include "ddl/sharding/replica_placement.h"
 #include "ddl/sharding/slot_ranges.h"
 #include "ddl/tables/storage_clauses.h"
 #include "storage/encoding/key_slot.h"
@@ -39,10 +39,10 @@ Result<std::uint16_t> shard_count(const ast::Option& option) {
     if (problem != std::errc{} || end != text.data() + text.size())
         return error(SqlState::kInvalidParameterValue,
                      "invalid value for integer option \"{}\": {}", kShardsName, text);
-    if (value < 1 || value > static_cast<std::int64_t>(kMostHashShards))
+    if (value < 1 || value > static_cast<std::int64_t>(kMaxHashShards))
         return error(SqlState::kInvalidParameterValue, "value {} out of bounds for option \"{}\"",
                      text, kShardsName)
-            .detail(fmt::format("Valid values are between \"1\" and \"{}\".", kMostHashShards));
+            .detail(fmt::format("Valid values are between \"1\" and \"{}\".", kMaxHashShards));
     return static_cast<std::uint16_t>(value);
 }
 
@@ -87,7 +87,8 @@ Result<Sharding> table_sharding(ast::List<ast::Option> options, bool temporary,
     else if (!temporary && !colocated)
         hashed = TRY(context.eval().setting("aerolith.default_sharding", true)) == "hash";
     if (temporary && (hashed || colocated))
-        return Error(SqlState::kInvalidTableDefinition, "cannot hash-shard or colocate a temporary table");
+        return Error(SqlState::kInvalidTableDefinition,
+                     "cannot hash-shard or colocate a temporary table");
     if (hashed) sharding.slot_hash = kSlotHash;
     if (count) {
         sharding.shards = TRY(shard_count(*count));
@@ -110,27 +111,27 @@ Status adopt_colocation(RelationDescriptor& table, StatementContext& context) {
         .detail(std::move(why));
 }
 
-Status place_new_table(const RelationDescriptor& table, const Catalog& catalog,
-                       StatementContext& context) {
-    TRY(place_rows_of(table, context));
+Status create_table_shards(const RelationDescriptor& table, const Catalog& catalog,
+                           StatementContext& context) {
+    TRY(place_table_replicas(table, context));
     SlotRanges ranges(context);
     if (!ranges.has_cluster()) return {};
     if (const RelationPtr other = catalog.relation(table.sharding.colocated_with)) {
-        ranges.lay_like(table, other->storage);
+        ranges.plan_shards_like(table, other->storage);
     } else if (table.sharding.shards > 0) {
-        ranges.lay_evenly(table, table.sharding.shards);
+        ranges.plan_even_shards(table, table.sharding.shards);
     }
     return ranges.place();
 }
 
-Status place_renewed_table(const RelationDescriptor& table, IndexId before,
-                           StatementContext& context) {
-    TRY(place_rows_of(table, context));
+Status shard_rewritten_table(const RelationDescriptor& table, IndexId before,
+                             StatementContext& context) {
+    TRY(place_table_replicas(table, context));
     SlotRanges ranges(context);
     const bool has_shards =
         table.sharding.is_hashed() || table.sharding.colocated_with != kInvalidOid;
     if (!has_shards || !ranges.has_cluster() || !ranges.begins_at(before)) return {};
-    ranges.lay_like(table, before);
+    ranges.plan_shards_like(table, before);
     return ranges.place();
 }
 

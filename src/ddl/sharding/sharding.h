@@ -14,11 +14,11 @@ Result<Sharding> table_sharding(ast::List<ast::Option> options, bool temporary,
 Status adopt_colocation(RelationDescriptor& table, StatementContext& context);
 /// Creates the shards of a new table. Takes effect immediately and is not undone by a rollback. Does nothing in
 /// single-node mode. `catalog` must contain the table that `table` is colocated with, if any.
-Status place_new_table(const RelationDescriptor& table, const Catalog& catalog,
-                       StatementContext& context);
-/// Shards a table's new storage like its old storage `before`, with the same boundaries and Raft groups.
-Status place_renewed_table(const RelationDescriptor& table, IndexId before,
+Status create_table_shards(const RelationDescriptor& table, const Catalog& catalog,
                            StatementContext& context);
+/// Shards a table's new storage like its old storage `before`, with the same boundaries and Raft groups.
+Status shard_rewritten_table(const RelationDescriptor& table, IndexId before,
+                             StatementContext& context);
 /// Returns `table` followed by all tables colocated with it, which share its Raft groups.
 std::vector<RelationPtr> colocated_tables(const RelationPtr& table, const Catalog& catalog);
 

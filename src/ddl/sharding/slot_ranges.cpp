@@ -82,13 +82,13 @@ void SlotRanges::fence(IndexId storage) {
     starts_.push_back({Group::kSame, key_of(storage + 1, 0), {}});
 }
 
-void SlotRanges::lay_evenly(const RelationDescriptor& table, std::size_t count) {
+void SlotRanges::plan_even_shards(const RelationDescriptor& table, std::size_t count) {
     fence(table.storage);
     for (std::uint32_t slot : even_slots(count))
         starts_.push_back({Group::kOwn, key_of(table.storage, slot), {}});
 }
 
-void SlotRanges::lay_like(const RelationDescriptor& table, IndexId other) {
+void SlotRanges::plan_shards_like(const RelationDescriptor& table, IndexId other) {
     const std::vector<std::uint32_t> slots =
         table.sharding.is_hashed() ? slots_of(other) : std::vector<std::uint32_t>{0};
     if (slots.size() == 1 && group_of(table.storage) == group_of(other)) return;
@@ -104,7 +104,7 @@ std::size_t SlotRanges::divide(const std::vector<RelationPtr>& tables, std::size
     fence(first);
     for (std::uint32_t slot : slots) {
         const std::string_view key = key_of(first, slot);
-        const bool is_placed = (*shards_)[shard_at(*shards_, key)].group != kLocalGroup;
+        const bool is_placed = (*shards_)[shard_at(*shards_, key)].group != kSystemGroup;
         starts_.push_back({is_placed ? Group::kNew : Group::kOwn, key, {}});
     }
     for (const RelationPtr& table : tables) {

@@ -8,7 +8,7 @@
 namespace aerolith {
 
 /// The maximum number of shards that a table can request.
-inline constexpr std::size_t kMostHashShards = 256;
+inline constexpr std::size_t kMaxHashShards = 256;
 
 /// Plans the shard boundaries of hash-sharded tables and asks the leader to create them. Each shard owns a range of
 /// hash slots, so splitting a shard moves no rows.
@@ -20,10 +20,10 @@ class SlotRanges {
     /// Returns true if a shard starts at the first key of `storage`.
     bool begins_at(IndexId storage) const;
     /// Plans `count` equal slot ranges for a new table, each in its own Raft group.
-    void lay_evenly(const RelationDescriptor& table, std::size_t count);
+    void plan_even_shards(const RelationDescriptor& table, std::size_t count);
     /// Plans shards for a new table with the same boundaries and Raft groups as the storage `other`. A table that is
     /// not hash-sharded goes entirely into the group of the first shard of `other`.
-    void lay_like(const RelationDescriptor& table, IndexId other);
+    void plan_shards_like(const RelationDescriptor& table, IndexId other);
     /// Plans to halve the widest slot ranges of the first table until it has `count` shards, and to split the other
     /// tables at the same slots. Returns the resulting number of shards.
     std::size_t divide(const std::vector<RelationPtr>& tables, std::size_t count);

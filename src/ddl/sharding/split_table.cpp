@@ -16,7 +16,8 @@ namespace aerolith {
 Status TableAlteration::require_cluster() {
     if (context_.storage().cluster()) return {};
     return Error(SqlState::kObjectNotInPrerequisiteState,
-                 "cannot split or merge shards in single-node mode").hint("Run `aerolith cluster init` to create a cluster from this node's data.");
+                 "cannot split or merge shards in single-node mode")
+        .hint("Run `aerolith cluster init` to create a cluster from this node's data.");
 }
 
 Status TableAlteration::split(const std::vector<std::string>& boundaries) {
@@ -41,7 +42,8 @@ Result<std::vector<RelationPtr>> TableAlteration::lock_colocated() {
     return colocated_tables(context_.catalog().relation(oid), context_.catalog());
 }
 
-Status TableAlteration::remember_shards(const std::vector<RelationPtr>& tables, std::size_t count) {
+Status TableAlteration::store_shard_count(const std::vector<RelationPtr>& tables,
+                                          std::size_t count) {
     const Oid oid = table_->oid;
     for (const RelationPtr& table : tables) {
         if (!table->sharding.is_hashed()) continue;
@@ -64,13 +66,14 @@ Status TableAlteration::split_slots(std::size_t count) {
     if (reached > count)
         context_.notice(Severity::kNotice,
                         fmt::format("table \"{}\" already has {} shards", table_->name, reached));
-    return remember_shards(tables, reached);
+    return store_shard_count(tables, reached);
 }
 
 /// Returns the smallest row key whose leading key columns have these values.
 Result<std::string> TableAlteration::boundary(const ast::ExprList& values) {
     if (values.size() > table_->key_columns.size())
-        return Error(SqlState::kSyntaxError, "SPLIT AT specifies more values than the primary key has columns")
+        return Error(SqlState::kSyntaxError,
+                     "SPLIT AT specifies more values than the primary key has columns")
             .at(values[table_->key_columns.size()]->location);
     BindEnvironment environment = context_.bind_environment();
     std::string key = index_prefix(table_->storage);
@@ -90,7 +93,8 @@ Result<std::string> TableAlteration::boundary(const ast::ExprList& values) {
         const Value result = TRY(
             evaluate_key_value(std::move(value), column.type, *table_, binder.coercer(), context_));
         if (result.is_null())
-            return error(SqlState::kNullValueNotAllowed, "SPLIT AT value for column \"{}\" must not be null", column.name)
+            return error(SqlState::kNullValueNotAllowed,
+                         "SPLIT AT value for column \"{}\" must not be null", column.name)
                 .at(values[i]->location);
         append_key_column({KeyNulls::kNotNull, false}, column.type.oid, false, result.datum(), key);
     }
@@ -100,9 +104,14 @@ Result<std::string> TableAlteration::boundary(const ast::ExprList& values) {
 Status TableAlteration::split_at(const ast::AlterTableCommand& command) {
     if (table_->sharding.is_hashed())
         return error(SqlState::kObjectNotInPrerequisiteState,
-                     "cannot use SPLIT AT on hash-sharded table \"{}\"", table_->name).hint("Use ALTER TABLE ... SPLIT INTO to increase the number of shards.");
+                     "cannot use SPLIT AT on hash-sharded table \"{}\"", table_->name)
+            .hint("Use ALTER TABLE ... SPLIT INTO to increase the number of shards.");
     if (table_->key_columns.empty())
-        return error(SqlState::kObjectNotInPrerequisiteState, "cannot use SPLIT AT because table \"{}\" has no primary key", table_->name).hint("Use ALTER TABLE ... SPLIT INTO, which chooses split points from the existing rows.");
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot use SPLIT AT because table \"{}\" has no primary key", table_->name)
+            .hint(
+                "Use ALTER TABLE ... SPLIT INTO, which chooses split points from the existing "
+                "rows.");
     std::vector<std::string> boundaries{index_prefix(table_->storage)};
     for (const ast::ExprList& values : command.query->values)
         boundaries.push_back(TRY(boundary(values)));
@@ -110,9 +119,10 @@ Status TableAlteration::split_at(const ast::AlterTableCommand& command) {
 }
 
 Status TableAlteration::split_into(const ast::AlterTableCommand& command) {
-    const std::size_t most = table_->sharding.is_hashed() ? kMostHashShards : kMaxShards;
+    const std::size_t most = table_->sharding.is_hashed() ? kMaxHashShards : kMaxShards;
     if (command.number < 1 || static_cast<std::size_t>(command.number) > most)
-        return error(SqlState::kInvalidParameterValue, "number of shards must be between 1 and {}", most)
+        return error(SqlState::kInvalidParameterValue, "number of shards must be between 1 and {}",
+                     most)
             .at(command.location);
     if (table_->sharding.is_hashed()) return split_slots(static_cast<std::size_t>(command.number));
     const KeySpan span = KeySpan::of_prefix(index_prefix(table_->storage));
@@ -123,8 +133,8 @@ Status TableAlteration::split_into(const ast::AlterTableCommand& command) {
         for (std::size_t i = 1; i < spans.size(); ++i) boundaries.push_back(spans[i].start);
         if (spans.size() < static_cast<std::size_t>(command.number))
             context_.notice(Severity::kNotice,
-                            fmt::format("table \"{}\" has enough rows for only {} shards", table_->name,
-                                        spans.size()));
+                            fmt::format("table \"{}\" has enough rows for only {} shards",
+                                        table_->name, spans.size()));
     }
     return split(boundaries);
 }

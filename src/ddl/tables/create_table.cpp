@@ -1,10 +1,10 @@
-#include "ddl/access/acting_as.h"
 #include "ddl/access/default_privileges.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/handlers.h"
 #include "ddl/inner_query.h"
 #include "ddl/objects/foreign_data.h"
-#include "ddl/sharding/row_places.h"
+#include "ddl/sharding/replica_placement.h"
 #include "ddl/sharding/sharding.h"
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/filled_table.h"
@@ -49,7 +49,7 @@ Result<RelationDescriptor> new_table(const ast::RelationName& name, Oid schema,
     table.name = name.name;
     table.owner = context.current_role();
     table.acl = initial_acl(AclKind::kTable, table.owner, table.schema, context);
-    TRY(take_oids(table, context));
+    TRY(allocate_relation_oids(table, context));
     table.storage = TRY(context.new_oid());
     return table;
 }
@@ -86,11 +86,11 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     RelationDescriptor table = TRY(new_table(statement.relation, schema, context));
     TRY(mark_temporary(table, statement.on_commit, context));
     table.sharding = TRY(table_sharding(statement.options, table.temporary, context));
-    TRY(choose_places(statement.options, table, context));
+    TRY(choose_replica_placement(statement.options, table, context));
     TRY(claim_relation_name(table.schema, table.name, table.oid, context));
     table.options = std::move(parameters);
     TableBuilder builder(table, context);
-    NewChild child(table, context);
+    ChildTableBuilder child(table, context);
     for (const ast::RelationName& parent : statement.inherits) TRY(child.add_parent(parent));
     if (statement.bound) TRY(child.become_partition(statement.partition_of, *statement.bound));
     std::vector<TableLike> models;
@@ -116,16 +116,16 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     TRY(builder.finish_references());
     TRY(add_constraints(true));
     if (statement.partition_by) TRY(set_partition_key(table, *statement.partition_by, context));
-    if (statement.bound) TRY(take_parts(table, context));
+    if (statement.bound) TRY(inherit_partition_objects(table, context));
     TRY(check_partitioned(table));
     builder.place_rows();
     TRY(adopt_colocation(table, context));
-    if (is_foreign) TRY(become_foreign_table(table, statement, context));
+    if (is_foreign) TRY(make_foreign_table(table, statement, context));
     TRY(change_expiry(statement.options, false, table, context));
-    TRY(provide_overflow(table, context));
+    TRY(ensure_overflow_storage(table, context));
     TRY(context.store().put(table));
     TRY(context.catalog_changed());
-    if (!is_foreign) TRY(place_new_table(table, context.catalog(), context));
+    if (!is_foreign) TRY(create_table_shards(table, context.catalog(), context));
     return tag;
 }
 
@@ -143,7 +143,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     if (TRY(exists_already(into.relation, schema, statement.if_not_exists, context))) return tag;
     const auto bind = [&] {
         BindEnvironment environment = context.bind_environment();
-        if (!statement.materialized_view) environment.past_reads = PastReads::kQueries;
+        if (!statement.materialized_view) environment.as_of_mode = AsOfMode::kQueries;
         const bool has_parameters = environment.variables && !statement.materialized_view;
         return bind_statement(
             *statement.query, environment,
@@ -154,7 +154,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     RelationDescriptor table = TRY(new_table(into.relation, schema, context));
     TRY(mark_temporary(table, into.on_commit, context));
     table.sharding = TRY(table_sharding(into.options, table.temporary, context));
-    TRY(choose_places(into.options, table, context));
+    TRY(choose_replica_placement(into.options, table, context));
     table.options = std::move(parameters);
     if (into.columns.size() > bound.fields.size())
         return Error(SqlState::kSyntaxError, "too many column names were specified");
@@ -164,18 +164,17 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
         const std::string name(i < into.columns.size() ? into.columns[i].name : field.name);
         TRY(builder.place_column({0, name, field.type}))->collation = field.collation;
     }
-    if (statement.materialized_view)
-        TRY(become_materialized_view(table, statement, bound, context));
+    if (statement.materialized_view) TRY(make_materialized_view(table, statement, bound, context));
     TRY(claim_relation_name(table.schema, table.name, table.oid, context));
     TRY(adopt_colocation(table, context));
     TRY(change_expiry(into.options, false, table, context));
-    TRY(provide_overflow(table, context));
+    TRY(ensure_overflow_storage(table, context));
     TRY(context.store().put(table));
     TRY(context.catalog_changed());
-    TRY(place_new_table(table, context.catalog(), context));
+    TRY(create_table_shards(table, context.catalog(), context));
     if (!into.with_data) return tag;
     const RelationPtr made = context.catalog().relation(table.oid);
-    std::optional<ActingAs> restricted;  // as in REFRESH, so that both fail alike
+    std::optional<ScopedRoleSwitch> restricted;  // as in REFRESH, so that both fail alike
     if (statement.materialized_view) restricted.emplace(made->owner, context);
     return fmt::format("SELECT {}", TRY(fill_table(made, std::move(bound), context)));
 }

@@ -9,7 +9,7 @@
 #include "planner/bind/stored/define.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "types/boolean/boolean.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

@@ -85,7 +85,7 @@ Result<RelationPtr> TableBuilder::referenced_table(const ast::Constraint& syntax
                      table_.temporary ? "temporary" : "permanent");
     }
     if (referenced->partition_key)
-        TRY(lock_family(referenced->oid, RelationLockMode::kShareRowExclusive, context_));
+        TRY(lock_with_descendants(referenced->oid, RelationLockMode::kShareRowExclusive, context_));
     return lock_other_table(name, RelationLockMode::kShareRowExclusive, context_);
 }
 
@@ -103,7 +103,7 @@ namespace {
 /// The role needs REFERENCES on the table or on each of the columns.
 Status check_may_reference(const RelationDescriptor& table,
                            const std::vector<std::int16_t>& columns, StatementContext& context) {
-    const Authority authority = authority_of(context);
+    const AccessChecker authority = authority_of(context);
     const Oid role = context.current_role();
     if (authority.on(role, table) & privilege::kReferences) return {};
     const bool on_all = std::ranges::all_of(columns, [&](std::int16_t number) {

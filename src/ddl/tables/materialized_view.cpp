@@ -1,8 +1,8 @@
 #include "ddl/tables/materialized_view.h"
 
 #include "catalog/descriptor_codec.h"
-#include "ddl/access/acting_as.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/handlers.h"
 #include "ddl/inner_query.h"
@@ -49,9 +49,9 @@ Result<RelationPtr> lock_view(const ast::RelationName& name, StatementContext& c
 
 }  // namespace
 
-Status become_materialized_view(RelationDescriptor& table,
-                                const ast::CreateTableAsStatement& statement,
-                                const BoundStatement& bound, StatementContext& context) {
+Status make_materialized_view(RelationDescriptor& table,
+                              const ast::CreateTableAsStatement& statement,
+                              const BoundStatement& bound, StatementContext& context) {
     TRY(check_query(statement, bound));
     table.kind = RelationKind::kMaterializedView;
     table.query =
@@ -68,10 +68,10 @@ Result<std::string> execute_refresh(const ast::Statement& syntax, StatementConte
     TRY(require_unused(*view, "REFRESH MATERIALIZED VIEW", context));
     RelationDescriptor changed = *view;
     changed.populated = statement.with_data;
-    TRY(renew_storage(changed, context));
+    TRY(allocate_new_storage(changed, context));
     // Until the catalog changes, a policy or function that reads the view sees the old rows.
     if (statement.with_data) {
-        const ActingAs owner(view->owner, context);
+        const ScopedRoleSwitch owner(view->owner, context);
         BoundStatement bound = TRY(prepare_query(
             [&] {
                 BindEnvironment environment = context.bind_environment();

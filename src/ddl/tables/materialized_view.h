@@ -7,8 +7,8 @@
 namespace aerolith {
 
 /// Turns `table`, whose columns are already defined, into a materialized view. `bound` is the statement's bound query.
-Status become_materialized_view(RelationDescriptor& table,
-                                const ast::CreateTableAsStatement& statement,
-                                const BoundStatement& bound, StatementContext& context);
+Status make_materialized_view(RelationDescriptor& table,
+                              const ast::CreateTableAsStatement& statement,
+                              const BoundStatement& bound, StatementContext& context);
 
 }  // namespace aerolith

@@ -48,13 +48,13 @@ Result<std::vector<RelationPtr>> lock_descendants(Oid table, RelationLockMode mo
             continue;
         }
         std::ranges::stable_sort(all, {}, [&](const RelationPtr& descendant) {
-            return generation_of(*descendant, context.catalog());
+            return inheritance_depth(*descendant, context.catalog());
         });
         return all;
     }
 }
 
-Status lock_family(Oid table, RelationLockMode mode, StatementContext& context) {
+Status lock_with_descendants(Oid table, RelationLockMode mode, StatementContext& context) {
     TRY(context.transaction().lock_relation(table, mode));
     TRY(context.refresh_catalog());
     TRY(lock_descendants(table, mode, context));
@@ -85,9 +85,9 @@ Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
     return copy;
 }
 
-Status check_merges(const ConstraintDescriptor& own, const RelationDescriptor& table,
-                    const ConstraintDescriptor& inherited, const RelationDescriptor& parent,
-                    CatalogView& session) {
+Status check_constraint_mergeable(const ConstraintDescriptor& own, const RelationDescriptor& table,
+                                  const ConstraintDescriptor& inherited,
+                                  const RelationDescriptor& parent, CatalogView& session) {
     if (!TRY(same_expression(own.check, table, inherited.check, parent, session)))
         return error(SqlState::kDuplicateObject,
                      "constraint \"{}\" for relation \"{}\" already exists", own.name, table.name);
@@ -97,20 +97,20 @@ Status check_merges(const ConstraintDescriptor& own, const RelationDescriptor& t
                  own.no_inherit ? "inherited" : "NOT VALID", table.name);
 }
 
-Error has_other_type(const RelationDescriptor& child, const ColumnDescriptor& column) {
+Error child_type_mismatch(const RelationDescriptor& child, const ColumnDescriptor& column) {
     return error(SqlState::kDatatypeMismatch,
                  "child table \"{}\" has different type for column \"{}\"", child.name,
                  column.name);
 }
 
-Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent,
-                  CatalogView& session) {
+Status check_inheritance_compatible(const RelationDescriptor& child,
+                                    const RelationDescriptor& parent, CatalogView& session) {
     constexpr SqlState kMismatch = SqlState::kDatatypeMismatch;
     for (const ColumnDescriptor& column : parent.columns) {
         if (column.dropped) continue;
         const ColumnDescriptor* own = child.find_column(column.name);
         if (!own) return error(kMismatch, "child table is missing column \"{}\"", column.name);
-        if (own->type != column.type) return has_other_type(child, column);
+        if (own->type != column.type) return child_type_mismatch(child, column);
         if (own->collation != column.collation)
             return error(SqlState::kCollationMismatch,
                          "child table \"{}\" has different collation for column \"{}\"", child.name,
@@ -140,7 +140,7 @@ Status check_fits(const RelationDescriptor& child, const RelationDescriptor& par
             return error(kMismatch,
                          "child table \"{}\" has different definition for check constraint \"{}\"",
                          child.name, check.name);
-        TRY(check_merges(*own, child, check, parent, session));
+        TRY(check_constraint_mergeable(*own, child, check, parent, session));
     }
     return {};
 }
@@ -156,7 +156,7 @@ Status inherit_checks(RelationDescriptor& table, StatementContext& context) {
         for (const ConstraintDescriptor& check : parent->constraints) {
             if (!check.is_inheritable()) continue;
             if (const ConstraintDescriptor* own = table.find_constraint(check.name)) {
-                TRY(check_merges(*own, table, check, *parent, context));
+                TRY(check_constraint_mergeable(*own, table, check, *parent, context));
                 continue;
             }
             ConstraintDescriptor& copy = table.constraints.emplace_back(check);
@@ -172,22 +172,23 @@ Status inherit_checks(RelationDescriptor& table, StatementContext& context) {
     return {};
 }
 
-Status NewChild::add_parent(const ast::RelationName& name) {
+Status ChildTableBuilder::add_parent(const ast::RelationName& name) {
     return add_columns(*TRY(lock_parent(name, table_, context_)));
 }
 
-Status NewChild::become_partition(const ast::RelationName& name, const ast::PartitionBound& bound) {
+Status ChildTableBuilder::become_partition(const ast::RelationName& name,
+                                           const ast::PartitionBound& bound) {
     TRY(require_owner(*TRY(find_relation(name, context_)), context_));
     const RelationPtr parent = TRY(lock_table(name, RelationLockMode::kAccessExclusive, context_));
     if (!parent->partition_key)
         return error(SqlState::kInvalidObjectDefinition, "\"{}\" is not partitioned", parent->name);
     TRY(check_same_persistence(table_, *parent, "create"));
     TRY(require_unused(*parent, "CREATE TABLE .. PARTITION OF", context_));
-    table_.partition_bound = TRY(admit_bound(bound, table_.name, *parent, context_));
+    table_.partition_bound = TRY(validate_partition_bound(bound, table_.name, *parent, context_));
     return add_columns(*parent);
 }
 
-Status NewChild::add_columns(const RelationDescriptor& parent) {
+Status ChildTableBuilder::add_columns(const RelationDescriptor& parent) {
     table_.parents.push_back(parent.oid);
     for (const ColumnDescriptor& column : parent.columns) {
         if (column.dropped) continue;
@@ -206,13 +207,13 @@ Status NewChild::add_columns(const RelationDescriptor& parent) {
     return {};
 }
 
-Status NewChild::complete_columns(std::span<const std::int16_t> null_defaults) {
+Status ChildTableBuilder::complete_columns(std::span<const std::int16_t> null_defaults) {
     for (ColumnDescriptor& column : table_.columns)
         TRY(complete(column, std::ranges::count(null_defaults, column.number) > 0));
     return {};
 }
 
-Status NewChild::complete(ColumnDescriptor& column, bool has_null_default) {
+Status ChildTableBuilder::complete(ColumnDescriptor& column, bool has_null_default) {
     const bool has_own = column.default_value || column.generated;
     std::optional<char> generated;  // of the parents so far
     for (Oid parent : table_.parents) {

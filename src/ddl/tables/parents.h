@@ -13,7 +13,7 @@ Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDes
 Result<std::vector<RelationPtr>> lock_descendants(Oid table, RelationLockMode mode,
                                                   StatementContext& context);
 /// Locks `table` and all of its descendants.
-Status lock_family(Oid table, RelationLockMode mode, StatementContext& context);
+Status lock_with_descendants(Oid table, RelationLockMode mode, StatementContext& context);
 
 /// Returns the child's version of a parent column, without a column number. A generation expression still uses the
 /// parent's column numbers.
@@ -21,24 +21,24 @@ Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
                                           StatementContext& context);
 /// Checks that the table's CHECK constraint `own` can be merged with the inherited constraint of the same name. Fails
 /// with 42710 if the expressions differ, and with 42P17 if NO INHERIT or NOT VALID conflicts.
-Status check_merges(const ConstraintDescriptor& own, const RelationDescriptor& table,
-                    const ConstraintDescriptor& inherited, const RelationDescriptor& parent,
-                    CatalogView& session);
+Status check_constraint_mergeable(const ConstraintDescriptor& own, const RelationDescriptor& table,
+                                  const ConstraintDescriptor& inherited,
+                                  const RelationDescriptor& parent, CatalogView& session);
 /// Adds the parents' CHECK constraints that the table lacks. Fails with 42710 if it has a different constraint of the
 /// same name. REQUIRES: the table has its parents' columns.
 Status inherit_checks(RelationDescriptor& table, StatementContext& context);
 
 /// Checks that the existing table `child` already has all columns and constraints that it would inherit from `parent`.
-Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent,
-                  CatalogView& session);
-Error has_other_type(const RelationDescriptor& child, const ColumnDescriptor& column);
+Status check_inheritance_compatible(const RelationDescriptor& child,
+                                    const RelationDescriptor& parent, CatalogView& session);
+Error child_type_mismatch(const RelationDescriptor& child, const ColumnDescriptor& column);
 Error circular_inheritance(const RelationDescriptor& parent, const RelationDescriptor& child);
 
 /// Implements INHERITS and PARTITION OF for CREATE TABLE. Call add_parent() or become_partition() before adding the
 /// table's own columns, and complete_columns() afterwards.
-class NewChild {
+class ChildTableBuilder {
   public:
-    NewChild(RelationDescriptor& table, StatementContext& context)
+    ChildTableBuilder(RelationDescriptor& table, StatementContext& context)
         : table_(table), context_(context) {}
 
     /// Adds a parent with the names and types of its columns. The table's own columns may later be merged with them.

@@ -2,7 +2,7 @@
 
 #include "catalog/partitions.h"
 #include "catalog/value_bytes.h"
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/sharding/key_value.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/stored_expressions.h"
@@ -182,22 +182,24 @@ Result<RelationPtr> find_row_where(const RelationDescriptor& table, const std::s
     const std::string sql =
         fmt::format("SELECT tableoid FROM {} WHERE {} LIMIT 1",
                     CatalogNames{context.catalog(), {}}.relation(table.oid), condition);
-    const ActingAs owner(table.owner, context);
+    const ScopedRoleSwitch owner(table.owner, context);
     std::vector<Value> row;
     if (TRY(context.internal_queries().inspect({table.oid}, sql, {}, &row)) == 0)
         return RelationPtr();
     return context.catalog().relation(static_cast<Oid>(row[0].as<std::int32_t>()));
 }
 
-Result<PartitionBound> admit_bound(const ast::PartitionBound& syntax, std::string_view name,
-                                   const RelationDescriptor& parent, StatementContext& context) {
+Result<PartitionBound> validate_partition_bound(const ast::PartitionBound& syntax,
+                                                std::string_view name,
+                                                const RelationDescriptor& parent,
+                                                StatementContext& context) {
     BoundReader reader(name, parent, context);
     PartitionBound bound = TRY(reader.read(syntax));
     for (Oid other : context.catalog().children(parent.oid))
         TRY(reader.check_apart(bound, *context.catalog().relation(other)));
     const RelationPtr rest = default_partition(parent, context.catalog());
     if (!rest) return bound;
-    TRY(lock_family(rest->oid, RelationLockMode::kAccessExclusive, context));
+    TRY(lock_with_descendants(rest->oid, RelationLockMode::kAccessExclusive, context));
     const RelationPtr holder = TRY(find_row_where(
         *rest, TRY(print_bound_condition(bound, parent, portable_sql(context))), context));
     if (!holder) return bound;

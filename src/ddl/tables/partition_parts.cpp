@@ -238,7 +238,7 @@ void attach_index(IndexDescriptor& own, RelationDescriptor& partition,
     key.is_local = false;
 }
 
-Status take_parts(RelationDescriptor& partition, StatementContext& context) {
+Status inherit_partition_objects(RelationDescriptor& partition, StatementContext& context) {
     const RelationPtr parent = context.catalog().relation(partition.parents[0]);
     for (const IndexDescriptor& index : parent->indexes)
         TRY(take_index(index, parent, partition, context));

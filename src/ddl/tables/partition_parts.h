@@ -33,6 +33,6 @@ void attach_index(IndexDescriptor& own, RelationDescriptor& partition,
 /// Propagates the parent's valid indexes, foreign keys and row triggers to `partition`. Attaches an equivalent one if
 /// the partition has it, and adds a copy otherwise. The caller must build the new indexes and validate the new foreign
 /// keys.
-Status take_parts(RelationDescriptor& partition, StatementContext& context);
+Status inherit_partition_objects(RelationDescriptor& partition, StatementContext& context);
 
 }  // namespace aerolith

@@ -1,8 +1,8 @@
+#include "parser/ast/sequence.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/handlers.h"
 #include "ddl/tables/table_builder.h"
-#include "parser/ast/sequence.h"
 
 namespace aerolith {
 namespace {
@@ -117,7 +117,7 @@ Status change_sequence(ast::List<ast::Option> options, const RelationPtr& sequen
             return error(SqlState::kInvalidParameterValue,
                          "RESTART value ({}) cannot be greater than MAXVALUE ({})", at,
                          changed.sequence->maximum);
-        context.forget_sequence_on_commit(changed.oid, changed.sequence->generation);
+        context.discard_sequence_on_commit(changed.oid, changed.sequence->generation);
         changed.sequence->generation = TRY(context.new_oid());
         changed.sequence->restart = at;
     }

@@ -23,7 +23,7 @@ std::vector<StoringColumn> columns_storing(Oid type, const Catalog& catalog) {
     std::vector<StoringColumn> found;
     for (const auto& [oid, relation] : catalog.relations())
         for (const ColumnDescriptor& column : relation->columns)
-            if (!column.dropped && relation->has_rows() && is_made_of(column.type.oid, type))
+            if (!column.dropped && relation->has_rows() && type_contains(column.type.oid, type))
                 found.push_back({relation, &column});
     return found;
 }
@@ -44,7 +44,7 @@ std::string column_storing(Oid type, const Catalog& catalog) {
     return found.empty() ? "" : found.front().name();
 }
 
-std::string column_beyond_widening(Oid type, const Catalog& catalog) {
+std::string column_blocking_widening(Oid type, const Catalog& catalog) {
     for (const StoringColumn& place : columns_storing(type, catalog))
         if (!can_widen(place, type, catalog)) return place.name();
     return {};
@@ -68,7 +68,7 @@ Status widen_stored_values(Oid type, std::span<const ColumnDescriptor> had, std:
                         name, names.type({type}), fmt::join(fields, ", ")));
     }
     for (const auto& [oid, each] : commands) {
-        TRY(lock_family(oid, RelationLockMode::kAccessExclusive, context));
+        TRY(lock_with_descendants(oid, RelationLockMode::kAccessExclusive, context));
         const RelationPtr table = context.catalog().relation(oid);
         if (!table) continue;
         TRY(require_unused(*table, "ALTER TABLE", context));

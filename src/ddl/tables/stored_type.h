@@ -11,7 +11,7 @@ namespace aerolith {
 std::string column_storing(Oid type, const Catalog& catalog);
 
 /// Like column_storing(), but ignores columns that widen_stored_values() can rewrite.
-std::string column_beyond_widening(Oid type, const Catalog& catalog);
+std::string column_blocking_widening(Oid type, const Catalog& catalog);
 /// Rewrites the stored values of a row type after `added` fields were appended to its former fields `had`. The new
 /// fields are set to NULL.
 Status widen_stored_values(Oid type, std::span<const ColumnDescriptor> had, std::size_t added,

@@ -274,7 +274,7 @@ Result<RelationPtr> TableBuilder::add_owned_sequence(ColumnDescriptor& column,
     sequence.name = given_name.empty() ? choose_name(table_.name, column.name, "seq", table_.schema,
                                                      context_, own_names())
                                        : std::string(given_name);
-    tell_of_sequence(sequence.name, column.name);
+    report_implicit_sequence(sequence.name, column.name);
     sequence.kind = RelationKind::kSequence;
     sequence.owner = table_.owner;
     sequence.acl = initial_acl(AclKind::kSequence, sequence.owner, sequence.schema, context_);
@@ -291,7 +291,7 @@ Result<RelationPtr> TableBuilder::add_owned_sequence(ColumnDescriptor& column,
     return std::make_shared<const RelationDescriptor>(std::move(sequence));
 }
 
-void TableBuilder::tell_of_sequence(std::string_view sequence, std::string_view column) {
+void TableBuilder::report_implicit_sequence(std::string_view sequence, std::string_view column) {
     context_.notice(
         Severity::kDebug,
         fmt::format("{} will create implicit sequence \"{}\" for serial column \"{}.{}\"",

@@ -95,8 +95,8 @@ class TableBuilder {
     /// Returns the environment for binding the table's own expressions, which are analyzed but not executed.
     BindEnvironment expression_environment() const;
     /// Send PostgreSQL's DEBUG messages about implicitly created indexes and sequences.
-    void tell_of_index(std::string_view constraint, std::string_view index);
-    void tell_of_sequence(std::string_view sequence, std::string_view column);
+    void report_implicit_index(std::string_view constraint, std::string_view index);
+    void report_implicit_sequence(std::string_view sequence, std::string_view column);
 
     RelationDescriptor& table_;
     StatementContext& context_;

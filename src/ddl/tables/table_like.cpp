@@ -106,7 +106,7 @@ Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
     index.storage = TRY(context_.new_oid());
     index.valid = true;
     index.clustered = false;
-    renew_collation_versions(index);
+    refresh_collation_versions(index);
     index.parent = kInvalidOid;
     if (!includes(ast::kLikeComments)) index.comment.clear();
     const std::vector<std::string> parts = index_attribute_names(index, *model_);

@@ -32,8 +32,8 @@ auto find_part(auto& parts, std::string_view name) {
 }
 
 /// Returns the parent from which a partition inherits the trigger, or nullptr if the object is not inherited.
-RelationPtr giver_of(ast::ObjectType type, const RelationDescriptor& table, std::string_view name,
-                     const Catalog& catalog) {
+RelationPtr trigger_parent_of(ast::ObjectType type, const RelationDescriptor& table,
+                              std::string_view name, const Catalog& catalog) {
     const auto trigger = find_part(table.triggers, name);
     const bool is_copy =
         type == ast::ObjectType::kTrigger && trigger != table.triggers.end() && trigger->parent;
@@ -60,7 +60,7 @@ Status change_part(ast::ObjectType type, const ast::ObjectReference& reference,
 
 }  // namespace
 
-bool is_table_part(ast::ObjectType type) {
+bool is_table_scoped_object(ast::ObjectType type) {
     return type == ast::ObjectType::kTrigger || type == ast::ObjectType::kPolicy ||
            type == ast::ObjectType::kRule;
 }
@@ -79,7 +79,8 @@ Result<std::string> drop_table_part(const ast::DropStatement& statement,
     TRY(context.transaction().lock_relation(table->oid, RelationLockMode::kAccessExclusive));
     TRY(context.refresh_catalog());
     RelationDescriptor changed = *TRY(find_relation(reference.on, context));
-    if (const RelationPtr giver = giver_of(statement.object_type, changed, name, context.catalog()))
+    if (const RelationPtr giver =
+            trigger_parent_of(statement.object_type, changed, name, context.catalog()))
         return error(SqlState::kDependentObjectsStillExist,
                      "cannot drop trigger {0} on table {1} because trigger {0} on table {2} "
                      "requires it",
@@ -91,7 +92,8 @@ Result<std::string> drop_table_part(const ast::DropStatement& statement,
     });
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
-    TRY(TableAlteration::pass_on(changed, RelationLockMode::kAccessExclusive, context));
+    TRY(TableAlteration::propagate_to_partitions(changed, RelationLockMode::kAccessExclusive,
+                                                 context));
     if (statement.object_type == ast::ObjectType::kRule) return std::string("DROP RULE");
     return std::string(statement.object_type == ast::ObjectType::kTrigger ? "DROP TRIGGER"
                                                                           : "DROP POLICY");
@@ -100,7 +102,8 @@ Result<std::string> drop_table_part(const ast::DropStatement& statement,
 Status rename_table_part(const ast::RenameStatement& statement, StatementContext& context) {
     const RelationPtr table = TRY(find_relation(statement.object.on, context));
     const std::string_view name = statement.object.name.base();
-    if (const RelationPtr giver = giver_of(statement.object_type, *table, name, context.catalog()))
+    if (const RelationPtr giver =
+            trigger_parent_of(statement.object_type, *table, name, context.catalog()))
         return error(SqlState::kFeatureNotSupported, "cannot rename trigger \"{}\" on table \"{}\"",
                      name, table->name)
             .hint(fmt::format("Rename the trigger on the partitioned table \"{}\" instead.",
@@ -115,7 +118,8 @@ Status rename_table_part(const ast::RenameStatement& statement, StatementContext
                         std::ranges::sort(parts, {}, [](const auto& each) { return each.name; });
                         return {};
                     }));
-    return TableAlteration::pass_on(*table, RelationLockMode::kAccessExclusive, context);
+    return TableAlteration::propagate_to_partitions(*table, RelationLockMode::kAccessExclusive,
+                                                    context);
 }
 
 Status comment_on_table_part(const ast::CommentStatement& statement, std::string text,

@@ -9,7 +9,7 @@
 namespace aerolith {
 
 /// Returns true for triggers, policies and rules.
-bool is_table_part(ast::ObjectType type);
+bool is_table_scoped_object(ast::ObjectType type);
 Result<std::string> drop_table_part(const ast::DropStatement& statement, StatementContext& context);
 Status rename_table_part(const ast::RenameStatement& statement, StatementContext& context);
 Status comment_on_table_part(const ast::CommentStatement& statement, std::string text,

@@ -183,7 +183,8 @@ Result<std::string> execute_create_trigger(const ast::Statement& syntax,
     std::ranges::sort(changed.triggers, {}, &TriggerDescriptor::name);
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
-    TRY(TableAlteration::pass_on(changed, RelationLockMode::kShareRowExclusive, context));
+    TRY(TableAlteration::propagate_to_partitions(changed, RelationLockMode::kShareRowExclusive,
+                                                 context));
     return std::string("CREATE TRIGGER");
 }
 

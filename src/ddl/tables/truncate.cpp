@@ -1,3 +1,4 @@
+#include "parser/ast/truncate.h"
 #include "catalog/inheritance.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_rewrite.h"
@@ -7,7 +8,6 @@
 #include "ddl/tables/referencing.h"
 #include "executor/counts/transaction_counts.h"
 #include "executor/triggers/row_triggers.h"
-#include "parser/ast/truncate.h"
 
 namespace aerolith {
 
@@ -38,7 +38,7 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
         if (statement.relations[i]->only) continue;
         TRY(lock_descendants(tables[i]->oid, RelationLockMode::kAccessExclusive, context));
         for (RelationPtr& descendant :
-             descendants_of(tables[i]->oid, context.catalog(), Detaching::kLeftOut)) {
+             descendants_of(tables[i]->oid, context.catalog(), DetachPolicy::kLeftOut)) {
             const bool is_of_another =
                 descendant->temporary && context.catalog().schema(descendant->schema)->name !=
                                              context.temporary_schema_name();
@@ -99,14 +99,14 @@ Result<std::string> execute_truncate(const ast::Statement& syntax, StatementCont
         context.counts().truncated(table->oid, known ? static_cast<std::int64_t>(known->rows) : 0);
         drop_storage(*table, context);
         RelationDescriptor changed = *table;
-        TRY(renew_storage(changed, context));
+        TRY(allocate_new_storage(changed, context));
         TRY(context.store().put(changed));
         if (statement.restart_identity) {
             for (const auto& [oid, sequence] : context.catalog().relations()) {
                 if (!sequence->sequence || sequence->sequence->owner_table != table->oid) continue;
                 TRY(require_owner(*sequence, context));
                 RelationDescriptor restarted = *sequence;
-                context.forget_sequence_on_commit(oid, restarted.sequence->generation);
+                context.discard_sequence_on_commit(oid, restarted.sequence->generation);
                 restarted.sequence->generation = TRY(context.new_oid());
                 restarted.sequence->restart.reset();
                 TRY(context.store().put(restarted));

@@ -146,7 +146,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
         view.row_array = existing->row_array;
         TRY(context.transaction().lock_relation(view.oid, RelationLockMode::kAccessExclusive));
     } else {
-        TRY(take_oids(view, context));
+        TRY(allocate_relation_oids(view, context));
         TRY(claim_relation_name(view.schema, view.name, view.oid, context));
     }
     TRY(context.store().put(view));

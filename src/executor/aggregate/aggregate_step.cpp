@@ -6,8 +6,8 @@ AggregateSteps::AggregateSteps(const std::vector<ExprPtr>& aggregates, ExecConte
     for (const ExprPtr& expr : aggregates) {
         AggregateStep step;
         step.call = &expr->get<AggregateCall>();
-        step.own = OwnAggregate::of(*step.call->function, *expr, context);
-        step.spec = step.own ? &OwnAggregate::kSpec : step.call->function->spec;
+        step.own = UserAggregate::of(*step.call->function, *expr, context);
+        step.spec = step.own ? &UserAggregate::kSpec : step.call->function->spec;
         step.result = expr->type;
         step.arguments = make_evaluators(expr->children, context);
         if (step.call->filter) step.filter = make_evaluator(*step.call->filter, context);

@@ -2,7 +2,7 @@
 
 #include <cstddef>
 
-#include "executor/aggregate/own_aggregate.h"
+#include "executor/aggregate/user_aggregate.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_table.h"
 
@@ -11,7 +11,7 @@ namespace aerolith {
 /// One aggregate call with its compiled argument, FILTER and ORDER BY expressions.
 struct AggregateStep {
     const AggregateSpec* spec = nullptr;
-    std::shared_ptr<const OwnAggregate> own;  // null for a built-in aggregate
+    std::shared_ptr<const UserAggregate> own;  // null for a built-in aggregate
     const AggregateCall* call = nullptr;
     Type result;
     std::vector<Type> argument_types;

@@ -77,9 +77,9 @@ GroupCache::Slot& GroupCache::slot_of(std::uint64_t word) {
 bool GroupCache::find(const std::vector<Vector>& values, std::size_t rows, std::size_t group_count,
                       std::vector<std::uint32_t>& groups, Selection& unknown) {
     std::size_t slots = std::bit_ceil(std::max<std::size_t>(group_count * 4, 256));
-    if (group_count == 0 || slots > most_slots_ || !pack(values, rows)) return false;
+    if (group_count == 0 || slots > max_slots_ || !pack(values, rows)) return false;
     // Many dictionary entries may map to one group, so the cache can fill up with few groups.
-    if (used_ * 2 >= slots_.size() && slots_.size() * 2 <= std::min(most_slots_, 4 * kVectorSize))
+    if (used_ * 2 >= slots_.size() && slots_.size() * 2 <= std::min(max_slots_, 4 * kVectorSize))
         slots = std::max(slots, slots_.size() * 2);
     if (slots > slots_.size()) clear(slots);
     groups.resize(rows);

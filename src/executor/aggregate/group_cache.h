@@ -11,7 +11,7 @@ namespace aerolith {
 /// have several words.
 class GroupCache {
   public:
-    explicit GroupCache(std::size_t most_bytes) : most_slots_(most_bytes / sizeof(Slot)) {}
+    explicit GroupCache(std::size_t max_bytes) : max_slots_(max_bytes / sizeof(Slot)) {}
 
     /// Sets groups[row] for each cached row and appends the other rows to `unknown`. Returns false if the cache does
     /// not apply: the values do not pack into a word, or `group_count` is 0 or too large.
@@ -37,7 +37,7 @@ class GroupCache {
     Slot& slot_of(std::uint64_t word);
     void clear(std::size_t slots);
 
-    const std::size_t most_slots_;
+    const std::size_t max_slots_;
     std::vector<Column> columns_;
     std::vector<std::uint64_t> words_;  // packed key of each row
     std::vector<Slot> slots_;

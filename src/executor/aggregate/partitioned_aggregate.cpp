@@ -76,7 +76,7 @@ Result<PartitionRuns> partition_rows(const PhysicalAggregate& node, ParallelPipe
 
 Result<bool> run_partitioned_aggregate(const PhysicalAggregate& node, ExecContext& context,
                                        PushTarget& target) {
-    const WorkDivision division{node.division.workers, 0};
+    const Parallelism division{node.division.workers, 0};
     ParallelPipeline pipeline({node.child(), division, node.child()}, context);
     if (!TRY(pipeline.prepare())) return false;
     PartitionRuns rows = TRY(partition_rows(node, pipeline));

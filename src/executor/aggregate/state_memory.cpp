@@ -7,11 +7,10 @@
 namespace aerolith {
 
 Status check_state_memory(std::size_t bytes) {
-    static const std::size_t kMost = machine_memory_bytes() / 4;
-    if (bytes <= kMost) return {};
+    static const std::size_t kMax = machine_memory_bytes() / 4;
+    if (bytes <= kMax) return {};
     return Error(SqlState::kOutOfMemory, "out of memory")
-        .detail(
-            fmt::format("Aggregate states would need more than {} MB.", kMost >> 20));
+        .detail(fmt::format("Aggregate states would need more than {} MB.", kMax >> 20));
 }
 
 }  // namespace aerolith

@@ -1,8 +1,8 @@
 #include "executor/bitmap/bitmap_scan.h"
 
 #include "executor/bitmap/impact_order.h"
-#include "executor/bitmap/named_rows.h"
-#include "executor/bitmap/searched_rows.h"
+#include "executor/bitmap/index_search_result.h"
+#include "executor/bitmap/key_list_cursor.h"
 #include "executor/operators/segment_scan.h"
 #include "executor/rows/table_format.h"
 
@@ -32,7 +32,7 @@ class BitmapScan final : public Operator {
             is_part ? *context_.part : KeySpan::of_prefix(index_prefix(node_.table->storage));
         // A worker's key ranges are usually ascending, so its index search can be continued.
         if (!is_part || !rows_ || span.start < searched_to_)
-            rows_ = TRY(SearchedRows::open(node_, context_));
+            rows_ = TRY(IndexSearchResult::open(node_, context_));
         searched_to_ = span.end;
         if (rows_->are_all())
             TRY(push_all(*TRY(context_.transaction.scan(context_.snapshot, span)), target));
@@ -64,7 +64,7 @@ class BitmapScan final : public Operator {
         if (index && context_.transaction.isolation() != IsolationLevel::kSerializable)
             order = TRY(ImpactOrder::open(*node_.search, *index, context_, target));
         if (!order) return push_named(span, false, target);
-        std::unique_ptr<SearchedRows> all = std::move(rows_);
+        std::unique_ptr<IndexSearchResult> all = std::move(rows_);
         while (const auto more = order->next_stage()) {
             rows_ = TRY(all->narrowed(*more));
             TRY(push_named(span, false, *order, order.get()));
@@ -125,7 +125,7 @@ class BitmapScan final : public Operator {
         const bool is_sure = through && piece.cursor &&
                              (*through == kAlways || piece.cursor->is_unchanged_since(*through));
         if (!piece.cursor || (through && !is_sure && rows_->is_costly())) {
-            NamedRows named(*node_.table, keys, context_);
+            KeyListCursor named(*node_.table, keys, context_);
             return push_all(named, target, kVectorSize);
         }
         Conditions& asked = is_sure ? sure_ : unsure_;
@@ -152,7 +152,7 @@ class BitmapScan final : public Operator {
                             node_.types, chunk));
         const std::optional<Timestamp> exact_through = rows_->exact_through();
         if (exact_through == kAlways) return sure_.rows.push(chunk, target);
-        if (!exact_through || !rows_->is_costly() || may_be_away(*node_.table))
+        if (!exact_through || !rows_->is_costly() || may_be_remote(*node_.table))
             return unsure_.rows.push(chunk, target);
         // Rows not modified since the posting runs were written need no recheck.
         const Timestamp through = std::min(*exact_through, context_.snapshot.timestamp);
@@ -173,14 +173,14 @@ class BitmapScan final : public Operator {
         return true;
     }
 
-    static constexpr Timestamp kAlways = SearchedRows::kAlways;
+    static constexpr Timestamp kAlways = IndexSearchResult::kAlways;
 
     const PhysicalScan& node_;
     TableFormatPtr format_;
     Conditions unsure_, sure_;  // sure_ skips the recheck of index conditions
     ExecContext& context_;
     ScanCounter counter_;
-    std::unique_ptr<SearchedRows> rows_;
+    std::unique_ptr<IndexSearchResult> rows_;
     std::string searched_to_;
     KeyValueBatch batch_;
     RowBuffer row_;

@@ -10,8 +10,8 @@ namespace aerolith {
 namespace {
 
 /// Beyond these limits it is cheaper to rank all rows.
-constexpr std::size_t kMostLexemes = 6, kMostStages = 4096, kMostStagesRead = 512;
-constexpr std::uint64_t kMostRanksKept = 10'000;
+constexpr std::size_t kMaxLexemes = 6, kMaxStages = 4096, kMaxStagesRead = 512;
+constexpr std::uint64_t kMaxRanksKept = 10'000;
 
 /// Returns the impact bytes that the lexeme has in any row, plus that of the lowest impact.
 Result<std::set<std::uint8_t>> impacts_under(const std::string& prefix, const PostingParts& index,
@@ -41,7 +41,7 @@ Result<std::unique_ptr<ImpactOrder>> ImpactOrder::open(const BitmapSearch& searc
     std::unique_ptr<ImpactOrder> order(new ImpactOrder(ranked, context, target));
     order->most_ = TRY(row_bound(*ranked.sort, context));
     const Value query = TRY(evaluate_scalar(*ranked.rank->children[1], context));
-    if (query.is_null() || order->most_ == 0 || order->most_ > kMostRanksKept ||
+    if (query.is_null() || order->most_ == 0 || order->most_ > kMaxRanksKept ||
         !TRY(order->make_stages(TRY(fts::TsQuery::decode(query.as<std::string_view>())), index)))
         order.reset();
     return order;
@@ -49,7 +49,7 @@ Result<std::unique_ptr<ImpactOrder>> ImpactOrder::open(const BitmapSearch& searc
 
 Result<bool> ImpactOrder::make_stages(const fts::TsQuery& query, const PostingParts& index) {
     const std::vector<const fts::QueryNode*> lexemes = query.lexemes();
-    if (lexemes.size() > kMostLexemes ||
+    if (lexemes.size() > kMaxLexemes ||
         std::ranges::any_of(query.nodes, &fts::QueryNode::is_prefix))
         return false;
     stages_.emplace_back();
@@ -57,16 +57,17 @@ Result<bool> ImpactOrder::make_stages(const fts::TsQuery& query, const PostingPa
         const auto column = static_cast<char>(ranked_.column);
         terms_.push_back({column + impact_prefix(lexeme->text), column + lexeme->text + '\0'});
         const auto impacts = TRY(impacts_under(terms_.back().term, index, context_));
-        if (stages_.size() * impacts.size() > kMostStages) return false;
+        if (stages_.size() * impacts.size() > kMaxStages) return false;
         for (const Stage& stage : std::exchange(stages_, {}))
             for (std::uint8_t byte : impacts)
                 stages_.emplace_back(stage).impacts.emplace_back(byte);
     }
     if (stages_.size() == 1) return false;
-    for (Stage& stage : stages_) stage.greatest_rank = fts::greatest_rank(query, stage.impacts);
+    for (Stage& stage : stages_)
+        stage.rank_upper_bound = fts::rank_upper_bound(query, stage.impacts);
     std::ranges::reverse(stages_);
     std::ranges::stable_sort(stages_.begin(), stages_.end() - 1, std::greater(),
-                             &Stage::greatest_rank);
+                             &Stage::rank_upper_bound);
     return true;
 }
 
@@ -74,18 +75,19 @@ bool ImpactOrder::is_out_of_reach(double rank) const {
     return highest_.size() == most_ && rank < highest_.top();
 }
 
-std::optional<std::vector<SearchedRows::FurtherTerm>> ImpactOrder::next_stage() {
-    if (is_full() || next_ + 1 == stages_.size() || next_ == kMostStagesRead || !wants_others())
+std::optional<std::vector<IndexSearchResult::ExtraTerm>> ImpactOrder::next_stage() {
+    if (is_full() || next_ + 1 == stages_.size() || next_ == kMaxStagesRead || !wants_others())
         return std::nullopt;
     const Stage& stage = stages_[next_++];
     // The rank of a single occurrence of a single lexeme depends only on its weight, and no other set of positions
     // ranks within this tolerance of it.
     constexpr double kNearly = 1 - 1e-4;
     const bool are_tied = terms_.size() == 1 && stage.impacts[0].positions() == 1;
-    tied_rank_ = are_tied && ranked_.first_wins_tie ? std::optional(stage.greatest_rank * kNearly)
-                                                    : std::nullopt;
+    tied_rank_ = are_tied && ranked_.first_wins_tie
+                     ? std::optional(stage.rank_upper_bound * kNearly)
+                     : std::nullopt;
     unbeaten_ = 0;
-    std::vector<SearchedRows::FurtherTerm> terms;
+    std::vector<IndexSearchResult::ExtraTerm> terms;
     for (std::size_t i = 0; i < terms_.size(); ++i)
         if (const fts::Impact impact = stage.impacts[i]; !impact.is_least())
             terms.emplace_back(terms_[i]).term += static_cast<char>(impact.byte());

@@ -4,7 +4,7 @@
 #include <queue>
 
 #include "common/arena.h"
-#include "executor/bitmap/searched_rows.h"
+#include "executor/bitmap/index_search_result.h"
 #include "executor/expression/evaluator.h"
 #include "executor/inverted/posting_keys.h"
 #include "functions/full_text/rank.h"
@@ -25,10 +25,10 @@ class ImpactOrder final : public PushTarget {
 
     /// Advances to the next stage and returns the additional terms that its rows must have, or nullopt if no stage is
     /// left to run.
-    std::optional<std::vector<SearchedRows::FurtherTerm>> next_stage();
+    std::optional<std::vector<IndexSearchResult::ExtraTerm>> next_stage();
     /// Returns true if rows outside the stages run so far could still be in the result. Call after the last stage.
     bool wants_others() const {
-        return is_full() || !is_out_of_reach(stages_[next_].greatest_rank);
+        return is_full() || !is_out_of_reach(stages_[next_].rank_upper_bound);
     }
     /// Returns true if the set of seen rows has used up work_mem. The current stage must then be abandoned.
     bool is_full() const { return room_ == 0; }
@@ -48,7 +48,7 @@ class ImpactOrder final : public PushTarget {
   private:
     struct Stage {
         std::vector<fts::Impact> impacts;  // per lexeme; the lowest impact matches any
-        double greatest_rank = 0;
+        double rank_upper_bound = 0;
     };
     ImpactOrder(const RankedSearch& ranked, ExecContext& context, PushTarget& target);
     Result<bool> make_stages(const fts::TsQuery& query, const PostingParts& index);
@@ -59,7 +59,7 @@ class ImpactOrder final : public PushTarget {
     PushTarget& target_;
     const EvaluatorPtr rank_;
     std::uint64_t most_ = 0;
-    std::vector<SearchedRows::FurtherTerm> terms_;  // per lexeme, without the impact byte
+    std::vector<IndexSearchResult::ExtraTerm> terms_;  // per lexeme, without the impact byte
     std::vector<Stage> stages_;  // the last stage matches any impact and is never returned
     std::size_t next_ = 0;
     /// If all rows of the stage have the same rank: a value slightly below that rank. `unbeaten_` counts the rows that

@@ -8,9 +8,9 @@ namespace aerolith {
 namespace {
 
 /// Leapfrog intersection: each cursor seeks to the position of another until all are at the same row.
-class CommonRows final : public RowCursor {
+class IntersectionCursor final : public RowCursor {
   public:
-    explicit CommonRows(std::vector<RowCursorPtr> parts) : parts_(std::move(parts)) {}
+    explicit IntersectionCursor(std::vector<RowCursorPtr> parts) : parts_(std::move(parts)) {}
 
     Result<bool> seek(std::string_view row) override {
         if (!row_.empty() && compare_short(row_, row) >= 0) return true;
@@ -33,9 +33,9 @@ class CommonRows final : public RowCursor {
     std::vector<RowCursorPtr> parts_;
 };
 
-class UnitedRows final : public RowCursor {
+class UnionCursor final : public RowCursor {
   public:
-    explicit UnitedRows(std::vector<RowCursorPtr> parts) : heap_(std::move(parts)) {}
+    explicit UnionCursor(std::vector<RowCursorPtr> parts) : heap_(std::move(parts)) {}
 
     Result<bool> seek(std::string_view row) override {
         if (heap_.size() == 1) {
@@ -146,23 +146,23 @@ Result<bool> RowCursor::read(std::string& position, std::optional<std::string_vi
     return true;
 }
 
-RowCursorPtr common_rows(std::vector<RowCursorPtr> parts) {
+RowCursorPtr intersect_cursors(std::vector<RowCursorPtr> parts) {
     std::erase(parts, nullptr);
-    if (parts.size() > 1) return std::make_unique<CommonRows>(std::move(parts));
+    if (parts.size() > 1) return std::make_unique<IntersectionCursor>(std::move(parts));
     return parts.empty() ? nullptr : std::move(parts[0]);
 }
 
-RowCursorPtr united_rows(std::vector<RowCursorPtr> parts) {
+RowCursorPtr union_cursors(std::vector<RowCursorPtr> parts) {
     if (std::count(parts.begin(), parts.end(), nullptr) > 0) return nullptr;
     if (parts.size() == 1) return std::move(parts[0]);
-    return std::make_unique<UnitedRows>(std::move(parts));
+    return std::make_unique<UnionCursor>(std::move(parts));
 }
 
 RowCursorPtr rows_of_at_least(std::size_t minimum, std::vector<RowCursorPtr> parts) {
     return std::make_unique<QuorumRows>(minimum, std::move(parts));
 }
 
-bool GatheredRows::add(std::string_view row, std::size_t& room) {
+bool SortedRowBuffer::add(std::string_view row, std::size_t& room) {
     const std::size_t bytes = row.size() + sizeof(std::string_view);
     if (bytes > room) return false;
     room -= bytes;
@@ -170,7 +170,7 @@ bool GatheredRows::add(std::string_view row, std::size_t& room) {
     return true;
 }
 
-Result<bool> GatheredRows::seek(std::string_view row) {
+Result<bool> SortedRowBuffer::seek(std::string_view row) {
     auto is_before = [compared = 0u](std::string_view left, std::string_view right) mutable {
         if (++compared % 65536 == 0) stop_point();
         return compare_short(left, right) < 0;

@@ -53,14 +53,14 @@ class RowCursor {
 using RowCursorPtr = std::unique_ptr<RowCursor>;
 
 /// Returns the intersection of the cursors.
-RowCursorPtr common_rows(std::vector<RowCursorPtr> parts);
+RowCursorPtr intersect_cursors(std::vector<RowCursorPtr> parts);
 /// Returns the union of the cursors.
-RowCursorPtr united_rows(std::vector<RowCursorPtr> parts);
+RowCursorPtr union_cursors(std::vector<RowCursorPtr> parts);
 /// Returns the rows that at least `minimum` of the cursors match. REQUIRES: minimum >= 1, and no cursor is null.
 RowCursorPtr rows_of_at_least(std::size_t minimum, std::vector<RowCursorPtr> parts);
 
 /// A cursor over rows that are collected in any order and sorted on the first seek().
-class GatheredRows final : public RowCursor {
+class SortedRowBuffer final : public RowCursor {
   public:
     /// Adds a row and subtracts its size from the memory budget `room`. Returns false if the budget is too small.
     bool add(std::string_view row, std::size_t& room);

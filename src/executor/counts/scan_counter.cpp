@@ -17,7 +17,7 @@ void add_searched_indexes(const RowSearch& search, const RelationDescriptor& tab
 ScanCounter::ScanCounter(const PhysicalScan& scan, const ExecContext& context)
     : scan_(scan),
       context_(context),
-      counts_(scan.by_place ? nullptr : context.counts),
+      counts_(scan.by_ctid ? nullptr : context.counts),
       database_(context.database),
       table_(scan.table->oid) {
     if (scan.search) {

@@ -14,8 +14,9 @@
 namespace aerolith {
 namespace {
 
-Error damaged_fragment() {
-    return Error(SqlState::kProtocolViolation, "received an invalid plan fragment from another node");
+Error invalid_fragment() {
+    return Error(SqlState::kProtocolViolation,
+                 "received an invalid plan fragment from another node");
 }
 
 FormatSettings format_of(const OpenFragment& request) {
@@ -40,7 +41,7 @@ bool is_valid(const OpenFragment& request) {
     return request.date_style <= DateStyle::kGerman && request.date_order <= DateOrder::kYmd &&
            request.interval_style <= IntervalStyle::kIso8601 &&
            request.bytea_output <= ByteaOutput::kEscape && request.extra_float_digits >= -15 &&
-           request.extra_float_digits <= 3 && request.filter_bytes <= KeyFilter::kMostBytes;
+           request.extra_float_digits <= 3 && request.filter_bytes <= KeyFilter::kMaxBytes;
 }
 
 /// Visits the plan in pre-order.
@@ -105,9 +106,9 @@ FragmentRun::~FragmentRun() = default;
 Result<std::shared_ptr<FragmentRun>> FragmentRun::create(RaftNode owner, OpenFragment request,
                                                          FragmentHost& host,
                                                          FragmentService& service) {
-    if (!is_valid(request)) return damaged_fragment();
+    if (!is_valid(request)) return invalid_fragment();
     std::shared_ptr<FragmentRun> run(new FragmentRun(owner, std::move(request), host, service));
-    if (run->request_.named_zone && !run->format_.time_zone) return damaged_fragment();
+    if (run->request_.named_zone && !run->format_.time_zone) return invalid_fragment();
     return run;
 }
 
@@ -118,7 +119,7 @@ void FragmentRun::cancel() {
 
 Status FragmentRun::prepare(CancelToken& cancel) {
     transaction_ = host_.transactions.begin(*slot_, {.read_only = true});
-    snapshot_ = TRY(transaction_->snapshot_as_of(request_.snapshot, Reach::kRetainedTables));
+    snapshot_ = TRY(transaction_->snapshot_as_of(request_.snapshot, HistoryScope::kRetainedTables));
     TRY(decode(cancel));
     if (plan_->kind == PlanKind::kAggregate)
         types_ = partial_types(static_cast<const PhysicalAggregate&>(*plan_));
@@ -135,9 +136,9 @@ Status FragmentRun::prepare(CancelToken& cancel) {
 
 Status FragmentRun::find_source() {
     scope_.source = pipeline_of(*plan_).pipeline_source();
-    if (!scope_.source) return damaged_fragment();
+    if (!scope_.source) return invalid_fragment();
     if (scope_.source->kind != PlanKind::kHashJoin) return {};
-    if (request_.sides.size() != 2) return damaged_fragment();
+    if (request_.sides.size() != 2) return invalid_fragment();
     partitions_ =
         std::make_unique<RemotePartitions>(owner_, *scope_.source, std::move(request_.sides));
     scope_.partitions = partitions_.get();
@@ -153,9 +154,10 @@ Status FragmentRun::decode(CancelToken& cancel) {
         TRY(decode_plan(request_.plan, [&](Oid oid, std::uint64_t digest) -> Result<RelationPtr> {
             RelationPtr relation = catalog->relation(oid);
             if (relation && relation_digest(*relation) == digest) return relation;
-            return Error(SqlState::kProtocolViolation, "cannot run plan fragment: a table definition differs between nodes");
+            return Error(SqlState::kProtocolViolation,
+                         "cannot run plan fragment: a table definition differs between nodes");
         }));
-    if (encode_plan(*plan_) != request_.plan) return damaged_fragment();
+    if (encode_plan(*plan_) != request_.plan) return invalid_fragment();
     request_.plan.clear();
     if (plan_->kind == PlanKind::kSort && request_.row_bound < INT64_MAX) {
         static_cast<PhysicalSort&>(*plan_).limit =
@@ -251,7 +253,7 @@ Result<PartRows> FragmentRun::fetch(std::uint32_t number) {
         auto found = parts_.find(number);
         if (found != parts_.end()) part = found->second;
     }
-    if (!part) return damaged_fragment();
+    if (!part) return invalid_fragment();
     PartRows answer;
     while (part->next_page < part->rows.pages() && answer.rows.size() < kAnswerBytes) {
         RowPagePtr page = TRY(part->rows.page(part->next_page++));

@@ -7,7 +7,7 @@ namespace aerolith {
 namespace {
 
 /// A peer that has more open at once must be leaking them.
-constexpr std::size_t kMostFragments = 4096;
+constexpr std::size_t kMaxFragments = 4096;
 
 Error no_such_fragment() {
     return Error(SqlState::kProtocolViolation, "requested plan fragment is not open on this node");
@@ -156,8 +156,10 @@ Result<std::string> FragmentService::open(RaftNode from, OpenFragment request,
         // A coordinator that gives up sends its cancellation before the close message, so this check catches a close
         // that has already arrived.
         TRY(cancel.check());
-        if (ending_ || runs_.size() >= kMostFragments)
-            return Error(SqlState::kCannotConnectNow, "cannot open plan fragment: the node is stopping or has too many open fragments");
+        if (ending_ || runs_.size() >= kMaxFragments)
+            return Error(
+                SqlState::kCannotConnectNow,
+                "cannot open plan fragment: the node is stopping or has too many open fragments");
         if (!runs_.emplace(key, run).second) return no_such_fragment();
     }
     bool threw = false;
@@ -170,13 +172,15 @@ Result<std::string> FragmentService::open(RaftNode from, OpenFragment request,
 Result<std::string> FragmentService::called(RaftNode from, std::string_view bytes,
                                             CancelToken& cancel) {
     Call call(*this);
-    if (!call.admitted()) return Error(SqlState::kCannotConnectNow, "node is not accepting plan fragments");
+    if (!call.admitted())
+        return Error(SqlState::kCannotConnectNow, "node is not accepting plan fragments");
     FieldReader reader(bytes);
     std::uint8_t version = 0;
     FragmentRequest kind{};
     reader(version, kind);
     if (version != kFragmentVersion)
-        return Error(SqlState::kProtocolViolation, "plan fragment request has an unsupported protocol version");
+        return Error(SqlState::kProtocolViolation,
+                     "plan fragment request has an unsupported protocol version");
     Fiber::current()->move_to(host_->workers);
     StatementUse use{cancel};
     return metered(use, [&] { return answer(from, kind, reader, cancel); });
@@ -210,10 +214,11 @@ Result<std::string> FragmentService::answer(RaftNode from, FragmentRequest kind,
         case FragmentRequest::kFetchKeys: {
             auto request = TRY(read_request<FetchKeys>(reader));
             const RunPtr run = TRY(find(from, request.fragment));
-            return encode_answer(KeptKeys{run->exchange_rows()->keys().encode()});
+            return encode_answer(FetchKeysResponse{run->exchange_rows()->keys().encode()});
         }
         default:
-            return Error(SqlState::kProtocolViolation, "received an unknown plan fragment request from another node");
+            return Error(SqlState::kProtocolViolation,
+                         "received an unknown plan fragment request from another node");
     }
 }
 

@@ -8,7 +8,7 @@ namespace aerolith {
 namespace {
 
 constexpr double kBytesPerKey = 1.5;
-constexpr std::size_t kLeastBytes = 1024;
+constexpr std::size_t kMinBytes = 1024;
 /// Arbitrary odd multipliers, so that each word of a block uses different bits of the hash.
 constexpr std::uint32_t kFactors[] = {0x9e3779b1, 0x85ebca77, 0xc2b2ae3d, 0x27d4eb2f,
                                       0x165667b1, 0xd3a2646d, 0xfd7046c5, 0xb55a4f09};
@@ -16,14 +16,15 @@ constexpr std::uint32_t kFactors[] = {0x9e3779b1, 0x85ebca77, 0xc2b2ae3d, 0x27d4
 }  // namespace
 
 std::size_t KeyFilter::bytes_for(double keys) {
-    const double bytes = std::max<double>(keys * kBytesPerKey, kLeastBytes);
-    if (bytes > static_cast<double>(kMostBytes)) return 0;
+    const double bytes = std::max<double>(keys * kBytesPerKey, kMinBytes);
+    if (bytes > static_cast<double>(kMaxBytes)) return 0;
     return static_cast<std::size_t>(bytes) / sizeof(Block) * sizeof(Block);
 }
 
 Result<KeyFilter> KeyFilter::decode(std::string_view bytes) {
-    if (bytes.size() > kMostBytes || bytes.size() % sizeof(Block) != 0)
-        return Error(SqlState::kProtocolViolation, "received an invalid Bloom filter from another node");
+    if (bytes.size() > kMaxBytes || bytes.size() % sizeof(Block) != 0)
+        return Error(SqlState::kProtocolViolation,
+                     "received an invalid Bloom filter from another node");
     KeyFilter filter(bytes.size());
     if (!bytes.empty()) std::memcpy(filter.blocks_.data(), bytes.data(), bytes.size());
     return filter;

@@ -13,8 +13,8 @@ namespace aerolith {
 /// positive rate is about 1%.
 class KeyFilter {
   public:
-    static constexpr std::size_t kMostBytes = 4u << 20;
-    /// Returns the filter size in bytes for `keys` keys, or 0 if that would exceed kMostBytes.
+    static constexpr std::size_t kMaxBytes = 4u << 20;
+    /// Returns the filter size in bytes for `keys` keys, or 0 if that would exceed kMaxBytes.
     static std::size_t bytes_for(double keys);
 
     /// Creates an empty filter, which ignores add() and passes every key.
@@ -44,7 +44,7 @@ class KeyFilter {
 
 /// How one side of a partitioned join uses Bloom filters.
 struct KeyFiltering {
-    KeyFilter partners;  ///< rows that fail this filter are dropped; empty: none are
+    KeyFilter partners;            ///< rows that fail this filter are dropped; empty: none are
     std::size_t filter_bytes = 0;  ///< size of the filter to build from the kept rows; 0: none
 };
 

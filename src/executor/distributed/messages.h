@@ -21,8 +21,8 @@ namespace aerolith {
 // from all of them.
 
 enum class FragmentRequest : std::uint8_t {
-    kOpen = 1,  ///< sends the plan and the state shared by its parts
-    kRun = 2,  ///< runs the plan over one part
+    kOpen = 1,   ///< sends the plan and the state shared by its parts
+    kRun = 2,    ///< runs the plan over one part
     kFetch = 3,  ///< fetches the next rows of a part
     kClose = 4,  ///< cancels running parts; has no response
     kFetchPartition = 5,
@@ -64,7 +64,7 @@ struct OpenFragment {
     std::uint64_t work_mem = 0;
     std::uint64_t hash_mem = 0;
     std::int64_t temp_file_limit = 0;  ///< in kB; negative: unlimited
-    bool measures = false;  ///< collect statistics for EXPLAIN ANALYZE
+    bool measures = false;             ///< collect statistics for EXPLAIN ANALYZE
     // Session state on which shipped expressions can depend.
     std::int64_t transaction_time = 0;
     std::int64_t statement_time = 0;
@@ -112,17 +112,17 @@ struct FetchPartition {
 };
 struct PartitionRows {
     std::uint64_t next_block = 0;  ///< 0: no more rows
-    std::string rows;  ///< encode_rows() batches; the key is the last column
+    std::string rows;              ///< encode_rows() batches; the key is the last column
     void fields(auto& archive) { archive(next_block, rows); }
 };
 
-/// Requests the Bloom filter of the rows that an exchange fragment has kept. The response is KeptKeys.
+/// Requests the Bloom filter of the rows that an exchange fragment has kept. The response is FetchKeysResponse.
 struct FetchKeys {
     static constexpr FragmentRequest kKind = FragmentRequest::kFetchKeys;
     std::uint64_t fragment = 0;
     void fields(auto& archive) { archive(fragment); }
 };
-struct KeptKeys {
+struct FetchKeysResponse {
     std::string filter;  ///< an encoded KeyFilter
     void fields(auto& archive) { archive(filter); }
 };
@@ -150,9 +150,9 @@ struct NodeMeasurement {
 /// The response to kRun and kFetch.
 struct PartRows {
     bool last = false;
-    std::string rows;  ///< encode_rows() batches
-    std::uint64_t kept = 0;  ///< rows that an exchange kept on the node
-    std::int64_t nanoseconds = 0;  ///< run time of the part; only for kRun
+    std::string rows;                           ///< encode_rows() batches
+    std::uint64_t kept = 0;                     ///< rows that an exchange kept on the node
+    std::int64_t nanoseconds = 0;               ///< run time of the part; only for kRun
     std::vector<NodeMeasurement> measurements;  ///< in pre-order; only if `last`
     void fields(auto& archive) { archive(last, rows, kept, nanoseconds, measurements); }
 };

@@ -62,7 +62,8 @@ Result<std::vector<RowRun>> take_share(RaftNode owner, std::uint64_t fragment,
 }
 
 Result<KeyFilter> fetch_keys(RaftNode node, std::uint64_t fragment, ExecContext& context) {
-    return KeyFilter::decode(TRY(call<KeptKeys>(node, FetchKeys{fragment}, context)).filter);
+    return KeyFilter::decode(
+        TRY(call<FetchKeysResponse>(node, FetchKeys{fragment}, context)).filter);
 }
 
 Result<std::vector<RowRun>> RemotePartitions::take(std::size_t side, std::size_t partition,

@@ -20,14 +20,14 @@ std::uint64_t new_fragment_number() {
     return next.fetch_add(1, std::memory_order_relaxed);
 }
 
-bool concerns_node(const Error& error) {
+bool is_node_failure(const Error& error) {
     static constexpr std::string_view kClasses[] = {"08", "0A", "25", "53", "55",
                                                     "57", "58", "72", "XX"};
     return std::ranges::find(kClasses, sqlstate_code(error.state()).substr(0, 2)) !=
            std::end(kClasses);
 }
 
-FragmentOrder order_fragment(FragmentParts parts, ExecContext& context) {
+EncodedFragment encode_fragment(FragmentParts parts, ExecContext& context) {
     const PhysicalNode& fragment = parts.plan;
     SessionSlot& session = context.transaction.session();
     const FormatSettings& format = context.eval.format();
@@ -57,20 +57,21 @@ FragmentOrder order_fragment(FragmentParts parts, ExecContext& context) {
     request.time_zone = format.time_zone_name;
     request.seconds_east = format.fixed_offset_seconds;
     request.named_zone = format.time_zone != nullptr;
-    FragmentOrder order{request.fragment, encode_fragment_request(request), fragment.types};
+    EncodedFragment order{request.fragment, encode_fragment_request(request), fragment.types};
     if (fragment.kind == PlanKind::kAggregate)
         order.types = partial_types(static_cast<const PhysicalAggregate&>(fragment));
     return order;
 }
 
-RemoteFragment::RemoteFragment(const FragmentOrder& order, RaftNode node, ExecContext& context)
+RemoteFragment::RemoteFragment(const EncodedFragment& order, RaftNode node, ExecContext& context)
     : order_(order), node_(node), context_(context) {}
 
 Result<std::string> RemoteFragment::call(std::string request, Deadline deadline) {
     Result<std::string> answer =
         context_.cluster->network().call(node_, PeerService::kFragments, std::move(request),
                                          deadline, &context_.transaction.session().cancel());
-    if (!answer.ok() && concerns_node(answer.error())) lost_.store(true, std::memory_order_relaxed);
+    if (!answer.ok() && is_node_failure(answer.error()))
+        lost_.store(true, std::memory_order_relaxed);
     return answer;
 }
 
@@ -78,7 +79,9 @@ Status RemoteFragment::open() {
     if (opened_.load(std::memory_order_acquire)) return {};
     std::lock_guard lock(opening_);
     if (opened_.load(std::memory_order_relaxed)) return {};
-    if (lost()) return Error(SqlState::kConnectionFailure, "cannot open plan fragment: the remote node is unavailable");
+    if (lost())
+        return Error(SqlState::kConnectionFailure,
+                     "cannot open plan fragment: the remote node is unavailable");
     asked_.store(true, std::memory_order_relaxed);
     TRY(call(order_.request, Deadline::after(kOpening * failure_timeout_scale)));
     if (context_.trace)

@@ -13,34 +13,34 @@
 namespace aerolith {
 
 /// A serialized request to open a fragment, identical for all nodes that run it.
-struct FragmentOrder {
+struct EncodedFragment {
     std::uint64_t fragment = 0;
-    std::string request;  // an encoded OpenFragment
+    std::string request;      // an encoded OpenFragment
     std::vector<Type> types;  // of the result rows
 };
 /// Returns a fresh fragment id. Ids start at a random value in each process. Thread-safe.
 std::uint64_t new_fragment_number();
 
-/// The inputs of order_fragment().
+/// The inputs of encode_fragment().
 struct FragmentParts {
     std::uint64_t number = 0;
     const PhysicalNode& plan;
-    std::uint64_t bound = 0;  ///< row limit if the root is a sort
+    std::uint64_t bound = 0;           ///< row limit if the root is a sort
     std::vector<std::string> shipped;  ///< build-side rows of each hash join
-    std::vector<ExchangeSide> sides;  ///< inputs of a partitioned join
-    const KeyFiltering& filtering;  ///< used if the root is an exchange
+    std::vector<ExchangeSide> sides;   ///< inputs of a partitioned join
+    const KeyFiltering& filtering;     ///< used if the root is an exchange
 };
 /// Serializes a fragment together with the statement's snapshot, parameters and settings.
-FragmentOrder order_fragment(FragmentParts parts, ExecContext& context);
+EncodedFragment encode_fragment(FragmentParts parts, ExecContext& context);
 
 /// Returns true if the error comes from the node or the network rather than from the data, so the work may succeed on
 /// another node.
-bool concerns_node(const Error& error);
+bool is_node_failure(const Error& error);
 
 /// The coordinator's handle to a fragment on one other node. Several fibers may call run() concurrently.
 class RemoteFragment {
   public:
-    RemoteFragment(const FragmentOrder& order, RaftNode node, ExecContext& context);
+    RemoteFragment(const EncodedFragment& order, RaftNode node, ExecContext& context);
     ~RemoteFragment();
     RemoteFragment(const RemoteFragment&) = delete;
     RemoteFragment& operator=(const RemoteFragment&) = delete;
@@ -69,7 +69,7 @@ class RemoteFragment {
     template <class Request>
     Result<PartRows> ask(const Request& request);
 
-    const FragmentOrder& order_;
+    const EncodedFragment& order_;
     const RaftNode node_;
     ExecContext& context_;
     FiberMutex opening_;

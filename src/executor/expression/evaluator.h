@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "executor/context.h"
-#include "executor/expression/row_pace.h"
+#include "executor/expression/batch_sizer.h"
 #include "planner/logical/expr.h"
 
 namespace aerolith {
@@ -44,7 +44,7 @@ class Predicate {
 
   private:
     std::vector<EvaluatorPtr> conditions_;
-    RowPace pace_;
+    BatchSizer pace_;
 };
 
 /// Returns a chunk with one row and no columns, the input for evaluating constant expressions.

@@ -68,7 +68,7 @@ class FunctionNode final : public Evaluator {
     }
 
     /// Evaluates one row without allocating or retaining a full vector. Used within a plan, whose operators may outlive
-    /// the statement (operators/renewable.h), and for the first call, which is usually the only one.
+    /// the statement (operators/reusable.h), and for the first call, which is usually the only one.
     Result<Vector> call_for_one() {
         Vector value(type_, kFewRows);
         Status status = call_function(function_, context_.eval, arguments_, 1, value);
@@ -91,7 +91,7 @@ class FunctionNode final : public Evaluator {
 
     /// No caller will retry with fewer rows, so evaluate row by row, up to an eighth of the machine's memory.
     Status call_in_pieces(std::size_t count) {
-        static const std::size_t kMost = machine_memory_bytes() / 8;
+        static const std::size_t kMax = machine_memory_bytes() / 8;
         Vector all(type_, count);
         for (std::size_t row = 0; row < count; ++row) {
             TRY(context_.eval.check_interrupts());
@@ -102,9 +102,11 @@ class FunctionNode final : public Evaluator {
             out_.reset();
             TRY(call_function(function_, context_.eval, arguments, 1, out_));
             copy_rows(out_, 0, 1, all, row);
-            if (all.heap().bytes_reserved() > kMost)
+            if (all.heap().bytes_reserved() > kMax)
                 return Error(SqlState::kOutOfMemory, "out of memory")
-                    .detail(fmt::format("The function results for {} rows would need more than {} MB.", count, kMost >> 20));
+                    .detail(
+                        fmt::format("The function results for {} rows would need more than {} MB.",
+                                    count, kMax >> 20));
         }
         out_ = std::move(all);
         return {};

@@ -40,7 +40,7 @@ std::size_t count_nulls(const std::vector<Value>& values) {
 
 }  // namespace
 
-Status ForeignKeyWatch::add_referencing(const ForeignKeyUse& use, std::vector<Value> key) {
+Status ForeignKeyEventCollector::add_referencing(const ForeignKeyUse& use, std::vector<Value> key) {
     const ConstraintDescriptor& constraint = use.constraint();
     if (constraint.kind == 'x') {
         context_.foreign_key_events.add({ForeignKeyEvent::Kind::kUnique, use, std::move(key), {}});
@@ -69,18 +69,18 @@ Status ForeignKeyWatch::add_referencing(const ForeignKeyUse& use, std::vector<Va
     return {};
 }
 
-Status ForeignKeyWatch::inserted(const Chunk& rows) {
+Status ForeignKeyEventCollector::inserted(const Chunk& rows) {
     for (const ForeignKeyUse& use : node_.references) {
-        if (is_asleep() && use.constraint().kind == 'f') continue;
+        if (is_disabled() && use.constraint().kind == 'f') continue;
         for (std::size_t row = 0; row < rows.size; ++row)
             TRY(add_referencing(use, values_of(use.constraint().columns, node_.row, rows, row)));
     }
     return {};
 }
 
-Status ForeignKeyWatch::updated(const Chunk& before, const Chunk& after) {
+Status ForeignKeyEventCollector::updated(const Chunk& before, const Chunk& after) {
     for (const ForeignKeyUse& use : node_.references) {
-        if (is_asleep() && use.constraint().kind == 'f') continue;
+        if (is_disabled() && use.constraint().kind == 'f') continue;
         for (std::size_t row = 0; row < after.size; ++row) {
             std::vector<Value> key = values_of(use.constraint().columns, node_.row, after, row);
             const auto same = use.constraint().kind == 'x' ? same_images : same_values;
@@ -92,18 +92,19 @@ Status ForeignKeyWatch::updated(const Chunk& before, const Chunk& after) {
     return {};
 }
 
-void ForeignKeyWatch::deleted(const Chunk& rows) {
+void ForeignKeyEventCollector::deleted(const Chunk& rows) {
     for (const ForeignKeyUse& use : node_.referenced_by) add_referenced(use, rows, nullptr);
 }
 
-void ForeignKeyWatch::moved(const Chunk& before, const Chunk* after) {
+void ForeignKeyEventCollector::moved(const Chunk& before, const Chunk* after) {
     for (const ForeignKeyUse& use : node_.referenced_by) {
         const bool stays = is_part_of(*node_.route->table, use.referenced->oid, *context_.catalog);
         add_referenced(use, before, stays ? after : nullptr);
     }
 }
 
-std::vector<std::int16_t> ForeignKeyWatch::referenced_columns(const ForeignKeyUse& use) const {
+std::vector<std::int16_t> ForeignKeyEventCollector::referenced_columns(
+    const ForeignKeyUse& use) const {
     std::vector<std::int16_t> numbers = use.constraint().referenced_columns;
     if (use.referenced->oid == node_.table->oid) return numbers;
     for (std::int16_t& number : numbers)
@@ -111,9 +112,9 @@ std::vector<std::int16_t> ForeignKeyWatch::referenced_columns(const ForeignKeyUs
     return numbers;
 }
 
-void ForeignKeyWatch::add_referenced(const ForeignKeyUse& use, const Chunk& before,
-                                     const Chunk* after) {
-    if (is_asleep()) return;
+void ForeignKeyEventCollector::add_referenced(const ForeignKeyUse& use, const Chunk& before,
+                                              const Chunk* after) {
+    if (is_disabled()) return;
     const std::vector<std::int16_t> columns = referenced_columns(use);
     for (std::size_t row = 0; row < before.size; ++row) {
         std::vector<Value> old_key = values_of(columns, node_.row, before, row), new_key;

@@ -7,9 +7,9 @@ namespace aerolith {
 
 /// Queues the foreign key events caused by a statement's row changes, to be processed at the end of the statement.
 /// Chunks contain the table's live (not dropped) columns.
-class ForeignKeyWatch {
+class ForeignKeyEventCollector {
   public:
-    ForeignKeyWatch(const PhysicalModify& node, ExecContext& context)
+    ForeignKeyEventCollector(const PhysicalModify& node, ExecContext& context)
         : node_(node), context_(context) {}
 
     Status inserted(const Chunk& rows);
@@ -20,8 +20,8 @@ class ForeignKeyWatch {
 
   private:
     /// Returns true if foreign key enforcement is disabled for the session or the table.
-    bool is_asleep() const {
-        return !context_.keeps_foreign_keys || node_.table->triggers_disabled;
+    bool is_disabled() const {
+        return !context_.enforces_foreign_keys || node_.table->triggers_disabled;
     }
     /// Returns the referenced columns, numbered as in the modified table.
     std::vector<std::int16_t> referenced_columns(const ForeignKeyUse& use) const;

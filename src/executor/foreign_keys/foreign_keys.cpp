@@ -10,7 +10,7 @@
 #include "executor/triggers/trigger_batch.h"
 #include "functions/text/text_functions.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -234,8 +234,8 @@ std::string qualified_operator(std::string_view name, Type left, Type right,
     return fmt::format("OPERATOR(pg_catalog.{})", name);
 }
 
-Status settle_foreign_key(const ForeignKeyEvent& event, InternalQueries& queries,
-                          const FormatSettings& settings, bool at_commit) {
+Status process_constraint_event(const ForeignKeyEvent& event, InternalQueries& queries,
+                                const FormatSettings& settings, bool at_commit) {
     if (event.kind == ForeignKeyEvent::Kind::kTrigger) return fire_trigger(*event.trigger, queries);
     if (event.use.constraint().kind == 'x')
         return check_exclusion(event.use, event.key, queries, settings);
@@ -282,19 +282,19 @@ Result<std::map<Oid, std::int64_t>> count_trigger_events(const EventQueue& event
     return counts;
 }
 
-Status settle_or_defer(ForeignKeyEvent event, HeldKeys& held, ExecContext& context) {
+Status process_or_defer(ForeignKeyEvent event, HeldKeys& held, ExecContext& context) {
     InternalQueries& queries = *context.internal;
     if (!event.trigger && !TRY(held.renew(event))) return {};
     const bool waits = event.trigger
                            ? queries.is_deferred(trigger_of(*event.trigger))
                            : can_wait(event) && queries.is_deferred(event.use.constraint());
     if (waits) return queries.defer(std::move(event));
-    return settle_foreign_key(event, queries, context.eval.format(), false);
+    return process_constraint_event(event, queries, context.eval.format(), false);
 }
 
 }  // namespace
 
-Status settle_foreign_keys(ExecContext& context) {
+Status process_statement_events(ExecContext& context) {
     std::shared_ptr<StatementChanges> changes = std::exchange(context.trigger_state, nullptr);
     if (context.foreign_key_events.empty()) return {};
     const ScopedValue shared(context.internal->trigger_state,
@@ -310,12 +310,12 @@ Status settle_foreign_keys(ExecContext& context) {
                                queued.empty() ? context.internal->trigger_batch : &batch);
     while (!events.empty()) {
         std::vector<ForeignKeyEvent> next = TRY(events.pop_batch());
-        lock_referenced_ahead(next, context);
+        prelock_referenced_rows(next, context);
         for (ForeignKeyEvent& event : next) {
             TRY(context.eval.check_interrupts());
             if (event.trigger && !queued.empty())
                 batch.events_left = queued[trigger_of(*event.trigger).oid]--;
-            TRY(settle_or_defer(std::move(event), held, context));
+            TRY(process_or_defer(std::move(event), held, context));
             TRY(events.append(context.internal->take_events(), context.temp,
                               context.work_mem_bytes));
         }

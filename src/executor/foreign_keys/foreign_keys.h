@@ -51,7 +51,7 @@ class InternalQueries {
                                           std::vector<Value>* first_row = nullptr) = 0;
     /// Runs an AS OF SYSTEM TIME subquery of the statement `outer` and pushes its rows to `target`. The subquery sees
     /// none of the transaction's writes.
-    virtual Status run_past(const PastQuery& query, const ExecContext& outer,
+    virtual Status run_past(const HistoricalQuery& query, const ExecContext& outer,
                             PushTarget& target) = 0;
     /// Calls `work`. Inside the action of a foreign key whose owner the caller cannot become, only
     /// pg_catalog is searched meanwhile, so that the caller's functions cannot run as the owner.
@@ -72,8 +72,8 @@ class InternalQueries {
     virtual bool may_show(Oid relation, std::span<const std::int16_t> columns) = 0;
     /// Calls the trigger's function if its WHEN holds.
     virtual Result<TriggerOutcome> fire(const TriggerCall& call) = 0;
-    /// Implements Triggers::before_quietly(). Uses the rows `before` and `after`, not those in `call`.
-    virtual Chunk fire_quietly(const TriggerCall& call, const Chunk* before,
+    /// Implements Triggers::before_rows_batched(). Uses the rows `before` and `after`, not those in `call`.
+    virtual Chunk fire_batched(const TriggerCall& call, const Chunk* before,
                                const Chunk& after) = 0;
     virtual bool is_deferred(const TriggerDescriptor& trigger) = 0;
 
@@ -90,10 +90,10 @@ std::string qualified_operator(std::string_view name, Type left, Type right,
 
 /// Runs the foreign key checks, referential actions and AFTER triggers queued by a statement. Call at the end of the
 /// statement. Deferred events are moved to the transaction.
-Status settle_foreign_keys(ExecContext& context);
+Status process_statement_events(ExecContext& context);
 /// Processes one event. `at_commit` is true for the check of a deferred constraint.
-Status settle_foreign_key(const ForeignKeyEvent& event, InternalQueries& queries,
-                          const FormatSettings& settings, bool at_commit);
+Status process_constraint_event(const ForeignKeyEvent& event, InternalQueries& queries,
+                                const FormatSettings& settings, bool at_commit);
 
 /// Validates a new constraint against the existing rows. Fails with SQLSTATE 23503 for a foreign key, 23505 for a
 /// deferrable unique key and 23P01 for an exclusion constraint.

@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kMostAhead = 4096;
+constexpr std::size_t kMaxAhead = 4096;
 
 /// Returns nullopt unless the constraint references exactly the table's primary key, with values of the same types.
 std::optional<std::string> referenced_row_key(const ForeignKeyEvent& event) {
@@ -32,7 +32,7 @@ std::optional<std::string> referenced_row_key(const ForeignKeyEvent& event) {
 
 }  // namespace
 
-void lock_referenced_ahead(std::span<const ForeignKeyEvent> events, ExecContext& context) {
+void prelock_referenced_rows(std::span<const ForeignKeyEvent> events, ExecContext& context) {
     if (events.size() < 2 || !context.transaction.locks_are_remote()) return;
     std::vector<std::string> keys;
     for (const ForeignKeyEvent& event : events) {
@@ -46,7 +46,7 @@ void lock_referenced_ahead(std::span<const ForeignKeyEvent> events, ExecContext&
     rows.reserve(keys.size());
     for (const std::string& key : keys) rows.push_back({key, RowLockMode::kKeyShare});
     for (std::span<const Transaction::RowToLock> rest = rows; !rest.empty();) {
-        const auto next = rest.first(std::min(rest.size(), kMostAhead));
+        const auto next = rest.first(std::min(rest.size(), kMaxAhead));
         if (context.transaction.lock_ahead(next) < next.size()) return;
         rest = rest.subspan(next.size());
     }

@@ -2,8 +2,8 @@
 
 #include <charconv>
 
-#include "executor/inverted/pending_folder.h"
 #include "executor/inverted/pending_list.h"
+#include "executor/inverted/pending_list_merger.h"
 #include "executor/inverted/posting_keys.h"
 #include "executor/inverted/row_terms.h"
 #include "executor/inverted/run_builder.h"
@@ -19,7 +19,7 @@ class InvertedWriter final : public IndexWriter {
         : context_(table.context),
           index_(index),
           table_(table.format.table()),
-          is_away_(may_be_away(table.format.table())),
+          is_away_(may_be_remote(table.format.table())),
           terms_(table, index),
           tail_(index.storage, table.context.transaction) {}
 

@@ -110,9 +110,9 @@ class KnownNumbers final : public NumberList {
 };
 
 /// The union of two lists. Each step merges up to the point to which both have been read.
-class UnitedNumbers final : public NumberList {
+class UnionList final : public NumberList {
   public:
-    UnitedNumbers(NumberListPtr left, NumberListPtr right)
+    UnionList(NumberListPtr left, NumberListPtr right)
         : left_(std::move(left)), right_(std::move(right)) {}
 
   private:
@@ -139,9 +139,9 @@ class UnitedNumbers final : public NumberList {
 
 /// Intersection: the numbers of the locally sparsest list are looked up in the next sparsest, the survivors in the
 /// third, and so on ("small versus small", Demaine, Lopez-Ortiz and Munro 2001).
-class CommonNumbers final : public NumberList {
+class IntersectionList final : public NumberList {
   public:
-    explicit CommonNumbers(std::vector<NumberListPtr> lists) {
+    explicit IntersectionList(std::vector<NumberListPtr> lists) {
         for (NumberListPtr& list : lists) parts_.push_back({std::move(list)});
     }
 
@@ -226,8 +226,8 @@ class NumberedRows final : public RowCursor {
 NumberListPtr unite_numbers(std::span<NumberListPtr> lists) {
     if (lists.size() == 1) return std::move(lists[0]);
     const std::size_t half = lists.size() / 2;
-    return std::make_unique<UnitedNumbers>(unite_numbers(lists.first(half)),
-                                           unite_numbers(lists.subspan(half)));
+    return std::make_unique<UnionList>(unite_numbers(lists.first(half)),
+                                       unite_numbers(lists.subspan(half)));
 }
 
 struct NumberListMaker {
@@ -266,12 +266,12 @@ struct NumberListMaker {
         lists.reserve(query.parts.size());
         for (const TermQuery& part : query.parts) lists.push_back(TRY(make(part)));
         if (query.kind != TermQuery::Kind::kAnd) return unite_numbers(lists);
-        return NumberListPtr(std::make_unique<CommonNumbers>(std::move(lists)));
+        return NumberListPtr(std::make_unique<IntersectionList>(std::move(lists)));
     }
 
     const PostingParts& index;
     const std::size_t width;
-    KeptTerms* const kept;
+    PostingListCache* const kept;
     ExecContext& context;
 };
 
@@ -288,7 +288,8 @@ std::size_t row_number_bytes(const RelationDescriptor& table) {
 }
 
 Result<RowCursorPtr> open_numbered_rows(const TermQuery& query, const PostingParts& index,
-                                        std::size_t width, KeptTerms* kept, ExecContext& context) {
+                                        std::size_t width, PostingListCache* kept,
+                                        ExecContext& context) {
     const NumberListMaker maker{index, width, kept, context};
     return RowCursorPtr(std::make_unique<NumberedRows>(TRY(maker.make(query)), width));
 }

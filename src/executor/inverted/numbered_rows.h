@@ -12,7 +12,7 @@ namespace aerolith {
 std::size_t row_number_bytes(const RelationDescriptor& table);
 
 /// A cache of complete posting lists, for repeated searches of one index at one snapshot.
-struct KeptTerms {
+struct PostingListCache {
     std::size_t room = 0;  ///< bytes left; a term that does not fit is read each time
     std::map<std::string, std::optional<std::vector<std::uint64_t>>> rows = {};
 };
@@ -21,6 +21,7 @@ struct KeptTerms {
 /// time. `width` is the result of row_number_bytes(). `kept` may be null.
 /// REQUIRES: the query has no prefix term and is neither all_rows() nor no_rows().
 Result<RowCursorPtr> open_numbered_rows(const TermQuery& query, const PostingParts& index,
-                                        std::size_t width, KeptTerms* kept, ExecContext& context);
+                                        std::size_t width, PostingListCache* kept,
+                                        ExecContext& context);
 
 }  // namespace aerolith

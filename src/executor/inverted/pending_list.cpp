@@ -18,7 +18,7 @@ static Result<PendingState> take_epochs(std::string_view& bytes) {
     std::uint64_t is_open = 0;
     if (!take_varint(bytes, state.first_epoch) || !take_varint(bytes, state.end_epoch) ||
         !take_varint(bytes, is_open))
-        return damaged_postings();
+        return corrupt_postings();
     state.is_open = is_open != 0;
     return state;
 }
@@ -29,7 +29,7 @@ Result<PendingState> PendingState::decode(std::string_view bytes) {
         Run& run = state.runs.emplace_back();
         if (!take_varint(bytes, run.number) || !take_varint(bytes, run.exact_through.value) ||
             !take_varint(bytes, run.postings))
-            return damaged_postings();
+            return corrupt_postings();
     }
     return state;
 }
@@ -101,14 +101,14 @@ Result<std::shared_ptr<PendingPostings>> PendingPostings::read(KeySpan epochs,
 }
 
 Status PendingPostings::add(std::string_view entry) {
-    BackgroundWork::give_way();
-    if (entry.size() < sizeof(Timestamp)) return damaged_postings();
+    BackgroundWork::maybe_yield();
+    if (entry.size() < sizeof(Timestamp)) return corrupt_postings();
     exact_through_ = std::min(exact_through_, {load_little<std::uint64_t>(entry.data())});
     entry.remove_prefix(sizeof(Timestamp));
     Posting posting;
-    if (!take_sized(entry, posting.row)) return damaged_postings();
+    if (!take_sized(entry, posting.row)) return corrupt_postings();
     while (!entry.empty()) {
-        if (!take_sized(entry, posting.term) || posting.term.empty()) return damaged_postings();
+        if (!take_sized(entry, posting.term) || posting.term.empty()) return corrupt_postings();
         postings_.push_back(posting);
     }
     return {};
@@ -117,7 +117,7 @@ Status PendingPostings::add(std::string_view entry) {
 Status PendingPostings::erase_keys(Transaction& transaction) const {
     for (const KeyValueBatch& batch : entries_)
         for (std::size_t i = 0; i < batch.size(); ++i) {
-            BackgroundWork::give_way();
+            BackgroundWork::maybe_yield();
             TRY(transaction.erase(batch.key(i)));
         }
     return {};
@@ -135,7 +135,7 @@ void PendingPostings::for_each_row(
     std::ranges::sort(entries, {}, [](const auto& entry) { return entry[0].row; });
     TermList terms;
     for (std::size_t i = 0; i < entries.size(); ++i) {
-        BackgroundWork::give_way();
+        BackgroundWork::maybe_yield();
         for (const Posting& posting : entries[i]) {
             terms.set_column(static_cast<unsigned char>(posting.term[0]));
             terms.add(posting.term.substr(1));

@@ -9,7 +9,7 @@
 namespace aerolith {
 
 // While an index receives many single-row inserts, each row is written as one key in the pending list instead of one
-// key per term in the tail. The list is continuously merged into runs (pending_fold.h). Entries belong to an epoch, so
+// key per term in the tail. The list is continuously merged into runs (pending_merge.h). Entries belong to an epoch, so
 // that readers need not scan the tombstones of merged entries.
 
 /// The persistent state of an index's pending list.

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t kPostingBlockBytes = 1024, kPostingBlockRows = 2048;
 /// Size limits of a pack. The high parts sum to less than twice their count, and each adds a terminating one.
-constexpr std::size_t kMostLowBytes = kRowsOfPack * 4, kMostHighBytes = kRowsOfPack * 3 / 8;
+constexpr std::size_t kMaxLowBytes = kRowsOfPack * 4, kMaxHighBytes = kRowsOfPack * 3 / 8;
 
 /// Returns the offset of the trailing bytes that are treated as a number.
 std::size_t row_number_start(std::string_view row) {
@@ -80,7 +80,7 @@ VECTORISED std::size_t decode_pack(const char* lows, std::size_t count, std::siz
     // The position of the n-th one bit, minus n, is the sum of the high parts so far.
     const std::uint64_t unit = std::uint64_t{1} << bits, each = least - unit;
     std::uint64_t sum = before + unit;
-    for (std::size_t word = 0, bit = 0; word < kMostHighBytes; word += 8, sum += 64 * unit) {
+    for (std::size_t word = 0, bit = 0; word < kMaxHighBytes; word += 8, sum += 64 * unit) {
         auto ones = load_little<std::uint64_t>(highs + word);
         const std::size_t here = std::min<std::size_t>(count, std::popcount(ones));
         std::uint64_t place = 0;
@@ -102,8 +102,9 @@ VECTORISED std::size_t decode_pack(const char* lows, std::size_t count, std::siz
 
 }  // namespace
 
-Error damaged_postings() {
-    return Error(SqlState::kIndexCorrupted, "inverted index contains a corrupt entry").hint("Please REINDEX it.");
+Error corrupt_postings() {
+    return Error(SqlState::kIndexCorrupted, "inverted index contains a corrupt entry")
+        .hint("Please REINDEX it.");
 }
 
 void PostingBlockWriter::add(std::string_view term, std::span<const std::string_view> rows) {
@@ -161,7 +162,7 @@ void PostingBlockWriter::end_pack() {
     const auto bits = static_cast<std::size_t>(std::bit_width(mean / 2));
     group_ += {'\0', static_cast<char>(steps_.size()), static_cast<char>(bits)};
     append_varint(group_, least);
-    char lows[kMostLowBytes + 8], highs[kMostHighBytes] = {};
+    char lows[kMaxLowBytes + 8], highs[kMaxHighBytes] = {};
     std::uint64_t begun = 0;
     std::size_t low_bit = 0, high_bit = 0;
     for (const std::uint64_t step : steps_) {
@@ -244,10 +245,10 @@ std::size_t PostingBlockReader::unpack(std::uint64_t before, std::uint64_t* out)
         bytes > rows_.size())
         return fail();
     // Eight bytes are read at a time.
-    char padded[kMostLowBytes + kMostHighBytes];
+    char padded[kMaxLowBytes + kMaxHighBytes];
     const char* lows = rows_.data();
-    if (bytes + kMostHighBytes > rows_.size()) {
-        std::fill_n(std::copy_n(lows, rows_.size(), padded), bytes + kMostHighBytes - rows_.size(),
+    if (bytes + kMaxHighBytes > rows_.size()) {
+        std::fill_n(std::copy_n(lows, rows_.size(), padded), bytes + kMaxHighBytes - rows_.size(),
                     '\0');
         lows = padded;
     }

@@ -28,7 +28,7 @@ namespace aerolith {
 inline constexpr std::size_t kRowsOfPack = 64;
 
 /// Returns the error for a corrupt inverted index (SQLSTATE XX002).
-Error damaged_postings();
+Error corrupt_postings();
 
 struct PostingBlock {
     std::string last;  ///< term and row of its last posting
@@ -54,7 +54,7 @@ class PostingBlockWriter {
     void end_block();
 
     std::vector<PostingBlock> blocks_;
-    std::size_t rows_ = 0;  // in the current block
+    std::size_t rows_ = 0;              // in the current block
     std::vector<std::uint32_t> steps_;  // deltas not yet written to group_
     std::string block_, group_;         // group_: only its rows
     std::string first_row_, term_, row_;
@@ -81,7 +81,7 @@ class PostingBlockReader {
     void append_numbers(std::size_t width, std::vector<std::uint64_t>& out);
     std::string_view term() const { return term_; }
     std::string_view row() const { return row_; }
-    Status status() const { return is_damaged_ ? Status(damaged_postings()) : Status(); }
+    Status status() const { return is_damaged_ ? Status(corrupt_postings()) : Status(); }
 
   private:
     bool fail();

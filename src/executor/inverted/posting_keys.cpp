@@ -40,7 +40,7 @@ Result<PostingParts> PostingParts::read(IndexId storage, Transaction& transactio
             if (batch.key(i) == state_key)
                 state = TRY(PendingState::decode(batch.value(i)));
             else if (number.size() != 8 || batch.value(i).size() != 8)
-                return damaged_postings();
+                return corrupt_postings();
             else
                 add(PostingPart::run(storage, load_big<std::uint64_t>(number.data())),
                     {load_little<std::uint64_t>(batch.value(i).data())});
@@ -81,7 +81,7 @@ Result<bool> erase_postings(KeySpan keys, ExecContext& context, std::size_t most
         TRY(cursor->next(batch, kVectorSize));
         if (batch.empty()) return true;
         for (std::size_t i = 0; i < batch.size(); ++i) {
-            BackgroundWork::give_way();
+            BackgroundWork::maybe_yield();
             TRY(context.transaction.erase(batch.key(i)));
         }
     }

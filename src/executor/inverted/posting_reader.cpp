@@ -68,7 +68,7 @@ Result<bool> PostingReader::open_block(std::string_view row) {
         return true;
     }
     std::uint64_t size = 0;
-    if (!take_varint(value, size) || size > posting.size()) return damaged_postings();
+    if (!take_varint(value, size) || size > posting.size()) return corrupt_postings();
     block_.open_single(posting.substr(0, posting.size() - size),
                        posting.substr(posting.size() - size));
     return true;

@@ -90,7 +90,7 @@ class RunBuilder::PieceReader {
 // Small pieces stay in the processor's cache, and their numbers have 32 bits.
 RunBuilder::RunBuilder(std::size_t memory, std::shared_ptr<SortedBatches> overflow,
                        std::size_t builders)
-    : most_bytes_(std::min<std::size_t>(memory, 16u << 20)),
+    : max_bytes_(std::min<std::size_t>(memory, 16u << 20)),
       overflow_(std::move(overflow)),
       max_piece_bytes_(overflow_ ? overflow_->memory_limit() / builders : SIZE_MAX) {}
 
@@ -123,7 +123,7 @@ Status RunBuilder::add(const TermList& terms, std::string_view row) {
         postings_.push_back({found->second.number, row_at});
         ++total_;
     }
-    if (bytes() > most_bytes_) end_piece();
+    if (bytes() > max_bytes_) end_piece();
     return piece_bytes_ > max_piece_bytes_ ? spill_pieces() : Status();
 }
 
@@ -251,7 +251,7 @@ Status RunBuilder::read(std::string_view first, std::string_view end, const Visi
 }
 
 Status RunBuilder::write_run(IndexId storage, Timestamp exact_through, ExecContext& context,
-                             const Crew& crew) {
+                             const WorkerGroup& crew) {
     constexpr std::size_t kRangesPerThread = 8;
     const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));
     if (has_spilled()) {

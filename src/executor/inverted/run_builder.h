@@ -6,7 +6,7 @@
 #include "common/arena.h"
 #include "executor/context.h"
 #include "executor/inverted/posting_keys.h"
-#include "executor/parallel/crew.h"
+#include "executor/parallel/worker_group.h"
 #include "executor/spill/sorted_batches.h"
 
 namespace aerolith {
@@ -38,7 +38,7 @@ class RunBuilder {
     Status read(const Visitor& visit);
     /// Writes the postings as a new run of the index. See put_run_entry() for `exact_through`.
     Status write_run(IndexId storage, Timestamp exact_through, ExecContext& context,
-                     const Crew& crew = {});
+                     const WorkerGroup& crew = {});
     /// Writes the postings to the index's tail. REQUIRES: the rows are new.
     Status write_tail(IndexId storage, Transaction& transaction);
 
@@ -64,8 +64,7 @@ class RunBuilder {
     struct Piece {
         std::string rows;                   // ascending
         std::vector<std::uint32_t> starts;  // offset of each row, plus the end offset
-        std::string
-            lists;  // per term, ascending: size, term, list size, row number deltas
+        std::string lists;  // per term, ascending: size, term, list size, row number deltas
         std::vector<std::size_t> samples = {};  // offsets of some of the lists
 
         std::string_view row(std::size_t number) const {
@@ -87,7 +86,7 @@ class RunBuilder {
     /// Visits the postings with terms in [first, end). An empty bound means unbounded. Thread-safe.
     Status read(std::string_view first, std::string_view end, const Visitor& visit) const;
 
-    std::size_t most_bytes_;
+    std::size_t max_bytes_;
     std::shared_ptr<SortedBatches> overflow_;
     std::size_t max_piece_bytes_, piece_bytes_ = 0;
     Arena arena_{64 * 1024};

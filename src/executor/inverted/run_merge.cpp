@@ -77,7 +77,7 @@ BlockSource blocks_in_memory(std::vector<PostingBlock> blocks) {
 }
 
 Result<std::uint64_t> merge_blocks(std::vector<BlockSource> sources, PostingBlockWriter& out,
- const std::function<Status(std::vector<PostingBlock>)>& drain) {
+                                   const std::function<Status(std::vector<PostingBlock>)>& drain) {
     constexpr std::size_t kBlocksAtOnce = 256;
     using Move = MergedRun::Move;
     const auto is_behind = [](auto* left, auto* right) {
@@ -92,7 +92,7 @@ Result<std::uint64_t> merge_blocks(std::vector<BlockSource> sources, PostingBloc
     MergedPostings merged(out);
     while (!heap.empty()) {
         if (drain && out.complete_blocks() >= kBlocksAtOnce) TRY(drain(out.take_complete_blocks()));
-        BackgroundWork::give_way();
+        BackgroundWork::maybe_yield();
         std::pop_heap(heap.begin(), heap.end(), is_behind);
         MergedRun& run = *heap.back();
         const PostingBlockReader &block = run.block, &rival = heap[0]->block;

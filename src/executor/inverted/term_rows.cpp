@@ -28,7 +28,7 @@ class TermRows final : public RowCursor {
 struct CursorMaker {
     /// Collects the rows of all terms that start with `prefix`.
     Result<RowCursorPtr> gather(std::string_view prefix) {
-        auto rows = std::make_unique<GatheredRows>();
+        auto rows = std::make_unique<SortedRowBuffer>();
         std::size_t left = room;
         for (const PostingPart& part : index.parts) {
             for (PostingReader postings(part, prefix, context); TRY(postings.next());) {
@@ -52,8 +52,8 @@ struct CursorMaker {
         }
         for (const TermQuery& part : query.parts) parts.push_back(TRY(make(part)));
         if (query.kind == Kind::kAtLeast) return rows_of_at_least(query.minimum, std::move(parts));
-        return query.kind == Kind::kAnd ? common_rows(std::move(parts))
-                                        : united_rows(std::move(parts));
+        return query.kind == Kind::kAnd ? intersect_cursors(std::move(parts))
+                                        : union_cursors(std::move(parts));
     }
 
     const PostingParts& index;
@@ -71,7 +71,7 @@ bool needs_row_keys(const TermQuery& query) {
 
 Result<RowCursorPtr> open_term_rows(TermQuery& query, const PostingParts& index,
                                     const RelationDescriptor& table, std::size_t& room,
-                                    ExecContext& context, KeptTerms* kept) {
+                                    ExecContext& context, PostingListCache* kept) {
     const std::size_t width = row_number_bytes(table);
     if (width > 0 && !query.is_all_rows() && !query.is_no_rows() && !needs_row_keys(query))
         return open_numbered_rows(query, index, width, kept, context);

@@ -7,14 +7,14 @@
 
 namespace aerolith {
 
-struct KeptTerms;
+struct PostingListCache;
 
 /// Returns a cursor over the rows that an inverted index matches for `query`. The rows of prefix terms are collected in
 /// memory, charged to the byte budget `room`. A prefix that does not fit is ignored, and `query.is_exact` is cleared.
 /// `query`, `index` and `context` must outlive the cursor.
 Result<RowCursorPtr> open_term_rows(TermQuery& query, const PostingParts& index,
                                     const RelationDescriptor& table, std::size_t& room,
-                                    ExecContext& context, KeptTerms* kept = nullptr);
+                                    ExecContext& context, PostingListCache* kept = nullptr);
 
 /// Returns whether the query has a part that only cursors over row keys can answer.
 bool needs_row_keys(const TermQuery& query);

@@ -149,7 +149,7 @@ class HashJoinOperator final : public Operator {
         if (plan_.keeps_right() && !TRY(emit_unmatched_right(plan_, build.table(), target)))
             return false;
         if (!divided) return true;
-        build.forget_table();
+        build.release_table();
         std::vector<RowRun> left_parts = TRY(waiting.finish());
         for (std::size_t part = build.resident(); part < Partitions::kCount; ++part) {
             if (!TRY(join_part(std::move(left_parts[part]), std::move(right_parts[part]),
@@ -162,7 +162,8 @@ class HashJoinOperator final : public Operator {
     Result<bool> join_part(RowRun left, RowRun right, std::uint64_t of_rows, int level,
                            PushTarget& target) {
         if (right.rows == 0 || (left.rows == 0 && !plan_.keeps_right())) return true;
-        if (!worth_dividing(right.rows, of_rows, level)) return join_in_turns(left, right, target);
+        if (!worth_repartitioning(right.rows, of_rows, level))
+            return join_in_passes(left, right, target);
         const PhysicalHashJoin& node = plan_.node;
         Source left_source = [&](KeyedTarget& to) {
             return push_keyed(left, node.child(0).types, to, context_.eval);
@@ -175,7 +176,7 @@ class HashJoinOperator final : public Operator {
 
     /// Block nested loop for keys that hashing cannot split: joins each tableful of the right side with the whole left
     /// side.
-    Result<bool> join_in_turns(const RowRun& left, const RowRun& right, PushTarget& target) {
+    Result<bool> join_in_passes(const RowRun& left, const RowRun& right, PushTarget& target) {
         const std::vector<Type>& left_types = plan_.node.child(0).types;
         const std::vector<Type>& right_types = plan_.node.child(1).types;
         RowReader reader(right, keyed_types(right_types));

@@ -32,14 +32,14 @@ void HashJoinTable::seal() {
 
 void HashJoinTable::prefetch(std::span<const std::uint64_t> hashes) const {
     constexpr std::size_t kRowsInCache = 16384;
-    constexpr int kMostSteps = 16;
+    constexpr int kMaxSteps = 16;
     if (size() <= kRowsInCache) return;
     const std::size_t mask = heads_.size() - 1;
     for (const std::uint64_t hash : hashes) prefetch_memory(&heads_[hash & mask]);
     // Walk all chains in lockstep. Following one chain at a time would stall on memory at each step.
     Selection rows(hashes.size());
     std::ranges::transform(hashes, rows.begin(), [&](auto hash) { return heads_[hash & mask]; });
-    for (int step = 0; step < kMostSteps && !rows.empty(); ++step) {
+    for (int step = 0; step < kMaxSteps && !rows.empty(); ++step) {
         std::size_t left = 0;
         for (const std::uint32_t row : rows) {
             rows[left] = row;

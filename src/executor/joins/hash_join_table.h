@@ -59,9 +59,9 @@ class HashJoinTable {
 
     RowStore rows_;
     Arena long_keys_;
-    std::vector<Entry> entries_;  // indexed by row
+    std::vector<Entry> entries_;            // indexed by row
     std::vector<bool> complete_, matched_;  // per row; complete: no NULL in the key
-    std::vector<std::uint32_t> heads_;  // first row of each bucket
+    std::vector<std::uint32_t> heads_;      // first row of each bucket
 };
 
 /// Builds a HashJoinTable within `hash_mem_bytes`. On overflow, the partitions from resident() on are spilled to disk,
@@ -83,7 +83,7 @@ class HashJoinBuild final : public KeyedTarget {
     std::uint64_t wanted() const override { return UINT64_MAX; }
 
     HashJoinTable& table() { return *table_; }
-    void forget_table() { table_ = std::make_unique<HashJoinTable>(types_); }
+    void release_table() { table_ = std::make_unique<HashJoinTable>(types_); }
     /// Returns the number of partitions that are in memory.
     std::size_t resident() const { return resident_; }
     Partitions& spilled() { return spilled_; }

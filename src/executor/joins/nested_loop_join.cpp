@@ -1,7 +1,7 @@
 #include "common/scoped_value.h"
 #include "executor/expression/evaluator.h"
 #include "executor/joins/memoized_rows.h"
-#include "executor/operators/lookup_ahead.h"
+#include "executor/operators/lookup_prefetcher.h"
 #include "executor/operators/operators.h"
 #include "executor/spill/row_spool.h"
 
@@ -29,14 +29,14 @@ class NestedLoopJoinOperator final : public Operator {
 
   private:
     Status run_fallback(RowSpool& remaining, PushTarget& target) {
-        struct Remaining final : WithRows {
+        struct Remaining final : CteSource {
             explicit Remaining(const RowSpool& spool) : rows(spool) {}
             Result<const RowSpool*> all() override { return &rows; }
             const RowSpool& rows;
         } source(remaining);
         TRY(remaining.finish());
-        const ScopedValue<WithRows*> offered(context_.ctes[PhysicalNestedLoopJoin::kRemainingRows],
-                                             &source);
+        const ScopedValue<CteSource*> offered(context_.ctes[PhysicalNestedLoopJoin::kRemainingRows],
+                                              &source);
         if (!fallback_) fallback_ = make_operator_tree(node_.child(2), context_);
         return fallback_->run(target);
     }
@@ -59,7 +59,7 @@ class NestedLoopJoinOperator final : public Operator {
             outer.reserve(op.outer_.size());
             for (const EvaluatorPtr& evaluator : op.outer_)
                 outer.push_back(TRY(evaluator->evaluate(chunk)));
-            const bool is_ahead = op.ahead_.is_of_use() && !outer.empty() && chunk.size > 1;
+            const bool is_ahead = op.ahead_.is_enabled() && !outer.empty() && chunk.size > 1;
             if (is_ahead)
                 TRY(op.ahead_.get(chunk.size, [&](std::size_t row) { correlate(outer, row); }));
             const auto before =
@@ -158,7 +158,7 @@ class NestedLoopJoinOperator final : public Operator {
     OperatorPtr left_, right_, fallback_;
     std::vector<EvaluatorPtr> outer_;
     Predicate conditions_;
-    LookupAhead ahead_;
+    LookupPrefetcher ahead_;
     ExecContext& context_;
 };
 

@@ -15,7 +15,7 @@ class CommandsOperator final : public Operator {
         std::uint64_t affected = context_.rows_affected;
         for (std::size_t i = 0; i < node_.children.size(); ++i) {
             if (i > 0) {
-                TRY(settle_foreign_keys(context_));
+                TRY(process_statement_events(context_));
                 context_.snapshot.visible_before =
                     context_.transaction.advance_command().visible_before;
             }

@@ -16,8 +16,8 @@ class CteOperator final : public Operator {
 
     Status run(PushTarget& target) override {
         Definition definition(*this);
-        WithRows*& entry = context_.ctes[node_.cte];
-        WithRows* outer = std::exchange(entry, &definition);
+        CteSource*& entry = context_.ctes[node_.cte];
+        CteSource* outer = std::exchange(entry, &definition);
         Status status = body_->run(target);
         if (status.ok() && node_.changes_data) {
             if (auto ran = definition.all(); !ran.ok()) status = ran.take_error();
@@ -30,7 +30,7 @@ class CteOperator final : public Operator {
     }
 
   private:
-    struct Definition final : WithRows {
+    struct Definition final : CteSource {
         explicit Definition(CteOperator& of) : op(of) {}
 
         Result<const RowSpool*> all() override {
@@ -38,7 +38,7 @@ class CteOperator final : public Operator {
             ExecContext& context = op.context_;
             // This runs in the middle of another operator, whose temporary context state must not apply.
             const bool takes_slices = std::exchange(context.takes_slices, false);
-            const RowsAhead* ahead = std::exchange(context.ahead, nullptr);
+            const PrefetchedRows* ahead = std::exchange(context.ahead, nullptr);
             const std::uint64_t affected = context.rows_affected;
             auto read = std::make_unique<RowSpool>(op.node_.child(0).types, context.temp,
                                                    context.work_mem_bytes);
@@ -101,7 +101,7 @@ class CteScanOperator final : public Operator {
 
 }  // namespace
 
-Status WithRows::stream(PushTarget& target, EvalContext& eval) {
+Status CteSource::stream(PushTarget& target, EvalContext& eval) {
     const RowSpool* rows = TRY(all());
     TRY(rows->read(target, eval));
     return {};

@@ -4,7 +4,7 @@
 namespace aerolith {
 namespace {
 
-class InsertOperator final : public RenewableOperator, RowInserter {
+class InsertOperator final : public ReusableOperator, RowInserter {
   public:
     InsertOperator(const PhysicalInsert& node, ExecContext& context)
         : RowInserter(node, context),
@@ -28,10 +28,10 @@ class InsertOperator final : public RenewableOperator, RowInserter {
         return triggers_.after_statement(Change::kInsert);
     }
 
-    bool is_renewable() const override {
-        return can_renew_table() && can_renew(*child_) && can_renew(node_.values) &&
-               can_renew(node_.conflict_assignments) &&
-               (!node_.conflict_where || can_renew(*node_.conflict_where));
+    bool is_reusable() const override {
+        return can_reuse_for_table() && can_reuse(*child_) && can_reuse(node_.values) &&
+               can_reuse(node_.conflict_assignments) &&
+               (!node_.conflict_where || can_reuse(*node_.conflict_where));
     }
     void end_statement() override {
         end_statement_of(*child_);

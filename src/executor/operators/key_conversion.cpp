@@ -3,7 +3,7 @@
 #include "planner/logical/comparisons.h"
 #include "types/datetime/calendar.h"
 #include "types/datetime/zone.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

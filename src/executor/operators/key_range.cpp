@@ -3,8 +3,8 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_conversion.h"
 #include "executor/operators/spatial_spans.h"
+#include "executor/rows/ctid.h"
 #include "executor/rows/entry_columns.h"
-#include "executor/rows/row_place.h"
 #include "executor/rows/table_format.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
@@ -164,10 +164,10 @@ void finish_key(const PhysicalScan& scan, std::string& key) {
 }
 
 /// Returns the keys of the rows that a ctid scan selects, sorted and without duplicates.
-Result<std::vector<std::string>> keys_at_places(const PhysicalScan& scan, ExecContext& context) {
+Result<std::vector<std::string>> keys_for_ctids(const PhysicalScan& scan, ExecContext& context) {
     std::vector<std::string> keys;
     auto add = [&](Datum place) {
-        std::string key = key_at_place(*scan.table, place.as<std::string_view>());
+        std::string key = key_for_ctid(*scan.table, place.as<std::string_view>());
         if (!key.empty()) keys.push_back(std::move(key));
     };
     const Value value = TRY(evaluate_scalar(*scan.range.equal.front(), context));
@@ -236,7 +236,7 @@ Status add_skipping_spans(const PhysicalScan& scan, ExecContext& context,
     const std::vector<KeyPart> parts = key_parts(scan), others(parts.begin() + 1, parts.end());
     KeySpan rest = KeySpan::of_prefix(key_start(scan));
     KeyValueBatch first;
-    for (std::size_t skips = 0; skips < kMostSkips && spans.size() < kMaxKeyCombinations; ++skips) {
+    for (std::size_t skips = 0; skips < kMaxSkips && spans.size() < kMaxKeyCombinations; ++skips) {
         TRY(context.eval.check_interrupts());
         TRY(TRY(context.transaction.scan(context.snapshot, rest))->next(first, 1));
         if (first.empty()) return {};
@@ -254,8 +254,8 @@ Status add_skipping_spans(const PhysicalScan& scan, ExecContext& context,
 }  // namespace
 
 Result<std::string> lookup_key(const PhysicalScan& scan, ExecContext& context) {
-    if (scan.by_place) {
-        const std::vector<std::string> keys = TRY(keys_at_places(scan, context));
+    if (scan.by_ctid) {
+        const std::vector<std::string> keys = TRY(keys_for_ctids(scan, context));
         return keys.empty() ? std::string() : keys.front();
     }
     std::string key = key_start(scan);
@@ -278,8 +278,8 @@ Result<std::vector<std::string>> key_prefixes(const PhysicalScan& scan, ExecCont
 
 Result<std::vector<KeySpan>> key_spans(const PhysicalScan& scan, ExecContext& context) {
     std::vector<KeySpan> spans;
-    if (scan.by_place) {
-        for (const std::string& key : TRY(keys_at_places(scan, context)))
+    if (scan.by_ctid) {
+        for (const std::string& key : TRY(keys_for_ctids(scan, context)))
             spans.push_back(KeySpan::of_prefix(key));
     } else if (scan.range.skips_first) {
         TRY(add_skipping_spans(scan, context, spans));

@@ -1,12 +1,12 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_columns.h"
 #include "executor/operators/operators.h"
-#include "executor/operators/renewable.h"
+#include "executor/operators/reusable.h"
 
 namespace aerolith {
 namespace {
 
-class LimitOperator final : public RenewableOperator {
+class LimitOperator final : public ReusableOperator {
   public:
     LimitOperator(const PhysicalLimit& node, ExecContext& context)
         : node_(node),
@@ -33,7 +33,7 @@ class LimitOperator final : public RenewableOperator {
         return child_->run(window);
     }
 
-    bool is_renewable() const override { return can_renew(*child_) && ties_.empty(); }
+    bool is_reusable() const override { return can_reuse(*child_) && ties_.empty(); }
     void end_statement() override { end_statement_of(*child_); }
 
   private:
@@ -43,9 +43,9 @@ class LimitOperator final : public RenewableOperator {
             : target(to), ties(tie_exprs), encoder(std::move(columns)) {}
 
         std::uint64_t wanted() const override {
-            const std::uint64_t passed_on =
+            const std::uint64_t pass_through =
                 std::min(static_cast<std::uint64_t>(left), target.wanted());
-            return std::max<std::uint64_t>(static_cast<std::uint64_t>(skip) + passed_on, 1);
+            return std::max<std::uint64_t>(static_cast<std::uint64_t>(skip) + pass_through, 1);
         }
         Result<bool> push(Chunk& chunk) override {
             if (skip >= static_cast<std::int64_t>(chunk.size)) {

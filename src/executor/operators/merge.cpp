@@ -1,7 +1,7 @@
 #include "executor/expression/slices.h"
 #include "executor/operators/modify.h"
 #include "executor/operators/operators.h"
-#include "executor/operators/router.h"
+#include "executor/operators/partition_router.h"
 #include "executor/rows/row_locker.h"
 #include "executor/rows/seen_keys.h"
 
@@ -172,8 +172,7 @@ class MergeOperator final : public Operator, ModifyBase {
                 wanted.set_null(row);
                 continue;
             }
-            if (TRY(changed_.contains(keys.at(row).as<std::string_view>())))
-                return merged_twice();
+            if (TRY(changed_.contains(keys.at(row).as<std::string_view>()))) return merged_twice();
             wanted.set(row, keys.at(row));
             if (chosen_[row]->kind == Kind::kDelete) strengths[row] = RowLockStrength::kUpdate;
         }
@@ -208,7 +207,7 @@ class MergeOperator final : public Operator, ModifyBase {
         if (clause.kind == Kind::kDelete) return {};
         TRY(clause.evaluate(chosen));
         if (!by_row) TRY(check_rows(operation, clause.after));
-        if (clause.kind == Kind::kUpdate) lock_entries_ahead(clause.after, clause.row_keys);
+        if (clause.kind == Kind::kUpdate) prelock_index_entries(clause.after, clause.row_keys);
         return {};
     }
 
@@ -235,7 +234,7 @@ class MergeOperator final : public Operator, ModifyBase {
             if (!TRY(changed_.insert(seen.at(clause.rows[at]).as<std::string_view>())))
                 return merged_twice();
             const auto key = clause.row_keys.at(at).as<std::string_view>();
-            TRY(check_untouched(key, command_, {}));
+            TRY(check_not_self_modified(key, command_, {}));
             if (clause.kind == Kind::kUpdate) {
                 TRY(update_row(key, clause.before, clause.after, at, clause.keys));
             } else {
@@ -328,7 +327,7 @@ class MergeOperator final : public Operator, ModifyBase {
     std::vector<std::unique_ptr<MergeOperator>> members_;
     CollectTarget unreturned_;         // MERGE has no RETURNING
     std::vector<WhenClause*> chosen_;  // per row of the chunk; null: no clause
-    SeenKeys changed_{context_};  // keys of target rows, as of the snapshot
+    SeenKeys changed_{context_};       // keys of target rows, as of the snapshot
     std::uint64_t joined_ = 0;
 };
 

@@ -1,7 +1,7 @@
 #include "executor/operators/modify.h"
 
 #include "catalog/system_columns.h"
-#include "executor/operators/router.h"
+#include "executor/operators/partition_router.h"
 #include "executor/rows/row_locker.h"
 
 namespace aerolith {
@@ -17,18 +17,19 @@ ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrig
       returning_(make_evaluators(node.returning, context)) {
     begin_statement();
     if (origin) as_origin_.emplace(*node.table, *origin->change.modify_.table);
-    if (node.route) router_ = std::make_unique<Router>(*node.route, *this, *node.table, context);
+    if (node.route)
+        router_ = std::make_unique<PartitionRouter>(*node.route, *this, *node.table, context);
     for (const auto& [position, value] : node.generated)
         generated_.push_back(make_evaluator(*value, context));
 }
 
 ModifyBase::~ModifyBase() = default;
 
-bool ModifyBase::can_renew_table() const {
+bool ModifyBase::can_reuse_for_table() const {
     return !modify_.route && !modify_.root && modify_.table->triggers.empty() &&
-           can_renew(modify_.generated) && can_renew(modify_.returning) &&
+           can_reuse(modify_.generated) && can_reuse(modify_.returning) &&
            std::ranges::all_of(modify_.checks,
-                               [](const RowCheck& check) { return can_renew(*check.condition); });
+                               [](const RowCheck& check) { return can_reuse(*check.condition); });
 }
 
 void ModifyBase::begin_statement() {
@@ -59,8 +60,8 @@ RowChecks::Loader ModifyBase::loader_for(Triggers::Operation operation) const {
     };
 }
 
-Status ModifyBase::check_as_named(RowCheck::Kind kind, Triggers::Operation operation,
-                                  const Chunk& rows) const {
+Status ModifyBase::check_for_target_relation(RowCheck::Kind kind, Triggers::Operation operation,
+                                             const Chunk& rows) const {
     if (!origin_) return checks_.check(kind, operation, rows, loader_for(operation));
     return origin_->change.checks_.check(kind, origin_->is_moved ? Change::kUpdate : operation,
                                          (*as_origin_)(rows), loader_for(operation));
@@ -83,13 +84,13 @@ Status ModifyBase::check_partition(Triggers::Operation operation, const Chunk& r
 Result<bool> ModifyBase::admit_update(std::string_view key, const Chunk& before, Chunk& after,
                                       const Chunk* extra, PushTarget& target) {
     if (!router_) return admit_change(Change::kUpdate, key, command_, before, &after);
-    TRY(check_untouched(key, command_, "updated"));
+    TRY(check_not_self_modified(key, command_, "updated"));
     TRY(checks_.check(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, before));
     if (triggers_.fires_before(Change::kUpdate)) {
         clear_generated(after);
         if (!TRY(triggers_.before_row(Change::kUpdate, &before, &after))) return false;
     }
-    TRY(check_untouched(key, command_, "updated"));
+    TRY(check_not_self_modified(key, command_, "updated"));
     const bool stays = TRY(checks_.belong(after));
     TRY(stays ? check_rows(Change::kUpdate, after) : move_row(key, before, after, extra, target));
     return stays;
@@ -105,7 +106,7 @@ Status ModifyBase::move_row(std::string_view key, const Chunk& before, const Chu
     if (triggers_.fires_before(Change::kDelete) &&
         !TRY(triggers_.before_row(Change::kDelete, &before, nullptr)))
         return {};
-    TRY(check_untouched(key, command_, "deleted"));
+    TRY(check_not_self_modified(key, command_, "deleted"));
     TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
     // Load the large values, because the other partition has its own overflow storage.
     const Chunk moved =
@@ -118,7 +119,7 @@ Status ModifyBase::move_row(std::string_view key, const Chunk& before, const Chu
 }
 
 Result<bool> ModifyBase::admit(Triggers::Operation operation, const Chunk* before, Chunk* after) {
-    if (before) TRY(check_as_named(RowCheck::Kind::kPolicyOfOldRow, operation, *before));
+    if (before) TRY(check_for_target_relation(RowCheck::Kind::kPolicyOfOldRow, operation, *before));
     if (triggers_.fires_before(operation)) {
         if (before && after) clear_generated(*after);
         if (!TRY(triggers_.before_row(operation, before, after))) return false;
@@ -129,14 +130,14 @@ Result<bool> ModifyBase::admit(Triggers::Operation operation, const Chunk* befor
 
 Result<bool> ModifyBase::admit_change(Triggers::Operation operation, std::string_view key,
                                       CommandId seen_at, const Chunk& before, Chunk* after) {
-    if (triggers_.fires_before(operation)) TRY(check_untouched(key, seen_at, "updated"));
+    if (triggers_.fires_before(operation)) TRY(check_not_self_modified(key, seen_at, "updated"));
     if (!TRY(admit(operation, &before, after))) return false;
-    TRY(check_untouched(key, seen_at, after ? "updated" : "deleted"));
+    TRY(check_not_self_modified(key, seen_at, after ? "updated" : "deleted"));
     return true;
 }
 
-Status ModifyBase::check_untouched(std::string_view key, CommandId seen_at,
-                                   std::string_view change) {
+Status ModifyBase::check_not_self_modified(std::string_view key, CommandId seen_at,
+                                           std::string_view change) {
     // A data-changing WITH query writes under the statement's own command, whenever it is first read.
     const CommandId first_foreign = context_.ctes.empty() ? seen_at + 1 : seen_at;
     if (context_.transaction.command() < first_foreign) [[likely]]
@@ -154,7 +155,7 @@ Status ModifyBase::check_untouched(std::string_view key, CommandId seen_at,
 
 Status ModifyBase::note(Triggers::Operation operation, const Chunk* before, const Chunk* after) {
     TRY(context_.foreign_key_events.bound_memory(context_.temp, context_.work_mem_bytes));
-    if (after) TRY(check_as_named(RowCheck::Kind::kViewOption, operation, *after));
+    if (after) TRY(check_for_target_relation(RowCheck::Kind::kViewOption, operation, *after));
     if (operation == Change::kInsert) TRY(foreign_keys_.inserted(*after));
     if (operation == Change::kUpdate) TRY(foreign_keys_.updated(*before, *after));
     if (operation == Change::kDelete) foreign_keys_.deleted(*before);
@@ -175,20 +176,20 @@ Status ModifyBase::check_rows(Triggers::Operation operation, Chunk& rows) {
         if (operation != Change::kUpdate || triggers_.may_change(modify_.row[position]))
             rows.columns[position] = TRY(generated_[i]->evaluate(rows));
     }
-    TRY(check_as_named(RowCheck::Kind::kPolicy, operation, rows));
+    TRY(check_for_target_relation(RowCheck::Kind::kPolicy, operation, rows));
     TRY(checks_.check_nulls(rows, loader_for(operation)));
     TRY(checks_.check(RowCheck::Kind::kConstraint, operation, rows, loader_for(operation)));
     return modify_.table->partition_bound ? check_partition(operation, rows) : Status();
 }
 
-void ModifyBase::lock_entries_ahead(const Chunk& new_rows, const Vector& keys) {
+void ModifyBase::prelock_index_entries(const Chunk& new_rows, const Vector& keys) {
     if (!context_.transaction.locks_are_remote()) return;
     const VectorView view = keys.view();
     std::vector<std::string_view> row_keys;
     row_keys.reserve(new_rows.size);
     for (std::size_t row = 0; row < new_rows.size; ++row)
         row_keys.push_back(view.get<std::string_view>(row));
-    writer_->lock_entries_ahead(new_rows, row_keys);
+    writer_->prelock_index_entries(new_rows, row_keys);
 }
 
 Status ModifyBase::update_row(std::string_view key, const Chunk& old_rows, const Chunk& new_rows,

@@ -2,7 +2,7 @@
 
 #include "executor/expression/evaluator.h"
 #include "executor/foreign_keys/foreign_key_events.h"
-#include "executor/operators/renewable.h"
+#include "executor/operators/reusable.h"
 #include "executor/operators/row_checks.h"
 #include "executor/rows/column_order.h"
 #include "executor/rows/key_columns.h"
@@ -12,7 +12,7 @@
 namespace aerolith {
 
 class ModifyBase;
-class Router;
+class PartitionRouter;
 
 /// The operation on a partitioned table whose rows are routed to a partition. Its policies, check options and RETURNING
 /// list apply to the routed rows.
@@ -36,9 +36,9 @@ class ModifyBase {
 
   protected:
     using Change = TriggerDescriptor;  // kInsert, kUpdate, kDelete
-    /// Support for operator reuse; see RenewableOperator. begin_statement() does nothing if a statement is already in
+    /// Support for operator reuse; see ReusableOperator. begin_statement() does nothing if a statement is already in
     /// progress.
-    bool can_renew_table() const;
+    bool can_reuse_for_table() const;
     void begin_statement();
     void end_statement();
     /// Declares the columns that the statement's updates assign, by attnum.
@@ -59,7 +59,8 @@ class ModifyBase {
     void clear_generated(Chunk& rows) const;
     /// Fails with SQLSTATE 27000 if a trigger or function has modified the row since command `seen_at`. `change` is
     /// "updated" or "deleted", for the message.
-    Status check_untouched(std::string_view key, CommandId seen_at, std::string_view change);
+    Status check_not_self_modified(std::string_view key, CommandId seen_at,
+                                   std::string_view change);
     /// Call after writing rows. Enforces WITH CHECK OPTION and queues foreign key events and AFTER triggers for the end
     /// of the statement.
     Status note(Triggers::Operation operation, const Chunk* before, const Chunk* after);
@@ -69,7 +70,7 @@ class ModifyBase {
     /// Computes generated columns and checks policies, NOT NULL, CHECK and partition constraints.
     Status check_rows(Triggers::Operation operation, Chunk& rows);
     /// If locks are managed by another node, acquires the locks of the rows' index entries in one batch.
-    void lock_entries_ahead(const Chunk& new_rows, const Vector& keys);
+    void prelock_index_entries(const Chunk& new_rows, const Vector& keys);
     /// Writes the update of one row. REQUIRES: the row is locked at least FOR NO KEY UPDATE.
     Status update_row(std::string_view key, const Chunk& old_rows, const Chunk& new_rows,
                       std::size_t row, const KeyColumns& written);
@@ -81,16 +82,16 @@ class ModifyBase {
     ExecContext& context_;
     UnreadValues unread_;
     std::optional<TableWriter> writer_;  // set during a statement
-    ForeignKeyWatch foreign_keys_;
+    ForeignKeyEventCollector foreign_keys_;
     Triggers triggers_;
     const RowChecks checks_;
     CommandId command_{};
     std::int32_t deleter_ = 0;  // the xmax of written rows
-    const RowPace pace_{true, context_};
-    std::unique_ptr<Router> router_;  // if the node has a route
+    const BatchSizer pace_{true, context_};
+    std::unique_ptr<PartitionRouter> router_;  // if the node has a route
     /// Runs the checks of the relation named in the statement, which for a routed row is not this partition.
-    Status check_as_named(RowCheck::Kind kind, Triggers::Operation operation,
-                          const Chunk& rows) const;
+    Status check_for_target_relation(RowCheck::Kind kind, Triggers::Operation operation,
+                                     const Chunk& rows) const;
 
   private:
     Status move_row(std::string_view key, const Chunk& before, const Chunk& after,

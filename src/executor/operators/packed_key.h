@@ -15,7 +15,7 @@ class PackedKey {
     explicit PackedKey(std::string_view bytes) {
         const char* at = bytes.data();
         const std::size_t size = bytes.size();
-        if (size > kMostInline) {
+        if (size > kMaxInline) {
             low_ = reinterpret_cast<std::uintptr_t>(at);
             high_ = size | kElsewhere << 56;
             return;
@@ -23,7 +23,7 @@ class PackedKey {
         // The loads overlap instead of reading beyond the end.
         if (size >= 8) {
             low_ = load_little<std::uint64_t>(at);
-            high_ = load_little<std::uint64_t>(at + size - 8) >> 8 >> (kMostInline - size) * 8;
+            high_ = load_little<std::uint64_t>(at + size - 8) >> 8 >> (kMaxInline - size) * 8;
         } else if (size >= 4) {
             low_ = load_little<std::uint32_t>(at) |
                    std::uint64_t{load_little<std::uint32_t>(at + size - 4)} << (size - 4) * 8;
@@ -49,7 +49,7 @@ class PackedKey {
     }
 
   private:
-    static constexpr std::uint64_t kMostInline = 15, kElsewhere = 0xFF;
+    static constexpr std::uint64_t kMaxInline = 15, kElsewhere = 0xFF;
     bool is_inline() const { return high_ >> 56 != kElsewhere; }
 
     std::uint64_t low_ = 0, high_ = 0;

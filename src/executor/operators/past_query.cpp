@@ -5,9 +5,9 @@ namespace aerolith {
 namespace {
 
 /// Runs an AS OF SYSTEM TIME subquery. The rows are cached, because '-5min' would be a different timestamp in each run.
-class PastQueryOperator final : public Operator {
+class AsOfQueryOperator final : public Operator {
   public:
-    PastQueryOperator(const PhysicalValues& node, ExecContext& context)
+    AsOfQueryOperator(const PhysicalValues& node, ExecContext& context)
         : node_(node), context_(context) {}
 
     Status run(PushTarget& target) override {
@@ -32,7 +32,7 @@ class PastQueryOperator final : public Operator {
 }  // namespace
 
 OperatorPtr make_past_query(const PhysicalValues& node, ExecContext& context) {
-    return std::make_unique<PastQueryOperator>(node, context);
+    return std::make_unique<AsOfQueryOperator>(node, context);
 }
 
 }  // namespace aerolith

@@ -28,7 +28,7 @@ class RecursiveOperator final : public Operator {
             WorkingTable working(std::exchange(round.rows, new_rows()));
             TRY(working.rows->finish());
             auto outer = context_.ctes.find(node_.cte);
-            WithRows* saved = outer == context_.ctes.end() ? nullptr : outer->second;
+            CteSource* saved = outer == context_.ctes.end() ? nullptr : outer->second;
             context_.ctes[node_.cte] = &working;
             round.inputs = &node_.inputs[1];
             Status status = recursive_->run(round);
@@ -42,7 +42,7 @@ class RecursiveOperator final : public Operator {
     }
 
   private:
-    struct WorkingTable final : WithRows {
+    struct WorkingTable final : CteSource {
         explicit WorkingTable(std::unique_ptr<RowSpool> of_round) : rows(std::move(of_round)) {}
         Result<const RowSpool*> all() override { return rows.get(); }
         std::unique_ptr<RowSpool> rows;

@@ -1,6 +1,6 @@
 #include "executor/operators/row_inserter.h"
 
-#include "executor/operators/router.h"
+#include "executor/operators/partition_router.h"
 #include "executor/overflow/overflow_reader.h"
 
 namespace aerolith {
@@ -35,7 +35,7 @@ Status RowInserter::insert(Chunk rows, PushTarget& target) {
     } else if (!triggers_.fires_before(Change::kInsert)) {
         TRY(admit_and_write(rows, target));
     } else {
-        for (std::size_t row = TRY(insert_quietly(rows, target)); row < rows.size; ++row) {
+        for (std::size_t row = TRY(insert_batched(rows, target)); row < rows.size; ++row) {
             TRY(context_.eval.check_interrupts());
             Chunk one = row_at(rows, row);
             TRY(admit_and_write(one, target));
@@ -49,9 +49,9 @@ Result<bool> RowInserter::admit_and_write(Chunk& rows, PushTarget& target) {
     return write(rows, target);
 }
 
-Result<std::size_t> RowInserter::insert_quietly(const Chunk& proposed, PushTarget& target) {
-    if (!triggers_.may_be_quiet(proposed.size)) return std::size_t{0};
-    Chunk rows = triggers_.before_quietly(Change::kInsert, nullptr, proposed);
+Result<std::size_t> RowInserter::insert_batched(const Chunk& proposed, PushTarget& target) {
+    if (!triggers_.may_batch(proposed.size)) return std::size_t{0};
+    Chunk rows = triggers_.before_rows_batched(Change::kInsert, nullptr, proposed);
     if (rows.size == 0) return rows.size;
     TRY(check_rows(Change::kInsert, rows));
     TRY(write(rows, target));
@@ -68,8 +68,8 @@ Result<bool> RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
     const bool by_row = triggers_.fires_before(Change::kInsert);
     if (!by_row) TRY(check_rows(Change::kInsert, rows));
     const bool locks_others = node_.conflict == ConflictClause::Action::kUpdate;
-    writer_->lock_conflicts_ahead(rows, node_.arbiters,
-                                  locks_others ? std::optional(conflict_lock_) : std::nullopt);
+    writer_->prelock_conflicts(rows, node_.arbiters,
+                               locks_others ? std::optional(conflict_lock_) : std::nullopt);
     for (std::size_t row = 0; row < rows.size; ++row) {
         TRY(context_.eval.check_interrupts());
         Chunk one = row_at(rows, row);
@@ -100,7 +100,8 @@ Result<std::optional<TableWriter::Conflict>> RowInserter::find_and_lock(const Ch
 }
 
 Status RowInserter::remember(const Chunk& one) {
-    if (node_.conflict != ConflictClause::Action::kUpdate || writer_->format().has_hidden_key()) return {};
+    if (node_.conflict != ConflictClause::Action::kUpdate || writer_->format().has_hidden_key())
+        return {};
     std::string key;
     writer_->format().encode_key(one, 0, 0, key);
     TRY(touched_.insert(key));
@@ -142,8 +143,8 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
     if (context_.statistics)
         (*context_.statistics)[&node_].large_values_read += values.values_read();
     // Before any expression of the statement sees the row: an error or a notice could print it.
-    TRY(check_as_named(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, existing));
-    TRY(check_as_named(RowCheck::Kind::kViewOfOldRow, Change::kUpdate, existing));
+    TRY(check_for_target_relation(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, existing));
+    TRY(check_for_target_relation(RowCheck::Kind::kViewOfOldRow, Change::kUpdate, existing));
     Chunk both = existing;
     both.columns.insert(both.columns.end(), proposed.columns.begin(), proposed.columns.end());
     if (conflict_where_) {

@@ -20,9 +20,9 @@ class RowInserter : protected ModifyBase {
 
   private:
     Result<bool> admit_and_write(Chunk& rows, PushTarget& target);
-    /// Inserts the leading rows whose BEFORE triggers can run in a batch (Triggers::before_quietly()), and returns
+    /// Inserts the leading rows whose BEFORE triggers can run in a batch (Triggers::before_rows_batched()), and returns
     /// their number.
-    Result<std::size_t> insert_quietly(const Chunk& proposed, PushTarget& target);
+    Result<std::size_t> insert_batched(const Chunk& proposed, PushTarget& target);
     Result<bool> write(const Chunk& rows, PushTarget& target);
     /// Row by row, since a row may collide with one before it in the same statement.
     Result<bool> insert_or_resolve(Chunk& rows, PushTarget& target);

@@ -77,7 +77,7 @@ class RowScan final : public BatchSource {
         runtime_filters_.renew();
         std::size_t wanted = scan_.expected_rows > 0 ? first_batch_rows(target) : kFirstBatch;
         for (; !spans.empty(); wanted = std::min(kVectorSize, wanted * 4)) {
-            RowsBehind& behind = behind_.emplace(RowsBehind());
+            PendingRowFetch& behind = behind_.emplace(PendingRowFetch());
             for (; !spans.empty() && behind.keys.size() < wanted; spans = spans.subspan(1))
                 behind.keys.push_back(std::move(spans.front().start));
             TRY(request_remote_rows());
@@ -113,10 +113,10 @@ class RowScan final : public BatchSource {
 
   private:
     /// The rows that a batch of index entries points to.
-    struct RowsBehind {
+    struct PendingRowFetch {
         std::vector<std::string> keys;
         std::size_t fetched = 0;
-        RowsAhead ahead;
+        PrefetchedRows ahead;
         std::vector<RowBuffer> buffers;  // hold the rows fetched last
     };
     /// Small, because most scans that stop early stop within the first batch.
@@ -166,7 +166,7 @@ class RowScan final : public BatchSource {
     }
 
     Status find_rows() {
-        RowsBehind& behind = behind_.emplace(RowsBehind());
+        PendingRowFetch& behind = behind_.emplace(PendingRowFetch());
         behind.keys.reserve(batch_.size());
         EntryRows entries(format_, context_);
         const SelectionPtr passed = TRY(passing_entries());
@@ -193,15 +193,16 @@ class RowScan final : public BatchSource {
     }
 
     Status request_remote_rows() {
-        RowsBehind& behind = *behind_;
-        if (!may_be_away(*scan_.table)) return {};
+        PendingRowFetch& behind = *behind_;
+        if (!may_be_remote(*scan_.table)) return {};
         behind.ahead.clear(context_.snapshot.timestamp);
-        return context_.transaction.get_ahead(context_.snapshot, behind.keys, behind.ahead);
+        return context_.transaction.prefetch_remote_rows(context_.snapshot, behind.keys,
+                                                         behind.ahead);
     }
 
     /// Fetches the next rows, stopping at about kVectorBytes so that wide rows are passed on early.
     Status fetch_rows(Chunk& chunk) {
-        RowsBehind& behind = *behind_;
+        PendingRowFetch& behind = *behind_;
         behind.buffers.clear();
         behind.buffers.reserve(behind.keys.size() - behind.fetched);  // views point into them
         std::vector<std::string_view> keys, rows;
@@ -245,7 +246,7 @@ class RowScan final : public BatchSource {
         if (filter_.is_volatile()) return Batch::kUnchecked;
         if (Status filtered = filter_.filter(chunk); !filtered.ok()) {
             // Predicate::push() raises the error only if the consumer reaches its row.
-            if (RowPace::is_data_exception(filtered.error())) return Batch::kUnchecked;
+            if (BatchSizer::is_data_exception(filtered.error())) return Batch::kUnchecked;
             return filtered.take_error();
         }
         runtime_filters_.filter(chunk);
@@ -272,7 +273,7 @@ class RowScan final : public BatchSource {
     // State of the current run():
     KeySpan span_;
     std::unique_ptr<ScanCursor> cursor_;
-    std::optional<RowsBehind> behind_;
+    std::optional<PendingRowFetch> behind_;
     std::size_t wanted_ = 0, rows_read_ = 0, max_rows_ = SIZE_MAX, max_fetched_ = kVectorSize;
     bool was_full_ = false;
     bool has_stored_rows_ = false;  // last chunk is from rows, which may hold references

@@ -17,10 +17,10 @@ void RowStore::add(const Chunk& chunk) {
 
 void RowStore::seal() {
     // A function of a dictionary is computed for all its entries at once.
-    constexpr std::size_t kMostBytes = 512u << 10;
+    constexpr std::size_t kMaxBytes = 512u << 10;
     if (rows_ > kVectorSize) return;
     for (Vector& column : columns_) {
-        if (column.physical() == Physical::kBytes && column.bytes_reserved() <= kMostBytes)
+        if (column.physical() == Physical::kBytes && column.bytes_reserved() <= kMaxBytes)
             column.seal_as_dictionary(rows_);
     }
 }

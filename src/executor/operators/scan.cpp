@@ -2,7 +2,7 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_range.h"
 #include "executor/operators/operators.h"
-#include "executor/operators/renewable.h"
+#include "executor/operators/reusable.h"
 #include "executor/operators/row_scan.h"
 #include "executor/operators/segment_scan.h"
 
@@ -10,7 +10,7 @@ namespace aerolith {
 namespace {
 
 /// Reads each piece of its key spans from a columnar segment if one exists, and otherwise from the row store.
-class ScanOperator final : public RenewableOperator {
+class ScanOperator final : public ReusableOperator {
   public:
     ScanOperator(const PhysicalScan& node, ExecContext& context)
         : node_(node),
@@ -43,7 +43,7 @@ class ScanOperator final : public RenewableOperator {
         return {};
     }
 
-    bool is_renewable() const override { return node_.unique_lookup && can_renew(node_.filter); }
+    bool is_reusable() const override { return node_.unique_lookup && can_reuse(node_.filter); }
     void end_statement() override {
         rows_.reset();
         counter_.reset();
@@ -56,9 +56,9 @@ class ScanOperator final : public RenewableOperator {
 
     bool is_list_of_keys() const {
         const IndexRange& range = node_.range;
-        return node_.by_place || (!node_.index && !range.skips_first && range.nulls == 0 &&
-                                  std::has_single_bit(range.arrays) &&
-                                  range.equal.size() == node_.table->key_columns.size());
+        return node_.by_ctid || (!node_.index && !range.skips_first && range.nulls == 0 &&
+                                 std::has_single_bit(range.arrays) &&
+                                 range.equal.size() == node_.table->key_columns.size());
     }
 
     ScanRequest request() { return {node_, node_.filter, filter_, *counter_, context_}; }

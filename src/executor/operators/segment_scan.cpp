@@ -12,7 +12,7 @@ namespace {
 using Comparison = OperatorSpec::Kind;
 
 /// A range with fewer rows is read faster than a segment can be located.
-constexpr double kLeastRangeRows = 1024;
+constexpr double kMinRangeRows = 1024;
 constexpr std::size_t kFirstSlice = 64;
 
 /// Counts a block for EXPLAIN ANALYZE.
@@ -101,8 +101,8 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan,
                                               const ExecContext& context) {
     const IndexRange& range = scan.range;
     const bool has_range = !range.equal.empty() || range.low || range.high;
-    if (scan.index || scan.reverse || scan.by_place || range.skips_first ||
-        (has_range && !context.scope && scan.scanned_rows < kLeastRangeRows) ||
+    if (scan.index || scan.reverse || scan.by_ctid || range.skips_first ||
+        (has_range && !context.scope && scan.scanned_rows < kMinRangeRows) ||
         std::ranges::any_of(scan.output, [](std::int16_t number) { return number <= 0; }))
         return std::nullopt;
     SegmentRequest request = segment_request(scan.table);
@@ -203,7 +203,7 @@ Result<BatchSource::Batch> SegmentScan::decode_batch(Chunk& chunk) {
     has_references_ = false;
     Status narrowed = narrow(chunk);
     // Predicate::push() raises a data exception only if the consumer reaches its row.
-    if (!narrowed.ok() && !RowPace::is_data_exception(narrowed.error()))
+    if (!narrowed.ok() && !BatchSizer::is_data_exception(narrowed.error()))
         return narrowed.take_error();
     for (std::uint32_t slot = 0; slot < undecoded_.size() && chunk.size > 0; ++slot)
         decode(slot, chunk);

@@ -1,7 +1,7 @@
 #include "executor/operators/distinct_rows.h"
 #include "executor/operators/key_columns.h"
 #include "executor/operators/operators.h"
-#include "executor/operators/row_counts.h"
+#include "executor/operators/set_op_counter.h"
 
 namespace aerolith {
 namespace {
@@ -76,17 +76,17 @@ class SetOperationOperator final : public Operator {
 
     Status count(PushTarget& target) {
         struct Pending {
-            RowCounts::Part part;
+            SetOpCounter::Part part;
             int level;
         };
         std::vector<Pending> pending;
-        auto queue = [&](RowCounts& counts, int level) -> Status {
-            for (RowCounts::Part& part : TRY(counts.finish()))
+        auto queue = [&](SetOpCounter& counts, int level) -> Status {
+            for (SetOpCounter::Part& part : TRY(counts.finish()))
                 pending.push_back({std::move(part), level});
             return {};
         };
         {
-            RowCounts counts(mode(), 0, context_, target);
+            SetOpCounter counts(mode(), 0, context_, target);
             TRY(run_side(1, counts.right()));
             TRY(counts.end_right());
             TRY(run_side(0, counts.left()));
@@ -96,7 +96,7 @@ class SetOperationOperator final : public Operator {
         while (!pending.empty()) {
             Pending next = std::move(pending.back());
             pending.pop_back();
-            RowCounts counts(mode(), next.level, context_, target);
+            SetOpCounter counts(mode(), next.level, context_, target);
             TRY(push_keyed(next.part.right, node_.types, counts.right(), context_.eval));
             TRY(counts.end_right());
             TRY(push_keyed(next.part.left, node_.types, counts.left(), context_.eval));
@@ -106,10 +106,10 @@ class SetOperationOperator final : public Operator {
         return {};
     }
 
-    RowCounts::Mode mode() const {
+    SetOpCounter::Mode mode() const {
         if (node_.op == LogicalSetOperation::Op::kExcept)
-            return node_.all ? RowCounts::Mode::kExceptAll : RowCounts::Mode::kExcept;
-        return node_.all ? RowCounts::Mode::kIntersectAll : RowCounts::Mode::kIntersect;
+            return node_.all ? SetOpCounter::Mode::kExceptAll : SetOpCounter::Mode::kExcept;
+        return node_.all ? SetOpCounter::Mode::kIntersectAll : SetOpCounter::Mode::kIntersect;
     }
 
     const PhysicalSetOperation& node_;

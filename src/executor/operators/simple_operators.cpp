@@ -2,12 +2,12 @@
 #include "executor/expression/one_time.h"
 #include "executor/expression/slices.h"
 #include "executor/operators/operators.h"
-#include "executor/operators/renewable.h"
+#include "executor/operators/reusable.h"
 
 namespace aerolith {
 namespace {
 
-class EmptyOperator final : public RenewableOperator {
+class EmptyOperator final : public ReusableOperator {
   public:
     Status run(PushTarget& target) override {
         Chunk row{{}, 1};
@@ -15,11 +15,11 @@ class EmptyOperator final : public RenewableOperator {
         return {};
     }
 
-    bool is_renewable() const override { return true; }
+    bool is_reusable() const override { return true; }
     void end_statement() override {}
 };
 
-class ValuesOperator final : public RenewableOperator {
+class ValuesOperator final : public ReusableOperator {
   public:
     ValuesOperator(const PhysicalValues& node, ExecContext& context)
         : node_(node), context_(context) {}
@@ -46,7 +46,7 @@ class ValuesOperator final : public RenewableOperator {
         return {};
     }
 
-    bool is_renewable() const override { return !node_.from_copy && node_.tuples.size() == 1; }
+    bool is_reusable() const override { return !node_.from_copy && node_.tuples.size() == 1; }
     void end_statement() override {}
 
   private:
@@ -64,7 +64,7 @@ class ValuesOperator final : public RenewableOperator {
     ExecContext& context_;
 };
 
-class ProjectOperator final : public RenewableOperator {
+class ProjectOperator final : public ReusableOperator {
   public:
     ProjectOperator(const PhysicalProject& node, ExecContext& context)
         : node_(node),
@@ -84,7 +84,7 @@ class ProjectOperator final : public RenewableOperator {
         return child_->run(transform);
     }
 
-    bool is_renewable() const override { return can_renew(*child_) && can_renew(node_.exprs); }
+    bool is_reusable() const override { return can_reuse(*child_) && can_reuse(node_.exprs); }
     void end_statement() override { end_statement_of(*child_); }
 
   private:
@@ -132,13 +132,13 @@ class ProjectOperator final : public RenewableOperator {
     const PhysicalProject& node_;
     OperatorPtr child_;
     std::vector<EvaluatorPtr> evaluators_;
-    RowPace pace_;
+    BatchSizer pace_;
     ExecContext& context_;
     std::size_t slice_ = kVectorSize;
     std::size_t narrow_ = 0;  // slices since slice_ last shrank
 };
 
-class FilterOperator final : public RenewableOperator {
+class FilterOperator final : public ReusableOperator {
   public:
     FilterOperator(const PhysicalFilter& node, ExecContext& context)
         : node_(node),
@@ -162,7 +162,7 @@ class FilterOperator final : public RenewableOperator {
         return child_->run(transform);
     }
 
-    bool is_renewable() const override { return can_renew(*child_) && can_renew(node_.conditions); }
+    bool is_reusable() const override { return can_reuse(*child_) && can_reuse(node_.conditions); }
     void end_statement() override { end_statement_of(*child_); }
 
   private:

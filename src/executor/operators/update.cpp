@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-class UpdateOperator final : public RenewableOperator, ModifyBase {
+class UpdateOperator final : public ReusableOperator, ModifyBase {
   public:
     UpdateOperator(const PhysicalUpdate& node, ExecContext& context)
         : ModifyBase(node, context),
@@ -41,7 +41,7 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
                 TRY(op.locker_->lock(chunk, may_repeat_rows(op.node_.child()),
                                      op.strengths_for(chunk)));
                 if (!op.triggers_.fires_before(Change::kUpdate)) return op.update(chunk, target);
-                for (std::size_t row = TRY(op.update_quietly(chunk, target)); row < chunk.size;
+                for (std::size_t row = TRY(op.update_batched(chunk, target)); row < chunk.size;
                      ++row) {
                     TRY(op.context_.eval.check_interrupts());
                     TRY(op.update_one(row_at(chunk, row), target));
@@ -56,8 +56,8 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
         return run_between(Change::kUpdate, *child_, sink);
     }
 
-    bool is_renewable() const override {
-        return can_renew_table() && can_renew(*child_) && can_renew(node_.assignments);
+    bool is_reusable() const override {
+        return can_reuse_for_table() && can_reuse(*child_) && can_reuse(node_.assignments);
     }
     void end_statement() override {
         end_statement_of(*child_);
@@ -73,11 +73,11 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
     }
 
     /// A subquery of an assignment can run a data-changing WITH query after the rows were locked.
-    Status drop_written_beside(Chunk& chunk, Chunk& old_rows, Chunk& new_rows) {
+    Status drop_written_by_cte(Chunk& chunk, Chunk& old_rows, Chunk& new_rows) {
         const auto kept = std::make_shared<Selection>();
         const VectorView keys = chunk.columns[node_.mark.row_key_slot].view();
         for (std::uint32_t row = 0; row < chunk.size; ++row)
-            if (!TRY(locker_->written_beside(keys.get<std::string_view>(row))))
+            if (!TRY(locker_->written_by_cte(keys.get<std::string_view>(row))))
                 kept->push_back(row);
         if (kept->size() < chunk.size)
             for (Chunk* rows : {&chunk, &old_rows, &new_rows}) rows->select(kept);
@@ -88,7 +88,7 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
         if (chunk.size == 0) return true;
         Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
         Chunk new_rows = TRY(assigned(chunk, old_rows));
-        if (!context_.ctes.empty()) TRY(drop_written_beside(chunk, old_rows, new_rows));
+        if (!context_.ctes.empty()) TRY(drop_written_by_cte(chunk, old_rows, new_rows));
         if (chunk.size == 0) return true;
         if (!router_ || TRY(checks_.belong(new_rows)))
             return check_and_write(chunk, old_rows, new_rows, target);
@@ -113,13 +113,13 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
     }
 
     /// Updates the leading rows whose BEFORE triggers can run in a batch, and returns their number.
-    Result<std::size_t> update_quietly(const Chunk& chunk, PushTarget& target) {
-        if (router_ || !triggers_.may_be_quiet(chunk.size)) return std::size_t{0};
+    Result<std::size_t> update_batched(const Chunk& chunk, PushTarget& target) {
+        if (router_ || !triggers_.may_batch(chunk.size)) return std::size_t{0};
         const Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
         Result<Chunk> proposed = assigned(chunk, old_rows);
         if (!proposed.ok()) return std::size_t{0};  // the row-by-row path raises the error
         clear_generated(*proposed);
-        const Chunk rows = triggers_.before_quietly(Change::kUpdate, &old_rows, *proposed);
+        const Chunk rows = triggers_.before_rows_batched(Change::kUpdate, &old_rows, *proposed);
         if (rows.size > 0)
             TRY(check_and_write(rows_between(chunk, 0, rows.size),
                                 rows_between(old_rows, 0, rows.size), rows, target));
@@ -132,14 +132,14 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
         TRY(check_rows(Change::kUpdate, new_rows));
         const VectorView keys = chunk.columns[node_.mark.row_key_slot].view();
         for (std::size_t row = 0; row < chunk.size; ++row)
-            TRY(check_untouched(keys.get<std::string_view>(row), command_, "updated"));
+            TRY(check_not_self_modified(keys.get<std::string_view>(row), command_, "updated"));
         return write(chunk, old_rows, new_rows, target);
     }
 
     Result<bool> write(const Chunk& chunk, const Chunk& old_rows, const Chunk& new_rows,
                        PushTarget& target) {
         const Vector& keys = chunk.columns[node_.mark.row_key_slot];
-        lock_entries_ahead(new_rows, keys);
+        prelock_index_entries(new_rows, keys);
         for (std::size_t row = 0; row < chunk.size; ++row)
             TRY(update_row(keys.at(row).as<std::string_view>(), old_rows, new_rows, row, keys_));
         TRY(note(Change::kUpdate, &old_rows, &new_rows));
@@ -169,12 +169,11 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
     std::optional<RowLocker> locker_;
     std::vector<EvaluatorPtr> assignments_;
     KeyColumns keys_;
-    std::vector<std::size_t>
-        predictable_;  // non-volatile assignments to key columns
+    std::vector<std::size_t> predictable_;  // non-volatile assignments to key columns
     std::vector<RowLockStrength> strengths_;
 };
 
-class DeleteOperator final : public RenewableOperator, ModifyBase {
+class DeleteOperator final : public ReusableOperator, ModifyBase {
   public:
     DeleteOperator(const PhysicalDelete& node, ExecContext& context)
         : ModifyBase(node, context),
@@ -201,7 +200,7 @@ class DeleteOperator final : public RenewableOperator, ModifyBase {
         return run_between(Change::kDelete, *child_, sink);
     }
 
-    bool is_renewable() const override { return can_renew_table() && can_renew(*child_); }
+    bool is_reusable() const override { return can_reuse_for_table() && can_reuse(*child_); }
     void end_statement() override {
         end_statement_of(*child_);
         locker_.reset();
@@ -217,7 +216,7 @@ class DeleteOperator final : public RenewableOperator, ModifyBase {
         // If a BEFORE trigger can skip a row, the chunk has only that row.
         if (!TRY(admit_change(Change::kDelete, key(0), command_, old_rows, nullptr))) return true;
         for (std::size_t row = 0; row < chunk.size; ++row) {
-            if (row > 0) TRY(check_untouched(key(row), command_, "deleted"));
+            if (row > 0) TRY(check_not_self_modified(key(row), command_, "deleted"));
             TRY(writer_->erase(key(row), old_rows, row));
         }
         TRY(note(Change::kDelete, &old_rows, nullptr));
@@ -229,7 +228,7 @@ class DeleteOperator final : public RenewableOperator, ModifyBase {
     std::optional<RowLocker> locker_;
 };
 
-class LockRowsOperator final : public RenewableOperator {
+class LockRowsOperator final : public ReusableOperator {
   public:
     LockRowsOperator(const PhysicalLockRows& node, ExecContext& context)
         : node_(node), context_(context), child_(make_operator_tree(node.child(), context)) {}
@@ -262,7 +261,7 @@ class LockRowsOperator final : public RenewableOperator {
         return child_->run(transform);
     }
 
-    bool is_renewable() const override { return can_renew(*child_); }
+    bool is_reusable() const override { return can_reuse(*child_); }
     void end_statement() override {
         end_statement_of(*child_);
         lockers_.clear();

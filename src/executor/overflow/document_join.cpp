@@ -4,7 +4,7 @@ namespace aerolith {
 namespace {
 
 /// Maximum nesting of pieces. Each level of a document may need several.
-constexpr int kMostPieceNesting = 16 * kMostPieceLevels;
+constexpr int kMaxPieceNesting = 16 * kMaxPieceLevels;
 
 struct FoundMember {
     std::string_view key, value;
@@ -24,10 +24,10 @@ class MemberSearch {
     }
 
     Status search(std::string_view list, int depth) {
-        if (depth > kMostPieceNesting) return damaged_piece();
+        if (depth > kMaxPieceNesting) return corrupt_piece();
         if (wants_all_ && list.starts_with(PieceEntry::kPiece)) TRY(announce(list));
         for (PieceEntry entry; !list.empty() && (wants_all_ || next_ < wanted_.size());) {
-            if (!entry.take(list)) return damaged_piece();
+            if (!entry.take(list)) return corrupt_piece();
             const std::uint64_t end = passed_ + entry.members;
             if (!entry.is_member && (wants_all_ || order_of_next(entry, end - 1) <= 0))
                 TRY(search(TRY(source_.piece(entry.value)), depth + 1));
@@ -82,13 +82,13 @@ Status join_value(std::string_view value, const DocumentParts& parts, PieceSourc
     const bool is_object = kind == JsonKind::kObject;
     std::uint64_t size = 0;
     value.remove_prefix(1);
-    if (depth > kMostPieceLevels || (!is_object && kind != JsonKind::kArray) ||
+    if (depth > kMaxPieceLevels || (!is_object && kind != JsonKind::kArray) ||
         !take_varint(value, size) || size > UINT32_MAX / 4)
-        return damaged_piece();
+        return corrupt_piece();
     MemberSearch search(parts, is_object, size, source);
     TRY(search.search(value, 0));
     const std::span<const FoundMember> found = search.found;
-    if (parts.is_whole() && found.size() != size) return damaged_piece();
+    if (parts.is_whole() && found.size() != size) return corrupt_piece();
     if (is_object) size = found.size();
 
     append_little(out += static_cast<char>(kind), static_cast<std::uint32_t>(size));
@@ -118,12 +118,12 @@ Status join_value(std::string_view value, const DocumentParts& parts, PieceSourc
 
 Status append_names(std::string_view list, int depth, std::vector<std::string_view>& names) {
     for (PieceEntry entry; !list.empty();) {
-        if (depth > kMostPieceLevels || !entry.take(list)) return damaged_piece();
+        if (depth > kMaxPieceLevels || !entry.take(list)) return corrupt_piece();
         if (!entry.is_member) {
             names.push_back(entry.value);
         } else if (is_split_value(entry.value)) {
             entry.value.remove_prefix(1);
-            if (!take_varint(entry.value, entry.members)) return damaged_piece();
+            if (!take_varint(entry.value, entry.members)) return corrupt_piece();
             TRY(append_names(entry.value, depth + 1, names));
         }
     }
@@ -136,7 +136,7 @@ Status join_document(std::string_view top, const DocumentParts& parts, PieceSour
                      std::string& out) {
     std::string_view list = TRY(source.piece(top));
     PieceEntry document;
-    if (list.empty() || !document.take(list) || !document.is_member) return damaged_piece();
+    if (list.empty() || !document.take(list) || !document.is_member) return corrupt_piece();
     return join_value(document.value, parts, source, 0, out);
 }
 

@@ -19,7 +19,7 @@ const DocumentParts& DocumentParts::whole() {
 }
 
 DocumentParts& DocumentParts::member(std::string_view key_or_index) {
-    is_whole_ |= depth_ == kMostPieceLevels;
+    is_whole_ |= depth_ == kMaxPieceLevels;
     if (is_whole_) return *this;
     DocumentParts& below = members_[std::string(key_or_index)];
     below.depth_ = depth_ + 1;

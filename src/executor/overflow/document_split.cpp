@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kLeastPiece = 1024, kUsualPiece = 2048, kMostPiece = 8192;
+constexpr std::size_t kMinPiece = 1024, kUsualPiece = 2048, kMaxPiece = 8192;
 
 /// A list of encoded entries that has yet to be cut into pieces.
 struct EntryList {
@@ -50,7 +50,7 @@ class DocumentSplitter {
 
   private:
     void add(std::string_view key, JsonbView value, bool in_object, EntryList& to, int depth) {
-        if (value.is_scalar() || value.bytes().size() <= kUsualPiece || depth == kMostPieceLevels)
+        if (value.is_scalar() || value.bytes().size() <= kUsualPiece || depth == kMaxPieceLevels)
             return to.add_member(key, value.bytes(), in_object);
         EntryList list;
         const bool is_object = value.is_object();
@@ -58,7 +58,7 @@ class DocumentSplitter {
             add(is_object ? value.key(at) : "", is_object ? value.member(at) : value.item(at),
                 is_object, list, depth + 1);
         // Long keys may keep a list from getting shorter.
-        for (std::size_t entries = SIZE_MAX; list.bytes.size() > kLeastPiece;) {
+        for (std::size_t entries = SIZE_MAX; list.bytes.size() > kMinPiece;) {
             list = cut(list);
             if (std::exchange(entries, list.marks.size()) <= list.marks.size()) break;
         }
@@ -77,7 +77,7 @@ class DocumentSplitter {
             const std::size_t own = mark->end - std::exchange(before, mark->end),
                               all = mark->end - begin;
             if (mark + 1 != list.marks.end() && mark[1].end - mark->end < kUsualPiece &&
-                all < kMostPiece && (all < kLeastPiece || (mark->hash >> 32) % kUsualPiece >= own))
+                all < kMaxPiece && (all < kMinPiece || (mark->hash >> 32) % kUsualPiece >= own))
                 continue;
             above.add_piece(keep(std::string_view(list.bytes).substr(begin, all)),
                             std::exchange(members, 0), *mark);

@@ -6,10 +6,10 @@
 namespace aerolith {
 
 /// Values nested deeper than this in a document are not split.
-inline constexpr int kMostPieceLevels = 64;
+inline constexpr int kMaxPieceLevels = 64;
 inline constexpr int kSplitValue = 0x80;
 
-inline Error damaged_piece() {
+inline Error corrupt_piece() {
     return Error(SqlState::kDataCorrupted, "a piece of a large jsonb document is corrupt");
 }
 
@@ -18,7 +18,7 @@ struct PieceEntry {
     static constexpr char kMember = 0, kPiece = 1;
 
     bool is_member = true;
-    std::string_view key;  ///< for a piece entry: its last key
+    std::string_view key;    ///< for a piece entry: its last key
     std::string_view value;  ///< for a piece entry: its name
     std::uint64_t members = 1;
 

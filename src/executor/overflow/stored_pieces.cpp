@@ -69,11 +69,11 @@ Status StoredPieces::join_chunks(std::uint64_t size, std::string& out) {
 }
 
 Status StoredPieces::expect(std::span<const std::string_view> names) {
-    if (!may_be_away(table_)) return {};
+    if (!may_be_remote(table_)) return {};
     std::vector<std::string> keys;
     for (std::string_view name : names) keys.push_back(key_of(name));
     ahead_.clear(snapshot_.timestamp);
-    return transaction_.get_ahead(snapshot_, std::move(keys), ahead_);
+    return transaction_.prefetch_remote_rows(snapshot_, std::move(keys), ahead_);
 }
 
 }  // namespace aerolith

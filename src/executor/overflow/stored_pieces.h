@@ -4,7 +4,7 @@
 
 #include "catalog/descriptors.h"
 #include "executor/overflow/document_pieces.h"
-#include "txn/rows/rows_ahead.h"
+#include "txn/rows/prefetched_rows.h"
 #include "txn/transaction.h"
 #include "types/large_value.h"
 
@@ -57,7 +57,7 @@ class StoredPieces final : public PieceSource {
     const Snapshot snapshot_;
     RowBuffer frame_;
     std::deque<std::string> read_;
-    RowsAhead ahead_;
+    PrefetchedRows ahead_;
 };
 
 }  // namespace aerolith

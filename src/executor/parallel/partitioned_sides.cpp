@@ -15,7 +15,7 @@ const PhysicalExchange& exchange_of(const PhysicalHashJoin& join, std::size_t si
 
 }  // namespace
 
-PartitionedSide::PartitionedSide(const PhysicalExchange& node, const WorkDivision& division,
+PartitionedSide::PartitionedSide(const PhysicalExchange& node, const Parallelism& division,
                                  KeyFiltering filtering, ExecContext& context)
     : node_(node),
       context_(context),
@@ -96,18 +96,18 @@ Result<std::vector<RowRun>> PartitionedSide::take(std::size_t partition, ExecCon
                 std::ranges::move(*some, std::back_inserter(all));
                 continue;
             }
-            if (share.node == self_ || !concerns_node(some.error())) return some.take_error();
+            if (share.node == self_ || !is_node_failure(some.error())) return some.take_error();
             lost = share.node;
             break;
         }
         if (lost == 0) return all;
         TRY(context.eval.check_interrupts());
-        TRY(make_again(lost));
+        TRY(recompute_parts_of(lost));
     }
 }
 
-Status PartitionedSide::make_again(RaftNode lost) {
-    std::lock_guard one_at_a_time(making_again_);
+Status PartitionedSide::recompute_parts_of(RaftNode lost) {
+    std::lock_guard one_at_a_time(recompute_mutex_);
     const auto own =
         std::ranges::find(pipeline_.workers(), nullptr, &ParallelPipeline::Worker::remote);
     const auto others = std::ranges::find_if(pipeline_.workers(), [lost](const auto& worker) {
@@ -127,7 +127,7 @@ void PartitionedSide::report() {
     if (context_.statistics) context_.note(node_, std::move(notes));
 }
 
-PartitionedSides::PartitionedSides(const PhysicalHashJoin& join, const WorkDivision& division,
+PartitionedSides::PartitionedSides(const PhysicalHashJoin& join, const Parallelism& division,
                                    ExecContext& context)
     : join_(join), division_(division), context_(context) {}
 

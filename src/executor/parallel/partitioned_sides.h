@@ -12,7 +12,7 @@ namespace aerolith {
 /// that produced them. The rows of a failed node are recomputed on this node.
 class PartitionedSide {
   public:
-    PartitionedSide(const PhysicalExchange& node, const WorkDivision& division,
+    PartitionedSide(const PhysicalExchange& node, const Parallelism& division,
                     KeyFiltering filtering, ExecContext& context);
     ~PartitionedSide();
     PartitionedSide(const PartitionedSide&) = delete;
@@ -29,7 +29,7 @@ class PartitionedSide {
 
   private:
     Status make(ParallelPipeline::Worker& worker, std::size_t part);
-    Status make_again(RaftNode lost);
+    Status recompute_parts_of(RaftNode lost);
 
     const PhysicalExchange& node_;
     ExecContext& context_;
@@ -42,13 +42,13 @@ class PartitionedSide {
 
     mutable std::mutex mutex_;
     std::vector<RaftNode> holders_;  // the node that holds each part
-    FiberMutex making_again_;
+    FiberMutex recompute_mutex_;
 };
 
 /// Both inputs of a partitioned join, as managed by the query's coordinator.
 class PartitionedSides final : public PartitionSource {
   public:
-    PartitionedSides(const PhysicalHashJoin& join, const WorkDivision& division,
+    PartitionedSides(const PhysicalHashJoin& join, const Parallelism& division,
                      ExecContext& context);
 
     Status run();
@@ -61,7 +61,7 @@ class PartitionedSides final : public PartitionSource {
 
   private:
     const PhysicalHashJoin& join_;
-    const WorkDivision& division_;
+    const Parallelism& division_;
     ExecContext& context_;
     std::array<std::unique_ptr<PartitionedSide>, 2> sides_;
 };

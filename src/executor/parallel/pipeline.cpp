@@ -18,12 +18,11 @@ constexpr std::size_t kPartsPerWorker = 16;
 /// Distributed queries use fewer parts, because each is a request that costs both nodes about half a millisecond. An
 /// aggregation neither buffers rows nor returns them early, so its parts are sized at several times that cost.
 std::size_t shared_parts(const PhysicalNode& fragment, std::size_t threads) {
-    constexpr std::size_t kLeastPerThread = 2, kMostPerThread = 6;
+    constexpr std::size_t kMinPerThread = 2, kMaxPerThread = 6;
     constexpr double kCostPerPart = 20'000;
-    if (fragment.kind != PlanKind::kAggregate) return kMostPerThread * threads;
+    if (fragment.kind != PlanKind::kAggregate) return kMaxPerThread * threads;
     const double worthwhile = fragment.cost / kCostPerPart / static_cast<double>(threads);
-    return static_cast<std::size_t>(
-               std::clamp<double>(worthwhile, kLeastPerThread, kMostPerThread)) *
+    return static_cast<std::size_t>(std::clamp<double>(worthwhile, kMinPerThread, kMaxPerThread)) *
            threads;
 }
 
@@ -41,7 +40,7 @@ std::string shipped_rows(const RowStore& rows) {
 
 }  // namespace
 
-ParallelPipeline::ParallelPipeline(const Divided& divided, ExecContext& context)
+ParallelPipeline::ParallelPipeline(const ParallelSpec& divided, ExecContext& context)
     : divided_(divided), context_(context) {
     scope_.source = divided.pipeline.pipeline_source();
 }
@@ -52,7 +51,7 @@ ParallelPipeline::~ParallelPipeline() {
 }
 
 /// A transaction's uncommitted writes, and the read set of a serializable one, exist only on this node.
-std::vector<RaftNode> ParallelPipeline::helping_nodes() const {
+std::vector<RaftNode> ParallelPipeline::helper_nodes() const {
     const Transaction& transaction = context_.transaction;
     const bool tracked =
         transaction.isolation() == IsolationLevel::kSerializable && !transaction.read_only();
@@ -63,17 +62,17 @@ std::vector<RaftNode> ParallelPipeline::helping_nodes() const {
 
 Result<bool> ParallelPipeline::prepare() {
     if (!context_.workers || context_.scope) return false;
-    const std::vector<RaftNode> nodes = helping_nodes();
+    const std::vector<RaftNode> nodes = helper_nodes();
     const auto threads = static_cast<std::size_t>(divided_.division.workers) + 1;
     const std::size_t wanted = nodes.empty()
                                    ? kPartsPerWorker * threads
                                    : shared_parts(divided_.fragment, threads * (1 + nodes.size()));
     if (threads == 1 && nodes.empty()) return false;
-    if (!TRY(divide(std::max(wanted, divided_.least_parts)))) return false;
+    if (!TRY(divide(std::max(wanted, divided_.min_parts)))) return false;
     parts_ = std::vector<Part>(spans_.size());
     for (std::size_t i = 0; i < std::min(threads, spans_.size()); ++i)
         workers_.push_back(std::make_unique<Worker>(*this, nullptr));
-    order_remotely(nodes);
+    create_remote_fragments(nodes);
     // Keep two requests in flight per remote thread to hide the round trip. Not for join partitions, because each needs
     // a hash table.
     const std::size_t asked_at_once = sides_ ? std::max<std::size_t>(threads, 2) : 2 * threads;
@@ -121,15 +120,15 @@ Status ParallelPipeline::build_joins(const PhysicalNode& node, bool& fits) {
     return build_joins(node.child(), fits);
 }
 
-void ParallelPipeline::order_remotely(const std::vector<RaftNode>& nodes) {
+void ParallelPipeline::create_remote_fragments(const std::vector<RaftNode>& nodes) {
     std::size_t bytes = 0;
     for (const std::unique_ptr<HashJoinBuild>& build : builds_) bytes += build->table().bytes();
-    if (nodes.empty() || bytes > kMostShippedBytes) return;
+    if (nodes.empty() || bytes > kMaxShippedBytes) return;
     std::vector<std::string> shipped;
     shipped.reserve(builds_.size());
     for (const std::unique_ptr<HashJoinBuild>& build : builds_)
         shipped.push_back(shipped_rows(build->table().rows()));
-    order_ = order_fragment(
+    order_ = encode_fragment(
         {divided_.number, divided_.fragment, divided_.bound, std::move(shipped),
          sides_ ? sides_->places() : std::vector<ExchangeSide>(), divided_.filtering},
         context_);

@@ -10,16 +10,16 @@
 namespace aerolith {
 
 /// Describes the subtree of a plan that a ParallelPipeline runs once per part.
-struct Divided {
+struct ParallelSpec {
     const PhysicalNode& pipeline;
-    const WorkDivision& division;
+    const Parallelism& division;
     /// The subtree that other nodes run: `pipeline` or its parent. If that is a sort, `bound` is the number of rows
     /// needed from each part.
     const PhysicalNode& fragment;
     std::uint64_t bound = UINT64_MAX;
     std::uint64_t number = new_fragment_number();
-    KeyFiltering filtering{};  ///< used if `fragment` is an exchange
-    std::size_t least_parts = 0;  ///< for callers that buffer a whole part
+    KeyFiltering filtering{};   ///< used if `fragment` is an exchange
+    std::size_t min_parts = 0;  ///< for callers that buffer a whole part
 };
 
 class PartitionedSides;
@@ -34,7 +34,7 @@ class ParallelPipeline {
     /// ExecContext.
     struct Worker {
         Worker(ParallelPipeline& pipeline, RemoteFragment* remote);
-        /// Runs one part and pushes its rows to `target`. A remote worker pushes the output of `Divided::fragment`.
+        /// Runs one part and pushes its rows to `target`. A remote worker pushes the output of `ParallelSpec::fragment`.
         Status run(std::size_t part, PushTarget& target);
 
         ParallelPipeline& pipeline;
@@ -57,7 +57,7 @@ class ParallelPipeline {
         void add(const std::vector<NodeMeasurement>& measurements);
     };
 
-    ParallelPipeline(const Divided& divided, ExecContext& context);
+    ParallelPipeline(const ParallelSpec& divided, ExecContext& context);
     ~ParallelPipeline();
 
     /// Splits the input and creates the workers. Returns false if the caller must run the plan serially, for example
@@ -80,11 +80,11 @@ class ParallelPipeline {
         bool stopped = false;  // failed after a stop was requested
         Status status;
     };
-    std::vector<RaftNode> helping_nodes() const;
+    std::vector<RaftNode> helper_nodes() const;
     /// Returns false if the input is too small to split or a hash table does not fit in memory.
     Result<bool> divide(std::size_t wanted);
     Status build_joins(const PhysicalNode& node, bool& fits);
-    void order_remotely(const std::vector<RaftNode>& nodes);
+    void create_remote_fragments(const std::vector<RaftNode>& nodes);
     void start_parts(std::size_t limit);
     /// Takes an idle worker, preferably one on a node that stores the part's rows.
     Worker& take_idle(std::size_t part);
@@ -95,14 +95,14 @@ class ParallelPipeline {
     void drain();
     Status first_error();
 
-    const Divided divided_;
+    const ParallelSpec divided_;
     ExecContext& context_;
     std::atomic<bool> stop_{false};
     ParallelScope scope_;
     std::vector<KeySpan> spans_;
     std::vector<std::unique_ptr<HashJoinBuild>> builds_;
     std::unique_ptr<PartitionedSides> sides_;
-    FragmentOrder order_;
+    EncodedFragment order_;
     std::vector<std::unique_ptr<RemoteFragment>> remotes_;
     std::vector<std::unique_ptr<Worker>> workers_;
     std::vector<Part> parts_;

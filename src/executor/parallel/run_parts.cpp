@@ -3,7 +3,7 @@
 #include <thread>
 
 #include "common/metered.h"
-#include "executor/parallel/crew.h"
+#include "executor/parallel/worker_group.h"
 #include "planner/physical/division.h"
 
 namespace aerolith {
@@ -31,14 +31,14 @@ Status run_parts_on(WorkerPool& pool, std::size_t threads, std::size_t parts, St
     return failure;
 }
 
-CrewTask::CrewTask(WorkerPool& pool, StatementUse& use, std::function<Status()> work) {
+BackgroundTask::BackgroundTask(WorkerPool& pool, StatementUse& use, std::function<Status()> work) {
     pool.post([this, &use, work = std::move(work)] {
         outcome_ = metered(use, work);
         done_.set();
     });
 }
 
-Crew Crew::for_maintenance(WorkerPool& pool, const ExecContext& statement) {
+WorkerGroup WorkerGroup::for_maintenance(WorkerPool& pool, const ExecContext& statement) {
     const auto more = static_cast<std::size_t>(
         number_setting(statement.eval, "max_parallel_maintenance_workers"));
     return {&pool,
@@ -46,7 +46,8 @@ Crew Crew::for_maintenance(WorkerPool& pool, const ExecContext& statement) {
             statement.use};
 }
 
-Status Crew::run(std::size_t parts, const std::function<Status(std::size_t part)>& work) const {
+Status WorkerGroup::run(std::size_t parts,
+                        const std::function<Status(std::size_t part)>& work) const {
     if (!pool || threads < 2 || parts < 2) {
         for (std::size_t part = 0; part < parts; ++part) TRY(work(part));
         return {};

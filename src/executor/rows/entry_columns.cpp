@@ -39,7 +39,7 @@ EntryColumns::EntryColumns(const TableFormat& format, const IndexDescriptor& ind
     for (const std::int16_t number : output) {
         const bool is_in_key = std::ranges::count(index.columns, number, &IndexColumn::number) > 0;
         sources_.push_back(!covers(format.table(), index, std::span(&number, 1)) ? Source::kNone
-                           : is_in_key && has_readable_keys(index)               ? Source::kKey
+                           : is_in_key && has_decodable_keys(index)              ? Source::kKey
                            : std::ranges::count(stored, number) > 0              ? Source::kValue
                                                                                  : Source::kRowKey);
     }

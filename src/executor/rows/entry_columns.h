@@ -5,7 +5,7 @@
 namespace aerolith {
 
 /// Consumes one column from the front of `key` and stores it in `row` of `out`, unless `out` is null. Fails with
-/// SQLSTATE XX001 if the key is corrupt. REQUIRES: is_readable_key().
+/// SQLSTATE XX001 if the key is corrupt. REQUIRES: is_decodable_key().
 Status read_key_column(KeyReader& key, KeyColumnFormat format, Oid type, Vector* out,
                        std::size_t row);
 

@@ -8,7 +8,7 @@ namespace {
 
 constexpr char kKeyInValue = 'V', kKeyInKey = 'K', kWithColumns = 'I';
 
-Error damaged_entry() {
+Error corrupt_index_entry() {
     return Error(SqlState::kIndexCorrupted, "index entry is corrupt");
 }
 
@@ -34,20 +34,20 @@ Result<EntryValue> EntryValue::decode(std::string_view key, std::string_view val
     std::string_view columns;
     if (value.starts_with(kWithColumns)) {
         columns = value.substr(1);
-        if (!take_sized(columns, value)) return damaged_entry();
+        if (!take_sized(columns, value)) return corrupt_index_entry();
     }
     if (value.starts_with(kKeyInValue)) return EntryValue{value.substr(1), columns};
     if (!value.starts_with(kKeyInKey) || value.size() != 1 + sizeof(std::uint32_t))
-        return damaged_entry();
+        return corrupt_index_entry();
     const auto size = load_little<std::uint32_t>(value.data() + 1);
-    if (size > key.size()) return damaged_entry();
+    if (size > key.size()) return corrupt_index_entry();
     return EntryValue{key.substr(key.size() - size), columns};
 }
 
 Result<std::pair<std::int16_t, RowValue>> EntryValue::take_column(std::string_view& columns) {
     std::uint64_t number = 0, size = 0;
     if (!take_varint(columns, number) || !take_varint(columns, size) || size > columns.size() + 1)
-        return damaged_entry();
+        return corrupt_index_entry();
     const RowValue value{size == 0, columns.substr(0, size == 0 ? 0 : size - 1)};
     columns.remove_prefix(value.bytes.size());
     return std::pair(static_cast<std::int16_t>(number), value);

@@ -2,7 +2,7 @@
 
 #include "catalog/key_forms.h"
 #include "planner/bind/binder.h"
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 
 namespace aerolith {
 namespace {
@@ -66,10 +66,10 @@ Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
     return indexes_.back().get();
 }
 
-bool IndexKeys::runs_anywhere(const IndexDescriptor& index) {
+bool IndexKeys::is_parallel_safe(const IndexDescriptor& index) {
     if (!has_expressions(index)) return true;
     const Result<Index*> prepared = prepare(index);
-    return prepared.ok() && all_run_anywhere((*prepared)->exprs);
+    return prepared.ok() && all_parallel_safe((*prepared)->exprs);
 }
 
 Result<IndexKeys::Values> IndexKeys::compute(const IndexDescriptor& index, const Chunk& rows,

@@ -21,7 +21,7 @@ class IndexKeys {
     };
     Result<Values> compute(const IndexDescriptor& index, const Chunk& rows, std::size_t row);
     /// Returns true if compute() no longer needs the session for this index, so that it can run on any thread.
-    bool runs_anywhere(const IndexDescriptor& index);
+    bool is_parallel_safe(const IndexDescriptor& index);
     /// While the returned guard exists, compute() needs no EXECUTE privilege. It then only locates the entries of a
     /// deleted row, for which PostgreSQL calls no function.
     [[nodiscard]] ScopedValue<bool> for_deleted_row() { return {is_deleted_, true}; }

@@ -2,7 +2,7 @@
 
 #include "executor/rows/index_writer.h"
 #include "executor/rows/stale_entries.h"
-#include "executor/rows/unique_claims.h"
+#include "executor/rows/unique_key_checker.h"
 
 namespace aerolith {
 
@@ -31,7 +31,7 @@ class OrderedWriter final : public IndexWriter {
 
     const IndexedTable table_;
     const IndexDescriptor& index_;
-    UniqueClaims claims_;
+    UniqueKeyChecker claims_;
     RowBuffer buffer_;
     StaleEntries stale_;
     bool key_may_change_ = false, predicate_may_change_ = false;  // see may_change_result()

@@ -33,7 +33,7 @@ Result<RowLocker::Fate> RowLocker::lock_one(std::string& key, RowLockStrength st
     }
 }
 
-Result<bool> RowLocker::written_beside(std::string_view key) {
+Result<bool> RowLocker::written_by_cte(std::string_view key) {
     if (context_.ctes.empty() || !context_.transaction.has_writes()) return false;
     LatestVersion latest = TRY(context_.transaction.latest(key, buffer_));
     return latest.source == LatestVersion::Source::kOwn &&
@@ -49,7 +49,7 @@ Result<RowLocker::Fate> RowLocker::lock_key(std::string_view key, RowLockStrengt
         return error(SqlState::kLockNotAvailable, "could not obtain lock on row in relation \"{}\"",
                      mark_.table->name);
     }
-    if (TRY(written_beside(key))) {
+    if (TRY(written_by_cte(key))) {
         if (purpose_ == For::kMerge) return merged_twice();
         return Fate::kGone;
     }
@@ -100,7 +100,7 @@ std::size_t RowLocker::lock_ahead(const VectorView& keys, std::size_t row, std::
         ahead_ = std::max<std::size_t>(locked, 1);
         return places[locked] + 1;
     }
-    ahead_ = std::min(2 * ahead_, kMostAhead);
+    ahead_ = std::min(2 * ahead_, kMaxAhead);
     return row;
 }
 

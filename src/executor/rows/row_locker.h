@@ -37,7 +37,7 @@ class RowLocker {
     using Strengths = std::span<const RowLockStrength>;
     /// Returns true if a data-modifying WITH query of the same statement has changed the row. That change takes
     /// precedence.
-    Result<bool> written_beside(std::string_view key);
+    Result<bool> written_by_cte(std::string_view key);
     /// Like lock(), but keeps all rows in `chunk` and returns the outcome for each. Rows that lock() would remove are
     /// kGone. kMoved is never returned.
     Result<std::vector<Fate>> lock_all(Chunk& chunk, bool once, Strengths strengths);
@@ -58,12 +58,11 @@ class RowLocker {
     Result<Fate> lock_key(std::string_view key, RowLockStrength strength);
     Status refresh(Chunk& chunk, const std::vector<Fresh>& changed, std::vector<Fate>& fates);
 
-    static constexpr std::size_t kMostAhead = 4096;
+    static constexpr std::size_t kMaxAhead = 4096;
 
     const PhysicalRowMark& mark_;
     For purpose_;
-    std::size_t ahead_ =
-        kMostAhead;  // batch size; shrinks under contention
+    std::size_t ahead_ = kMaxAhead;  // batch size; shrinks under contention
     TableFormatPtr format_;
     const std::vector<ExprPtr>& conditions_;
     std::optional<Predicate> recheck_;  // created at the first changed row

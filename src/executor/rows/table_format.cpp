@@ -8,8 +8,8 @@
 #include "catalog/value_bytes.h"
 #include "common/bytes.h"
 #include "executor/overflow/stored_pieces.h"
+#include "executor/rows/ctid.h"
 #include "executor/rows/entry_value.h"
-#include "executor/rows/row_place.h"
 #include "planner/logical/operators.h"
 #include "storage/encoding/crc32c.h"
 #include "storage/encoding/key_slot.h"
@@ -133,8 +133,8 @@ TableFormat::TableFormat(RelationPtr table) : table_(std::move(table)) {
     thread_local std::unordered_map<const RelationDescriptor*, TableFormatPtr> formats;
     auto found = formats.find(table.get());
     if (found != formats.end()) return found->second;
-    constexpr std::size_t kMost = 512;
-    if (formats.size() >= kMost) formats.clear();
+    constexpr std::size_t kMax = 512;
+    if (formats.size() >= kMax) formats.clear();
     TableFormatPtr format = std::make_shared<const TableFormat>(table);
     formats.emplace(table.get(), format);
     return format;
@@ -270,18 +270,18 @@ Status TableFormat::decode_column(std::span<const std::string_view> rows, const 
 void TableFormat::set_system_column(std::int16_t number, std::string_view key,
                                     std::string_view bytes, std::int32_t deleter, Vector& out,
                                     std::size_t row) const {
-    if (number == kPlaceColumn) {
+    if (number == kCtidColumn) {
         std::string place;
-        append_row_place(*table_, key, place);
+        append_ctid(*table_, key, place);
         out.data<std::string_view>()[row] = out.copy_bytes(place);
         return;
     }
     std::int32_t value = 0;  // cmin and cmax
     // xmin is a checksum of the row, so that a client can use it to detect changes.
     constexpr std::uint32_t kFirstNormal = 3;
-    if (number == kWriterColumn)
+    if (number == kXminColumn)
         value = static_cast<std::int32_t>(std::max(crc32c(0, bytes), kFirstNormal));
-    if (number == kDeleterColumn) value = deleter;
+    if (number == kXmaxColumn) value = deleter;
     if (number == kTableOidColumn) value = static_cast<std::int32_t>(table_->oid);
     out.data<std::int32_t>()[row] = value;
 }

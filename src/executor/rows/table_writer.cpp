@@ -131,7 +131,7 @@ Result<bool> TableWriter::all_new(const std::vector<std::string_view>& keys) {
 
 /// For remote rows, the existence check of each would cost the round trip that batching saves.
 bool TableWriter::locks_ahead(std::size_t rows) const {
-    return rows > 1 && context_.transaction.locks_are_remote() && !may_be_away(format_->table());
+    return rows > 1 && context_.transaction.locks_are_remote() && !may_be_remote(format_->table());
 }
 
 void TableWriter::while_shared(const std::vector<std::string_view>& keys,
@@ -156,8 +156,8 @@ void TableWriter::find_taken(const std::vector<std::string_view>& keys) {
     });
 }
 
-Status TableWriter::lock_entry_conflicts_ahead(const Chunk& rows, const IndexDescriptor& index,
-                                               std::optional<RowLockMode> others) {
+Status TableWriter::prelock_entry_conflicts(const Chunk& rows, const IndexDescriptor& index,
+                                            std::optional<RowLockMode> others) {
     Transaction& transaction = context_.transaction;
     std::deque<Conflict> proposed;  // the locks point into it
     std::vector<Transaction::RowToLock> locks;
@@ -199,19 +199,19 @@ Status TableWriter::lock_entry_conflicts_ahead(const Chunk& rows, const IndexDes
     if (locked < locks.size()) return {};
     Chunk chosen = rows;
     chosen.select(fresh);
-    lock_entries_ahead(chosen, new_keys);
+    prelock_index_entries(chosen, new_keys);
     return {};
 }
 
-void TableWriter::lock_conflicts_ahead(const Chunk& rows, const std::vector<Oid>& indexes,
-                                       std::optional<RowLockMode> others) {
+void TableWriter::prelock_conflicts(const Chunk& rows, const std::vector<Oid>& indexes,
+                                    std::optional<RowLockMode> others) {
     taken_.clear();
     taken_entries_.clear();
     if (!locks_ahead(rows.size)) return;
     for (const IndexDescriptor& index : format_->table().indexes) {
         if (indexes.size() != 1 || index.oid != indexes[0] || &index == key_index()) continue;
         // find_conflict() raises the same error when it reaches the row.
-        std::ignore = lock_entry_conflicts_ahead(rows, index, others);
+        std::ignore = prelock_entry_conflicts(rows, index, others);
         return;
     }
     if (format_->has_hidden_key()) return;
@@ -241,10 +241,11 @@ void TableWriter::lock_conflicts_ahead(const Chunk& rows, const std::vector<Oid>
     if (context_.transaction.lock_ahead(locks) < locks.size()) return;
     Chunk chosen = rows;
     chosen.select(fresh);
-    lock_entries_ahead(chosen, new_ones);
+    prelock_index_entries(chosen, new_ones);
 }
 
-void TableWriter::lock_entries_ahead(const Chunk& rows, const std::vector<std::string_view>& keys) {
+void TableWriter::prelock_index_entries(const Chunk& rows,
+                                        const std::vector<std::string_view>& keys) {
     if (!locks_ahead(rows.size)) return;
     for (const IndexDescriptor& index : format_->table().indexes) {
         if (!index.unique || index.storage == format_->table().storage) continue;
@@ -321,7 +322,7 @@ Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* ins
     Transaction& transaction = context_.transaction;
     std::vector<std::string_view> keys = TRY(new_keys(rows));
     bool fresh = format_->has_hidden_key() || TRY(all_new(keys));
-    lock_entries_ahead(rows, keys);
+    prelock_index_entries(rows, keys);
     if (rows.size == 1 && locks_ahead(2)) lock_reserved_keys(rows, keys[0]);
     for (std::size_t row = 0; row < rows.size; ++row) {
         const IndexedRow after{rows, row, keys[row]};

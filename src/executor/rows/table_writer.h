@@ -5,7 +5,7 @@
 #include "executor/context.h"
 #include "executor/overflow/overflow_writer.h"
 #include "executor/rows/index_writer.h"
-#include "executor/rows/unique_claims.h"
+#include "executor/rows/unique_key_checker.h"
 
 namespace aerolith {
 
@@ -41,11 +41,11 @@ class TableWriter {
                                                   const std::vector<Oid>& indexes);
     /// If locks are managed by another node, acquires in batches the locks that the rows' unique index entries would
     /// otherwise take one by one.
-    void lock_entries_ahead(const Chunk& rows, const std::vector<std::string_view>& keys);
-    /// Like lock_entries_ahead(), for the locks of find_conflict(). Also locks the conflicting rows in mode `others`,
+    void prelock_index_entries(const Chunk& rows, const std::vector<std::string_view>& keys);
+    /// Like prelock_index_entries(), for the locks of find_conflict(). Also locks the conflicting rows in mode `others`,
     /// unless that is nullopt.
-    void lock_conflicts_ahead(const Chunk& rows, const std::vector<Oid>& indexes,
-                              std::optional<RowLockMode> others);
+    void prelock_conflicts(const Chunk& rows, const std::vector<Oid>& indexes,
+                           std::optional<RowLockMode> others);
     /// Returns true if the conflict still exists. Call after locking the conflicting row.
     Result<bool> persists(const Conflict& conflict);
     /// Inserts all rows of the chunk. Fails with SQLSTATE 23505 on a unique violation. If `keys` is set, it receives
@@ -76,9 +76,9 @@ class TableWriter {
     void while_shared(const std::vector<std::string_view>& keys,
                       const std::function<void(std::size_t)>& inspect);
     void find_taken(const std::vector<std::string_view>& keys);
-    /// lock_conflicts_ahead() for a unique index other than the table's key.
-    Status lock_entry_conflicts_ahead(const Chunk& rows, const IndexDescriptor& index,
-                                      std::optional<RowLockMode> others);
+    /// prelock_conflicts() for a unique index other than the table's key.
+    Status prelock_entry_conflicts(const Chunk& rows, const IndexDescriptor& index,
+                                   std::optional<RowLockMode> others);
     Status change_entries(const IndexedRow* before, const IndexedRow* after);
     const IndexDescriptor* key_index() const;
     Error duplicate_row(const IndexedRow& row);
@@ -86,7 +86,7 @@ class TableWriter {
     TableFormatPtr format_;
     ExecContext& context_;
     IndexKeys index_keys_;
-    UniqueClaims claims_;
+    UniqueKeyChecker claims_;
     OverflowWriter overflow_;
     std::vector<std::unique_ptr<IndexWriter>> indexes_;
     RowBuffer buffer_;

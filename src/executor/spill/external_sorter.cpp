@@ -62,7 +62,7 @@ Status ExternalSorter::make_room() {
 void ExternalSorter::keep_first() {
     if (bound_ == 0) {
         has_threshold_ = true;
-        return forget_rows();
+        return discard_rows();
     }
     auto last = entries_.begin() + static_cast<std::ptrdiff_t>(bound_ - 1);
     std::nth_element(entries_.begin(), last, entries_.end());
@@ -106,11 +106,11 @@ Status ExternalSorter::write_run(EvalContext& eval) {
     }
     runs_.push_back(TRY(writer.finish()));
     disk_bytes_ += file_->bytes() - before;
-    forget_rows();
+    discard_rows();
     return {};
 }
 
-void ExternalSorter::forget_rows() {
+void ExternalSorter::discard_rows() {
     rows_.clear();
     arena_ = std::make_unique<Arena>();
     entries_ = {};

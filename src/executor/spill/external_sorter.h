@@ -37,7 +37,7 @@ class ExternalSorter {
     void keep_first();
     Status write_run(EvalContext& eval);
     Chunk chunk_at(std::size_t begin, std::size_t end, bool with_keys) const;
-    void forget_rows();
+    void discard_rows();
 
     TempSpace& temp_;
     EvalContext& eval_;

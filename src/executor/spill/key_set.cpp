@@ -7,7 +7,7 @@ namespace aerolith {
 namespace {
 
 /// Every run is searched for every batch of keys, so their number is kept small.
-constexpr std::size_t kMostRuns = 16, kRunsAfterMerge = 4;
+constexpr std::size_t kMaxRuns = 16, kRunsAfterMerge = 4;
 
 std::string stored_key(std::uint64_t hash, std::string_view key) {
     std::string stored;
@@ -119,7 +119,7 @@ Status KeySet::make_room() {
     if (!budget_.exceeded(memory_->bytes())) return {};
     TRY(add_run(TRY(write_run())));
     memory_ = std::make_unique<KeyTable>();
-    return runs_.size() > kMostRuns ? merge_runs() : Status();
+    return runs_.size() > kMaxRuns ? merge_runs() : Status();
 }
 
 Result<RowRun> KeySet::write_run() {

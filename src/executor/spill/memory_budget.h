@@ -16,7 +16,8 @@ class MemoryBudget {
 
     /// Records `bytes` as the owner's current total usage and returns true if it exceeds the limit.
     bool exceeded(std::size_t bytes) {
-        if (bytes / kAlwaysGranted > peak_ / kAlwaysGranted) process_memory::look_for_shortage();
+        if (bytes / kAlwaysGranted > peak_ / kAlwaysGranted)
+            process_memory::update_memory_pressure();
         peak_ = std::max(peak_, bytes);
         if (bytes > kAlwaysGranted && process_memory::is_short())
             limit_ = std::min(limit_, std::max(kAlwaysGranted, bytes / 2));

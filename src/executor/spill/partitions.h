@@ -43,7 +43,7 @@ class Partitions {
 };
 
 /// Returns true if a partition that received `rows` of its parent's `of` rows should be partitioned again.
-inline bool worth_dividing(std::uint64_t rows, std::uint64_t of, int level) {
+inline bool worth_repartitioning(std::uint64_t rows, std::uint64_t of, int level) {
     return level < Partitions::kMaxLevel && rows < of - of / 10;
 }
 

@@ -12,7 +12,7 @@ constexpr std::uint32_t kFirstTransitionTable = 1u << 30;
 
 }  // namespace
 
-class SpooledRows final : public WithRows {
+class SpooledRows final : public CteSource {
   public:
     SpooledRows(std::vector<Type> types, ExecContext& context)
         : spool(std::move(types), context.temp, context.work_mem_bytes) {}
@@ -60,8 +60,8 @@ Triggers::Triggers(const RelationPtr& table, std::vector<std::int16_t> row, Exec
                    RelationPtr root)
     : table_(table), root_(std::move(root)), row_(std::move(row)), context_(context) {
     for (const TriggerDescriptor& trigger : table->triggers) {
-        const bool awake =
-            trigger.enabled == 'A' || trigger.enabled == (context.keeps_foreign_keys ? 'O' : 'R');
+        const bool awake = trigger.enabled == 'A' ||
+                           trigger.enabled == (context.enforces_foreign_keys ? 'O' : 'R');
         if (awake && !(trigger.each_row && table->partition_key)) triggers_.push_back(&trigger);
     }
 }
@@ -103,13 +103,13 @@ TriggerCall Triggers::call_for(Operation operation) const {
     return call;
 }
 
-Chunk Triggers::before_quietly(Operation operation, const Chunk* before, const Chunk& after) {
+Chunk Triggers::before_rows_batched(Operation operation, const Chunk* before, const Chunk& after) {
     TriggerCall call = call_for(operation);
     Chunk rows = after;
     for (const TriggerDescriptor* trigger : triggers_) {
         if (rows.size == 0 || !fires(*trigger, 'b', true, operation)) continue;
         call.trigger = trigger;
-        rows = context_.internal->fire_quietly(call, before, rows);
+        rows = context_.internal->fire_batched(call, before, rows);
     }
     is_quiet_ = rows.size == after.size;
     return rows;

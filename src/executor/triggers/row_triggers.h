@@ -34,7 +34,7 @@ struct TriggerEvent {
     std::shared_ptr<const Chunk> before, after;
     std::size_t at = 0;
     std::shared_ptr<TableChange> change;  // null for a row trigger without transition tables
-    std::uint64_t ending = 0;  // TableChange::ending when it was queued
+    std::uint64_t ending = 0;             // TableChange::ending when it was queued
 };
 
 /// Fires or queues the triggers of a table that a statement modifies. Chunks hold the live columns.
@@ -56,12 +56,12 @@ class Triggers {
     /// Fires the BEFORE ROW (for a view, INSTEAD OF) triggers for single-row chunks, and may modify `after`. Returns
     /// false if a trigger skips the row.
     Result<bool> before_row(Operation operation, const Chunk* before, Chunk* after);
-    /// Returns true if before_quietly() is worth trying for this many rows.
-    bool may_be_quiet(std::size_t rows) const { return rows > 1 && is_quiet_; }
+    /// Returns true if before_rows_batched() is worth trying for this many rows.
+    bool may_batch(std::size_t rows) const { return rows > 1 && is_quiet_; }
     /// Fires the BEFORE ROW triggers for many rows at once, as long as they are *quiet*: they only compute a new row
     /// and have no side effects, so they cannot observe that earlier rows are still unwritten. Returns the resulting
     /// leading rows. The caller must pass the remaining rows to before_row().
-    Chunk before_quietly(Operation operation, const Chunk* before, const Chunk& after);
+    Chunk before_rows_batched(Operation operation, const Chunk* before, const Chunk& after);
     /// Queues the AFTER ROW triggers for the end of the statement. The rows are added to the transition tables of
     /// operation `of_statement`.
     Status after_rows(Operation operation, const Chunk* before, const Chunk* after,

@@ -8,12 +8,12 @@
 #include <vector>
 
 #include "catalog/descriptors.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 #include "types/value.h"
 
 namespace aerolith {
 
-class WithRows;
+class CteSource;
 
 /// The arguments and context of one call of a trigger function.
 struct TriggerCall {
@@ -25,7 +25,7 @@ struct TriggerCall {
     const std::vector<Value>* new_row = nullptr;
     std::span<const std::int16_t> updated;  // attnums that UPDATE assigns; BEFORE only
     /// The transition tables, keyed by their ids in ExecContext::ctes.
-    std::map<std::uint32_t, WithRows*> tables;
+    std::map<std::uint32_t, CteSource*> tables;
     std::vector<std::string> table_names;  // in the order of their ids
 };
 

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "executor/aggregate/own_aggregate.h"
+#include "executor/aggregate/user_aggregate.h"
 #include "executor/operators/operator.h"
 #include "executor/spill/spool_pages.h"
 
@@ -100,7 +100,7 @@ class FrameCursor {
 /// One window function call, with the partition columns that hold its arguments and FILTER.
 struct WindowCallStep {
     const WindowCall* call = nullptr;
-    std::shared_ptr<const OwnAggregate> own;  // null unless a user-defined aggregate
+    std::shared_ptr<const UserAggregate> own;  // null unless a user-defined aggregate
     Type result;
     std::vector<std::size_t> arguments;  // columns of the partition
     std::size_t filter = SIZE_MAX;

@@ -27,7 +27,7 @@ class WindowAggregateRun final : public WindowCallRun {
     WindowAggregateRun(const WindowCallStep& step, WindowPartition& partition,
                        const FrameClause& frames, ExecContext& context)
         : step_(step),
-          spec_(step.own ? OwnAggregate::kSpec : *step.call->aggregate->spec),
+          spec_(step.own ? UserAggregate::kSpec : *step.call->aggregate->spec),
           can_slide_(can_slide(step)),
           context_(context),
           frames_(frames, partition),

@@ -29,7 +29,7 @@ class WindowOperator final : public Operator {
             step.call = &expr->get<WindowCall>();
             step.result = expr->type;
             if (step.call->aggregate)
-                step.own = OwnAggregate::of(*step.call->aggregate, *expr, context);
+                step.own = UserAggregate::of(*step.call->aggregate, *expr, context);
             for (const ExprPtr& argument : expr->children)
                 step.arguments.push_back(add_computed(*argument));
             if (step.call->filter) step.filter = add_computed(*step.call->filter);
@@ -180,8 +180,8 @@ class WindowOperator final : public Operator {
         const FrameClause& frames;
         PushTarget& target;
         std::unique_ptr<WindowPartition> partition;
-        std::size_t rows = 0;  // in the current partition so far
-        std::size_t emitted = 0;  // of those, already pushed
+        std::size_t rows = 0;        // in the current partition so far
+        std::size_t emitted = 0;     // of those, already pushed
         std::size_t first_peer = 0;  // first peer of the last row
         std::string partition_key, peer_key;
         bool stopped = false;

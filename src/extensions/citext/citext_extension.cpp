@@ -1,13 +1,13 @@
 #include "extensions/citext/citext.h"
 #include "functions/registry.h"
 #include "postgresql/extension_comments.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
 
 using type_oid::kBool, type_oid::kText, type_oid::kTextArray;
-constexpr Oid kCitext = AvailableExtension::kOwnType;
+constexpr Oid kCitext = AvailableExtension::kExtensionType;
 
 std::vector<AvailableExtension::Function> citext_functions() {
     constexpr Volatility kImmutable = Volatility::kImmutable;

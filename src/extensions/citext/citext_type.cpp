@@ -2,7 +2,7 @@
 #include "functions/text/text_functions.h"
 #include "types/behaviours.h"
 #include "types/type_parts.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -16,7 +16,7 @@ std::string lowered(Datum value) {
 }  // namespace
 
 std::unique_ptr<TypeInfo> make_citext_type(Oid oid, std::string name, Oid array) {
-    auto type = std::make_unique<OwnType>(oid, std::move(name), array);
+    auto type = std::make_unique<UserDefinedType>(oid, std::move(name), array);
     const TypeInfo& text = type_info(type_oid::kText);
     describe_text(*type);
     type->category = text.category;

@@ -1,13 +1,13 @@
 #include "extensions/hstore/hstore.h"
 #include "functions/registry.h"
 #include "postgresql/extension_comments.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
 
 using type_oid::kBool, type_oid::kJson, type_oid::kJsonb, type_oid::kText, type_oid::kTextArray;
-constexpr Oid kHstore = AvailableExtension::kOwnType;
+constexpr Oid kHstore = AvailableExtension::kExtensionType;
 
 // The functions compute on jsonb and convert their result back to hstore through its text form.
 #define JSONB(n) "$" #n "::pg_catalog.jsonb"

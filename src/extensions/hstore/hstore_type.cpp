@@ -5,7 +5,7 @@
 #include "extensions/hstore/hstore.h"
 #include "types/behaviours.h"
 #include "types/json/jsonb.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -178,7 +178,7 @@ Result<Datum> receive_hstore(std::string_view wire, std::int32_t, std::string& b
 }  // namespace
 
 std::unique_ptr<TypeInfo> make_hstore_type(Oid oid, std::string name, Oid array) {
-    auto type = std::make_unique<OwnType>(oid, std::move(name), array);
+    auto type = std::make_unique<UserDefinedType>(oid, std::move(name), array);
     describe_jsonb(*type);
     type->storage = 'x';
     type->parse = parse_hstore;

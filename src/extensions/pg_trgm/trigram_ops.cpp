@@ -22,10 +22,10 @@ Status trigram_terms(std::string_view value, TermList& out) {
 template <auto each>
 Result<TermQuery> has_trigrams(std::string_view operand) {
     // Further trigrams would exclude hardly any more rows.
-    constexpr std::size_t kMost = 64;
+    constexpr std::size_t kMax = 64;
     TermQuery query = TermQuery::all_rows();
     each(operand, [&](std::string_view trigram) {
-        if (query.parts.size() < kMost) query.require(TermQuery::of(std::string(trigram)));
+        if (query.parts.size() < kMax) query.require(TermQuery::of(std::string(trigram)));
     });
     return query;
 }
@@ -45,9 +45,9 @@ class RegexTrigrams {
     explicit RegexTrigrams(const RegexSyntax& syntax) : syntax_(syntax) {}
 
     Status add(const RegexNode& node, int depth) {
-        constexpr int kMostLevels = 32;
+        constexpr int kMaxLevels = 32;
         using Kind = RegexNode::Kind;
-        if (depth > kMostLevels) return end_literal();
+        if (depth > kMaxLevels) return end_literal();
         if (node.kind == Kind::kSet)
             return add_set(syntax_.sets[static_cast<std::size_t>(node.set)]);
         if (node.kind == Kind::kSequence || node.kind == Kind::kGroup) {

@@ -14,7 +14,7 @@ namespace aerolith {
 namespace {
 
 /// A libxcrypt call cannot be canceled, so the cost is limited. Cost 12 takes about 250 ms.
-constexpr int kMostBlowfishCost = 12;
+constexpr int kMaxBlowfishCost = 12;
 
 Error no_such_hash(std::string_view name) {
     return error(SqlState::kInvalidParameterValue, "Cannot use \"{}\": No such hash algorithm",
@@ -73,8 +73,8 @@ Status password_salt(std::string_view method, std::int32_t cost, std::string& ou
 Status password_hash(std::string_view password, std::string_view salt, std::string& out) {
     const bool is_blowfish = salt.starts_with("$2a$") || salt.starts_with("$2x$");
     // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): hashing rejects a bad salt
-    if (is_blowfish && std::atoi(std::string(salt.substr(4, 2)).c_str()) > kMostBlowfishCost)
-        return not_supported(fmt::format("a Blowfish cost above {}", kMostBlowfishCost));
+    if (is_blowfish && std::atoi(std::string(salt.substr(4, 2)).c_str()) > kMaxBlowfishCost)
+        return not_supported(fmt::format("a Blowfish cost above {}", kMaxBlowfishCost));
     if (salt.starts_with('_') ||
         (salt.starts_with('$') && !is_blowfish && !salt.starts_with("$1$")))
         return not_supported("a password hash other than bf, md5 and des");
@@ -90,19 +90,23 @@ Status password_hash(std::string_view password, std::string_view salt, std::stri
 
 constexpr FunctionSpec kCryptoFunctions[] = {
     function(15143, "aerolith.hash(bytea, text) -> bytea", vectorise<hash_by_name>,
-             "Computes a digest with the named hash algorithm; implements pgcrypto's digest().", {}),
+             "Computes a digest with the named hash algorithm; implements pgcrypto's digest().",
+             {}),
     function(15144, "aerolith.hash(text, text) -> bytea", vectorise<hash_by_name>,
-             "Computes a digest with the named hash algorithm; implements pgcrypto's digest().", {}),
+             "Computes a digest with the named hash algorithm; implements pgcrypto's digest().",
+             {}),
     function(15145, "aerolith.hmac(bytea, bytea, text) -> bytea", vectorise<hmac_by_name>,
              "Computes the HMAC of data with a key and the named hash algorithm.", {}),
     function(15146, "aerolith.hmac(text, text, text) -> bytea", vectorise<hmac_by_name>,
              "Computes the HMAC of data with a key and the named hash algorithm.", {}),
     function(15147, "aerolith.password_hash(text, text) -> text", vectorise<password_hash>,
              "Hashes a password with a salt, as crypt(3) does.", {}),
-    volatile_(function(15148, "aerolith.password_salt(text, integer) -> text",
-                       vectorise<password_salt>, "Generates a random salt for the given password hash algorithm and cost.", {})),
+    volatile_(
+        function(15148, "aerolith.password_salt(text, integer) -> text", vectorise<password_salt>,
+                 "Generates a random salt for the given password hash algorithm and cost.", {})),
     volatile_(function(15149, "aerolith.random_bytes(integer) -> bytea",
-                       vectorise<strong_random_bytes>, "Generates the given number of cryptographically strong random bytes.", {})),
+                       vectorise<strong_random_bytes>,
+                       "Generates the given number of cryptographically strong random bytes.", {})),
 };
 
 }  // namespace

@@ -175,7 +175,7 @@ constexpr AggregateSpec aggregate(Oid oid, std::string_view signature, const Agg
 }
 
 /// Marks `spec` as not strict: its `update` handles NULL arguments itself.
-constexpr AggregateSpec seeing_nulls(AggregateSpec spec) {
+constexpr AggregateSpec non_strict_aggregate(AggregateSpec spec) {
     spec.skips_nulls = false;
     return spec;
 }

@@ -1,5 +1,5 @@
 #include "functions/aggregate/aggregate_state.h"
-#include "functions/aggregate/growing_text.h"
+#include "functions/aggregate/arena_string_buffer.h"
 #include "functions/families.h"
 #include "functions/typed_order.h"
 #include "types/number_loops.h"
@@ -128,7 +128,9 @@ struct Extreme {
         });
     }
     static Status decode(std::string_view in, std::byte* into, Arena& arena) {
-        const Error damaged(SqlState::kProtocolViolation, "could not decode aggregate state received from another node: data is corrupt");
+        const Error damaged(
+            SqlState::kProtocolViolation,
+            "could not decode aggregate state received from another node: data is corrupt");
         Oid oid = TRY(ByteReader(in).get<Oid>());
         if (oid == kInvalidOid) return {};
         const TypeInfo* type = find_type(oid);
@@ -151,7 +153,8 @@ struct Extreme {
 };
 
 constexpr AggregateCode kMin = Extreme<true>::kCode, kMax = Extreme<false>::kCode;
-constexpr std::string_view kMinSummary = "Minimum of the non-null input values.", kMaxSummary = "Maximum of the non-null input values.";
+constexpr std::string_view kMinSummary = "Minimum of the non-null input values.",
+                           kMaxSummary = "Maximum of the non-null input values.";
 
 enum class Fold { kAnd, kOr, kXor };
 
@@ -195,7 +198,7 @@ Status update_joined(EvalContext&, std::span<const Vector> arguments, std::size_
     VectorView values = arguments[0].view(), delimiters = arguments[1].view();
     for (std::size_t row = 0; row < count; ++row) {
         if (values.is_null(row)) continue;
-        auto& state = *std::launder(reinterpret_cast<GrowingText*>(states[row]));
+        auto& state = *std::launder(reinterpret_cast<ArenaStringBuffer*>(states[row]));
         if (state.any && !delimiters.is_null(row))
             TRY(state.append(delimiters.get<std::string_view>(row), arena));
         state.any = true;
@@ -205,7 +208,7 @@ Status update_joined(EvalContext&, std::span<const Vector> arguments, std::size_
 }
 
 Status finish_joined(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
-    const auto& state = *std::launder(reinterpret_cast<const GrowingText*>(from));
+    const auto& state = *std::launder(reinterpret_cast<const ArenaStringBuffer*>(from));
     if (state.any)
         out.set(row, Datum::of(std::string_view(state.text, state.size)));
     else
@@ -214,10 +217,10 @@ Status finish_joined(EvalContext&, const std::byte* from, Vector& out, std::size
 }
 
 void start_joined(std::byte* state) {
-    new (state) GrowingText{};
+    new (state) ArenaStringBuffer{};
 }
 
-constexpr AggregateCode kJoin = {sizeof(GrowingText), start_joined, update_joined, nullptr,
+constexpr AggregateCode kJoin = {sizeof(ArenaStringBuffer), start_joined, update_joined, nullptr,
                                  finish_joined};
 
 constexpr AggregateSpec kExtremes[] = {
@@ -293,11 +296,13 @@ constexpr AggregateSpec kExtremes[] = {
     aggregate(2518, "bool_or(boolean) -> boolean", kFold<bool, Fold::kOr>,
               "True if any input value is true.",
               {"SELECT bool_or(x) FROM (VALUES (true), (false)) t(x)", "t"}),
-    seeing_nulls(aggregate(3538, "string_agg(text, text) -> text", kJoin,
-                           "Concatenates the non-null input strings, separated by a delimiter.",
-                           {"SELECT string_agg(x, ',') FROM (VALUES ('a'), ('b')) t(x)", "a,b"})),
-    seeing_nulls(aggregate(3545, "string_agg(bytea, bytea) -> bytea", kJoin,
-                           "Concatenates the non-null input byte strings, separated by a delimiter.")),
+    non_strict_aggregate(
+        aggregate(3538, "string_agg(text, text) -> text", kJoin,
+                  "Concatenates the non-null input strings, separated by a delimiter.",
+                  {"SELECT string_agg(x, ',') FROM (VALUES ('a'), ('b')) t(x)", "a,b"})),
+    non_strict_aggregate(
+        aggregate(3545, "string_agg(bytea, bytea) -> bytea", kJoin,
+                  "Concatenates the non-null input byte strings, separated by a delimiter.")),
 };
 
 }  // namespace

@@ -60,7 +60,7 @@ Result<T> greatest_divisor(T left, T right) {
 }
 
 template <class T>
-Result<T> least_multiple(T left, T right) {
+Result<T> min_multiple(T left, T right) {
     if (left == 0 || right == 0) return T{0};
     T divisor = TRY(greatest_divisor(left, right));
     T multiple;
@@ -165,7 +165,7 @@ constexpr FunctionSpec kIntegerArithmetic[] = {
              {"SELECT abs((-7)::integer)", "7"}),
     function(5044, "gcd(integer, integer) -> integer", vectorise<greatest_divisor<std::int32_t>>,
              "Greatest common divisor.", {"SELECT gcd(12::integer, 18::integer)", "6"}),
-    function(5046, "lcm(integer, integer) -> integer", vectorise<least_multiple<std::int32_t>>,
+    function(5046, "lcm(integer, integer) -> integer", vectorise<min_multiple<std::int32_t>>,
              "Least common multiple.", {"SELECT lcm(4::integer, 6::integer)", "12"}),
     internal(945, "int8mod(bigint, bigint) -> bigint", vectorise<modulo<std::int64_t>>),
     internal(462, "int8um(bigint) -> bigint", vectorise<negate<std::int64_t>>),
@@ -184,7 +184,7 @@ constexpr FunctionSpec kIntegerArithmetic[] = {
              {"SELECT abs((-7)::bigint)", "7"}),
     function(5045, "gcd(bigint, bigint) -> bigint", vectorise<greatest_divisor<std::int64_t>>,
              "Greatest common divisor.", {"SELECT gcd(12::bigint, 18::bigint)", "6"}),
-    function(5047, "lcm(bigint, bigint) -> bigint", vectorise<least_multiple<std::int64_t>>,
+    function(5047, "lcm(bigint, bigint) -> bigint", vectorise<min_multiple<std::int64_t>>,
              "Least common multiple.", {"SELECT lcm(4::bigint, 6::bigint)", "12"}),
 };
 

@@ -135,12 +135,13 @@ constexpr AggregateCode kGatherArrays = {sizeof(GatheredElements), start_gathere
                                          nullptr, finish_gathered};
 
 constexpr AggregateSpec kArrayAggregates[] = {
-    seeing_nulls(aggregate(
+    non_strict_aggregate(aggregate(
         4053, "array_agg(anyarray) -> anyarray", kGatherArrays,
         "Collects input arrays of equal dimensions into an array with one more dimension.",
         {"SELECT array_agg(x) FROM (VALUES (ARRAY[1,2]), (ARRAY[3,4])) t(x)", "{{1,2},{3,4}}"})),
-    seeing_nulls(
-        aggregate(2335, "array_agg(anynonarray) -> anyarray", kGather, "Collects all input values, including nulls, into an array.",
+    non_strict_aggregate(
+        aggregate(2335, "array_agg(anynonarray) -> anyarray", kGather,
+                  "Collects all input values, including nulls, into an array.",
                   {"SELECT array_agg(x) FROM (VALUES (1), (NULL), (2)) t(x)", "{1,NULL,2}"})),
 };
 

@@ -294,7 +294,7 @@ Status array_to_text(EvalContext& context, std::span<const Vector> arguments, st
             if (cursor.is_null() && !shows_nulls) continue;
             if (text.size() + delimiter.size() > kMaxArrayBytes)
                 return Error(SqlState::kProgramLimitExceeded, "out of memory");
-            pass_bytes(text.size(), text.size() + delimiter.size());
+            stop_point_for_bytes(text.size(), text.size() + delimiter.size());
             if (!first) text += delimiter;
             first = false;
             if (cursor.is_null())
@@ -416,14 +416,17 @@ constexpr FunctionSpec kArrayFunctions[] = {
              "Lower bound of the given array dimension.",
              {"SELECT array_lower('[0:2]={1,2,3}'::integer[], 1)", "0"}),
     function(2092, "array_upper(anyarray, integer) -> integer", vectorise<array_upper>,
-             "Upper bound of the given array dimension.", {"SELECT array_upper(ARRAY[1,8,3,7], 1)", "4"}),
+             "Upper bound of the given array dimension.",
+             {"SELECT array_upper(ARRAY[1,8,3,7], 1)", "4"}),
     function(748, "array_ndims(anyarray) -> integer", vectorise<array_ndims>,
-             "Number of dimensions of an array.", {"SELECT array_ndims(ARRAY[[1,2,3], [4,5,6]])", "2"}),
+             "Number of dimensions of an array.",
+             {"SELECT array_ndims(ARRAY[[1,2,3], [4,5,6]])", "2"}),
     function(747, "array_dims(anyarray) -> text", vectorise<array_dims>,
              "Bounds of all dimensions of an array, as text.",
              {"SELECT array_dims(ARRAY[[1,2,3], [4,5,6]])", "[1:2][1:3]"}),
     function(3179, "cardinality(anyarray) -> integer", vectorise<cardinality>,
-             "Total number of elements in an array.", {"SELECT cardinality(ARRAY[[1,2],[3,4]])", "4"}),
+             "Total number of elements in an array.",
+             {"SELECT cardinality(ARRAY[[1,2],[3,4]])", "4"}),
     function(6172, "trim_array(anyarray, integer) -> anyarray", vectorise<trim_array>,
              "Removes the given number of elements from the end of an array.",
              {"SELECT trim_array(ARRAY[1,2,3,4,5,6], 2)", "{1,2,3,4}"}),
@@ -436,18 +439,20 @@ constexpr FunctionSpec kArrayFunctions[] = {
     on_null(function(383, "array_cat(anycompatiblearray, anycompatiblearray) -> anycompatiblearray",
                      array_cat, "Concatenates two arrays.",
                      {"SELECT array_cat(ARRAY[1,2,3], ARRAY[4,5])", "{1,2,3,4,5}"})),
-    by_format(function(395, "array_to_string(anyarray, text) -> text", array_to_text,
-                       "Joins the non-null array elements into a string, separated by a delimiter.",
-                       {"SELECT array_to_string(ARRAY[1,2,3], ',')", "1,2,3"})),
-    on_null(by_format(
-        function(384, "array_to_string(anyarray, text, text) -> text", array_to_text,
-                 "Joins the array elements into a delimited string, writing the third argument for nulls.",
-                 {"SELECT array_to_string(ARRAY[1,2,3,NULL,5], ',', '*')", "1,2,3,*,5"}))),
+    format_dependent(
+        function(395, "array_to_string(anyarray, text) -> text", array_to_text,
+                 "Joins the non-null array elements into a string, separated by a delimiter.",
+                 {"SELECT array_to_string(ARRAY[1,2,3], ',')", "1,2,3"})),
+    on_null(format_dependent(function(
+        384, "array_to_string(anyarray, text, text) -> text", array_to_text,
+        "Joins the array elements into a delimited string, writing the third argument for nulls.",
+        {"SELECT array_to_string(ARRAY[1,2,3,NULL,5], ',', '*')", "1,2,3,*,5"}))),
     on_null(function(394, "string_to_array(text, text) -> text[]", text_to_array,
                      "Splits a string into an array at a delimiter.",
                      {"SELECT string_to_array('xx~~yy~~zz', '~~')", "{xx,yy,zz}"})),
     on_null(function(376, "string_to_array(text, text, text) -> text[]", text_to_array,
-                     "Splits a string into an array at a delimiter; fields equal to the third argument become null.",
+                     "Splits a string into an array at a delimiter; fields equal to the third "
+                     "argument become null.",
                      {"SELECT string_to_array('xx~~yy~~zz', '~~', 'yy')", "{xx,NULL,zz}"})),
 };
 

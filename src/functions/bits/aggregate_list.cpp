@@ -7,12 +7,12 @@
 namespace aerolith {
 namespace {
 
-enum class BitFold { kAnd, kOr, kXor };
+enum class BitOperation { kAnd, kOr, kXor };
 
 /// State of bit_and, bit_or and bit_xor: a copy of the first value, combined in place with the others, which must have
 /// the same length.
-template <BitFold fold>
-struct FoldedBits {
+template <BitOperation fold>
+struct BitStringAccumulator {
     char* stored = nullptr;
     std::size_t size = 0;
 
@@ -32,16 +32,16 @@ struct FoldedBits {
         }
         for (std::size_t i = kHeader; i < size; ++i) {
             const char a = stored[i], b = value[i];
-            stored[i] = static_cast<char>(fold == BitFold::kAnd  ? a & b
-                                          : fold == BitFold::kOr ? a | b
-                                                                 : a ^ b);
+            stored[i] = static_cast<char>(fold == BitOperation::kAnd  ? a & b
+                                          : fold == BitOperation::kOr ? a | b
+                                                                      : a ^ b);
         }
         return {};
     }
     Status add(const VectorView* arguments, std::size_t row, Arena& arena) {
         return add_stored(arguments[0].get<std::string_view>(row), arena);
     }
-    Status merge(const FoldedBits& other, Arena& arena) {
+    Status merge(const BitStringAccumulator& other, Arena& arena) {
         return other.stored ? add_stored({other.stored, other.size}, arena) : Status();
     }
     void finish(Vector& out, std::size_t row) const {
@@ -53,11 +53,11 @@ struct FoldedBits {
 };
 
 constexpr AggregateSpec kBitAggregates[] = {
-    aggregate(2242, "bit_and(bit) -> bit", kAggregateCode<FoldedBits<BitFold::kAnd>>,
+    aggregate(2242, "bit_and(bit) -> bit", kAggregateCode<BitStringAccumulator<BitOperation::kAnd>>,
               "Bitwise AND of the non-null input values."),
-    aggregate(2243, "bit_or(bit) -> bit", kAggregateCode<FoldedBits<BitFold::kOr>>,
+    aggregate(2243, "bit_or(bit) -> bit", kAggregateCode<BitStringAccumulator<BitOperation::kOr>>,
               "Bitwise OR of the non-null input values."),
-    aggregate(6167, "bit_xor(bit) -> bit", kAggregateCode<FoldedBits<BitFold::kXor>>,
+    aggregate(6167, "bit_xor(bit) -> bit", kAggregateCode<BitStringAccumulator<BitOperation::kXor>>,
               "Bitwise exclusive OR of the non-null input values."),
 };
 

@@ -334,9 +334,10 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
              vectorise<date_and_time>, "Combines a date and a time into a timestamp."),
     function(1359, "timestamptz(date, time with time zone) -> timestamp with time zone",
              vectorise<date_and_timetz>, "Combines a date and a time into a timestamp."),
-    by_format(function(1176,
-                       "timestamptz(date, time without time zone) -> timestamp with time zone",
-                       vectorise<date_and_local_time>, "Combines a date and a time in the session's time zone into a timestamp.")),
+    format_dependent(
+        function(1176, "timestamptz(date, time without time zone) -> timestamp with time zone",
+                 vectorise<date_and_local_time>,
+                 "Combines a date and a time in the session's time zone into a timestamp.")),
     internal(1141, "date_pli(date, integer) -> date", vectorise<date_plus>),
     internal(1142, "date_mii(date, integer) -> date", vectorise<date_minus>),
     internal(2550, "integer_pl_date(integer, date) -> date", vectorise<days_plus>),
@@ -373,15 +374,15 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
              vectorise<date_minus_interval>),
     internal(2546, "interval_pl_date(interval, date) -> timestamp without time zone",
              vectorise<interval_plus_date>),
-    by_format(internal(
+    format_dependent(internal(
         1189,
         "timestamptz_pl_interval(timestamp with time zone, interval) -> timestamp with time zone",
         vectorise<timestamptz_plus>)),
-    by_format(internal(
+    format_dependent(internal(
         1190,
         "timestamptz_mi_interval(timestamp with time zone, interval) -> timestamp with time zone",
         vectorise<timestamptz_minus>)),
-    by_format(internal(
+    format_dependent(internal(
         2549,
         "interval_pl_timestamptz(interval, timestamp with time zone) -> timestamp with time zone",
         vectorise<interval_plus_timestamptz>)),
@@ -416,25 +417,31 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
     function(6177,
              "date_bin(interval, timestamp without time zone, timestamp without time zone) -> "
              "timestamp without time zone",
-             vectorise<date_bin>, "Start of the bin that contains a timestamp, given the bin width and an origin."),
+             vectorise<date_bin>,
+             "Start of the bin that contains a timestamp, given the bin width and an origin."),
     function(6178,
              "date_bin(interval, timestamp with time zone, timestamp with time zone) -> timestamp "
              "with time zone",
-             vectorise<date_bin>, "Start of the bin that contains a timestamp, given the bin width and an origin."),
+             vectorise<date_bin>,
+             "Start of the bin that contains a timestamp, given the bin width and an origin."),
     function(1295, "justify_days(interval) -> interval", vectorise<justify_days>,
              "Converts 30-day periods in an interval to months.",
              {"SELECT justify_days(interval '1 year 65 days')", "1 year 2 mons 5 days"}),
     function(
         2058, "age(timestamp without time zone, timestamp without time zone) -> interval",
-        vectorise<age_timestamps>, "Difference between two timestamps in years, months, days and time.",
+        vectorise<age_timestamps>,
+        "Difference between two timestamps in years, months, days and time.",
         {"SELECT age(timestamp '2001-04-10', timestamp '1957-06-13')", "43 years 9 mons 27 days"}),
     function(1199, "age(timestamp with time zone, timestamp with time zone) -> interval",
              vectorise<age_timestamptz>,
-             "Difference between two timestamps in years, months, days and time, in the session's time zone."),
-    by_format(function(2059, "age(timestamp without time zone) -> interval",
-                       vectorise<age_of_timestamp>, "Subtracts a timestamp from midnight of the current date.")),
-    by_format(function(1386, "age(timestamp with time zone) -> interval",
-                       vectorise<age_of_timestamptz>, "Subtracts a timestamp from midnight of the current date.")),
+             "Difference between two timestamps in years, months, days and time, in the session's "
+             "time zone."),
+    format_dependent(function(2059, "age(timestamp without time zone) -> interval",
+                              vectorise<age_of_timestamp>,
+                              "Subtracts a timestamp from midnight of the current date.")),
+    format_dependent(function(1386, "age(timestamp with time zone) -> interval",
+                              vectorise<age_of_timestamptz>,
+                              "Subtracts a timestamp from midnight of the current date.")),
     function(1373, "isfinite(date) -> boolean", vectorise<finite_date>,
              "Tests whether a date is finite.", {"SELECT isfinite(date '2001-02-16')", "t"}),
     function(2048, "isfinite(timestamp without time zone) -> boolean", vectorise<finite_timestamp>,

@@ -8,7 +8,7 @@ namespace aerolith {
 namespace {
 
 // Dates and timestamps of different types are compared as local times, or in UTC if one of them has a time zone.
-struct DateMoment {
+struct DateOperand {
     using Value = std::int32_t;
     static constexpr bool kHasZone = false;
     static std::int64_t local(std::int32_t date) {
@@ -18,19 +18,20 @@ struct DateMoment {
                                                      : date * kMicrosPerDay;
     }
 };
-struct TimestampMoment {
+struct TimestampOperand {
     using Value = std::int64_t;
     static constexpr bool kHasZone = false;
     static std::int64_t local(std::int64_t timestamp) { return timestamp; }
 };
-struct TimestamptzMoment {
+struct TimestamptzOperand {
     using Value = std::int64_t;
     static constexpr bool kHasZone = true;
     static std::int64_t local(std::int64_t timestamp) { return timestamp; }
 };
 
 template <class Is, class Left, class Right>
-bool order_moments(EvalContext& context, typename Left::Value left, typename Right::Value right) {
+bool compare_datetime_operands(EvalContext& context, typename Left::Value left,
+                               typename Right::Value right) {
     std::int64_t l = Left::local(left), r = Right::local(right);
     if constexpr (Left::kHasZone != Right::kHasZone) {
         std::int64_t& without_zone = Left::kHasZone ? r : l;
@@ -127,103 +128,127 @@ constexpr FunctionSpec kDateTimeOrders[] = {
     internal(1166, "interval_ge(interval, interval) -> boolean", order_typed<IsGreaterEqual>),
     internal(1315, "interval_cmp(interval, interval) -> integer", compare_typed),
     internal(2340, "date_eq_timestamp(date, timestamp without time zone) -> boolean",
-             vectorise<order_moments<IsEqual, DateMoment, TimestampMoment>>),
+             vectorise<compare_datetime_operands<IsEqual, DateOperand, TimestampOperand>>),
     internal(2343, "date_ne_timestamp(date, timestamp without time zone) -> boolean",
-             vectorise<order_moments<IsNotEqual, DateMoment, TimestampMoment>>),
+             vectorise<compare_datetime_operands<IsNotEqual, DateOperand, TimestampOperand>>),
     internal(2338, "date_lt_timestamp(date, timestamp without time zone) -> boolean",
-             vectorise<order_moments<IsLess, DateMoment, TimestampMoment>>),
+             vectorise<compare_datetime_operands<IsLess, DateOperand, TimestampOperand>>),
     internal(2339, "date_le_timestamp(date, timestamp without time zone) -> boolean",
-             vectorise<order_moments<IsLessEqual, DateMoment, TimestampMoment>>),
+             vectorise<compare_datetime_operands<IsLessEqual, DateOperand, TimestampOperand>>),
     internal(2341, "date_gt_timestamp(date, timestamp without time zone) -> boolean",
-             vectorise<order_moments<IsGreater, DateMoment, TimestampMoment>>),
+             vectorise<compare_datetime_operands<IsGreater, DateOperand, TimestampOperand>>),
     internal(2342, "date_ge_timestamp(date, timestamp without time zone) -> boolean",
-             vectorise<order_moments<IsGreaterEqual, DateMoment, TimestampMoment>>),
-    by_format(internal(2353, "date_eq_timestamptz(date, timestamp with time zone) -> boolean",
-                       vectorise<order_moments<IsEqual, DateMoment, TimestamptzMoment>>)),
-    by_format(internal(2356, "date_ne_timestamptz(date, timestamp with time zone) -> boolean",
-                       vectorise<order_moments<IsNotEqual, DateMoment, TimestamptzMoment>>)),
-    by_format(internal(2351, "date_lt_timestamptz(date, timestamp with time zone) -> boolean",
-                       vectorise<order_moments<IsLess, DateMoment, TimestamptzMoment>>)),
-    by_format(internal(2352, "date_le_timestamptz(date, timestamp with time zone) -> boolean",
-                       vectorise<order_moments<IsLessEqual, DateMoment, TimestamptzMoment>>)),
-    by_format(internal(2354, "date_gt_timestamptz(date, timestamp with time zone) -> boolean",
-                       vectorise<order_moments<IsGreater, DateMoment, TimestamptzMoment>>)),
-    by_format(internal(2355, "date_ge_timestamptz(date, timestamp with time zone) -> boolean",
-                       vectorise<order_moments<IsGreaterEqual, DateMoment, TimestamptzMoment>>)),
+             vectorise<compare_datetime_operands<IsGreaterEqual, DateOperand, TimestampOperand>>),
+    format_dependent(
+        internal(2353, "date_eq_timestamptz(date, timestamp with time zone) -> boolean",
+                 vectorise<compare_datetime_operands<IsEqual, DateOperand, TimestamptzOperand>>)),
+    format_dependent(internal(
+        2356, "date_ne_timestamptz(date, timestamp with time zone) -> boolean",
+        vectorise<compare_datetime_operands<IsNotEqual, DateOperand, TimestamptzOperand>>)),
+    format_dependent(
+        internal(2351, "date_lt_timestamptz(date, timestamp with time zone) -> boolean",
+                 vectorise<compare_datetime_operands<IsLess, DateOperand, TimestamptzOperand>>)),
+    format_dependent(internal(
+        2352, "date_le_timestamptz(date, timestamp with time zone) -> boolean",
+        vectorise<compare_datetime_operands<IsLessEqual, DateOperand, TimestamptzOperand>>)),
+    format_dependent(
+        internal(2354, "date_gt_timestamptz(date, timestamp with time zone) -> boolean",
+                 vectorise<compare_datetime_operands<IsGreater, DateOperand, TimestamptzOperand>>)),
+    format_dependent(internal(
+        2355, "date_ge_timestamptz(date, timestamp with time zone) -> boolean",
+        vectorise<compare_datetime_operands<IsGreaterEqual, DateOperand, TimestamptzOperand>>)),
     internal(2366, "timestamp_eq_date(timestamp without time zone, date) -> boolean",
-             vectorise<order_moments<IsEqual, TimestampMoment, DateMoment>>),
+             vectorise<compare_datetime_operands<IsEqual, TimestampOperand, DateOperand>>),
     internal(2369, "timestamp_ne_date(timestamp without time zone, date) -> boolean",
-             vectorise<order_moments<IsNotEqual, TimestampMoment, DateMoment>>),
+             vectorise<compare_datetime_operands<IsNotEqual, TimestampOperand, DateOperand>>),
     internal(2364, "timestamp_lt_date(timestamp without time zone, date) -> boolean",
-             vectorise<order_moments<IsLess, TimestampMoment, DateMoment>>),
+             vectorise<compare_datetime_operands<IsLess, TimestampOperand, DateOperand>>),
     internal(2365, "timestamp_le_date(timestamp without time zone, date) -> boolean",
-             vectorise<order_moments<IsLessEqual, TimestampMoment, DateMoment>>),
+             vectorise<compare_datetime_operands<IsLessEqual, TimestampOperand, DateOperand>>),
     internal(2367, "timestamp_gt_date(timestamp without time zone, date) -> boolean",
-             vectorise<order_moments<IsGreater, TimestampMoment, DateMoment>>),
+             vectorise<compare_datetime_operands<IsGreater, TimestampOperand, DateOperand>>),
     internal(2368, "timestamp_ge_date(timestamp without time zone, date) -> boolean",
-             vectorise<order_moments<IsGreaterEqual, TimestampMoment, DateMoment>>),
-    by_format(internal(2522,
-                       "timestamp_eq_timestamptz(timestamp without time zone, timestamp with time "
-                       "zone) -> boolean",
-                       vectorise<order_moments<IsEqual, TimestampMoment, TimestamptzMoment>>)),
-    by_format(internal(2525,
-                       "timestamp_ne_timestamptz(timestamp without time zone, timestamp with time "
-                       "zone) -> boolean",
-                       vectorise<order_moments<IsNotEqual, TimestampMoment, TimestamptzMoment>>)),
-    by_format(internal(2520,
-                       "timestamp_lt_timestamptz(timestamp without time zone, timestamp with time "
-                       "zone) -> boolean",
-                       vectorise<order_moments<IsLess, TimestampMoment, TimestamptzMoment>>)),
-    by_format(internal(2521,
-                       "timestamp_le_timestamptz(timestamp without time zone, timestamp with time "
-                       "zone) -> boolean",
-                       vectorise<order_moments<IsLessEqual, TimestampMoment, TimestamptzMoment>>)),
-    by_format(internal(2523,
-                       "timestamp_gt_timestamptz(timestamp without time zone, timestamp with time "
-                       "zone) -> boolean",
-                       vectorise<order_moments<IsGreater, TimestampMoment, TimestamptzMoment>>)),
-    by_format(
-        internal(2524,
-                 "timestamp_ge_timestamptz(timestamp without time zone, timestamp with time "
-                 "zone) -> boolean",
-                 vectorise<order_moments<IsGreaterEqual, TimestampMoment, TimestamptzMoment>>)),
-    by_format(internal(2379, "timestamptz_eq_date(timestamp with time zone, date) -> boolean",
-                       vectorise<order_moments<IsEqual, TimestamptzMoment, DateMoment>>)),
-    by_format(internal(2382, "timestamptz_ne_date(timestamp with time zone, date) -> boolean",
-                       vectorise<order_moments<IsNotEqual, TimestamptzMoment, DateMoment>>)),
-    by_format(internal(2377, "timestamptz_lt_date(timestamp with time zone, date) -> boolean",
-                       vectorise<order_moments<IsLess, TimestamptzMoment, DateMoment>>)),
-    by_format(internal(2378, "timestamptz_le_date(timestamp with time zone, date) -> boolean",
-                       vectorise<order_moments<IsLessEqual, TimestamptzMoment, DateMoment>>)),
-    by_format(internal(2380, "timestamptz_gt_date(timestamp with time zone, date) -> boolean",
-                       vectorise<order_moments<IsGreater, TimestamptzMoment, DateMoment>>)),
-    by_format(internal(2381, "timestamptz_ge_date(timestamp with time zone, date) -> boolean",
-                       vectorise<order_moments<IsGreaterEqual, TimestamptzMoment, DateMoment>>)),
-    by_format(internal(2529,
-                       "timestamptz_eq_timestamp(timestamp with time zone, timestamp without time "
-                       "zone) -> boolean",
-                       vectorise<order_moments<IsEqual, TimestamptzMoment, TimestampMoment>>)),
-    by_format(internal(2532,
-                       "timestamptz_ne_timestamp(timestamp with time zone, timestamp without time "
-                       "zone) -> boolean",
-                       vectorise<order_moments<IsNotEqual, TimestamptzMoment, TimestampMoment>>)),
-    by_format(internal(2527,
-                       "timestamptz_lt_timestamp(timestamp with time zone, timestamp without time "
-                       "zone) -> boolean",
-                       vectorise<order_moments<IsLess, TimestamptzMoment, TimestampMoment>>)),
-    by_format(internal(2528,
-                       "timestamptz_le_timestamp(timestamp with time zone, timestamp without time "
-                       "zone) -> boolean",
-                       vectorise<order_moments<IsLessEqual, TimestamptzMoment, TimestampMoment>>)),
-    by_format(internal(2530,
-                       "timestamptz_gt_timestamp(timestamp with time zone, timestamp without time "
-                       "zone) -> boolean",
-                       vectorise<order_moments<IsGreater, TimestamptzMoment, TimestampMoment>>)),
-    by_format(
-        internal(2531,
-                 "timestamptz_ge_timestamp(timestamp with time zone, timestamp without time "
-                 "zone) -> boolean",
-                 vectorise<order_moments<IsGreaterEqual, TimestamptzMoment, TimestampMoment>>)),
+             vectorise<compare_datetime_operands<IsGreaterEqual, TimestampOperand, DateOperand>>),
+    format_dependent(internal(
+        2522,
+        "timestamp_eq_timestamptz(timestamp without time zone, timestamp with time "
+        "zone) -> boolean",
+        vectorise<compare_datetime_operands<IsEqual, TimestampOperand, TimestamptzOperand>>)),
+    format_dependent(internal(
+        2525,
+        "timestamp_ne_timestamptz(timestamp without time zone, timestamp with time "
+        "zone) -> boolean",
+        vectorise<compare_datetime_operands<IsNotEqual, TimestampOperand, TimestamptzOperand>>)),
+    format_dependent(internal(
+        2520,
+        "timestamp_lt_timestamptz(timestamp without time zone, timestamp with time "
+        "zone) -> boolean",
+        vectorise<compare_datetime_operands<IsLess, TimestampOperand, TimestamptzOperand>>)),
+    format_dependent(internal(
+        2521,
+        "timestamp_le_timestamptz(timestamp without time zone, timestamp with time "
+        "zone) -> boolean",
+        vectorise<compare_datetime_operands<IsLessEqual, TimestampOperand, TimestamptzOperand>>)),
+    format_dependent(internal(
+        2523,
+        "timestamp_gt_timestamptz(timestamp without time zone, timestamp with time "
+        "zone) -> boolean",
+        vectorise<compare_datetime_operands<IsGreater, TimestampOperand, TimestamptzOperand>>)),
+    format_dependent(internal(
+        2524,
+        "timestamp_ge_timestamptz(timestamp without time zone, timestamp with time "
+        "zone) -> boolean",
+        vectorise<
+            compare_datetime_operands<IsGreaterEqual, TimestampOperand, TimestamptzOperand>>)),
+    format_dependent(
+        internal(2379, "timestamptz_eq_date(timestamp with time zone, date) -> boolean",
+                 vectorise<compare_datetime_operands<IsEqual, TimestamptzOperand, DateOperand>>)),
+    format_dependent(internal(
+        2382, "timestamptz_ne_date(timestamp with time zone, date) -> boolean",
+        vectorise<compare_datetime_operands<IsNotEqual, TimestamptzOperand, DateOperand>>)),
+    format_dependent(
+        internal(2377, "timestamptz_lt_date(timestamp with time zone, date) -> boolean",
+                 vectorise<compare_datetime_operands<IsLess, TimestamptzOperand, DateOperand>>)),
+    format_dependent(internal(
+        2378, "timestamptz_le_date(timestamp with time zone, date) -> boolean",
+        vectorise<compare_datetime_operands<IsLessEqual, TimestamptzOperand, DateOperand>>)),
+    format_dependent(
+        internal(2380, "timestamptz_gt_date(timestamp with time zone, date) -> boolean",
+                 vectorise<compare_datetime_operands<IsGreater, TimestamptzOperand, DateOperand>>)),
+    format_dependent(internal(
+        2381, "timestamptz_ge_date(timestamp with time zone, date) -> boolean",
+        vectorise<compare_datetime_operands<IsGreaterEqual, TimestamptzOperand, DateOperand>>)),
+    format_dependent(internal(
+        2529,
+        "timestamptz_eq_timestamp(timestamp with time zone, timestamp without time "
+        "zone) -> boolean",
+        vectorise<compare_datetime_operands<IsEqual, TimestamptzOperand, TimestampOperand>>)),
+    format_dependent(internal(
+        2532,
+        "timestamptz_ne_timestamp(timestamp with time zone, timestamp without time "
+        "zone) -> boolean",
+        vectorise<compare_datetime_operands<IsNotEqual, TimestamptzOperand, TimestampOperand>>)),
+    format_dependent(internal(
+        2527,
+        "timestamptz_lt_timestamp(timestamp with time zone, timestamp without time "
+        "zone) -> boolean",
+        vectorise<compare_datetime_operands<IsLess, TimestamptzOperand, TimestampOperand>>)),
+    format_dependent(internal(
+        2528,
+        "timestamptz_le_timestamp(timestamp with time zone, timestamp without time "
+        "zone) -> boolean",
+        vectorise<compare_datetime_operands<IsLessEqual, TimestamptzOperand, TimestampOperand>>)),
+    format_dependent(internal(
+        2530,
+        "timestamptz_gt_timestamp(timestamp with time zone, timestamp without time "
+        "zone) -> boolean",
+        vectorise<compare_datetime_operands<IsGreater, TimestamptzOperand, TimestampOperand>>)),
+    format_dependent(internal(
+        2531,
+        "timestamptz_ge_timestamp(timestamp with time zone, timestamp without time "
+        "zone) -> boolean",
+        vectorise<
+            compare_datetime_operands<IsGreaterEqual, TimestamptzOperand, TimestampOperand>>)),
 };
 
 }  // namespace

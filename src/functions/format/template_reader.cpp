@@ -24,7 +24,7 @@ class TemplateReader {
     TemplateReader(std::string_view text, const std::vector<TemplatePart>& parts, bool strict)
         : rest_(text), parts_(parts), strict_(strict), fixed_(strict) {}
 
-    Result<ReadMoment> read() {
+    Result<TemplateDateTime> read() {
         std::size_t i = 0;
         for (; i < parts_.size() && !rest_.empty(); ++i) {
             const TemplatePart& part = parts_[i];
@@ -347,18 +347,18 @@ class TemplateReader {
     std::string_view rest_;
     const std::vector<TemplatePart>& parts_;
     bool strict_;
-    bool fixed_;     // FX: no spaces are skipped
+    bool fixed_;  // FX: no spaces are skipped
     // Input characters skipped since the last field, minus the template characters they stand for.
     int spare_ = 0;
     bool is_gregorian_ = false;
     std::int64_t millis_ = 0, micros_ = 0;
-    ReadMoment moment_;
+    TemplateDateTime moment_;
 };
 
 }  // namespace
 
-Result<ReadMoment> read_by_template(std::string_view text, const std::vector<TemplatePart>& parts,
-                                    bool strict) {
+Result<TemplateDateTime> read_by_template(std::string_view text,
+                                          const std::vector<TemplatePart>& parts, bool strict) {
     return TemplateReader(text, parts, strict).read();
 }
 

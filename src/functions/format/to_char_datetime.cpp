@@ -325,16 +325,16 @@ Result<bool> interval_to_char(const Interval& value, std::string_view format, st
 }
 
 constexpr FunctionSpec kDatetimeFormats[] = {
-    by_format(
+    format_dependent(
         function(2049, "to_char(timestamp without time zone, text) -> text",
                  vectorise<timestamp_to_char>, "Formats a timestamp according to a template.",
                  {"SELECT to_char(timestamp '2002-04-20 17:31:12.66', 'HH12:MI:SS')", "05:31:12"})),
-    by_format(function(1770, "to_char(timestamp with time zone, text) -> text",
-                       vectorise<timestamptz_to_char>,
-                       "Formats a timestamp according to a template, in the session's time zone.")),
-    by_format(function(1768, "to_char(interval, text) -> text", vectorise<interval_to_char>,
-                       "Formats an interval according to a template.",
-                       {"SELECT to_char(interval '15h 2m 12s', 'HH24:MI:SS')", "15:02:12"})),
+    format_dependent(function(
+        1770, "to_char(timestamp with time zone, text) -> text", vectorise<timestamptz_to_char>,
+        "Formats a timestamp according to a template, in the session's time zone.")),
+    format_dependent(function(1768, "to_char(interval, text) -> text", vectorise<interval_to_char>,
+                              "Formats an interval according to a template.",
+                              {"SELECT to_char(interval '15h 2m 12s', 'HH24:MI:SS')", "15:02:12"})),
 };
 
 }  // namespace

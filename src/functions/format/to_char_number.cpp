@@ -296,21 +296,22 @@ Status float_to_char(T value, std::string_view text, std::string& out) {
 }
 
 constexpr FunctionSpec kNumberFormats[] = {
-    by_format(function(1772, "to_char(numeric, text) -> text", vectorise<numeric_to_char>,
-                       "Formats a number according to a template.",
-                       {"SELECT to_char(1234.5, 'FM9,999.00')", "1,234.50"})),
-    by_format(function(1773, "to_char(integer, text) -> text",
-                       vectorise<integer_to_char<std::int32_t>>, "Formats a number according to a template.",
-                       {"SELECT to_char(125, '999')", " 125"})),
-    by_format(function(1774, "to_char(bigint, text) -> text",
-                       vectorise<integer_to_char<std::int64_t>>, "Formats a number according to a template.",
-                       {"SELECT to_char(-7::bigint, 'S00')", "-07"})),
-    by_format(function(1775, "to_char(real, text) -> text", vectorise<float_to_char<float>>,
-                       "Formats a number according to a template.",
-                       {"SELECT to_char(125.8::real, '999D9')", " 125.8"})),
-    by_format(function(1776, "to_char(double precision, text) -> text",
-                       vectorise<float_to_char<double>>, "Formats a number according to a template.",
-                       {"SELECT to_char(0.1::float8, '0.9')", " 0.1"})),
+    format_dependent(function(1772, "to_char(numeric, text) -> text", vectorise<numeric_to_char>,
+                              "Formats a number according to a template.",
+                              {"SELECT to_char(1234.5, 'FM9,999.00')", "1,234.50"})),
+    format_dependent(function(
+        1773, "to_char(integer, text) -> text", vectorise<integer_to_char<std::int32_t>>,
+        "Formats a number according to a template.", {"SELECT to_char(125, '999')", " 125"})),
+    format_dependent(function(
+        1774, "to_char(bigint, text) -> text", vectorise<integer_to_char<std::int64_t>>,
+        "Formats a number according to a template.", {"SELECT to_char(-7::bigint, 'S00')", "-07"})),
+    format_dependent(function(1775, "to_char(real, text) -> text", vectorise<float_to_char<float>>,
+                              "Formats a number according to a template.",
+                              {"SELECT to_char(125.8::real, '999D9')", " 125.8"})),
+    format_dependent(function(1776, "to_char(double precision, text) -> text",
+                              vectorise<float_to_char<double>>,
+                              "Formats a number according to a template.",
+                              {"SELECT to_char(0.1::float8, '0.9')", " 0.1"})),
 };
 
 }  // namespace

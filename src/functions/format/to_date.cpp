@@ -10,13 +10,13 @@
 namespace aerolith {
 namespace {
 
-Result<ReadMoment> read_template(std::string_view text, std::string_view format) {
+Result<TemplateDateTime> read_template(std::string_view text, std::string_view format) {
     return read_by_template(
         text, *TRY(cached_template<std::vector<TemplatePart>>(format, parse_date_template)));
 }
 
 Result<std::int32_t> to_date(std::string_view text, std::string_view format) {
-    Placed placed = TRY(place_moment(TRY(read_template(text, format)), text));
+    DayAndTime placed = TRY(resolve_datetime(TRY(read_template(text, format)), text));
     if (!is_valid_date(placed.days))
         return error(SqlState::kDatetimeFieldOverflow, "date out of range: \"{}\"", text);
     return static_cast<std::int32_t>(placed.days);
@@ -24,8 +24,8 @@ Result<std::int32_t> to_date(std::string_view text, std::string_view format) {
 
 Result<std::int64_t> to_timestamp(EvalContext& context, std::string_view text,
                                   std::string_view format) {
-    ReadMoment read = TRY(read_template(text, format));
-    Placed placed = TRY(place_moment(read, text));
+    TemplateDateTime read = TRY(read_template(text, format));
+    DayAndTime placed = TRY(resolve_datetime(read, text));
     if (std::abs(placed.days) > kTimestampEnd / kMicrosPerDay)
         return Error(SqlState::kDatetimeFieldOverflow, "timestamp out of range");
     std::int64_t local = placed.days * kMicrosPerDay + placed.time;
@@ -42,12 +42,12 @@ Result<std::int64_t> to_timestamp(EvalContext& context, std::string_view text,
 }
 
 constexpr FunctionSpec kDatetimeReaders[] = {
-    by_format(function(1780, "to_date(text, text) -> date", vectorise<to_date>,
-                       "Parses a date according to a template.",
-                       {"SELECT to_date('05 Dec 2000', 'DD Mon YYYY')", "2000-12-05"})),
-    by_format(function(1778, "to_timestamp(text, text) -> timestamp with time zone",
-                       vectorise<to_timestamp>,
-                       "Parses a timestamp according to a template; the default time zone is the session's.")),
+    format_dependent(function(1780, "to_date(text, text) -> date", vectorise<to_date>,
+                              "Parses a date according to a template.",
+                              {"SELECT to_date('05 Dec 2000', 'DD Mon YYYY')", "2000-12-05"})),
+    format_dependent(function(
+        1778, "to_timestamp(text, text) -> timestamp with time zone", vectorise<to_timestamp>,
+        "Parses a timestamp according to a template; the default time zone is the session's.")),
 };
 
 }  // namespace

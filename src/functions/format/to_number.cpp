@@ -129,9 +129,9 @@ Result<bool> to_number(std::string_view text, std::string_view format_text, std:
 }
 
 constexpr FunctionSpec kNumberReaders[] = {
-    by_format(function(1777, "to_number(text, text) -> numeric", vectorise<to_number>,
-                       "Parses a number according to a template.",
-                       {"SELECT to_number('12,454.8-', '99G999D9S')", "-12454.8"})),
+    format_dependent(function(1777, "to_number(text, text) -> numeric", vectorise<to_number>,
+                              "Parses a number according to a template.",
+                              {"SELECT to_number('12,454.8-', '99G999D9S')", "-12454.8"})),
 };
 
 }  // namespace

@@ -14,10 +14,10 @@ class WordsOfDictionary final : public FollowingWords {
 
     Next next(std::string_view& word) override {
         while (++at_ < tokens_.size()) {
-            const auto& asked = configuration_.asked_for(tokens_[at_].kind);
+            const auto& asked = configuration_.dictionaries_for(tokens_[at_].kind);
             if (asked.empty()) continue;
-            if (std::ranges::count(asked, asked_, &Configuration::Asked::oid) == 0)
-                return Next::kOfAnotherDictionary;
+            if (std::ranges::count(asked, asked_, &Configuration::MappedDictionary::oid) == 0)
+                return Next::kOtherDictionary;
             word = tokens_[at_].text;
             places_.push_back(at_);
             return Next::kWord;
@@ -79,8 +79,8 @@ Result<std::optional<Stems>> Analyzer::lexize(std::span<const Token>& tokens) co
     const std::span<const Token> all = std::exchange(tokens, tokens.first(1));
     std::string filtered;
     std::string_view word = all[0].text;
-    if (word.size() > kLongestLexeme) return std::optional<Stems>();
-    for (const auto& [oid, dictionary] : configuration_->asked_for(all[0].kind)) {
+    if (word.size() > kMaxLexemeBytes) return std::optional<Stems>();
+    for (const auto& [oid, dictionary] : configuration_->dictionaries_for(all[0].kind)) {
         WordsOfDictionary following(all, *configuration_, oid);
         std::size_t taken = 0;
         std::optional<Stems> stems =
@@ -125,7 +125,7 @@ Result<TsQuery> Analyzer::query_of(const QueryNode& operand, Op op) const {
         distance += stems->empty();
         for (std::span<Stem> rest(stems->data(), stems->size()); !rest.empty();) {
             // The query is already too deep and will be rejected.
-            if (!query.nodes.empty() && query.nodes.back().depth > kMostQueryLevels) return;
+            if (!query.nodes.empty() && query.nodes.back().depth > kMaxQueryLevels) return;
             const auto end = std::ranges::find_if(rest.subspan(1), &Stem::follows);
             query.join(op, any_variant({rest.begin(), end}, operand),
                        query.nodes.empty() ? 0 : distance + 1);

@@ -7,7 +7,7 @@
 namespace aerolith::fts {
 
 /// The maximum number of positions that to_tsvector() keeps for one lexeme.
-inline constexpr std::size_t kMostPositionsOfText = 255;
+inline constexpr std::size_t kMaxPositionsOfText = 255;
 
 /// Converts text to lexemes with one text search configuration.
 class Analyzer {

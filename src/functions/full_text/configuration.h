@@ -18,7 +18,7 @@ struct Mapping {
 /// A text search configuration, ready for use. Immutable.
 struct Configuration {
     /// A dictionary that is consulted for a token type.
-    struct Asked {
+    struct MappedDictionary {
         Oid oid;
         DictionaryPtr dictionary;
     };
@@ -28,11 +28,11 @@ struct Configuration {
                                                            const Find& find);
 
     /// Returns the dictionaries for a token type, in order. If there are none, such tokens are ignored.
-    const std::vector<Asked>& asked_for(TokenKind kind) const {
+    const std::vector<MappedDictionary>& dictionaries_for(TokenKind kind) const {
         return by_kind[static_cast<std::size_t>(kind)];
     }
 
-    std::array<std::vector<Asked>, std::size(kTokenTypes) + 1> by_kind;
+    std::array<std::vector<MappedDictionary>, std::size(kTokenTypes) + 1> by_kind;
 };
 using ConfigurationPtr = std::shared_ptr<const Configuration>;
 

@@ -7,7 +7,7 @@ namespace aerolith::fts {
 
 /// An inclusive range of word positions in a document.
 struct Extent {
-    int first = 0, last = kLastPosition;
+    int first = 0, last = kMaxPosition;
 };
 
 /// Implements the @@ operator, considering only the positions within `extent`. An empty query matches nothing.

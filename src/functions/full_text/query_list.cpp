@@ -30,7 +30,7 @@ Status each_matches(EvalContext&, std::span<const Vector> arguments, std::size_t
 }
 template <Op op>
 Status join_at(Bytes left, Bytes right, std::int32_t distance, std::string& out) {
-    if (distance < 0 || distance > kLongestDistance) return invalid_distance();
+    if (distance < 0 || distance > kMaxPhraseDistance) return invalid_distance();
     TsQuery query = TRY(TsQuery::decode(left));
     query.join(op, TRY(TsQuery::decode(right)), distance);
     return query.encode(out);
@@ -112,15 +112,19 @@ constexpr FunctionSpec kQueryFunctions[] = {
     internal(3691, "tsq_mcontains(tsquery, tsquery) -> boolean", vectorise<contains>),
     internal(3692, "tsq_mcontained(tsquery, tsquery) -> boolean", vectorise<is_contained>),
     function(5004, "tsquery_phrase(tsquery, tsquery, integer) -> tsquery",
-             vectorise<join_at<Op::kPhrase>>, "Builds a phrase query that matches the second query at the given distance after the first.",
+             vectorise<join_at<Op::kPhrase>>,
+             "Builds a phrase query that matches the second query at the given distance after the "
+             "first.",
              {"SELECT tsquery_phrase('a', 'b', 3)", "'a' <3> 'b'"}),
     function(3673, "querytree(tsquery) -> text", vectorise<indexed_part>,
-             "Returns the part of a tsquery that can be used to search an index.", {"SELECT querytree('a & !b')", "'a'"}),
+             "Returns the part of a tsquery that can be used to search an index.",
+             {"SELECT querytree('a & !b')", "'a'"}),
     function(3684, "ts_rewrite(tsquery, tsquery, tsquery) -> tsquery", vectorise<rewrite_once>,
              "Replaces each occurrence of a target subquery with a substitute.",
              {"SELECT ts_rewrite('a & b', 'a'::tsquery, 'c')", "'b' & 'c'"}),
-    in_turn(function(3685, "ts_rewrite(tsquery, text) -> tsquery", vectorise<rewrite_by_rules>,
-                     "Rewrites a tsquery with the target and substitute pairs returned by a SELECT command.")),
+    in_turn(function(
+        3685, "ts_rewrite(tsquery, text) -> tsquery", vectorise<rewrite_by_rules>,
+        "Rewrites a tsquery with the target and substitute pairs returned by a SELECT command.")),
 };
 
 }  // namespace

@@ -22,7 +22,7 @@ Status QueryReader::set_query(std::string_view bytes) {
 
 Status QueryReader::read(std::string_view vector, bool counts) {
     // With more query nodes than this, testing them all costs as much as decoding the lexeme.
-    constexpr std::size_t kMostAsked = 16;
+    constexpr std::size_t kMaxAsked = 16;
     constexpr std::size_t kCountBytes = 4, kPositionBytes = 2;
     if (vector.size() < kCountBytes) return truncated_binary();
     lexemes_ = load_big<std::uint32_t>(vector.data());
@@ -41,7 +41,7 @@ Status QueryReader::read(std::string_view vector, bool counts) {
         length_ += std::max<std::size_t>(count, 1);
         auto names_it = [&](const QueryNode& node) { return node.names(text); };
         if (!may_begin_[first] ||
-            (query_.nodes.size() <= kMostAsked && std::ranges::none_of(query_.nodes, names_it)))
+            (query_.nodes.size() <= kMaxAsked && std::ranges::none_of(query_.nodes, names_it)))
             continue;
         Lexeme& lexeme = found_.lexemes.emplace_back();
         lexeme.text = text;

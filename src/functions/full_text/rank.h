@@ -12,6 +12,6 @@ inline constexpr Oid kPlainRankFunction = 3706;
 /// Returns an upper bound on ts_rank() for any document whose lexemes have at most the given impacts, one for each
 /// element of query.lexemes().
 /// REQUIRES: the query has at least one lexeme, and none is a prefix.
-double greatest_rank(const TsQuery& query, std::span<const Impact> impacts);
+double rank_upper_bound(const TsQuery& query, std::span<const Impact> impacts);
 
 }  // namespace aerolith::fts

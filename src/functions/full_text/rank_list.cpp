@@ -115,7 +115,7 @@ struct Ranking {
         return weights[static_cast<std::size_t>(position.weight)];
     }
     static std::span<const Position> places_of(const Lexeme& lexeme) {
-        static constexpr Position kUnknown[] = {{kLastPosition}};
+        static constexpr Position kUnknown[] = {{kMaxPosition}};
         if (lexeme.positions.empty()) return kUnknown;
         return {lexeme.positions.data(), lexeme.positions.size()};
     }
@@ -243,7 +243,7 @@ double greatest_by_frequency(Impact impact) {
 }
 
 /// Returns the smallest factor by which two lexemes can scale 1 - rank, which is when all their positions are adjacent.
-double least_left_by(Impact one, Impact other) {
+double min_left_by(Impact one, Impact other) {
     auto counts_by_weight = [](Impact impact) {
         const int heavy = impact.heavy_positions();
         return std::array<std::pair<double, double>, 2>{
@@ -259,7 +259,7 @@ double least_left_by(Impact one, Impact other) {
 
 }  // namespace
 
-double greatest_rank(const TsQuery& query, std::span<const Impact> impacts) {
+double rank_upper_bound(const TsQuery& query, std::span<const Impact> impacts) {
     constexpr double kRoundingOfFloats = 1 + 2e-5;
     if (!is_ranked_by_nearness(query, impacts.size())) {
         double sum = 0;
@@ -268,7 +268,7 @@ double greatest_rank(const TsQuery& query, std::span<const Impact> impacts) {
     }
     double left = 1;
     for (std::size_t i = 0; i < impacts.size(); ++i)
-        for (Impact earlier : impacts.first(i)) left *= least_left_by(impacts[i], earlier);
+        for (Impact earlier : impacts.first(i)) left *= min_left_by(impacts[i], earlier);
     return (1 - left) * kRoundingOfFloats;
 }
 

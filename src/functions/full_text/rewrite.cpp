@@ -9,7 +9,7 @@ namespace {
 using Tree = QueryRewriter::Tree;
 
 /// Recursing over a Tree needs more stack than recursing over the nodes of a TsQuery.
-constexpr std::size_t kMostTreeLevels = 1000;
+constexpr std::size_t kMaxTreeLevels = 1000;
 
 bool is_commutative(const Tree& tree) {
     return tree.node.op == Op::kAnd || tree.node.op == Op::kOr;
@@ -19,7 +19,7 @@ std::strong_ordering compare_trees(const Tree& left, const Tree& right) {
     stop_point();
     auto head = [](const Tree& tree) {
         return std::tuple(-static_cast<int>(tree.node.op), -std::ssize(tree.operands),
-                          order_of_lexeme(tree.node.text), std::string_view(tree.node.text));
+                          lexeme_checksum(tree.node.text), std::string_view(tree.node.text));
     };
     if (const auto order = head(left) <=> head(right); order != 0) return order;
     for (std::size_t i = 0; i < left.operands.size(); ++i)
@@ -94,7 +94,7 @@ TsQuery query_of_tree(const Tree& tree) {
     TsQuery query = query_of_tree(tree.operands[0]);
     if (tree.node.op == Op::kNot) query.negate();
     const std::size_t count = tree.operands.size();
-    for (std::size_t i = 1; i < count && query.nodes.back().depth <= kMostQueryLevels; ++i) {
+    for (std::size_t i = 1; i < count && query.nodes.back().depth <= kMaxQueryLevels; ++i) {
         TsQuery left = query_of_tree(tree.operands[i == 1 ? 1 : count + 1 - i]);
         left.join(tree.node.op, std::move(query), tree.node.distance);
         query = std::move(left);
@@ -123,7 +123,7 @@ Status QueryRewriter::replace(const TsQuery& sought, const TsQuery& substitute) 
         new_part = tree_of(substitute.nodes.back());
         new_part->is_new = true;
     }
-    if (levels_of(*tree_) > kMostTreeLevels) return stack_depth_exceeded();
+    if (levels_of(*tree_) > kMaxTreeLevels) return stack_depth_exceeded();
     if (!replace_in(*tree_, *part.tree_, new_part)) tree_.reset();
     return {};
 }

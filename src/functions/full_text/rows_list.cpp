@@ -53,7 +53,7 @@ Status check_parser(const Value& parser, EvalContext& context) {
         return error(SqlState::kUndefinedObject, "text search parser {} does not exist", oid);
     }
     const std::vector<std::string> name = TRY(
-        split_name(parser.as<std::string_view>(), Named::kInSchema, context.current_database()));
+        split_name(parser.as<std::string_view>(), NameKind::kInSchema, context.current_database()));
     const bool is_builtin = name.size() == 1 || name[0] == "pg_catalog";
     if (is_builtin && name.back() == "default") return {};
     if (ObjectNames* names = is_builtin ? nullptr : ObjectNames::of(context.format())) {
@@ -92,7 +92,7 @@ Result<Rows> explained_tokens(EvalContext& context, Arguments arguments) {
         ArrayBuilder asked(kRegdictionary);
         Value knowing = Value::null({kRegdictionary}),
               lexemes = Value::null({type_oid::kTextArray});
-        for (const auto& [oid, dictionary] : configuration->asked_for(token.kind)) {
+        for (const auto& [oid, dictionary] : configuration->dictionaries_for(token.kind)) {
             asked.add(Datum::of(static_cast<std::int32_t>(oid)));
             if (!knowing.is_null()) continue;
             const std::optional<Stems> stems = TRY(dictionary->lexize(token.text, context));
@@ -193,24 +193,28 @@ constexpr SetFunctionSpec made_rows(Oid oid, std::string_view signature,
 using enum Volatility;
 constexpr SetFunctionSpec kFullTextSets[] = {
     made_rows<token_types>(3713, "ts_token_type(oid) -> setof record", kTokenTypeColumns,
-                           kImmutable, "Lists the token types that a text search parser recognizes."),
+                           kImmutable,
+                           "Lists the token types that a text search parser recognizes."),
     made_rows<token_types>(3714, "ts_token_type(text) -> setof record", kTokenTypeColumns, kStable,
                            "Lists the token types that a text search parser recognizes."),
     made_rows<parsed_tokens>(3715, "ts_parse(oid, text) -> setof record", kTokenColumns, kImmutable,
                              "Splits text into tokens with a text search parser."),
     made_rows<parsed_tokens>(3716, "ts_parse(text, text) -> setof record", kTokenColumns, kStable,
                              "Splits text into tokens with a text search parser."),
-    made_rows<explained_tokens>(6183, "ts_debug(regconfig, text) -> setof record", kDebugColumns,
-                                kStable,
-                                "Shows the tokens of a text and the lexemes that the dictionaries produce for each."),
-    made_rows<explained_tokens>(6184, "ts_debug(text) -> setof record", kDebugColumns, kStable,
-                                "Shows the tokens of a text and the lexemes that the dictionaries produce for each."),
+    made_rows<explained_tokens>(
+        6183, "ts_debug(regconfig, text) -> setof record", kDebugColumns, kStable,
+        "Shows the tokens of a text and the lexemes that the dictionaries produce for each."),
+    made_rows<explained_tokens>(
+        6184, "ts_debug(text) -> setof record", kDebugColumns, kStable,
+        "Shows the tokens of a text and the lexemes that the dictionaries produce for each."),
     made_rows<each_lexeme>(3322, "unnest(tsvector) -> setof record", kLexemeColumns, kImmutable,
                            "Expands a tsvector into one row per lexeme."),
     made_rows<word_counts>(3689, "ts_stat(text) -> setof record", kCountColumns, kVolatile,
-                           "Counts the documents and occurrences of each lexeme in the tsvectors that a query returns."),
+                           "Counts the documents and occurrences of each lexeme in the tsvectors "
+                           "that a query returns."),
     made_rows<word_counts>(3690, "ts_stat(text, text) -> setof record", kCountColumns, kVolatile,
-                           "Counts the documents and occurrences of each lexeme in the tsvectors that a query returns, for the given weights only."),
+                           "Counts the documents and occurrences of each lexeme in the tsvectors "
+                           "that a query returns, for the given weights only."),
 };
 
 }  // namespace

@@ -31,7 +31,7 @@ Result<TsVector> analyze(const Call& call) {
             TRY(call.json()),
             call.arguments.size() > 1 ? std::optional(JsonbView(call[1])) : std::nullopt,
             call.analyzer));
-    vector.normalise(kMostPositionsOfText);
+    vector.normalise(kMaxPositionsOfText);
     return vector;
 }
 Status to_vector(const Call& call, std::string& out) {
@@ -143,12 +143,14 @@ constexpr FunctionSpec kTextFunctions[] = {
     stable(function(3750, "to_tsquery(text) -> tsquery", configured<to_query>,
                     "Converts words combined with tsquery operators to a normalized tsquery.")),
     function(3747, "plainto_tsquery(regconfig, text) -> tsquery",
-             configured<words_to_query<Op::kAnd>>, "Converts text to a tsquery that matches all of its words.",
+             configured<words_to_query<Op::kAnd>>,
+             "Converts text to a tsquery that matches all of its words.",
              {"SELECT plainto_tsquery('english', 'the falling stones')", "'fall' & 'stone'"}),
     stable(function(3751, "plainto_tsquery(text) -> tsquery", configured<words_to_query<Op::kAnd>>,
                     "Converts text to a tsquery that matches all of its words.")),
     function(5006, "phraseto_tsquery(regconfig, text) -> tsquery",
-             configured<words_to_query<Op::kPhrase>>, "Converts text to a tsquery that matches its words as a phrase.",
+             configured<words_to_query<Op::kPhrase>>,
+             "Converts text to a tsquery that matches its words as a phrase.",
              {"SELECT phraseto_tsquery('english', 'stones of iron')", "'stone' <2> 'iron'"}),
     stable(function(5001, "phraseto_tsquery(text) -> tsquery",
                     configured<words_to_query<Op::kPhrase>>,
@@ -189,7 +191,8 @@ constexpr FunctionSpec kTextFunctions[] = {
     stable(function(3759, "get_current_ts_config() -> regconfig", vectorise<current_configuration>,
                     "Returns the current default text search configuration.")),
     function(3723, "ts_lexize(regdictionary, text) -> text[]", vectorise<lexize>,
-             "Returns the lexemes that a dictionary produces for a word, or NULL if it does not know the word.",
+             "Returns the lexemes that a dictionary produces for a word, or NULL if it does not "
+             "know the word.",
              {"SELECT ts_lexize('english_stem', 'stones')", "{stone}"}),
 };
 

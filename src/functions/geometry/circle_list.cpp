@@ -98,12 +98,12 @@ Result<Circle> shrink_circle(const Circle& circle, Point by) {
 }
 
 Result<Polygon> corners_on_circle(std::int32_t count, const Circle& circle) {
-    constexpr std::int32_t kMost = (1 << 26) - 3;
+    constexpr std::int32_t kMax = (1 << 26) - 3;
     if (are_close(circle.radius, 0.0))
         return Error(SqlState::kFeatureNotSupported,
                      "cannot convert circle with radius zero to polygon");
     if (count < 2) return Error(SqlState::kInvalidParameterValue, "must request at least 2 points");
-    if (count > kMost) return Error(SqlState::kProgramLimitExceeded, "too many points requested");
+    if (count > kMax) return Error(SqlState::kProgramLimitExceeded, "too many points requested");
     Polygon polygon;
     for (std::int32_t i = 0; i < count; ++i) {
         if (i % 4096 == 0) stop_point();
@@ -122,16 +122,17 @@ constexpr FunctionSpec kCircleFunctions[] = {
              "Converts a circle to a regular polygon with the given number of vertices.",
              {"SELECT npoints(polygon(5, circle '<(0,0),1>'))", "5"}),
     internal(1544, "polygon(circle) -> polygon", kOverShapes<polygon_of_circle>),
-    function(1468, "area(circle) -> double precision", kOverShapes<circle_area>, "Area of a circle.",
-             {"SELECT area(circle '<(0,0),2>')", "12.566370614359172"}),
+    function(1468, "area(circle) -> double precision", kOverShapes<circle_area>,
+             "Area of a circle.", {"SELECT area(circle '<(0,0),2>')", "12.566370614359172"}),
     function(1470, "radius(circle) -> double precision", kOverShapes<radius>, "Radius of a circle.",
              {"SELECT radius(circle '<(0,0),2>')", "2"}),
-    function(1469, "diameter(circle) -> double precision", kOverShapes<diameter>, "Diameter of a circle.",
-             {"SELECT diameter(circle '<(0,0),2>')", "4"}),
-    function(1543, "center(circle) -> point", kOverShapes<circle_center>, "Center point of a circle.",
-             {"SELECT center(circle '<(0,0),2>')", "(0,0)"}),
+    function(1469, "diameter(circle) -> double precision", kOverShapes<diameter>,
+             "Diameter of a circle.", {"SELECT diameter(circle '<(0,0),2>')", "4"}),
+    function(1543, "center(circle) -> point", kOverShapes<circle_center>,
+             "Center point of a circle.", {"SELECT center(circle '<(0,0),2>')", "(0,0)"}),
     function(1473, "circle(point, double precision) -> circle", kOverShapes<make_circle>,
-             "Creates a circle from its center and radius.", {"SELECT circle(point(0, 0), 2.0)", "<(0,0),2>"}),
+             "Creates a circle from its center and radius.",
+             {"SELECT circle(point(0, 0), 2.0)", "<(0,0),2>"}),
     internal(1472, "circle_center(circle) -> point", kOverShapes<circle_center>),
     internal(1416, "point(circle) -> point", kOverShapes<circle_center>),
     internal(1479, "circle(box) -> circle", kOverShapes<circle_around_box>),

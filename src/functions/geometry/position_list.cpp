@@ -11,19 +11,19 @@ namespace aerolith {
 namespace {
 
 /// The extent of a shape on one axis.
-struct Shadow {
+struct AxisExtent {
     double low, high;
 };
 constexpr auto kX = &Point::x, kY = &Point::y;
 
-Shadow shadow_of(const Box& box, double Point::*axis) {
+AxisExtent axis_extent_of(const Box& box, double Point::*axis) {
     return {box.low.*axis, box.high.*axis};
 }
-Shadow shadow_of(const Circle& circle, double Point::*axis) {
+AxisExtent axis_extent_of(const Circle& circle, double Point::*axis) {
     return {circle.center.*axis - circle.radius, circle.center.*axis + circle.radius};
 }
-Shadow shadow_of(const Polygon& polygon, double Point::*axis) {
-    return shadow_of(box_around(polygon.points), axis);
+AxisExtent axis_extent_of(const Polygon& polygon, double Point::*axis) {
+    return axis_extent_of(box_around(polygon.points), axis);
 }
 
 enum class Position : std::uint8_t { kBefore, kNotPastEnd, kNotBeforeStart, kAfter };
@@ -36,7 +36,7 @@ bool has_position(const Shape& shape, const Shape& other) {
         if (std::is_same_v<Shape, Polygon>) return or_equal ? a <= b : a < b;
         return or_equal ? is_at_most(a, b) : is_less(a, b);
     };
-    const Shadow a = shadow_of(shape, axis), b = shadow_of(other, axis);
+    const AxisExtent a = axis_extent_of(shape, axis), b = axis_extent_of(other, axis);
     if (position == kBefore) return precedes(a.high, b.low, false);
     if (position == kAfter) return precedes(b.high, a.low, false);
     return position == kNotPastEnd ? precedes(a.high, b.high, true) : precedes(b.low, a.low, true);

@@ -1,9 +1,9 @@
 #include <unordered_set>
 
 #include "functions/aggregate/aggregate_state.h"
-#include "functions/aggregate/growing_text.h"
+#include "functions/aggregate/arena_string_buffer.h"
 #include "functions/families.h"
-#include "functions/json/json_parts.h"
+#include "functions/json/json_text_iterator.h"
 #include "functions/json/returning.h"
 #include "functions/json/to_json.h"
 
@@ -14,14 +14,14 @@ namespace json_aggregate {
 enum Form : unsigned {
     kArray = 0,
     kObject = 1,
-    kStrict = 2,  // null values are omitted
-    kUnique = 4,  // keys must be unique
+    kStrict = 2,   // null values are omitted
+    kUnique = 4,   // keys must be unique
     kSqlJson = 8,  // kStrict and kUnique are passed as leading arguments
 };
 
 struct State {
-    GrowingText parts;
-    GrowingText keys;  // as JSON strings; only if keys must be unique
+    ArenaStringBuffer parts;
+    ArenaStringBuffer keys;  // as JSON strings; only if keys must be unique
     bool has_null_key = false;
 };
 
@@ -67,7 +67,7 @@ Status close(unsigned form, EvalContext& context, const State& state, Vector& ou
     const std::string keys =
         fmt::format("[{}]", std::string_view(state.keys.text, state.keys.size));
     std::unordered_set<std::string_view> seen;
-    for (JsonParts key(keys); key.next();)
+    for (JsonTextIterator key(keys); key.next();)
         if (!seen.insert(key.value()).second)
             return duplicate_json_key(json_string_text(key.value()), out.type().oid);
     std::string text = form & kObject ? "{ " : "[";
@@ -94,10 +94,11 @@ Status finish(EvalContext& context, const std::byte* state, Vector& out, std::si
 template <unsigned form>
 constexpr AggregateSpec gathering(Oid oid, std::string_view signature,
                                   FunctionSpec::Example example = {}) {
-    return seeing_nulls(aggregate(
-        oid, signature, {sizeof(State), initialise, update<form>, nullptr, finish<form>},
-        form & kObject ? "Collects the input keys and values into a JSON object." : "Collects the input values into a JSON array.",
-        example));
+    return non_strict_aggregate(
+        aggregate(oid, signature, {sizeof(State), initialise, update<form>, nullptr, finish<form>},
+                  form & kObject ? "Collects the input keys and values into a JSON object."
+                                 : "Collects the input values into a JSON array.",
+                  example));
 }
 
 constexpr AggregateSpec kAll[] = {

@@ -45,11 +45,11 @@ Result<JsonTree*> element_at_step(JsonTree& array, const std::string& step, std:
         return error(SqlState::kInvalidParameterValue,
                      "path element at position {} is out of range: {}", depth + 1, *index);
     }
-    constexpr std::int64_t kMostElements = 1 << 25, kAtOnce = 1 << 16;
-    if (at >= kMostElements) {
+    constexpr std::int64_t kMaxElements = 1 << 25, kAtOnce = 1 << 16;
+    if (at >= kMaxElements) {
         return error(SqlState::kProgramLimitExceeded,
                      "number of jsonb array elements exceeds the maximum allowed ({})",
-                     kMostElements - 1);
+                     kMaxElements - 1);
     }
     for (; size <= at; stop_point()) {
         size = std::min(size + kAtOnce, at + 1);

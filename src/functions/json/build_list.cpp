@@ -110,38 +110,46 @@ Status array_as_json(EvalContext& context, std::string_view array, bool pretty, 
 }
 
 constexpr FunctionSpec kBuildFunctions[] = {
-    by_format(function(3154, "array_to_json(anyarray, boolean) -> json", vectorise<array_as_json>,
-                       "Converts an array to json, optionally with a line break between top-level elements.",
-                       {"SELECT array_to_json(ARRAY[1, 2], true)", "[1,\n 2]"})),
-    by_format(
-        function(3787, "to_jsonb(anyelement) -> jsonb", to_jsonb, "Converts any SQL value to jsonb.",
-                 {"SELECT to_jsonb('Fred said \"Hi.\"'::text)", "\"Fred said \\\"Hi.\\\"\""})),
-    by_format(function(3176, "to_json(anyelement) -> json", to_json, "Converts any SQL value to json.",
-                       {"SELECT to_json(1.50)", "1.50"})),
-    by_format(function(3153, "array_to_json(anyarray) -> json", to_json, "Converts an array to json.",
-                       {"SELECT array_to_json('{{1,5},{99,100}}'::int[])", "[[1,5],[99,100]]"})),
-    on_null(by_format(function(3271, "jsonb_build_array(variadic \"any\") -> jsonb",
-                               build_jsonb_array, "Builds a JSON array from the arguments.",
-                               {"SELECT jsonb_build_array(1, 2, 'foo')", "[1, 2, \"foo\"]"}))),
-    on_null(by_format(function(3272, "jsonb_build_array() -> jsonb", build_jsonb_array,
-                               "Builds an empty JSON array.", {"SELECT jsonb_build_array()", "[]"}))),
-    on_null(by_format(
+    format_dependent(function(
+        3154, "array_to_json(anyarray, boolean) -> json", vectorise<array_as_json>,
+        "Converts an array to json, optionally with a line break between top-level elements.",
+        {"SELECT array_to_json(ARRAY[1, 2], true)", "[1,\n 2]"})),
+    format_dependent(function(
+        3787, "to_jsonb(anyelement) -> jsonb", to_jsonb, "Converts any SQL value to jsonb.",
+        {"SELECT to_jsonb('Fred said \"Hi.\"'::text)", "\"Fred said \\\"Hi.\\\"\""})),
+    format_dependent(function(3176, "to_json(anyelement) -> json", to_json,
+                              "Converts any SQL value to json.", {"SELECT to_json(1.50)", "1.50"})),
+    format_dependent(
+        function(3153, "array_to_json(anyarray) -> json", to_json, "Converts an array to json.",
+                 {"SELECT array_to_json('{{1,5},{99,100}}'::int[])", "[[1,5],[99,100]]"})),
+    on_null(
+        format_dependent(function(3271, "jsonb_build_array(variadic \"any\") -> jsonb",
+                                  build_jsonb_array, "Builds a JSON array from the arguments.",
+                                  {"SELECT jsonb_build_array(1, 2, 'foo')", "[1, 2, \"foo\"]"}))),
+    on_null(format_dependent(function(3272, "jsonb_build_array() -> jsonb", build_jsonb_array,
+                                      "Builds an empty JSON array.",
+                                      {"SELECT jsonb_build_array()", "[]"}))),
+    on_null(format_dependent(
         function(3273, "jsonb_build_object(variadic \"any\") -> jsonb", build_jsonb_object,
                  "Builds a JSON object from alternating keys and values.",
                  {"SELECT jsonb_build_object('foo', 1, 'bar', 2)", "{\"bar\": 2, \"foo\": 1}"}))),
-    on_null(by_format(function(3274, "jsonb_build_object() -> jsonb", build_jsonb_object,
-                               "Builds an empty JSON object.", {"SELECT jsonb_build_object()", "{}"}))),
-    on_null(by_format(function(3198, "json_build_array(variadic \"any\") -> json", build_json_array,
-                               "Builds a JSON array from the arguments.",
-                               {"SELECT json_build_array(1, 2, 'foo')", "[1, 2, \"foo\"]"}))),
-    on_null(by_format(function(3199, "json_build_array() -> json", build_json_array,
-                               "Builds an empty JSON array.", {"SELECT json_build_array()", "[]"}))),
-    on_null(by_format(
+    on_null(format_dependent(function(3274, "jsonb_build_object() -> jsonb", build_jsonb_object,
+                                      "Builds an empty JSON object.",
+                                      {"SELECT jsonb_build_object()", "{}"}))),
+    on_null(
+        format_dependent(function(3198, "json_build_array(variadic \"any\") -> json",
+                                  build_json_array, "Builds a JSON array from the arguments.",
+                                  {"SELECT json_build_array(1, 2, 'foo')", "[1, 2, \"foo\"]"}))),
+    on_null(format_dependent(function(3199, "json_build_array() -> json", build_json_array,
+                                      "Builds an empty JSON array.",
+                                      {"SELECT json_build_array()", "[]"}))),
+    on_null(format_dependent(
         function(3200, "json_build_object(variadic \"any\") -> json", build_json_object,
                  "Builds a JSON object from alternating keys and values.",
                  {"SELECT json_build_object('foo', 1, 'bar', 2)", "{\"foo\" : 1, \"bar\" : 2}"}))),
-    on_null(by_format(function(3201, "json_build_object() -> json", build_json_object,
-                               "Builds an empty JSON object.", {"SELECT json_build_object()", "{}"}))),
+    on_null(format_dependent(function(3201, "json_build_object() -> json", build_json_object,
+                                      "Builds an empty JSON object.",
+                                      {"SELECT json_build_object()", "{}"}))),
 };
 
 }  // namespace

@@ -13,9 +13,9 @@ namespace aerolith {
 inline bool append_with_member(JsonbView document, std::span<const std::string_view> path,
                                JsonbView value, bool may_add, std::string& out) {
     // Longer paths and larger values take the general path, which checks the nesting depth of the result.
-    constexpr std::size_t kMostSteps = 64, kMostBytes = 4096;
-    if (path.empty() || path.size() > kMostSteps || document.is_scalar() ||
-        (!value.is_scalar() && value.bytes().size() > kMostBytes))
+    constexpr std::size_t kMaxSteps = 64, kMaxBytes = 4096;
+    if (path.empty() || path.size() > kMaxSteps || document.is_scalar() ||
+        (!value.is_scalar() && value.bytes().size() > kMaxBytes))
         return false;
     const std::string_view step = path[0];
     std::int32_t index = 0;

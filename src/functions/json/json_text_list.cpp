@@ -1,7 +1,7 @@
 #include <charconv>
 
 #include "functions/families.h"
-#include "functions/json/json_parts.h"
+#include "functions/json/json_text_iterator.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/array/array.h"
@@ -29,7 +29,7 @@ void strip_json(std::string_view json, bool in_arrays, std::string& out) {
         return;
     }
     out += json.front();
-    for (JsonParts parts(json); parts.next();) {
+    for (JsonTextIterator parts(json); parts.next();) {
         if ((object || in_arrays) && parts.value() == "null") continue;
         if (object) {
             append_json_string(parts.key(), out);
@@ -53,7 +53,7 @@ using MaybeText = std::optional<std::string_view>;
 MaybeText member(std::string_view json, std::string_view key) {
     MaybeText found;
     if (!is_object(json)) return found;
-    for (JsonParts parts(json); parts.next();) {
+    for (JsonTextIterator parts(json); parts.next();) {
         if (parts.key() == key) found = parts.value();
     }
     return found;
@@ -61,14 +61,14 @@ MaybeText member(std::string_view json, std::string_view key) {
 
 std::int64_t count_elements(std::string_view json) {
     std::int64_t count = 0;
-    for (JsonParts parts(json); parts.next();) ++count;
+    for (JsonTextIterator parts(json); parts.next();) ++count;
     return count;
 }
 
 MaybeText element(std::string_view json, std::int64_t index) {
     if (!is_array(json)) return std::nullopt;
     if (index < 0) index += count_elements(json);
-    for (JsonParts parts(json); index >= 0 && parts.next(); --index) {
+    for (JsonTextIterator parts(json); index >= 0 && parts.next(); --index) {
         if (index == 0) return parts.value();
     }
     return std::nullopt;
@@ -129,7 +129,9 @@ Status strip_json_members(std::string_view value, std::string& out) {
 constexpr FunctionSpec kJsonTextFunctions[] = {
 
     function(15150, "json_strip_nulls(json, boolean) -> json", vectorise<strip_json_nulls>,
-             "Removes object fields that are null, and also null array elements if the second argument is true.", {}),
+             "Removes object fields that are null, and also null array elements if the second "
+             "argument is true.",
+             {}),
     function(3261, "json_strip_nulls(json) -> json", vectorise<strip_json_members>,
              "Removes all object fields that are null, recursively.",
              {"SELECT json_strip_nulls('{\"a\": 1, \"b\": null}')", "{\"a\":1}"}),
@@ -147,7 +149,8 @@ constexpr FunctionSpec kJsonTextFunctions[] = {
              {"SELECT json_extract_path_text('{\"a\":\"x\"}', 'a')", "x"}),
     function(3956, "json_array_length(json) -> integer", vectorise<json_length>,
              "Number of elements in a JSON array.", {"SELECT json_array_length('[1,2,3]')", "3"}),
-    function(3968, "json_typeof(json) -> text", vectorise<json_kind>, "Type of a JSON value: object, array, string, number, boolean or null.",
+    function(3968, "json_typeof(json) -> text", vectorise<json_kind>,
+             "Type of a JSON value: object, array, string, number, boolean or null.",
              {"SELECT json_typeof('-123.4')", "number"}),
 };
 
@@ -219,7 +222,7 @@ class JsonSetSource final : public SetSource {
         return {};
     }
     std::string json_;
-    JsonParts parts_;
+    JsonTextIterator parts_;
 };
 
 using JsonColumn = std::pair<std::string_view, Oid>;

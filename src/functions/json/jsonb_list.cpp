@@ -4,9 +4,9 @@
 #include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/json/changed_member.h"
+#include "functions/json/containment_matcher.h"
 #include "functions/json/prefetch_document.h"
 #include "functions/json/to_json.h"
-#include "functions/json/wanted_members.h"
 #include "functions/numeric/to_float.h"
 #include "functions/spec.h"
 #include "functions/typed_order.h"
@@ -102,7 +102,7 @@ Status contains_jsonb(EvalContext&, std::span<const Vector> arguments, std::size
     const bool has_nulls = detail::propagate_nulls(arguments, count, out);
     const VectorView documents = arguments[outer].view(), parts = arguments[1 - outer].view();
     bool* const answers = out.data<bool>();
-    std::optional<WantedMembers> members;
+    std::optional<ContainmentMatcher> members;
     if (count > 1 && arguments[1 - outer].is_constant() && !parts.is_null(0))
         if (const JsonbView part(parts.get<Bytes>(0)); part.is_object()) members.emplace(part);
     for (std::size_t row = 0; row < count; ++row) {
@@ -451,26 +451,33 @@ constexpr FunctionSpec kJsonbFunctions[] = {
     internal(3303, "jsonb_delete(jsonb, integer) -> jsonb", vectorise<delete_index>),
     internal(3343, "jsonb_delete(jsonb, variadic text[]) -> jsonb", vectorise<delete_keys>),
     internal(3304, "jsonb_delete_path(jsonb, text[]) -> jsonb", vectorise<delete_path>),
-    on_null(
-        function(5054,
-                 "jsonb_set_lax(jsonb, text[], jsonb, boolean = true, text = use_json_null) -> "
-                 "jsonb",
-                 set_path_lax, "Like jsonb_set, but the last argument specifies how to treat a new value of SQL NULL.",
-                 {"SELECT jsonb_set_lax('{\"a\": 1}', '{a}', null, true, 'delete_key')", "{}"})),
-    function(3305, "jsonb_set(jsonb, text[], jsonb, boolean = true) -> jsonb", vectorise<set_path>,
-             "Replaces the value at a path, or adds it if it is missing and the last argument is true.",
-             {"SELECT jsonb_set('{\"a\":1}', '{a}', '2', true)", "{\"a\": 2}"}),
+    on_null(function(
+        5054,
+        "jsonb_set_lax(jsonb, text[], jsonb, boolean = true, text = use_json_null) -> "
+        "jsonb",
+        set_path_lax,
+        "Like jsonb_set, but the last argument specifies how to treat a new value of SQL NULL.",
+        {"SELECT jsonb_set_lax('{\"a\": 1}', '{a}', null, true, 'delete_key')", "{}"})),
+    function(
+        3305, "jsonb_set(jsonb, text[], jsonb, boolean = true) -> jsonb", vectorise<set_path>,
+        "Replaces the value at a path, or adds it if it is missing and the last argument is true.",
+        {"SELECT jsonb_set('{\"a\":1}', '{a}', '2', true)", "{\"a\": 2}"}),
     function(3579, "jsonb_insert(jsonb, text[], jsonb, boolean = false) -> jsonb",
-             vectorise<insert_path>, "Inserts a value at a path: before the array element there, or after it if the last argument is true.",
+             vectorise<insert_path>,
+             "Inserts a value at a path: before the array element there, or after it if the last "
+             "argument is true.",
              {"SELECT jsonb_insert('[0,2]', '{1}', '1', false)", "[0, 1, 2]"}),
     function(15151, "jsonb_strip_nulls(jsonb, boolean) -> jsonb", vectorise<strip_nulls>,
-             "Removes object fields that are null, and also null array elements if the second argument is true.", {}),
+             "Removes object fields that are null, and also null array elements if the second "
+             "argument is true.",
+             {}),
     function(3262, "jsonb_strip_nulls(jsonb) -> jsonb", vectorise<strip_jsonb_members>,
              "Removes all object fields that are null, recursively.",
              {"SELECT jsonb_strip_nulls('{\"a\":1,\"b\":null}')", "{\"a\": 1}"}),
     function(3306, "jsonb_pretty(jsonb) -> text", vectorise<jsonb_pretty>,
              "Formats a JSON value as indented text.", {"SELECT jsonb_pretty('[]')", "[\n]"}),
-    function(3210, "jsonb_typeof(jsonb) -> text", vectorise<jsonb_type_of>, "Type of a JSON value: object, array, string, number, boolean or null.",
+    function(3210, "jsonb_typeof(jsonb) -> text", vectorise<jsonb_type_of>,
+             "Type of a JSON value: object, array, string, number, boolean or null.",
              {"SELECT jsonb_typeof('-123.4')", "number"}),
     function(3207, "jsonb_array_length(jsonb) -> integer", vectorise<jsonb_array_length>,
              "Number of elements in a JSON array.", {"SELECT jsonb_array_length('[1,2,3]')", "3"}),

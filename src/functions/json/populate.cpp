@@ -1,6 +1,6 @@
 #include "functions/json/populate.h"
 
-#include "functions/json/json_parts.h"
+#include "functions/json/json_text_iterator.h"
 #include "types/array/array.h"
 #include "types/record/record.h"
 
@@ -108,7 +108,7 @@ std::string AnyJson::text() const {
 std::vector<AnyJson> AnyJson::elements() const {
     std::vector<AnyJson> all;
     if (is_text_) {
-        for (JsonParts parts(bytes_); parts.next();) all.push_back(AnyJson(parts.value()));
+        for (JsonTextIterator parts(bytes_); parts.next();) all.push_back(AnyJson(parts.value()));
         return all;
     }
     const JsonbView array(bytes_);
@@ -123,7 +123,7 @@ std::vector<std::optional<AnyJson>> AnyJson::members(std::span<const RowTypeFiel
             found[i] = JsonbView(bytes_).find(fields[i].name);
         return found;
     }
-    for (JsonParts parts(bytes_); parts.next();) {
+    for (JsonTextIterator parts(bytes_); parts.next();) {
         const std::string key = parts.key();
         for (std::size_t i = 0; i < fields.size(); ++i)
             if (fields[i].name == key) found[i] = AnyJson(parts.value());

@@ -2,7 +2,7 @@
 
 #include "functions/eval_context.h"
 #include "types/json/jsonb.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 

@@ -94,7 +94,7 @@ class JsonQueryCall {
     }
     Status set_scalar() {
         const PathItem& item = found_[0];
-        if (found_.size() > 1 || !(item.is_moment() || item.json().is_scalar())) {
+        if (found_.size() > 1 || !(item.is_datetime() || item.json().is_scalar())) {
             return error(found_.size() > 1 ? SqlState::kMoreThanOneSqlJsonItem
                                            : SqlState::kSqlJsonScalarRequired,
                          "JSON path expression {} must return single scalar item",
@@ -102,14 +102,14 @@ class JsonQueryCall {
         }
         if (item.is(JsonKind::kNull)) return set(Value::null(type_));
         if (type_.oid == type_oid::kJson || type_.oid == type_oid::kJsonb) return set_wrapped();
-        if (item.is_moment()) return set_text(moment_as_value(item.moment));
+        if (item.is_datetime()) return set_text(moment_as_value(item.moment));
         if (type_.oid != base_.oid) return set_text(AnyJson(item.json()).text());
         if (item.is(JsonKind::kTrue)) return set_text("t");
         return set_text(item.is(JsonKind::kFalse) ? "f" : item.json().text());
     }
 
     /// Formats a date/time with its type's output function instead of in JSON's ISO 8601 form.
-    std::string moment_as_value(const PathMoment& moment) const {
+    std::string moment_as_value(const PathDateTime& moment) const {
         std::string text;
         Datum datum =
             moment.type == type_oid::kDate     ? Datum::of(static_cast<std::int32_t>(moment.value))
@@ -199,7 +199,7 @@ constexpr FunctionSpec kQuery =
 
 constexpr FunctionSpec stable_one(FunctionSpec spec) {
     spec.oid += json_function::kStable;
-    return by_format(spec);
+    return format_dependent(spec);
 }
 
 constexpr FunctionSpec kQueryFunctions[] = {

@@ -131,14 +131,15 @@ Status is_json(EvalContext& context, std::span<const Vector> arguments, std::siz
 }
 
 constexpr FunctionSpec kSqlJsonFunctions[] = {
-    on_null(
-        by_format(internal(15210, "aerolith.json_object(boolean, boolean) -> json", make_object))),
-    on_null(by_format(internal(
+    on_null(format_dependent(
+        internal(15210, "aerolith.json_object(boolean, boolean) -> json", make_object))),
+    on_null(format_dependent(internal(
         15211, "aerolith.json_object(boolean, boolean, variadic \"any\") -> json", make_object))),
-    on_null(by_format(internal(15212, "aerolith.json_array(boolean) -> json", make_array))),
-    on_null(by_format(
+    on_null(format_dependent(internal(15212, "aerolith.json_array(boolean) -> json", make_array))),
+    on_null(format_dependent(
         internal(15213, "aerolith.json_array(boolean, variadic \"any\") -> json", make_array))),
-    on_null(by_format(internal(15214, "aerolith.json_scalar(\"any\") -> json", make_scalar))),
+    on_null(
+        format_dependent(internal(15214, "aerolith.json_scalar(\"any\") -> json", make_scalar))),
     on_null(internal(15215, "aerolith.json_serialize(\"any\") -> text", read_json)),
     on_null(internal(15216, "aerolith.json(\"any\", boolean) -> json", read_json)),
     on_null(internal(15217, "aerolith.json_text(\"any\") -> json", read_json)),

@@ -6,7 +6,7 @@
 #include "types/numeric/numeric.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -113,7 +113,7 @@ bool has_parts(Oid type) {
 }
 
 Result<JsonTree> bounded_tree(JsonbView value) {
-    if (deeper_than(value, kMostJsonLevels - 1)) return stack_depth_exceeded();
+    if (deeper_than(value, kMaxJsonLevels - 1)) return stack_depth_exceeded();
     return decode_jsonb(value);
 }
 

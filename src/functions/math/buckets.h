@@ -18,7 +18,7 @@ inline Status check_buckets(std::int32_t count, bool has_nan, bool are_finite, b
 }
 
 /// Returns count + 1, the bucket number for values beyond the last bucket. Fails with 22003 on overflow.
-inline Result<std::int32_t> bucket_behind(std::int32_t count) {
+inline Result<std::int32_t> overflow_bucket(std::int32_t count) {
     if (count == INT32_MAX) return Error(SqlState::kNumericValueOutOfRange, "integer out of range");
     return count + 1;
 }

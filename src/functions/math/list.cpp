@@ -148,7 +148,7 @@ Result<std::int32_t> width_bucket(double operand, double low, double high, std::
     bool descending = low > high;
     double place = descending ? (low - operand) / (low - high) : (operand - low) / (high - low);
     if (descending ? operand > low : operand < low) return 0;
-    if (descending ? operand <= high : operand >= high) return bucket_behind(count);
+    if (descending ? operand <= high : operand >= high) return overflow_bucket(count);
     return std::min(static_cast<std::int32_t>(place * count) + 1, count);
 }
 
@@ -164,11 +164,13 @@ constexpr FunctionSpec kMathFunctions[] = {
     function(1345, "cbrt(double precision) -> double precision", vectorise<cube_root>, "Cube root.",
              {"SELECT cbrt(8::double precision)", "2"}),
     function(1368, "power(double precision, double precision) -> double precision", kPower,
-             "Raises the first argument to the power of the second.", {"SELECT power(9::double precision, 3)", "729"}),
+             "Raises the first argument to the power of the second.",
+             {"SELECT power(9::double precision, 3)", "729"}),
     function(1346, "pow(double precision, double precision) -> double precision", kPower,
              "Raises the first argument to the power of the second."),
     function(1347, "exp(double precision) -> double precision", vectorise<exponential>,
-             "Exponential function: e raised to the given power.", {"SELECT exp(1::double precision)", "2.718281828459045"}),
+             "Exponential function: e raised to the given power.",
+             {"SELECT exp(1::double precision)", "2.718281828459045"}),
     function(1341, "ln(double precision) -> double precision", vectorise<natural_logarithm>,
              "Natural logarithm.", {"SELECT ln(2::double precision)", "0.6931471805599453"}),
     function(1340, "log(double precision) -> double precision", vectorise<decimal_logarithm>,
@@ -179,27 +181,32 @@ constexpr FunctionSpec kMathFunctions[] = {
              "Rounds to the nearest integer; ties round to the even one.",
              {"SELECT round(2.5::double precision)", "2"}),
     function(1343, "trunc(double precision) -> double precision", vectorise<truncate>,
-             "Truncates toward zero to an integer.", {"SELECT trunc(-42.8::double precision)", "-42"}),
+             "Truncates toward zero to an integer.",
+             {"SELECT trunc(-42.8::double precision)", "-42"}),
     function(2308, "ceil(double precision) -> double precision", kCeiling,
-             "Smallest integer greater than or equal to the argument.", {"SELECT ceil(42.2::double precision)", "43"}),
+             "Smallest integer greater than or equal to the argument.",
+             {"SELECT ceil(42.2::double precision)", "43"}),
     function(2320, "ceiling(double precision) -> double precision", kCeiling,
              "Smallest integer greater than or equal to the argument."),
     function(2309, "floor(double precision) -> double precision", vectorise<floor_of>,
-             "Largest integer less than or equal to the argument.", {"SELECT floor(42.8::double precision)", "42"}),
-    function(2310, "sign(double precision) -> double precision", vectorise<sign>, "Sign of the argument: -1, 0 or 1."),
-    function(1610, "pi() -> double precision", vectorise<pi>,
-             "Approximate value of pi.", {"SELECT pi()", "3.141592653589793"}),
+             "Largest integer less than or equal to the argument.",
+             {"SELECT floor(42.8::double precision)", "42"}),
+    function(2310, "sign(double precision) -> double precision", vectorise<sign>,
+             "Sign of the argument: -1, 0 or 1."),
+    function(1610, "pi() -> double precision", vectorise<pi>, "Approximate value of pi.",
+             {"SELECT pi()", "3.141592653589793"}),
     function(1608, "degrees(double precision) -> double precision", vectorise<to_degrees>,
              "Converts radians to degrees.", {"SELECT degrees(0.5)", "28.64788975654116"}),
     function(1609, "radians(double precision) -> double precision", vectorise<to_radians>,
              "Converts degrees to radians.", {"SELECT radians(45.0)", "0.7853981633974483"}),
-    function(1604, "sin(double precision) -> double precision", vectorise<of_angle<sine>>, "Sine of an angle in radians.",
-             {"SELECT sin(0)", "0"}),
+    function(1604, "sin(double precision) -> double precision", vectorise<of_angle<sine>>,
+             "Sine of an angle in radians.", {"SELECT sin(0)", "0"}),
     function(1605, "cos(double precision) -> double precision", vectorise<of_angle<cosine>>,
              "Cosine of an angle in radians.", {"SELECT cos(0)", "1"}),
     function(1606, "tan(double precision) -> double precision", vectorise<of_angle<tangent>>,
              "Tangent of an angle in radians.", {"SELECT tan(0)", "0"}),
-    function(1607, "cot(double precision) -> double precision", vectorise<cotangent>, "Cotangent of an angle in radians."),
+    function(1607, "cot(double precision) -> double precision", vectorise<cotangent>,
+             "Cotangent of an angle in radians."),
     function(1600, "asin(double precision) -> double precision", vectorise<of_ratio<arcsine>>,
              "Inverse sine in radians.", {"SELECT asin(0)", "0"}),
     function(1601, "acos(double precision) -> double precision", vectorise<of_ratio<arccosine>>,
@@ -207,7 +214,8 @@ constexpr FunctionSpec kMathFunctions[] = {
     function(1602, "atan(double precision) -> double precision", vectorise<arctangent>,
              "Inverse tangent in radians.", {"SELECT atan(0)", "0"}),
     function(1603, "atan2(double precision, double precision) -> double precision",
-             vectorise<arctangent2>, "Inverse tangent of y/x, in radians.", {"SELECT atan2(0, 1)", "0"}),
+             vectorise<arctangent2>, "Inverse tangent of y/x, in radians.",
+             {"SELECT atan2(0, 1)", "0"}),
     function(2462, "sinh(double precision) -> double precision", vectorise<hyperbolic_sine>,
              "Hyperbolic sine.", {"SELECT sinh(0)", "0"}),
     function(2463, "cosh(double precision) -> double precision", vectorise<hyperbolic_cosine>,
@@ -217,7 +225,9 @@ constexpr FunctionSpec kMathFunctions[] = {
     function(
         320,
         "width_bucket(double precision, double precision, double precision, integer) -> integer",
-        vectorise<width_bucket>, "Number of the equal-width histogram bucket that contains a value, given the bounds and the bucket count.",
+        vectorise<width_bucket>,
+        "Number of the equal-width histogram bucket that contains a value, given the bounds and "
+        "the bucket count.",
         {"SELECT width_bucket(5.35::double precision, 0.024, 10.06, 5)", "3"}),
 };
 

@@ -2,7 +2,7 @@
 #include <sstream>
 
 #include "functions/families.h"
-#include "functions/misc/ask_catalog.h"
+#include "functions/misc/catalog_kernel.h"
 #include "functions/set/session_rows.h"
 #include "types/numeric/numeric.h"
 #include "types/text/text.h"
@@ -52,9 +52,9 @@ constexpr FunctionSpec kClientFunctions[] = {
     internal(3237, "pg_lsn_mi(pg_lsn, pg_lsn) -> numeric", vectorise<log_distance>),
     volatile_(internal(1294, "currtid2(text, tid) -> tid", vectorise<newest_place>)),
     stable(internal(3808, "pg_get_function_arg_default(oid, integer) -> text",
-                    ask_catalog_strictly<"pg_get_function_arg_default">)),
+                    strict_catalog_kernel<"pg_get_function_arg_default">)),
     stable(function(6197, "pg_get_function_sqlbody(oid) -> text",
-                    ask_catalog_strictly<"pg_get_function_sqlbody">,
+                    strict_catalog_kernel<"pg_get_function_sqlbody">,
                     "Body of a function that was defined with a SQL-standard body.")),
 };
 

@@ -3,13 +3,13 @@
 #include "functions/typed_order.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 /// Enum functions. An enum value is represented by the sort position of its label.
 namespace aerolith {
 namespace {
 
-using Labels = std::vector<EnumLabelPlace>;
+using Labels = std::vector<EnumLabelValue>;
 
 /// enum_first and enum_last. Only the argument's type is used, so its value may be NULL.
 template <bool last>
@@ -38,7 +38,7 @@ Status label_range(EvalContext&, std::span<const Vector> arguments, std::size_t 
                     place >= arguments[0].at(row).as<std::int64_t>()) &&
                    (arguments[1].is_null(row) || place <= arguments[1].at(row).as<std::int64_t>());
         };
-        for (const EnumLabelPlace& label : labels)
+        for (const EnumLabelValue& label : labels)
             if (inside(label.place)) array.add(Datum::of(label.place));
         bytes.clear();
         array.finish(bytes);

@@ -9,7 +9,7 @@
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

@@ -219,13 +219,14 @@ Result<std::int64_t> network_distance(std::string_view left, std::string_view ri
         return Error(SqlState::kInvalidParameterValue,
                      "cannot subtract inet values of different sizes");
     const Wide from = number_of(load_network(right)), to = number_of(load_network(left));
-    constexpr Wide kMost = std::numeric_limits<std::int64_t>::max();
+    constexpr Wide kMax = std::numeric_limits<std::int64_t>::max();
     // As in PostgreSQL, the difference of IPv6 addresses wraps around.
-    if (to - from > kMost && from - to > kMost + 1) return out_of_range();
+    if (to - from > kMax && from - to > kMax + 1) return out_of_range();
     return static_cast<std::int64_t>(static_cast<std::uint64_t>(to - from));
 }
 
-constexpr std::string_view kGreaterOf = "The greater of two network addresses.", kLesserOf = "The lesser of two network addresses.";
+constexpr std::string_view kGreaterOf = "The greater of two network addresses.",
+                           kLesserOf = "The lesser of two network addresses.";
 
 template <bool greater>
 std::string_view choose(std::string_view left, std::string_view right) {
@@ -234,18 +235,21 @@ std::string_view choose(std::string_view left, std::string_view right) {
 }
 
 constexpr FunctionSpec kInetFunctions[] = {
-    function(598, "abbrev(inet) -> text", vectorise<abbreviate_inet>, "Abbreviated text form of a network address.",
+    function(598, "abbrev(inet) -> text", vectorise<abbreviate_inet>,
+             "Abbreviated text form of a network address.",
              {"SELECT abbrev('10.1.0.0/32'::inet)", "10.1.0.0"}),
-    function(599, "abbrev(cidr) -> text", vectorise<abbreviate_cidr>, "Abbreviated text form of a network address.",
+    function(599, "abbrev(cidr) -> text", vectorise<abbreviate_cidr>,
+             "Abbreviated text form of a network address.",
              {"SELECT abbrev('10.1.0.0/16'::cidr)", "10.1/16"}),
     function(698, "broadcast(inet) -> inet", vectorise<broadcast>,
              "Broadcast address of the address's network.",
              {"SELECT broadcast('192.168.1.5/24')", "192.168.1.255/24"}),
-    function(711, "family(inet) -> integer", vectorise<address_family>, "Address family: 4 for IPv4 or 6 for IPv6.",
-             {"SELECT family('::1')", "6"}),
+    function(711, "family(inet) -> integer", vectorise<address_family>,
+             "Address family: 4 for IPv4 or 6 for IPv6.", {"SELECT family('::1')", "6"}),
     function(699, "host(inet) -> text", vectorise<host>, "IP address as text, without the netmask.",
              {"SELECT host('192.168.1.0/24')", "192.168.1.0"}),
-    function(1362, "hostmask(inet) -> inet", vectorise<hostmask>, "Host mask of the address's network.",
+    function(1362, "hostmask(inet) -> inet", vectorise<hostmask>,
+             "Host mask of the address's network.",
              {"SELECT hostmask('192.168.23.20/30')", "0.0.0.3"}),
     function(4063, "inet_merge(inet, inet) -> cidr", vectorise<merge>,
              "Smallest network that contains both given networks.",
@@ -253,11 +257,12 @@ constexpr FunctionSpec kInetFunctions[] = {
     function(4071, "inet_same_family(inet, inet) -> boolean", vectorise<same_family>,
              "Tests whether two addresses belong to the same IP family.",
              {"SELECT inet_same_family('192.168.1.5/24', '::1')", "f"}),
-    function(697, "masklen(inet) -> integer", vectorise<mask_length>,
-             "Netmask length in bits.", {"SELECT masklen('192.168.1.5/24')", "24"}),
+    function(697, "masklen(inet) -> integer", vectorise<mask_length>, "Netmask length in bits.",
+             {"SELECT masklen('192.168.1.5/24')", "24"}),
     function(696, "netmask(inet) -> inet", vectorise<netmask>, "Netmask of the address's network.",
              {"SELECT netmask('192.168.1.5/24')", "255.255.255.0"}),
-    function(683, "network(inet) -> cidr", vectorise<network>, "Network part of an address, with the host bits set to zero.",
+    function(683, "network(inet) -> cidr", vectorise<network>,
+             "Network part of an address, with the host bits set to zero.",
              {"SELECT network('192.168.1.5/24')", "192.168.1.0/24"}),
     function(605, "set_masklen(inet, integer) -> inet", vectorise<set_inet_mask>,
              "Sets the netmask length of an address.",
@@ -265,7 +270,8 @@ constexpr FunctionSpec kInetFunctions[] = {
     function(635, "set_masklen(cidr, integer) -> cidr", vectorise<set_cidr_mask>,
              "Sets the netmask length of a network and clears the bits after it.",
              {"SELECT set_masklen('192.168.1.0/24'::cidr, 16)", "192.168.0.0/16"}),
-    function(730, "text(inet) -> text", vectorise<network_text>, "IP address and netmask length as text.",
+    function(730, "text(inet) -> text", vectorise<network_text>,
+             "IP address and netmask length as text.",
              {"SELECT text('192.168.1.5'::inet)", "192.168.1.5/32"}),
     internal(1715, "cidr(inet) -> cidr", vectorise<network>),
     internal(2627, "inetnot(inet) -> inet", vectorise<invert>),

@@ -7,9 +7,9 @@
 namespace aerolith {
 namespace {
 
-constexpr int kMostDecimalBits = 63;
+constexpr int kMaxDecimalBits = 63;
 /// For fewer rows, converting to the integer form costs more than it saves.
-constexpr std::size_t kLeastDecimals = 16;
+constexpr std::size_t kMinDecimals = 16;
 
 /// A numeric vector as a contiguous array of scaled integers, or as a single integer if the vector is constant.
 class DecimalOperand {
@@ -31,12 +31,12 @@ class DecimalOperand {
 
     /// Returns the factor that converts the values to `scale`, or nullopt if they might then overflow.
     std::optional<std::int64_t> rescale(int scale) {
-        constexpr int kMostDigits = 18;
-        if (scale - form.scale > kMostDigits) return std::nullopt;
+        constexpr int kMaxDigits = 18;
+        if (scale - form.scale > kMaxDigits) return std::nullopt;
         std::int64_t factor = 1;
         for (; form.scale < scale; ++form.scale) factor *= 10;
         form.bits += factor == 1 ? 0 : magnitude_bits(factor);
-        return form.bits < kMostDecimalBits ? std::optional(factor) : std::nullopt;
+        return form.bits < kMaxDecimalBits ? std::optional(factor) : std::nullopt;
     }
 
     std::span<const std::int64_t> values;
@@ -70,7 +70,7 @@ class DecimalOperand {
 };
 
 bool are_worth_it(std::span<const Vector> operands, std::size_t count) {
-    return count >= kLeastDecimals && !(operands[0].is_constant() && operands[1].is_constant());
+    return count >= kMinDecimals && !(operands[0].is_constant() && operands[1].is_constant());
 }
 
 /// `sign` (1 or -1) is applied to the second operand.
@@ -96,7 +96,7 @@ bool multiply_narrow(std::span<const Vector> operands, std::size_t count, Vector
     DecimalOperand left, right;
     if (!left.load(operands[0], count) || !right.load(operands[1], count)) return false;
     const DecimalForm form{left.form.scale + right.form.scale, left.form.bits + right.form.bits};
-    if (form.scale > kNumericMaxScale || form.bits > kMostDecimalBits) return false;
+    if (form.scale > kNumericMaxScale || form.bits > kMaxDecimalBits) return false;
     if (left.is_constant) std::swap(left, right);
     if (right.is_constant)
         scale_and_shift(left.values, right.values[0], 0, out.make_decimals(count, form));
@@ -126,7 +126,7 @@ bool multiply_decimals(std::span<const Vector> operands, std::size_t count, Vect
 }
 
 bool widen_to_decimals(const Vector& integers, std::size_t count, Vector& out) {
-    if (count < kLeastDecimals) return false;
+    if (count < kMinDecimals) return false;
     bool fits = false;
     dispatch_physical(integers.physical(), [&]<class T>() {
         if constexpr (std::is_integral_v<T> && sizeof(T) > 1) {
@@ -138,7 +138,7 @@ bool widen_to_decimals(const Vector& integers, std::size_t count, Vector& out) {
                                             count);
             const auto [least, greatest] = range_of(values);
             const int bits = std::max(magnitude_bits(least), magnitude_bits(greatest));
-            fits = bits <= kMostDecimalBits;
+            fits = bits <= kMaxDecimalBits;
             if (fits) widen(values, out.make_decimals(count, {0, bits}));
         }
     });

@@ -39,9 +39,9 @@ Status numeric_arithmetic(EvalContext& context, std::span<const Vector> argument
     if (decimals(arguments, count, out)) return {};
     const VectorView lefts = arguments[0].view(), rights = arguments[1].view();
     auto* results = out.data<std::string_view>();
-    char* room = static_cast<char*>(out.heap().allocate(count * SmallNumeric::kMostBytes, 1));
+    char* room = static_cast<char*>(out.heap().allocate(count * SmallNumeric::kMaxBytes, 1));
     std::string bytes;
-    for (std::size_t row = 0; row < count; ++row, room += SmallNumeric::kMostBytes) {
+    for (std::size_t row = 0; row < count; ++row, room += SmallNumeric::kMaxBytes) {
         if (has_nulls && out.is_null(row)) continue;
         const auto left = lefts.get<std::string_view>(row),
                    right = rights.get<std::string_view>(row);

@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-constexpr int kMostWideBits = 127;
+constexpr int kMaxWideBits = 127;
 
 class WideOperand {
   public:
@@ -28,12 +28,12 @@ class WideOperand {
 
     /// Returns the factor that converts the values to `scale`, or nullopt if a sum might then overflow.
     std::optional<__int128> rescale(int scale) {
-        constexpr int kMostDigits = 37;
-        if (scale - form.scale > kMostDigits) return std::nullopt;
+        constexpr int kMaxDigits = 37;
+        if (scale - form.scale > kMaxDigits) return std::nullopt;
         const UInt128 factor = power_of_ten(scale - form.scale);
         form = {scale, form.bits + WideNumeric::width_of(factor - 1)};
-        return form.bits < kMostWideBits ? std::optional(static_cast<__int128>(factor))
-                                         : std::nullopt;
+        return form.bits < kMaxWideBits ? std::optional(static_cast<__int128>(factor))
+                                        : std::nullopt;
     }
 
     __int128 operator[](std::size_t row) const { return values_[row * step_]; }
@@ -88,7 +88,7 @@ bool multiply_wide_decimals(std::span<const Vector> operands, std::size_t count,
     WideOperand left, right;
     if (!left.load(operands[0], count) || !right.load(operands[1], count)) return false;
     const DecimalForm form{left.form.scale + right.form.scale, left.form.bits + right.form.bits};
-    if (form.scale > kNumericMaxScale || form.bits > kMostWideBits) return false;
+    if (form.scale > kNumericMaxScale || form.bits > kMaxWideBits) return false;
     __int128* products = out.make_wide_decimals(count, form);
     for (std::size_t row = 0; row < count; ++row) products[row] = left[row] * right[row];
     return true;

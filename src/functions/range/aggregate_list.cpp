@@ -1,5 +1,5 @@
 #include "functions/aggregate/aggregate_state.h"
-#include "functions/aggregate/growing_text.h"
+#include "functions/aggregate/arena_string_buffer.h"
 #include "functions/families.h"
 #include "types/range/multirange.h"
 
@@ -9,7 +9,7 @@ namespace {
 /// Stores the input values, each prefixed with its size, and combines them only once, in finish().
 template <bool intersects>
 struct GatheredRanges {
-    GrowingText values;
+    ArenaStringBuffer values;
 
     Status add(const VectorView* arguments, std::size_t row, Arena& arena) {
         const auto value = arguments[0].get<std::string_view>(row);
@@ -30,7 +30,7 @@ struct GatheredRanges {
             if (!all)
                 all = more;
             else if (intersects)
-                all = common_ranges(*all, more);
+                all = multirange_intersection(*all, more);
             else
                 all->ranges.insert(all->ranges.end(), more.ranges.begin(), more.ranges.end());
         }
@@ -48,7 +48,8 @@ constexpr AggregateCode kUnion = kAggregateCode<GatheredRanges<false>>,
                         kIntersection = kAggregateCode<GatheredRanges<true>>;
 
 constexpr AggregateSpec kRangeAggregates[] = {
-    aggregate(4301, "range_agg(anyrange) -> anymultirange", kUnion, "Union of the non-null input ranges, as a multirange.",
+    aggregate(4301, "range_agg(anyrange) -> anymultirange", kUnion,
+              "Union of the non-null input ranges, as a multirange.",
               {"SELECT range_agg(int4range(x, x + 2)) FROM (VALUES (1), (2), (7)) t(x)",
                "{[1,4),[7,9)}"}),
     aggregate(6227, "range_agg(anymultirange) -> anymultirange", kUnion,

@@ -11,7 +11,7 @@ namespace {
 /// Range constructor. A NULL bound means that the range is unbounded on that side.
 Status construct_range(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                        Vector& out) {
-    const RangeFacts& facts = *find_range_facts(out.type().oid);
+    const RangeTypeInfo& facts = *find_range_type(out.type().oid);
     for (std::size_t row = 0; row < count; ++row) {
         std::string_view ends = "[)";
         if (arguments.size() > 2) {
@@ -42,7 +42,7 @@ Status construct_range(EvalContext&, std::span<const Vector> arguments, std::siz
 /// Returns the smallest range that contains all of `ranges`.
 Range span_of(const Multirange& ranges) {
     if (ranges.ranges.empty()) return {.facts = ranges.facts};
-    return range_around(ranges.ranges.front(), ranges.ranges.back());
+    return enclosing_range(ranges.ranges.front(), ranges.ranges.back());
 }
 Range span_of(std::string_view stored) {
     return span_of(ranges_of(stored));
@@ -106,7 +106,7 @@ bool are_ranges_within(std::string_view left, std::string_view right) {
     return contains_ranges(right, left);
 }
 bool do_ranges_meet(std::string_view left, std::string_view right) {
-    return !common_ranges(ranges_of(left), ranges_of(right)).ranges.empty();
+    return !multirange_intersection(ranges_of(left), ranges_of(right)).ranges.empty();
 }
 
 // All of these are false if either range is empty.
@@ -132,17 +132,17 @@ Status union_ranges(std::string_view left, std::string_view right, std::string& 
         a.is_empty || b.is_empty || do_ranges_overlap(a, b) || are_ranges_adjacent(a, b);
     if (!is_one)
         return Error(SqlState::kDataException, "result of range union would not be contiguous");
-    store_range(range_around(a, b), out);
+    store_range(enclosing_range(a, b), out);
     return {};
 }
 void merge_ranges(std::string_view left, std::string_view right, std::string& out) {
-    store_range(range_around(load_range(left), load_range(right)), out);
+    store_range(enclosing_range(load_range(left), load_range(right)), out);
 }
 void merge_multirange(std::string_view value, std::string& out) {
     store_range(span_of(value), out);
 }
 void intersect_ranges(std::string_view left, std::string_view right, std::string& out) {
-    store_range(common_range(load_range(left), load_range(right)), out);
+    store_range(range_intersection(load_range(left), load_range(right)), out);
 }
 Status subtract_range(std::string_view left, std::string_view right, std::string& out) {
     const Multirange rest = subtract_ranges(ranges_of(left), ranges_of(right));
@@ -159,7 +159,7 @@ void union_multiranges(std::string_view left, std::string_view right, std::strin
     store_multirange(make_multirange(*all.facts, std::move(all.ranges)), out);
 }
 void intersect_multiranges(std::string_view left, std::string_view right, std::string& out) {
-    store_multirange(common_ranges(load_multirange(left), load_multirange(right)), out);
+    store_multirange(multirange_intersection(load_multirange(left), load_multirange(right)), out);
 }
 void subtract_multiranges(std::string_view left, std::string_view right, std::string& out) {
     store_multirange(subtract_ranges(load_multirange(left), load_multirange(right)), out);
@@ -183,62 +183,81 @@ Status gather_ranges(std::string_view given, std::string& out) {
                          "multirange values cannot contain null members");
         ranges.push_back(load_range(cursor.datum().as<std::string_view>()));
     }
-    store_multirange(make_multirange(*find_range_facts(array.element_type()), std::move(ranges)),
+    store_multirange(make_multirange(*find_range_type(array.element_type()), std::move(ranges)),
                      out);
     return {};
 }
 Status no_ranges(EvalContext&, std::span<const Vector>, std::size_t count, Vector& out) {
     std::string stored;
-    store_multirange({find_range_facts(out.type().oid), {}}, stored);
+    store_multirange({find_range_type(out.type().oid), {}}, stored);
     for (std::size_t row = 0; row < count; ++row) out.set(row, Datum::of(std::string_view(stored)));
     return {};
 }
 
 constexpr FunctionSpec kRangeFunctions[] = {
     on_null(function(3840, "int4range(integer, integer) -> int4range", construct_range,
-                     "Creates a range that includes the lower bound and excludes the upper bound.", {"SELECT int4range(1, 5)", "[1,5)"})),
+                     "Creates a range that includes the lower bound and excludes the upper bound.",
+                     {"SELECT int4range(1, 5)", "[1,5)"})),
     on_null(function(3841, "int4range(integer, integer, text) -> int4range", construct_range,
-                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.", {"SELECT int4range(1, 5, '[]')", "[1,6)"})),
-    on_null(function(3844, "numrange(numeric, numeric) -> numrange", construct_range,
-                     "Creates a range that includes the lower bound and excludes the upper bound.")),
+                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', "
+                     "'[)', '(]' or '()'.",
+                     {"SELECT int4range(1, 5, '[]')", "[1,6)"})),
+    on_null(
+        function(3844, "numrange(numeric, numeric) -> numrange", construct_range,
+                 "Creates a range that includes the lower bound and excludes the upper bound.")),
     on_null(function(3845, "numrange(numeric, numeric, text) -> numrange", construct_range,
-                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.")),
-    on_null(function(3933,
-                     "tsrange(timestamp without time zone, timestamp without time zone) -> tsrange",
-                     construct_range, "Creates a range that includes the lower bound and excludes the upper bound.")),
+                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', "
+                     "'[)', '(]' or '()'.")),
+    on_null(function(
+        3933, "tsrange(timestamp without time zone, timestamp without time zone) -> tsrange",
+        construct_range,
+        "Creates a range that includes the lower bound and excludes the upper bound.")),
     on_null(function(
         3934, "tsrange(timestamp without time zone, timestamp without time zone, text) -> tsrange",
-        construct_range, "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.")),
-    on_null(function(3937,
-                     "tstzrange(timestamp with time zone, timestamp with time zone) -> tstzrange",
-                     construct_range, "Creates a range that includes the lower bound and excludes the upper bound.")),
+        construct_range,
+        "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or "
+        "'()'.")),
+    on_null(
+        function(3937, "tstzrange(timestamp with time zone, timestamp with time zone) -> tstzrange",
+                 construct_range,
+                 "Creates a range that includes the lower bound and excludes the upper bound.")),
     on_null(function(
         3938, "tstzrange(timestamp with time zone, timestamp with time zone, text) -> tstzrange",
-        construct_range, "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.")),
-    on_null(function(3941, "daterange(date, date) -> daterange", construct_range,
-                     "Creates a range that includes the lower bound and excludes the upper bound.")),
+        construct_range,
+        "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or "
+        "'()'.")),
+    on_null(
+        function(3941, "daterange(date, date) -> daterange", construct_range,
+                 "Creates a range that includes the lower bound and excludes the upper bound.")),
     on_null(function(3942, "daterange(date, date, text) -> daterange", construct_range,
-                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.")),
-    on_null(function(3945, "int8range(bigint, bigint) -> int8range", construct_range,
-                     "Creates a range that includes the lower bound and excludes the upper bound.")),
+                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', "
+                     "'[)', '(]' or '()'.")),
+    on_null(
+        function(3945, "int8range(bigint, bigint) -> int8range", construct_range,
+                 "Creates a range that includes the lower bound and excludes the upper bound.")),
     on_null(function(3946, "int8range(bigint, bigint, text) -> int8range", construct_range,
-                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', '[)', '(]' or '()'.")),
+                     "Creates a range whose bounds are inclusive or exclusive as given by '[]', "
+                     "'[)', '(]' or '()'.")),
     on_null(function(3848, "lower(anyrange) -> anyelement", end_value<true>,
                      "Lower bound of a range, or null if the range is empty or has no lower bound.",
                      {"SELECT lower(numrange(1.1, 2.2))", "1.1"})),
     on_null(function(3849, "upper(anyrange) -> anyelement", end_value<false>,
                      "Upper bound of a range, or null if the range is empty or has no upper bound.",
                      {"SELECT upper(numrange(1.1, 2.2))", "2.2"})),
-    function(3850, "isempty(anyrange) -> boolean", vectorise<is_empty>, "Tests whether a range is empty.",
-             {"SELECT isempty(numrange(1.1, 2.2))", "f"}),
+    function(3850, "isempty(anyrange) -> boolean", vectorise<is_empty>,
+             "Tests whether a range is empty.", {"SELECT isempty(numrange(1.1, 2.2))", "f"}),
     function(3851, "lower_inc(anyrange) -> boolean", vectorise<is_inclusive<true>>,
-             "Tests whether the lower bound of a range is inclusive.", {"SELECT lower_inc(numrange(1.1, 2.2))", "t"}),
+             "Tests whether the lower bound of a range is inclusive.",
+             {"SELECT lower_inc(numrange(1.1, 2.2))", "t"}),
     function(3852, "upper_inc(anyrange) -> boolean", vectorise<is_inclusive<false>>,
-             "Tests whether the upper bound of a range is inclusive.", {"SELECT upper_inc(numrange(1.1, 2.2))", "f"}),
+             "Tests whether the upper bound of a range is inclusive.",
+             {"SELECT upper_inc(numrange(1.1, 2.2))", "f"}),
     function(3853, "lower_inf(anyrange) -> boolean", vectorise<is_infinite<true>>,
-             "Tests whether a range has no lower bound.", {"SELECT lower_inf('(,)'::daterange)", "t"}),
+             "Tests whether a range has no lower bound.",
+             {"SELECT lower_inf('(,)'::daterange)", "t"}),
     function(3854, "upper_inf(anyrange) -> boolean", vectorise<is_infinite<false>>,
-             "Tests whether a range has no upper bound.", {"SELECT upper_inf('(,)'::daterange)", "t"}),
+             "Tests whether a range has no upper bound.",
+             {"SELECT upper_inf('(,)'::daterange)", "t"}),
     function(4057, "range_merge(anyrange, anyrange) -> anyrange", vectorise<merge_ranges>,
              "Smallest range that contains both given ranges.",
              {"SELECT range_merge('[1,2)'::int4range, '[3,4)'::int4range)", "[1,4)"}),
@@ -287,7 +306,8 @@ constexpr FunctionSpec kRangeFunctions[] = {
              "Smallest range that contains an entire multirange.",
              {"SELECT range_merge('{[1,2), [3,4)}'::int4multirange)", "[1,4)"}),
     function(4298, "multirange(anyrange) -> anymultirange", vectorise<to_multirange>,
-             "Creates a multirange from one range.", {"SELECT multirange('[1,2)'::int4range)", "{[1,2)}"}),
+             "Creates a multirange from one range.",
+             {"SELECT multirange('[1,2)'::int4range)", "{[1,2)}"}),
     function(4280, "int4multirange() -> int4multirange", no_ranges, "Creates an empty multirange."),
     function(4283, "nummultirange() -> nummultirange", no_ranges, "Creates an empty multirange."),
     function(4286, "tsmultirange() -> tsmultirange", no_ranges, "Creates an empty multirange."),

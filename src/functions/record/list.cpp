@@ -85,11 +85,13 @@ constexpr FunctionSpec kRecordFunctions[] = {
              vectorise<order_records<RecordOrder::kLessEqual, RecordComparison::kImages>>),
     internal(3186, "record_image_ge(record, record) -> boolean",
              vectorise<order_records<RecordOrder::kGreaterEqual, RecordComparison::kImages>>),
-    by_format(function(3155, "row_to_json(record) -> json", row_to_json, "Converts a row to a JSON object.",
-                       {"SELECT row_to_json(row(1, 'foo'))", "{\"f1\":1,\"f2\":\"foo\"}"})),
-    by_format(function(3156, "row_to_json(record, boolean) -> json", row_to_json,
-                       "Converts a row to a JSON object, optionally with a line break between top-level fields.",
-                       {"SELECT row_to_json(row(1), false)", "{\"f1\":1}"})),
+    format_dependent(function(3155, "row_to_json(record) -> json", row_to_json,
+                              "Converts a row to a JSON object.",
+                              {"SELECT row_to_json(row(1, 'foo'))", "{\"f1\":1,\"f2\":\"foo\"}"})),
+    format_dependent(function(
+        3156, "row_to_json(record, boolean) -> json", row_to_json,
+        "Converts a row to a JSON object, optionally with a line break between top-level fields.",
+        {"SELECT row_to_json(row(1), false)", "{\"f1\":1}"})),
 };
 
 }  // namespace

@@ -14,12 +14,12 @@ namespace aerolith {
 class RegexAlphabet {
   public:
     using Letter = std::uint16_t;
-    static constexpr std::size_t kMostLetters = 0xFFFF;
+    static constexpr std::size_t kMaxLetters = 0xFFFF;
 
     /// `sets` must outlive the alphabet.
     explicit RegexAlphabet(const std::vector<CharacterSet>& sets);
 
-    /// Returns the number of letters. The alphabet is unusable if this exceeds kMostLetters.
+    /// Returns the number of letters. The alphabet is unusable if this exceeds kMaxLetters.
     std::size_t size() const { return samples_.size() + 1; }
     Letter outside() const { return static_cast<Letter>(samples_.size()); }
     /// Returns whether the character set with index `set` contains the characters of `letter`.

@@ -3,7 +3,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kMostMemoryOfAll = 8 << 20;
+constexpr std::size_t kMaxMemoryOfAll = 8 << 20;
 
 }  // namespace
 
@@ -17,7 +17,7 @@ RegexAutomaton& RegexAutomata::of(const Division& part) {
     if (part.id == last_ && made.automaton) return *made.automaton;
     memory_ = memory();
     if (Made& last = automata_[last_]; last.automaton) last.counted = last.automaton->memory();
-    if (memory_ > kMostMemoryOfAll) {
+    if (memory_ > kMaxMemoryOfAll) {
         for (Made& each : automata_) each = {};
         memory_ = 0;
     }

@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kMostMemoryOfOne = 256 * 1024;
+constexpr std::size_t kMaxMemoryOfOne = 256 * 1024;
 constexpr std::size_t kStateOverhead = 128;
 constexpr RegexAutomaton::State kNotMade = -1;
 
@@ -112,20 +112,20 @@ bool RegexAutomaton::first_visit(int step) {
     return true;
 }
 
-bool RegexAutomaton::admits(const RegexEdge& edge, RegexAlphabet::Letter behind) const {
-    if (edge.behind == RegexEdge::kAnything) return true;
+bool RegexAutomaton::admits(const RegexAssertion& edge, RegexAlphabet::Letter behind) const {
+    if (edge.behind == RegexAssertion::kAnything) return true;
     return behind == alphabet_.outside() ? edge.at_start : alphabet_.has(edge.behind, behind);
 }
-bool RegexAutomaton::admits(const RegexEdge& edge, RegexAlphabet::Letter behind,
+bool RegexAutomaton::admits(const RegexAssertion& edge, RegexAlphabet::Letter behind,
                             RegexAlphabet::Letter ahead) const {
     if (!admits(edge, behind)) return false;
-    if (edge.ahead == RegexEdge::kAnything) return true;
+    if (edge.ahead == RegexAssertion::kAnything) return true;
     return ahead == alphabet_.outside() ? edge.at_end : alphabet_.has(edge.ahead, ahead);
 }
 
 /// Computes the epsilon closure of the steps in `todo_`, as far as is possible without the next letter.
 RegexAutomaton::Steps RegexAutomaton::settle(RegexAlphabet::Letter behind) {
-    Steps waiting{kNobodyAsks};
+    Steps waiting{kNoPrecedingLetter};
     start_visits();
     while (!todo_.empty()) {
         int at = todo_.back();
@@ -139,9 +139,9 @@ RegexAutomaton::Steps RegexAutomaton::settle(RegexAlphabet::Letter behind) {
         }
         if (step.kind == Step::Kind::kEdge) {
             bool passes = false, may_pass = false;
-            for (const RegexEdge& edge : step.node->edges) {
+            for (const RegexAssertion& edge : step.node->edges) {
                 if (!admits(edge, behind)) continue;
-                (edge.ahead == RegexEdge::kAnything ? passes : may_pass) = true;
+                (edge.ahead == RegexAssertion::kAnything ? passes : may_pass) = true;
             }
             if (passes) todo_.push_back(step.next);
             if (passes || !may_pass) continue;
@@ -167,7 +167,7 @@ RegexAutomaton::State RegexAutomaton::state_of(Steps steps) {
     if (auto found = states_.find(steps); found != states_.end()) return found->second;
     std::size_t more =
         alphabet_.size() * sizeof(Move) + steps.size() * sizeof(steps[0]) + kStateOverhead;
-    if (memory_ + more > kMostMemoryOfOne && states_.size() > 2) forget();
+    if (memory_ + more > kMaxMemoryOfOne && states_.size() > 2) forget();
     memory_ += more;
     auto state = static_cast<State>(moves_.size());
     moves_.resize(moves_.size() + alphabet_.size(), kUnknown);
@@ -186,7 +186,7 @@ void RegexAutomaton::forget() {
 }
 
 RegexAutomaton::Move RegexAutomaton::find_move(State state, RegexAlphabet::Letter next,
-                                               std::size_t at, RegexLooks& looks) {
+                                               std::size_t at, LookaroundEvaluator& looks) {
     const Steps& from = *steps_of_[static_cast<std::size_t>(state) / alphabet_.size()];
     auto behind = static_cast<RegexAlphabet::Letter>(from[0]);
     bool ends = false, looked = false;
@@ -213,7 +213,7 @@ RegexAutomaton::Move RegexAutomaton::find_move(State state, RegexAlphabet::Lette
                 break;
             case Step::Kind::kEdge:
                 if (std::any_of(step.node->edges.begin(), step.node->edges.end(),
-                                [&](const RegexEdge& e) { return admits(e, behind, next); }))
+                                [&](const RegexAssertion& e) { return admits(e, behind, next); }))
                     todo_.push_back(step.next);
                 break;
             case Step::Kind::kLook:

@@ -7,9 +7,9 @@
 namespace aerolith {
 
 /// Evaluates lookahead and lookbehind constraints for an automaton that is scanning a text.
-class RegexLooks {
+class LookaroundEvaluator {
   public:
-    virtual ~RegexLooks() = default;
+    virtual ~LookaroundEvaluator() = default;
     /// Returns whether the constraint `look` holds at byte offset `at`.
     virtual bool holds(const RegexNode& look, std::size_t at) = 0;
 };
@@ -38,7 +38,7 @@ class RegexAutomaton {
     State begin(RegexAlphabet::Letter behind);
     const Move* moves() const { return moves_.data(); }
     /// Returns the transition from `state` on the letter `next` at byte offset `at`, computing it if it is not cached.
-    Move move(State state, RegexAlphabet::Letter next, std::size_t at, RegexLooks& looks) {
+    Move move(State state, RegexAlphabet::Letter next, std::size_t at, LookaroundEvaluator& looks) {
         Move known = moves_[static_cast<std::size_t>(state) + next];
         return known != kUnknown ? known : find_move(state, next, at, looks);
     }
@@ -58,9 +58,9 @@ class RegexAutomaton {
         const RegexNode* node = nullptr;  // kEdge, kLook
     };
     /// The key of a DFA state: the sorted NFA steps that are waiting for the next letter. Element 0 is the preceding
-    /// letter if an assertion needs it, and kNobodyAsks otherwise.
+    /// letter if an assertion needs it, and kNoPrecedingLetter otherwise.
     using Steps = std::vector<std::int32_t>;
-    static constexpr std::int32_t kNobodyAsks = -1;
+    static constexpr std::int32_t kNoPrecedingLetter = -1;
     struct Hash {
         std::size_t operator()(const Steps& steps) const;
     };
@@ -70,10 +70,11 @@ class RegexAutomaton {
     int build_sequence(const RegexNode& node, int next, bool text_only);
     int build_repeat(const RegexNode& node, int next, bool text_only);
 
-    Move find_move(State state, RegexAlphabet::Letter next, std::size_t at, RegexLooks& looks);
+    Move find_move(State state, RegexAlphabet::Letter next, std::size_t at,
+                   LookaroundEvaluator& looks);
     Steps settle(RegexAlphabet::Letter behind);
-    bool admits(const RegexEdge& edge, RegexAlphabet::Letter behind) const;
-    bool admits(const RegexEdge& edge, RegexAlphabet::Letter behind,
+    bool admits(const RegexAssertion& edge, RegexAlphabet::Letter behind) const;
+    bool admits(const RegexAssertion& edge, RegexAlphabet::Letter behind,
                 RegexAlphabet::Letter ahead) const;
     State state_of(Steps steps);
     void forget();
@@ -89,7 +90,7 @@ class RegexAutomaton {
     std::vector<Move> moves_;
     std::unordered_map<Steps, State, Hash> states_;
     std::vector<const Steps*> steps_of_;  // indexed by row number
-    std::vector<State> begins_;  // start states, indexed by the preceding letter
+    std::vector<State> begins_;           // start states, indexed by the preceding letter
     std::size_t memory_ = 0;
     std::uint64_t generation_ = 0, work_ = 0;
 

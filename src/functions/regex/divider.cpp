@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "functions/regex/rounds.h"
+#include "functions/regex/iteration_splitter.h"
 
 namespace aerolith {
 namespace {
@@ -96,8 +96,9 @@ bool RegexDivider::divide_row_with_references(const Division& row, std::size_t b
 bool RegexDivider::divide_rounds(const Division& rounds, std::size_t begin, std::size_t end) {
     // Zero iterations are the first choice for a non-greedy body, and the last choice for a greedy one.
     bool none_will_do = begin == end && rounds.min == 0;
-    if (none_will_do && rounds.parts[0]->traits.wish == Wish::kShortest) return true;
-    if (RegexRounds(rounds, scanner_, automata_, *this).find(begin, end)) return true;
+    if (none_will_do && rounds.parts[0]->traits.length_preference == Greediness::kShortest)
+        return true;
+    if (RegexIterationSplitter(rounds, scanner_, automata_, *this).find(begin, end)) return true;
     return none_will_do;
 }
 
@@ -106,7 +107,8 @@ std::vector<std::size_t> RegexDivider::ends(const Division& part, std::size_t be
     std::vector<std::size_t> ends = part.kind == Division::Kind::kReference
                                         ? ends_of_copies(part, begin, limit)
                                         : scanner_.ends(automata_.of(part), begin, limit);
-    if (part.traits.wish != Wish::kShortest) std::reverse(ends.begin(), ends.end());
+    if (part.traits.length_preference != Greediness::kShortest)
+        std::reverse(ends.begin(), ends.end());
     return ends;
 }
 

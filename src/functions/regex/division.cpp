@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-bool opposed(Wish a, Wish b) {
+bool opposed(Greediness a, Greediness b) {
     return static_cast<int>(a) * static_cast<int>(b) < 0;
 }
 
@@ -20,7 +20,8 @@ class DivisionPlanner {
     /// Plans the body of a group: an alternation or a single branch.
     const Division* body(Node node) {
         if (node->kind != RegexNode::Kind::kChoice) return sequence(node->parts);
-        Division choice{.kind = Kind::kChoice, .traits = {.wish = Wish::kLongest}};
+        Division choice{.kind = Kind::kChoice,
+                        .traits = {.length_preference = Greediness::kLongest}};
         choice.language = node;
         for (Node branch : node->parts) {
             choice.parts.push_back(body(branch));
@@ -40,7 +41,7 @@ class DivisionPlanner {
             bare = item->parts[0];
             min = item->min;
             max = item->max;
-            asked.wish = item->wish;
+            asked.length_preference = item->length_preference;
         }
     };
     /// A run of items that one automaton can match, and the following item that has to be divided.
@@ -112,8 +113,10 @@ class DivisionPlanner {
             reference.max = item.max;
             return add(std::move(reference));
         }
-        bool wants_otherwise = item.asked.wish != Wish::kNone &&
-                               (once->traits.torn || opposed(item.asked.wish, once->traits.wish));
+        bool wants_otherwise =
+            item.asked.length_preference != Greediness::kNone &&
+            (once->traits.mixed_greediness ||
+             opposed(item.asked.length_preference, once->traits.length_preference));
         if (item.min == 1 && item.max == 1 && !wants_otherwise) return once;
         if (!once->traits.has_groups && !once->traits.has_references)
             return plain(item.node, traits);
@@ -121,7 +124,8 @@ class DivisionPlanner {
             // Groups capture their last iteration, so all earlier iterations can be matched at once.
             int max = item.max == RegexNode::kNoLimit ? item.max : item.max - 1;
             Node others = plan_.nodes.repeat(item.bare, item.min - 1, max);
-            return row(plain(others, {.wish = traits.wish}), once, traits);
+            return row(plain(others, {.length_preference = traits.length_preference}), once,
+                       traits);
         }
         return add({.kind = Kind::kRounds,
                     .traits = traits,
@@ -151,9 +155,10 @@ class DivisionPlanner {
 }  // namespace
 
 Division::Traits Division::Traits::then(Traits other) const {
-    return {wish != Wish::kNone ? wish : other.wish,
-            torn || other.torn || opposed(wish, other.wish), has_groups || other.has_groups,
-            has_references || other.has_references};
+    return {length_preference != Greediness::kNone ? length_preference : other.length_preference,
+            mixed_greediness || other.mixed_greediness ||
+                opposed(length_preference, other.length_preference),
+            has_groups || other.has_groups, has_references || other.has_references};
 }
 
 DivisionPlan plan_division(const RegexSyntax& syntax) {

@@ -16,20 +16,20 @@ namespace aerolith {
 /// matched by a single automaton.
 struct Division {
     enum class Kind : std::uint8_t {
-        kPlain,  // needs no dividing
+        kPlain,      // needs no dividing
         kRow,        // parts[0], then parts[1]
         kChoice,     // one of the parts
         kRounds,     // parts[0], min to max times
-        kGroup,  // parts[0], captured as group `number`
+        kGroup,      // parts[0], captured as group `number`
         kReference,  // the text of group `number`, min to max times
     };
     /// The greediness of a subexpression and the features that it contains.
     struct Traits {
-        Wish wish = Wish::kNone;
-        bool torn = false;  // mixes greedy and non-greedy parts
+        Greediness length_preference = Greediness::kNone;
+        bool mixed_greediness = false;  // mixes greedy and non-greedy parts
         bool has_groups = false, has_references = false;
 
-        bool plain() const { return !torn && !has_groups && !has_references; }
+        bool plain() const { return !mixed_greediness && !has_groups && !has_references; }
         /// Returns the traits of this subexpression followed by `other`.
         Traits then(Traits other) const;
     };

@@ -10,9 +10,9 @@ namespace aerolith {
 namespace {
 
 // Larger automata take too long to build. Nesting is limited because the tree is traversed recursively.
-constexpr std::uint64_t kMostStates = 50'000;
+constexpr std::uint64_t kMaxStates = 50'000;
 constexpr std::size_t kDeepestNesting = 200;
-constexpr int kMostRounds = 255;
+constexpr int kMaxRounds = 255;
 
 class PatternParser {
     using Kind = RegexNode::Kind;
@@ -33,7 +33,7 @@ class PatternParser {
         }
         if (levels_.size() > 1) return unbalanced();
         syntax_.root = body_of(levels_[0]);
-        if (syntax_.root->size > kMostStates) return too_complex();
+        if (syntax_.root->size > kMaxStates) return too_complex();
         return std::move(syntax_);
     }
 
@@ -46,7 +46,7 @@ class PatternParser {
     };
     struct Quantifier {
         int min, max;
-        Wish wish;
+        Greediness length_preference;
     };
 
     static Error unbalanced() { return invalid_regex("parentheses () not balanced"); }
@@ -210,9 +210,9 @@ class PatternParser {
         if (options_.dialect != Dialect::kLiteral && sees_quantifier()) {
             Quantifier q = TRY(quantifier());
             // {1} has no effect, but {1,1} still sets the greediness.
-            if (q.min != 1 || q.max != 1 || q.wish != Wish::kNone)
-                node = syntax_.nodes.repeat(node, q.min, q.max, q.wish);
-            if (node->size > kMostStates) return too_complex();
+            if (q.min != 1 || q.max != 1 || q.length_preference != Greediness::kNone)
+                node = syntax_.nodes.repeat(node, q.min, q.max, q.length_preference);
+            if (node->size > kMaxStates) return too_complex();
         }
         items().push_back(node);
         return {};
@@ -234,23 +234,25 @@ class PatternParser {
         char32_t c = reader_.take();
         if (c == '\\') c = reader_.take();
         if (c == '{') return bound();
-        Wish wish = advanced() && reader_.eat('?') ? Wish::kShortest : Wish::kLongest;
-        return Quantifier{c == '+', c == '?' ? 1 : RegexNode::kNoLimit, wish};
+        Greediness length_preference =
+            advanced() && reader_.eat('?') ? Greediness::kShortest : Greediness::kLongest;
+        return Quantifier{c == '+', c == '?' ? 1 : RegexNode::kNoLimit, length_preference};
     }
 
     Result<Quantifier> bound() {
         char32_t next = TRY(in_bound());
         int min = TRY(count(next)), max = min;
-        Wish wish = Wish::kNone;
+        Greediness length_preference = Greediness::kNone;
         if (next == ',') {
             next = TRY(in_bound());
             max = is_ascii_digit(next) ? TRY(count(next)) : RegexNode::kNoLimit;
             if (min > max) return bad_bound();
-            wish = Wish::kLongest;
+            length_preference = Greediness::kLongest;
         }
         if (next != '}') return bad_bound();
-        if (advanced() && reader_.eat('?') && wish != Wish::kNone) wish = Wish::kShortest;
-        return Quantifier{min, max, wish};
+        if (advanced() && reader_.eat('?') && length_preference != Greediness::kNone)
+            length_preference = Greediness::kShortest;
+        return Quantifier{min, max, length_preference};
     }
     /// Returns the next digit, comma or closing brace of a bound.
     Result<char32_t> in_bound() {
@@ -263,11 +265,11 @@ class PatternParser {
     }
     Result<int> count(char32_t& next) {
         int number = 0;
-        while (is_ascii_digit(next) && number < kMostRounds) {
+        while (is_ascii_digit(next) && number < kMaxRounds) {
             number = number * 10 + static_cast<int>(next - '0');
             next = TRY(in_bound());
         }
-        if (is_ascii_digit(next) || number > kMostRounds) return bad_bound();
+        if (is_ascii_digit(next) || number > kMaxRounds) return bad_bound();
         return number;
     }
 
@@ -293,13 +295,13 @@ class PatternParser {
         return set(CharacterSet(std::move(cases)));
     }
 
-    Status add_edges(std::vector<RegexEdge> edges) {
+    Status add_edges(std::vector<RegexAssertion> edges) {
         items().push_back(
             syntax_.nodes.add({.kind = Kind::kEdge, .parts = {}, .edges = std::move(edges)}));
         return {};
     }
     Status add_edge(char32_t letter) {
-        constexpr int kAny = RegexEdge::kAnything;
+        constexpr int kAny = RegexAssertion::kAnything;
         bool lines = options_.anchor_at_newline && (letter == '^' || letter == '$');
         if (letter == '^' || letter == 'A' || letter == '$' || letter == 'Z') {
             int neighbour = number_of(lines ? CharacterSet::of('\n') : CharacterSet());
@@ -308,14 +310,14 @@ class PatternParser {
         }
         const CharacterSet& word = *character_class("word");
         int in = number_of(word), out = number_of(word.complement());
-        RegexEdge begin{out, in, true, false}, end{in, out, false, true};
-        RegexEdge inside{in, in, false, false}, outside{out, out, true, true};
+        RegexAssertion begin{out, in, true, false}, end{in, out, false, true};
+        RegexAssertion inside{in, in, false, false}, outside{out, out, true, true};
         if (letter == 'm') return add_edges({begin});
         if (letter == 'M') return add_edges({end});
         return letter == 'y' ? add_edges({begin, end}) : add_edges({inside, outside});
     }
 
-    /// A lookaround at a single character becomes a RegexEdge.
+    /// A lookaround at a single character becomes a RegexAssertion.
     Status add_look(RegexNode look, Node body) {
         Node one = body;
         while ((one->kind == Kind::kSequence || one->kind == Kind::kGroup) &&
@@ -328,7 +330,7 @@ class PatternParser {
         }
         const CharacterSet& characters = syntax_.sets[static_cast<std::size_t>(one->set)];
         int neighbour = number_of(look.negated ? characters.complement() : characters);
-        RegexEdge edge;
+        RegexAssertion edge;
         (look.ahead ? edge.ahead : edge.behind) = neighbour;
         (look.ahead ? edge.at_end : edge.at_start) = look.negated;
         return add_edges({edge});

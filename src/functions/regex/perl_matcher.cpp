@@ -26,7 +26,7 @@ constexpr std::uint32_t kUsualSpans = 16;
 constexpr std::size_t kLooksAtOnce = 4 << 20, kMoreEachTime = 8;
 constexpr std::size_t kLongestLook = 16 << 20;
 // If PCRE2 is slower than this, RegexMatcher is faster.
-constexpr std::chrono::nanoseconds kSlowPerByte{5}, kPatience{20'000};
+constexpr std::chrono::nanoseconds kSlowPerByte{5}, kTimeout{20'000};
 
 /// Per-thread PCRE2 state.
 struct Workspace {
@@ -105,7 +105,7 @@ Result<PerlMatcher::Answer> PerlMatcher::match(EvalContext& context, const Regex
         if (found != PCRE2_ERROR_NOMATCH) return Answer::kUnknown;
         if (to_the_end) return Answer::kNoMatch;
         auto took = std::chrono::steady_clock::now() - began;
-        bool slow = took > kPatience + kSlowPerByte * (last - from);
+        bool slow = took > kTimeout + kSlowPerByte * (last - from);
         from = last + utf8_length(text[last]);
         TRY(context.check_interrupts());
         if (slow) return Answer::kUnknown;

@@ -112,12 +112,12 @@ class PerlWriter {
             fmt::format_to(std::back_inserter(out_), "{{{},{}}}", node.min, node.max);
         else
             fmt::format_to(std::back_inserter(out_), "{{{},}}", node.min);
-        if (node.wish == Wish::kShortest) out_ += '?';
+        if (node.length_preference == Greediness::kShortest) out_ += '?';
     }
 
-    void write_edges(const std::vector<RegexEdge>& edges) {
+    void write_edges(const std::vector<RegexAssertion>& edges) {
         if (edges.size() > 1) out_ += "(?:";
-        for (const RegexEdge& edge : edges) {
+        for (const RegexAssertion& edge : edges) {
             if (&edge != &edges[0]) out_ += '|';
             write_neighbour(edge.behind, edge.at_start, "\\A", false);
             write_neighbour(edge.ahead, edge.at_end, "\\z", true);
@@ -137,7 +137,7 @@ class PerlWriter {
 
     /// If the end of the text is acceptable, asserts that the neighbor is not a character outside the set.
     void write_neighbour(int number, bool end_will_do, std::string_view end, bool ahead) {
-        if (number == RegexEdge::kAnything) return;
+        if (number == RegexAssertion::kAnything) return;
         if (end_will_do && set(number).empty()) {
             out_ += end;
             return;

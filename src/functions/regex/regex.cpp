@@ -8,8 +8,8 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kMostCached = 32;
-constexpr std::size_t kMostKeptMemory = 512 * 1024;  // DFA memory kept per regex between matches
+constexpr std::size_t kMaxCached = 32;
+constexpr std::size_t kMaxKeptMemory = 512 * 1024;  // DFA memory kept per regex between matches
 
 struct Cached {
     std::string pattern;
@@ -22,7 +22,7 @@ struct Cached {
 Regex::Regex(RegexSyntax syntax)
     : syntax_(std::move(syntax)),
       perl_(PerlMatcher::make(syntax_)),
-      perl_knows_where_(perl_ && is_unambiguous(syntax_)) {}
+      perl_finds_positions_(perl_ && is_unambiguous(syntax_)) {}
 
 Regex::~Regex() {
     delete idle_.load();
@@ -40,7 +40,7 @@ Regex::~Regex() {
     RegexSyntax syntax = TRY(parse_regex(pattern, options));
     std::shared_ptr<const Regex> regex(new Regex(std::move(syntax)));
     cache.push_front({std::string(pattern), options, regex});
-    if (cache.size() > kMostCached) cache.pop_back();
+    if (cache.size() > kMaxCached) cache.pop_back();
     return regex;
 }
 
@@ -50,27 +50,27 @@ Result<bool> Regex::matches(EvalContext& context, std::string_view text) const {
         auto answer = TRY(perl_->match(context, text, from, {}));
         if (answer != PerlMatcher::Answer::kUnknown) return answer == PerlMatcher::Answer::kMatch;
     }
-    return !TRY(match_ourselves(context, text, from, Want::kWhether)).empty();
+    return !TRY(match_with_dfa(context, text, from, Want::kExistsOnly)).empty();
 }
 
 Result<std::vector<Regex::Span>> Regex::match(EvalContext& context, const RegexText& text,
                                               std::size_t from, Want want) const {
-    if (text.is_time_to_ask()) TRY(context.check_interrupts());
-    if (perl_knows_where_) {
+    if (text.should_check_interrupts()) TRY(context.check_interrupts());
+    if (perl_finds_positions_) {
         std::vector<Span> spans(want == Want::kGroups ? group_count() + 1 : 1);
         auto answer = TRY(perl_->match(context, text, from, spans));
         if (answer == PerlMatcher::Answer::kMatch) return spans;
         if (answer == PerlMatcher::Answer::kNoMatch) return std::vector<Span>();
     }
-    return match_ourselves(context, text.get(), from, want);
+    return match_with_dfa(context, text.get(), from, want);
 }
 
-Result<std::vector<Regex::Span>> Regex::match_ourselves(EvalContext& context, std::string_view text,
-                                                        std::size_t from, Want want) const {
+Result<std::vector<Regex::Span>> Regex::match_with_dfa(EvalContext& context, std::string_view text,
+                                                       std::size_t from, Want want) const {
     std::unique_ptr<RegexMatcher> matcher(idle_.exchange(nullptr));
     if (!matcher) matcher = std::make_unique<RegexMatcher>(syntax_);
     auto spans = matcher->match(context, text, from, want);
-    if (matcher->memory() <= kMostKeptMemory) delete idle_.exchange(matcher.release());
+    if (matcher->memory() <= kMaxKeptMemory) delete idle_.exchange(matcher.release());
     return spans;
 }
 

@@ -12,7 +12,7 @@ namespace aerolith {
 class Regex {
   public:
     using Span = RegexSpan;
-    using Want = RegexWant;
+    using Want = RegexMatchDetail;
 
     /// Compiles `pattern`, or returns it from a per-thread LRU cache. Fails with 2201B if the pattern is invalid.
     static Result<std::shared_ptr<const Regex>> compile(std::string_view pattern,
@@ -29,12 +29,12 @@ class Regex {
 
   private:
     explicit Regex(RegexSyntax syntax);
-    Result<std::vector<Span>> match_ourselves(EvalContext& context, std::string_view text,
-                                              std::size_t from, Want want) const;
+    Result<std::vector<Span>> match_with_dfa(EvalContext& context, std::string_view text,
+                                             std::size_t from, Want want) const;
 
     RegexSyntax syntax_;
     std::unique_ptr<PerlMatcher> perl_;
-    bool perl_knows_where_ = false;
+    bool perl_finds_positions_ = false;
     /// A cached matcher that no thread is currently using.
     mutable std::atomic<RegexMatcher*> idle_ = nullptr;
 };

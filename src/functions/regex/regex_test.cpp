@@ -74,7 +74,7 @@ TEST_CASE("what a matcher learns takes little memory") {
         random = random * 1664525 + 1013904223;
         text += random >> 31 ? 'a' : 'b';
     }
-    auto spans = matcher.match(context, text, 0, RegexWant::kGroups).value();
+    auto spans = matcher.match(context, text, 0, RegexMatchDetail::kGroups).value();
     REQUIRE(spans.size() == 3);
     CHECK(text[spans[1].end] == 'a');
     CHECK(spans[0].end == spans[1].end + 15);
@@ -106,7 +106,7 @@ TEST_CASE("a match costs the text that it looks at, not all of it") {
         int matches = 0;
         auto regex = TRY(Regex::compile("\\w"));
         for (std::size_t from = 0;; ++matches) {
-            auto spans = TRY(regex->match(asked, searched, from, RegexWant::kWhere));
+            auto spans = TRY(regex->match(asked, searched, from, RegexMatchDetail::kWhere));
             if (spans.empty()) return matches;
             from = spans[0].end;
         }

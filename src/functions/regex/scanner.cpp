@@ -5,17 +5,17 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint64_t kStepsBetweenQuestions = 64 * 1024;  // a fraction of a millisecond
+constexpr std::uint64_t kStepsBetweenInterruptChecks = 64 * 1024;  // a fraction of a millisecond
 constexpr auto kIgnore = [](std::size_t) {};
 
 }  // namespace
 
-void RegexScanner::start(std::string_view text, EvalContext& context, std::uint64_t most_steps) {
+void RegexScanner::start(std::string_view text, EvalContext& context, std::uint64_t max_steps) {
     text_ = text;
     context_ = &context;
     failure_.reset();
-    until_asked_ = kStepsBetweenQuestions;
-    steps_left_ = most_steps;
+    steps_until_check_ = kStepsBetweenInterruptChecks;
+    steps_left_ = max_steps;
     for (auto& [node, look] : looks_) look.at = kNowhere;
 }
 
@@ -29,12 +29,12 @@ void RegexScanner::fail_as_too_complex() {
 }
 
 void RegexScanner::spend(std::uint64_t steps) {
-    if (steps < until_asked_) {
-        until_asked_ -= steps;
+    if (steps < steps_until_check_) {
+        steps_until_check_ -= steps;
         return;
     }
-    std::uint64_t spent = kStepsBetweenQuestions + steps - until_asked_;
-    until_asked_ = kStepsBetweenQuestions;
+    std::uint64_t spent = kStepsBetweenInterruptChecks + steps - steps_until_check_;
+    steps_until_check_ = kStepsBetweenInterruptChecks;
     if (auto status = context_->check_interrupts(); !status.ok()) fail(status.take_error());
     if (steps_left_ == kNoLimit) return;
     steps_left_ -= std::min(steps_left_, spent);
@@ -69,7 +69,7 @@ void RegexScanner::scan(RegexAutomaton& automaton, std::size_t begin, std::size_
     RegexAutomaton::State state = automaton.begin(letter_before(begin));
     for (std::size_t at = begin; state != RegexAutomaton::kDead && !stopped();) {
         // Fast path for ASCII characters with cached transitions.
-        const std::size_t start = at, pause = std::min(limit, at + kStepsBetweenQuestions);
+        const std::size_t start = at, pause = std::min(limit, at + kStepsBetweenInterruptChecks);
         const RegexAutomaton::Move* moves = automaton.moves();
         while (at < pause) {
             auto byte = static_cast<unsigned char>(text[at]);

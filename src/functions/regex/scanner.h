@@ -8,14 +8,14 @@ namespace aerolith {
 /// Runs automata over a text, evaluates their lookaround constraints and periodically checks for query cancellation.
 /// After a cancellation, or once the step limit is exceeded, stopped() is true, searches find nothing and
 /// take_failure() returns the error. All positions are byte offsets.
-class RegexScanner final : public RegexLooks {
+class RegexScanner final : public LookaroundEvaluator {
   public:
     static constexpr std::size_t kNowhere = std::string_view::npos;
     static constexpr std::uint64_t kNoLimit = ~std::uint64_t{0};
 
     explicit RegexScanner(RegexAlphabet& alphabet) : alphabet_(alphabet) {}
 
-    void start(std::string_view text, EvalContext& context, std::uint64_t most_steps);
+    void start(std::string_view text, EvalContext& context, std::uint64_t max_steps);
     bool stopped() const { return failure_.has_value(); }
     Error take_failure() { return *std::exchange(failure_, std::nullopt); }
     void fail(Error error);
@@ -70,7 +70,7 @@ class RegexScanner final : public RegexLooks {
     std::string_view text_;
     EvalContext* context_ = nullptr;
     std::optional<Error> failure_;
-    std::uint64_t until_asked_ = 0, steps_left_ = 0;
+    std::uint64_t steps_until_check_ = 0, steps_left_ = 0;
     std::unordered_map<const RegexNode*, Look> looks_;
 };
 

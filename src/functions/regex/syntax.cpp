@@ -16,9 +16,13 @@ const RegexNode* RegexNodes::sequence(std::vector<const RegexNode*> parts) {
     return add({.kind = RegexNode::Kind::kSequence, .parts = std::move(parts)});
 }
 
-const RegexNode* RegexNodes::repeat(const RegexNode* part, int min, int max, Wish wish) {
-    return add(
-        {.kind = RegexNode::Kind::kRepeat, .wish = wish, .min = min, .max = max, .parts = {part}});
+const RegexNode* RegexNodes::repeat(const RegexNode* part, int min, int max,
+                                    Greediness length_preference) {
+    return add({.kind = RegexNode::Kind::kRepeat,
+                .length_preference = length_preference,
+                .min = min,
+                .max = max,
+                .parts = {part}});
 }
 
 }  // namespace aerolith

@@ -13,15 +13,15 @@ struct RegexOptions {
     enum class Dialect : std::uint8_t { kBasic, kExtended, kAdvanced, kLiteral };
     Dialect dialect = Dialect::kAdvanced;
     bool ignore_case = false;
-    bool expanded = false;  // ignore white space and comments in the pattern
-    bool stop_at_newline = false;  // . and [^x] do not match a newline
+    bool expanded = false;           // ignore white space and comments in the pattern
+    bool stop_at_newline = false;    // . and [^x] do not match a newline
     bool anchor_at_newline = false;  // ^ and $ also match after and before a newline
     bool operator==(const RegexOptions&) const = default;
 };
 
 /// A zero-width assertion about the characters on both sides of a position. `behind` and `ahead` are indexes into
 /// RegexSyntax::sets. kAnything accepts any character, and also the start or end of the text.
-struct RegexEdge {
+struct RegexAssertion {
     static constexpr int kAnything = -1;
     int behind = kAnything, ahead = kAnything;
     // Whether the start or end of the text satisfies the assertion
@@ -29,30 +29,30 @@ struct RegexEdge {
 };
 
 /// Whether a quantifier prefers the longest match, prefers the shortest, or has no preference.
-enum class Wish : signed char { kShortest = -1, kNone = 0, kLongest = 1 };
+enum class Greediness : signed char { kShortest = -1, kNone = 0, kLongest = 1 };
 
 /// A node of a parsed regular expression.
 struct RegexNode {
     enum class Kind : std::uint8_t {
         kSet,        // one character out of `set`
-        kSequence,  // concatenation of the parts
+        kSequence,   // concatenation of the parts
         kChoice,     // one of the parts
-        kRepeat,  // parts[0], min to max times
-        kGroup,  // parts[0], captured as group `number` unless that is 0
+        kRepeat,     // parts[0], min to max times
+        kGroup,      // parts[0], captured as group `number` unless that is 0
         kReference,  // back reference to group `number`; parts[0] is that group's body
-        kEdge,  // zero-width: one of `edges` must hold
-        kLook,  // zero-width: lookahead or lookbehind for parts[0]
+        kEdge,       // zero-width: one of `edges` must hold
+        kLook,       // zero-width: lookahead or lookbehind for parts[0]
     };
     static constexpr int kNoLimit = std::numeric_limits<int>::max();
 
     Kind kind = Kind::kSequence;
-    Wish wish = Wish::kNone;             // kRepeat
-    bool ahead = true, negated = false;  // kLook
+    Greediness length_preference = Greediness::kNone;  // kRepeat
+    bool ahead = true, negated = false;                // kLook
     int set = 0, number = 0;
     int min = 1, max = 1;
     std::uint64_t size = 0;  // approximate number of NFA states
     std::vector<const RegexNode*> parts = {};
-    std::vector<RegexEdge> edges = {};
+    std::vector<RegexAssertion> edges = {};
 };
 
 /// An arena that owns RegexNodes and computes their `size`. Node addresses are stable.
@@ -64,7 +64,8 @@ class RegexNodes {
 
     const RegexNode* add(RegexNode node);
     const RegexNode* sequence(std::vector<const RegexNode*> parts);
-    const RegexNode* repeat(const RegexNode* part, int min, int max, Wish wish = Wish::kNone);
+    const RegexNode* repeat(const RegexNode* part, int min, int max,
+                            Greediness length_preference = Greediness::kNone);
 
   private:
     std::deque<RegexNode> nodes_;

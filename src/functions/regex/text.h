@@ -20,7 +20,7 @@ class RegexText {
         return ascii_ == Known::kYes;
     }
     /// Counts a search and returns true on every 16th, when the caller should check for query cancellation.
-    bool is_time_to_ask() const { return ++searches_ % 16 == 0; }
+    bool should_check_interrupts() const { return ++searches_ % 16 == 0; }
 
   private:
     enum class Known : std::uint8_t { kNot, kYes, kNo };

@@ -3,13 +3,13 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kMostPlaces = 400;
+constexpr std::size_t kMaxPlaces = 400;
 
 /// Glushkov's construction: numbers the positions at which the pattern reads a character, with quantifiers expanded,
 /// and computes the positions that can follow each.
-class OneWayReader {
+class DeterminismChecker {
   public:
-    explicit OneWayReader(const RegexSyntax& syntax) : syntax_(syntax) {}
+    explicit DeterminismChecker(const RegexSyntax& syntax) : syntax_(syntax) {}
 
     bool has_one_way() {
         Ends all = read(*syntax_.root);
@@ -39,7 +39,7 @@ class OneWayReader {
     }
 
     Ends read(const RegexNode& node) {
-        if (!possible_ || sets_.size() > kMostPlaces) return impossible();
+        if (!possible_ || sets_.size() > kMaxPlaces) return impossible();
         switch (node.kind) {
             case RegexNode::Kind::kSet: {
                 std::size_t place = sets_.size();
@@ -92,7 +92,7 @@ class OneWayReader {
     Ends read_repeat(const RegexNode& node) {
         const RegexNode& part = *node.parts[0];
         bool repeats = node.max > 1;
-        if (node.wish == Wish::kShortest || node.max == 0) return impossible();
+        if (node.length_preference == Greediness::kShortest || node.max == 0) return impossible();
         if (repeats && keeps_old_group(part, false)) return impossible();
         bool endless = node.max == RegexNode::kNoLimit;
         int copies = endless ? std::max(node.min, 1) : node.max;
@@ -130,14 +130,14 @@ class OneWayReader {
 
     const RegexSyntax& syntax_;
     bool possible_ = true;
-    std::vector<int> sets_;  // character set of each position
+    std::vector<int> sets_;     // character set of each position
     std::vector<Places> next_;  // follow set of each position
 };
 
 }  // namespace
 
 bool is_unambiguous(const RegexSyntax& syntax) {
-    return !syntax.has_references && OneWayReader(syntax).has_one_way();
+    return !syntax.has_references && DeterminismChecker(syntax).has_one_way();
 }
 
 }  // namespace aerolith

@@ -32,7 +32,7 @@ class RegexMatchRows final : public SetSource {
     Result<std::optional<std::string_view>> next_match(EvalContext& context) {
         if (from_ > text_.size()) return std::optional<std::string_view>();
         std::vector<Regex::Span> spans = TRY(regex_->match(context, searched_, from_));
-        from_ = all_ && !spans.empty() ? behind_match(text_, spans[0]) : text_.size() + 1;
+        from_ = all_ && !spans.empty() ? next_search_offset(text_, spans[0]) : text_.size() + 1;
         if (spans.empty()) return std::optional<std::string_view>();
         groups_.clear();
         append_groups(text_, spans, groups_);

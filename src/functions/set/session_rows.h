@@ -1,7 +1,7 @@
 #pragma once
 
 #include "functions/families.h"
-#include "functions/misc/ask_catalog.h"
+#include "functions/misc/catalog_kernel.h"
 
 namespace aerolith {
 

@@ -14,7 +14,7 @@ void map_characters(std::string_view text, std::string& out, F&& map) {
         std::size_t start = at;
         append_character(static_cast<char32_t>(map(static_cast<UChar32>(next_character(text, at)))),
                          out);
-        pass_bytes(start, at);
+        stop_point_for_bytes(start, at);
     }
 }
 

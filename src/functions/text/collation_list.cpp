@@ -4,7 +4,7 @@
 #include "functions/spec.h"
 #include "functions/text/collated_case.h"
 #include "types/text/collation.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

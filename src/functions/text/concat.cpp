@@ -234,28 +234,32 @@ Status over_texts(EvalContext& context, std::span<const Vector> arguments, std::
 constexpr Oid kTextConcatenation = 1258, kQuoteLiteral = 1283, kQuoteNullable = 1289;
 
 constexpr FunctionSpec kConcatFunctions[] = {
-    on_null(by_format(function(3058, "concat(variadic \"any\") -> text", concat_all,
-                               "Concatenates the text forms of all non-null arguments.",
-                               {"SELECT concat('abcde', 2, NULL, 22)", "abcde222"}))),
-    on_null(by_format(function(3059, "concat_ws(text, variadic \"any\") -> text", concat_separated,
-                               "Concatenates the non-null arguments after the first, using the first as the separator.",
-                               {"SELECT concat_ws(',', 'abcde', 2, NULL, 22)", "abcde,2,22"}))),
-    on_null(
-        by_format(function(3539, "format(text, variadic \"any\") -> text", format_values,
-                           "Formats the arguments according to a format string with %s, %I and %L specifiers.",
-                           {"SELECT format('Hello %s, %1$s', 'World')", "Hello World, World"}))),
-    on_null(by_format(function(3540, "format(text) -> text", format_values,
-                               "Evaluates a format string that takes no arguments.",
-                               {"SELECT format('100%%')", "100%"}))),
-    by_format(
+    on_null(format_dependent(function(3058, "concat(variadic \"any\") -> text", concat_all,
+                                      "Concatenates the text forms of all non-null arguments.",
+                                      {"SELECT concat('abcde', 2, NULL, 22)", "abcde222"}))),
+    on_null(format_dependent(function(
+        3059, "concat_ws(text, variadic \"any\") -> text", concat_separated,
+        "Concatenates the non-null arguments after the first, using the first as the separator.",
+        {"SELECT concat_ws(',', 'abcde', 2, NULL, 22)", "abcde,2,22"}))),
+    on_null(format_dependent(function(
+        3539, "format(text, variadic \"any\") -> text", format_values,
+        "Formats the arguments according to a format string with %s, %I and %L specifiers.",
+        {"SELECT format('Hello %s, %1$s', 'World')", "Hello World, World"}))),
+    on_null(format_dependent(function(3540, "format(text) -> text", format_values,
+                                      "Evaluates a format string that takes no arguments.",
+                                      {"SELECT format('100%%')", "100%"}))),
+    format_dependent(
         internal(2003, "textanycat(text, anynonarray) -> text", over_texts<kTextConcatenation>)),
-    by_format(
+    format_dependent(
         internal(2004, "anytextcat(anynonarray, text) -> text", over_texts<kTextConcatenation>)),
-    by_format(function(1285, "quote_literal(anyelement) -> text", over_texts<kQuoteLiteral>,
-                       "Converts a value to text and quotes it as a SQL string literal.", {"SELECT quote_literal(42.5)", "'42.5'"})),
-    on_null(by_format(function(1290, "quote_nullable(anyelement) -> text",
-                               over_texts<kQuoteNullable>, "Converts a value to text and quotes it as a SQL string literal; returns the string NULL for null.",
-                               {"SELECT quote_nullable(NULL::int)", "NULL"}))),
+    format_dependent(function(1285, "quote_literal(anyelement) -> text", over_texts<kQuoteLiteral>,
+                              "Converts a value to text and quotes it as a SQL string literal.",
+                              {"SELECT quote_literal(42.5)", "'42.5'"})),
+    on_null(format_dependent(function(1290, "quote_nullable(anyelement) -> text",
+                                      over_texts<kQuoteNullable>,
+                                      "Converts a value to text and quotes it as a SQL string "
+                                      "literal; returns the string NULL for null.",
+                                      {"SELECT quote_nullable(NULL::int)", "NULL"}))),
 };
 
 }  // namespace

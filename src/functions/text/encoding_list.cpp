@@ -20,7 +20,7 @@ std::string_view letter_at(std::string_view text, std::size_t at) {
 
 void encode_hex(std::string_view bytes, std::string& out) {
     for (std::size_t at = 0; at < bytes.size(); ++at) {
-        pass_bytes(at, at + 1);
+        stop_point_for_bytes(at, at + 1);
         auto byte = static_cast<unsigned char>(bytes[at]);
         out.append({"0123456789abcdef"[byte >> 4], "0123456789abcdef"[byte & 15]});
     }
@@ -36,7 +36,7 @@ Result<int> hex_digit(std::string_view text, std::size_t at) {
 }
 Status decode_hex(std::string_view text, std::string& out) {
     for (std::size_t at = 0; at < text.size(); ++at) {
-        pass_bytes(at, at + 2);
+        stop_point_for_bytes(at, at + 2);
         if (is_skipped(text[at])) continue;
         int high = TRY(hex_digit(text, at));
         if (++at == text.size()) {
@@ -52,7 +52,7 @@ Status decode_hex(std::string_view text, std::string& out) {
 void encode_base64(std::string_view bytes, std::string& out) {
     std::size_t line = 0;
     for (; !bytes.empty(); bytes.remove_prefix(std::min<std::size_t>(bytes.size(), 3))) {
-        pass_bytes(bytes.size() + 2, bytes.size() - 1);
+        stop_point_for_bytes(bytes.size() + 2, bytes.size() - 1);
         std::uint32_t group = 0;
         for (std::size_t i = 0; i < 3; ++i)
             group = group << 8 | (i < bytes.size() ? static_cast<unsigned char>(bytes[i]) : 0);
@@ -69,7 +69,7 @@ Status decode_base64(std::string_view text, std::string& out) {
     std::uint32_t group = 0;
     int letters = 0, padded_at = 0;
     for (std::size_t at = 0; at < text.size(); ++at) {
-        pass_bytes(at, at + 1);
+        stop_point_for_bytes(at, at + 1);
         if (is_skipped(text[at])) continue;
         std::size_t value = 0;
         if (text[at] == '=') {
@@ -100,7 +100,7 @@ Status decode_base64(std::string_view text, std::string& out) {
 
 void encode_escape(std::string_view bytes, std::string& out) {
     for (std::size_t at = 0; at < bytes.size(); ++at) {
-        pass_bytes(at, at + 1);
+        stop_point_for_bytes(at, at + 1);
         char c = bytes[at];
         auto byte = static_cast<unsigned char>(c);
         if (byte == 0 || byte >= 128)
@@ -116,7 +116,7 @@ Status decode_escape(std::string_view text, std::string& out) {
         return at < text.size() && text[at] >= '0' && text[at] <= last;
     };
     for (std::size_t at = 0; at < text.size(); ++at) {
-        pass_bytes(at, at + 1);
+        stop_point_for_bytes(at, at + 1);
         if (text[at] != '\\') {
             out += text[at];
         } else if (octal(at + 1, '3') && octal(at + 2, '7') && octal(at + 3, '7')) {

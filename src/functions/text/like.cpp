@@ -85,7 +85,7 @@ Result<bool> matches_pattern(std::string_view text, std::string_view pattern,
             std::size_t next = retry_text + length_of(text[retry_text]);
             if (is_literal(pattern[retry_pattern]))
                 next = std::min(text.find(pattern[retry_pattern], next), text.size());
-            pass_bytes(retry_text, next);
+            stop_point_for_bytes(retry_text, next);
             at = retry_text = next;
             place = retry_pattern;
         } else {
@@ -186,7 +186,8 @@ constexpr FunctionSpec kLikeFunctions[] = {
     internal(1660, "bpchariclike(character, text) -> boolean", kMatchesILike),
     internal(1661, "bpcharicnlike(character, text) -> boolean", kMatchesNotILike),
     function(1569, "like(text, text) -> boolean", kMatchesLike,
-             "Tests whether a string matches a LIKE pattern.", {"SELECT \"like\"('abc', 'a%')", "t"}),
+             "Tests whether a string matches a LIKE pattern.",
+             {"SELECT \"like\"('abc', 'a%')", "t"}),
     function(1570, "notlike(text, text) -> boolean", kMatchesNotLike,
              "Tests whether a string does not match a LIKE pattern."),
     function(1571, "like(name, text) -> boolean", kMatchesLike,

@@ -124,7 +124,7 @@ std::string_view trim_left(std::string_view text, std::string_view set) {
     while (!text.empty()) {
         std::size_t length = utf8_length(text[0]);
         if (!contains_character(set, text.substr(0, length))) break;
-        pass_bytes(text.size() - length, text.size());
+        stop_point_for_bytes(text.size() - length, text.size());
         text.remove_prefix(length);
     }
     return text;
@@ -134,7 +134,7 @@ std::string_view trim_right(std::string_view text, std::string_view set) {
         std::size_t start = text.size() - 1;
         while (start > 0 && is_continuation(text[start])) --start;
         if (!contains_character(set, text.substr(start))) break;
-        pass_bytes(start, text.size());
+        stop_point_for_bytes(start, text.size());
         text = text.substr(0, start);
     }
     return text;
@@ -215,7 +215,7 @@ Status replace(std::string_view text, std::string_view from, std::string_view to
                     out.size(), to.size()));
         }
         out.append(text.substr(at, found - at)).append(to);
-        pass_bytes(at, found + from.size());
+        stop_point_for_bytes(at, found + from.size());
         at = found + from.size();
     }
     out.append(text.substr(at));
@@ -227,7 +227,7 @@ void translate(std::string_view text, std::string_view from, std::string_view to
     for (std::size_t at = 0; at < text.size();) {
         std::size_t length = utf8_length(text[at]);
         std::string_view character = text.substr(at, length);
-        pass_bytes(at, at + length);
+        stop_point_for_bytes(at, at + length);
         at += length;
         std::size_t index = 0, place = 0;
         for (; place < from.size(); place += utf8_length(from[place]), ++index)
@@ -246,7 +246,7 @@ void reverse(std::string_view text, std::string& out) {
         std::size_t start = end - 1;
         while (start > 0 && is_continuation(text[start])) --start;
         out.append(text.substr(start, end - start));
-        pass_bytes(start, end);
+        stop_point_for_bytes(start, end);
         end = start;
     }
 }
@@ -261,7 +261,7 @@ Result<std::string_view> split_part(std::string_view text, std::string_view deli
         std::int64_t fields = 1;
         for (std::size_t at = 0; (at = find_part(text, delimiter, at)) != text.npos;
              at += delimiter.size()) {
-            pass_bytes(at, at + delimiter.size());
+            stop_point_for_bytes(at, at + delimiter.size());
             ++fields;
         }
         if (fields + field < 0) return std::string_view();
@@ -271,7 +271,7 @@ Result<std::string_view> split_part(std::string_view text, std::string_view deli
     for (std::int32_t skip = 1; skip < field; ++skip) {
         std::size_t found = find_part(text, delimiter, at);
         if (found == text.npos) return std::string_view();
-        pass_bytes(at, found + delimiter.size());
+        stop_point_for_bytes(at, found + delimiter.size());
         at = found + delimiter.size();
     }
     return text.substr(at, find_part(text, delimiter, at) - at);
@@ -328,12 +328,12 @@ Status set_byte(std::string_view bytes, std::int32_t at, std::int32_t value, std
 constexpr FunctionSpec kTextFunctions[] = {
     internal(1258, "textcat(text, text) -> text", vectorise<concatenate>),
     internal(2011, "byteacat(bytea, bytea) -> bytea", vectorise<concatenate>),
-    function(1317, "length(text) -> integer", vectorise<character_length>, "Number of characters in a string.",
-             {"SELECT length('jösé')", "4"}),
+    function(1317, "length(text) -> integer", vectorise<character_length>,
+             "Number of characters in a string.", {"SELECT length('jösé')", "4"}),
     function(1318, "length(character) -> integer", vectorise<padded_length>,
              "Number of characters in a string, ignoring trailing spaces."),
-    function(2010, "length(bytea) -> integer", vectorise<byte_length>, "Number of bytes in a byte string.",
-             {"SELECT length('\\x1234'::bytea)", "2"}),
+    function(2010, "length(bytea) -> integer", vectorise<byte_length>,
+             "Number of bytes in a byte string.", {"SELECT length('\\x1234'::bytea)", "2"}),
     function(1381, "char_length(text) -> integer", vectorise<character_length>,
              "Number of characters in a string.", {"SELECT char_length('jösé')", "4"}),
     function(1372, "char_length(character) -> integer", vectorise<padded_length>,
@@ -343,14 +343,16 @@ constexpr FunctionSpec kTextFunctions[] = {
     function(1367, "character_length(character) -> integer", vectorise<padded_length>,
              "Number of characters in a string, ignoring trailing spaces."),
     internal(1257, "textlen(text) -> integer", vectorise<character_length>),
-    function(1374, "octet_length(text) -> integer", vectorise<byte_length>, "Number of bytes in a string.",
-             {"SELECT octet_length('jösé')", "6"}),
-    function(720, "octet_length(bytea) -> integer", vectorise<byte_length>, "Number of bytes in a byte string."),
+    function(1374, "octet_length(text) -> integer", vectorise<byte_length>,
+             "Number of bytes in a string.", {"SELECT octet_length('jösé')", "6"}),
+    function(720, "octet_length(bytea) -> integer", vectorise<byte_length>,
+             "Number of bytes in a byte string."),
     function(1375, "octet_length(character) -> integer", vectorise<byte_length>,
              "Number of bytes in a string, including trailing spaces."),
-    function(1811, "bit_length(text) -> integer", vectorise<bit_length>, "Number of bits in a string.",
-             {"SELECT bit_length('jose')", "32"}),
-    function(1810, "bit_length(bytea) -> integer", vectorise<bit_length>, "Number of bits in a byte string."),
+    function(1811, "bit_length(text) -> integer", vectorise<bit_length>,
+             "Number of bits in a string.", {"SELECT bit_length('jose')", "32"}),
+    function(1810, "bit_length(bytea) -> integer", vectorise<bit_length>,
+             "Number of bits in a byte string."),
     function(870, "lower(text) -> text", vectorise<lower_text>, "Converts a string to lower case.",
              {"SELECT lower('TOM')", "tom"}),
     function(871, "upper(text) -> text", vectorise<upper_text>, "Converts a string to upper case.",
@@ -368,7 +370,8 @@ constexpr FunctionSpec kTextFunctions[] = {
              "Extracts the substring from a position, counted from 1, to the end.",
              {"SELECT substr('alphabet', 3)", "phabet"}),
     function(877, "substr(text, integer, integer) -> text", vectorise<substring>,
-             "Extracts the given number of characters, starting at a position counted from 1.", {"SELECT substr('alphabet', 3, 2)", "ph"}),
+             "Extracts the given number of characters, starting at a position counted from 1.",
+             {"SELECT substr('alphabet', 3, 2)", "ph"}),
     function(2013, "substring(bytea, integer) -> bytea", vectorise<bytes_from>,
              "Extracts the bytes from a position, counted from 1, to the end."),
     function(2012, "substring(bytea, integer, integer) -> bytea", vectorise<byte_substring>,
@@ -395,9 +398,10 @@ constexpr FunctionSpec kTextFunctions[] = {
     function(1405, "overlay(text, text, integer) -> text", vectorise<overlay>,
              "Overwrites the characters starting at a position with another string.",
              {"SELECT overlay('Txxxxas' PLACING 'hom' FROM 2)", "Thomxas"}),
-    function(1404, "overlay(text, text, integer, integer) -> text", vectorise<overlay_length>,
-             "Replaces the given number of characters, starting at a position, with another string.",
-             {"SELECT overlay('Txxxxas' PLACING 'hom' FROM 2 FOR 4)", "Thomas"}),
+    function(
+        1404, "overlay(text, text, integer, integer) -> text", vectorise<overlay_length>,
+        "Replaces the given number of characters, starting at a position, with another string.",
+        {"SELECT overlay('Txxxxas' PLACING 'hom' FROM 2 FOR 4)", "Thomas"}),
     function(885, "btrim(text) -> text", vectorise<trim_spaces_both>,
              "Removes spaces from both ends of a string.", {"SELECT btrim('  a ')", "a"}),
     function(884, "btrim(text, text) -> text", vectorise<trim_both>,
@@ -410,18 +414,21 @@ constexpr FunctionSpec kTextFunctions[] = {
     function(875, "ltrim(text, text) -> text", vectorise<trim_left>,
              "Removes any of the given characters from the start of a string.",
              {"SELECT ltrim('zzzytest', 'xyz')", "test"}),
-    function(882, "rtrim(text) -> text", vectorise<trim_spaces_right>, "Removes spaces from the end of a string.",
-             {"SELECT rtrim('a  ')", "a"}),
+    function(882, "rtrim(text) -> text", vectorise<trim_spaces_right>,
+             "Removes spaces from the end of a string.", {"SELECT rtrim('a  ')", "a"}),
     function(876, "rtrim(text, text) -> text", vectorise<trim_right>,
              "Removes any of the given characters from the end of a string.",
              {"SELECT rtrim('testxxzx', 'xyz')", "test"}),
     function(879, "lpad(text, integer) -> text", vectorise<pad_left_spaces>,
-             "Pads a string on the left with spaces to the given length, or truncates it.", {"SELECT lpad('hi', 5)", "   hi"}),
-    function(873, "lpad(text, integer, text) -> text", vectorise<pad_left>, "Pads a string on the left with a fill string to the given length, or truncates it.",
+             "Pads a string on the left with spaces to the given length, or truncates it.",
+             {"SELECT lpad('hi', 5)", "   hi"}),
+    function(873, "lpad(text, integer, text) -> text", vectorise<pad_left>,
+             "Pads a string on the left with a fill string to the given length, or truncates it.",
              {"SELECT lpad('hi', 5, 'xy')", "xyxhi"}),
     function(880, "rpad(text, integer) -> text", vectorise<pad_right_spaces>,
              "Pads a string on the right with spaces to the given length, or truncates it."),
-    function(874, "rpad(text, integer, text) -> text", vectorise<pad_right>, "Pads a string on the right with a fill string to the given length, or truncates it.",
+    function(874, "rpad(text, integer, text) -> text", vectorise<pad_right>,
+             "Pads a string on the right with a fill string to the given length, or truncates it.",
              {"SELECT rpad('hi', 5, 'xy')", "hixyx"}),
     function(1622, "repeat(text, integer) -> text", vectorise<repeat>,
              "Repeats a string the given number of times; a count below 1 yields an empty string.",
@@ -430,28 +437,33 @@ constexpr FunctionSpec kTextFunctions[] = {
              "Replaces every occurrence of a substring with another string.",
              {"SELECT replace('abcdefabcdef', 'cd', 'XX')", "abXXefabXXef"}),
     function(878, "translate(text, text, text) -> text", vectorise<translate>,
-             "Replaces each character found in the second argument with the corresponding character of the third.",
+             "Replaces each character found in the second argument with the corresponding "
+             "character of the third.",
              {"SELECT translate('12345', '143', 'ax')", "a2x5"}),
-    function(3062, "reverse(text) -> text", vectorise<reverse>, "Reverses the characters of a string.",
-             {"SELECT reverse('abcde')", "edcba"}),
+    function(3062, "reverse(text) -> text", vectorise<reverse>,
+             "Reverses the characters of a string.", {"SELECT reverse('abcde')", "edcba"}),
     function(2088, "split_part(text, text, integer) -> text", vectorise<split_part>,
-             "Splits a string at a delimiter and returns the n-th field; a negative n counts from the end.",
+             "Splits a string at a delimiter and returns the n-th field; a negative n counts from "
+             "the end.",
              {"SELECT split_part('abc~@~def~@~ghi', '~@~', 2)", "def"}),
     function(3696, "starts_with(text, text) -> boolean", vectorise<starts_with>,
              "Tests whether a string starts with a prefix.",
              {"SELECT starts_with('alphabet', 'alph')", "t"}),
     function(1620, "ascii(text) -> integer", vectorise<first_code>,
-             "Unicode code point of the first character of a string.", {"SELECT ascii('x')", "120"}),
+             "Unicode code point of the first character of a string.",
+             {"SELECT ascii('x')", "120"}),
     function(1621, "chr(integer) -> text", vectorise<character_of>,
              "Character with the given Unicode code point.", {"SELECT chr(65)", "A"}),
-    function(2089, "to_hex(integer) -> text", vectorise<hexadecimal4>, "Converts an integer to hexadecimal.",
-             {"SELECT to_hex(255)", "ff"}),
-    function(2090, "to_hex(bigint) -> text", vectorise<hexadecimal8>, "Converts an integer to hexadecimal.",
-             {"SELECT to_hex(2147483648)", "80000000"}),
+    function(2089, "to_hex(integer) -> text", vectorise<hexadecimal4>,
+             "Converts an integer to hexadecimal.", {"SELECT to_hex(255)", "ff"}),
+    function(2090, "to_hex(bigint) -> text", vectorise<hexadecimal8>,
+             "Converts an integer to hexadecimal.", {"SELECT to_hex(2147483648)", "80000000"}),
     function(721, "get_byte(bytea, integer) -> integer", vectorise<get_byte>,
-             "Extracts the byte at a position, counted from 0.", {"SELECT get_byte('\\x1234'::bytea, 1)", "52"}),
+             "Extracts the byte at a position, counted from 0.",
+             {"SELECT get_byte('\\x1234'::bytea, 1)", "52"}),
     function(722, "set_byte(bytea, integer, integer) -> bytea", vectorise<set_byte>,
-             "Sets the byte at a position, counted from 0, to the given value.", {"SELECT set_byte('\\x1234'::bytea, 1, 255)", "\\x12ff"}),
+             "Sets the byte at a position, counted from 0, to the given value.",
+             {"SELECT set_byte('\\x1234'::bytea, 1, 255)", "\\x12ff"}),
 };
 
 }  // namespace

@@ -50,7 +50,7 @@ Result<std::optional<std::string_view>> RegexSplitter::next(EvalContext& context
                        if (!splits) return true;
                        found = text_.get().substr(part_, whole.start - part_);
                        part_ = whole.end;
-                       from_ = behind_match(text_.get(), whole);
+                       from_ = next_search_offset(text_.get(), whole);
                        return false;
                    }));
     if (found) return found;

@@ -15,7 +15,7 @@ Result<RegexFlags> parse_regex_flags(std::string_view letters, std::string_view 
 
 /// Returns the offset at which to resume searching after the match `whole`. Skips one character after an empty match,
 /// so that it is not found again.
-inline std::size_t behind_match(std::string_view text, Regex::Span whole) {
+inline std::size_t next_search_offset(std::string_view text, Regex::Span whole) {
     if (whole.end > whole.start) return whole.end;
     return whole.end + (whole.end < text.size() ? utf8_length(text[whole.end]) : 1);
 }
@@ -27,7 +27,7 @@ Status each_match(EvalContext& context, const Regex& regex, const RegexText& tex
     while (from <= text.get().size()) {
         std::vector<Regex::Span> spans = TRY(regex.match(context, text, from, want));
         if (spans.empty() || !visit(spans)) break;
-        from = behind_match(text.get(), spans[0]);
+        from = next_search_offset(text.get(), spans[0]);
     }
     return {};
 }

@@ -10,7 +10,7 @@ namespace aerolith::antlr_glue {
 
 /// Returns true for keywords that usually continue an expression or statement, but that PostgreSQL also accepts as a
 /// column label without AS.
-inline bool is_doubtful_label(std::uint32_t type) {
+inline bool is_ambiguous_label(std::uint32_t type) {
     switch (type) {
         case sql::K_ALL:
         case sql::K_AND:
@@ -69,7 +69,7 @@ inline bool ends_targets(std::uint32_t type) {
 }
 
 /// Returns true if a token of this type must be followed by an operand.
-inline bool wants_operand(std::uint32_t type) {
+inline bool requires_operand(std::uint32_t type) {
     switch (type) {
         case sql::K_AT:
         case sql::K_DOUBLE:
@@ -101,14 +101,14 @@ inline bool wants_operand(std::uint32_t type) {
         case sql::NE:
             return true;
         default:
-            return is_doubtful_label(type);
+            return is_ambiguous_label(type);
     }
 }
 
-/// Changes an is_doubtful_label() keyword to IDENT where it is a column label: it follows an expression in a SELECT or
+/// Changes an is_ambiguous_label() keyword to IDENT where it is a column label: it follows an expression in a SELECT or
 /// RETURNING list and is the last token of the item. The grammar would need two tokens of lookahead to decide this.
 /// `tokens` must end with kEnd.
-inline void name_bare_labels(std::span<SqlToken> tokens) {
+inline void mark_bare_labels(std::span<SqlToken> tokens) {
     std::vector<int> lists;  // bracket depth of each open target list
     int depth = 0;
     for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
@@ -133,9 +133,9 @@ inline void name_bare_labels(std::span<SqlToken> tokens) {
             if (lists.empty() || lists.back() != depth) lists.push_back(depth);
         } else if (is_in_list && type == sql::ROWS_LA) {
             tokens[i].type = sql::K_ROWS;
-        } else if (is_in_list && is_doubtful_label(type) &&
+        } else if (is_in_list && is_ambiguous_label(type) &&
                    (next == sql::COMMA || ends_targets(next)) &&
-                   (!wants_operand(before(1)) || before(2) == sql::DOT)) {
+                   (!requires_operand(before(1)) || before(2) == sql::DOT)) {
             tokens[i].type = sql::IDENT;
         }
     }

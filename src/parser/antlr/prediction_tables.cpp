@@ -22,7 +22,7 @@ class PredictionTables::Simulator final : public antlr4::atn::ParserATNSimulator
         auto* tokens = static_cast<SqlTokenStream*>(input);
         if (std::size_t known = look_up(*tokens, *tables_.decisions_[decision])) return known;
         std::lock_guard lock(tables_.mutex_);
-        tokens->forget_furthest();
+        tokens->reset_furthest();
         try {
             return vital([&] {
                 std::size_t alternative =

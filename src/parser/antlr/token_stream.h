@@ -53,7 +53,7 @@ class SqlTokenStream final : public antlr4::TokenStream {
         furthest_ = std::max(furthest_, position_);
     }
     /// Resets furthest() to the current position.
-    void forget_furthest() { furthest_ = position_; }
+    void reset_furthest() { furthest_ = position_; }
     /// Returns the furthest position that prediction reached. If prediction fails, the syntax error is reported at that
     /// token.
     std::uint32_t furthest() const { return furthest_; }

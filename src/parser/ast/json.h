@@ -54,8 +54,8 @@ struct JsonBehavior {
 };
 
 enum class JsonQueryKind : std::uint8_t { kExists, kValue, kQuery };
-enum class JsonWrapper : std::uint8_t { kUnsaid, kWithout, kConditional, kUnconditional };
-enum class JsonQuotes : std::uint8_t { kUnsaid, kKeep, kOmit };
+enum class JsonWrapper : std::uint8_t { kUnspecified, kWithout, kConditional, kUnconditional };
+enum class JsonQuotes : std::uint8_t { kUnspecified, kKeep, kOmit };
 
 /// JSON_EXISTS, JSON_VALUE, JSON_QUERY.
 struct JsonQuery : ExprOf<ExprKind::kJsonQuery> {
@@ -64,8 +64,8 @@ struct JsonQuery : ExprOf<ExprKind::kJsonQuery> {
     const Expr* path = nullptr;
     List<FunctionArgument> passing;
     JsonReturning returning;
-    JsonWrapper wrapper = JsonWrapper::kUnsaid;
-    JsonQuotes quotes = JsonQuotes::kUnsaid;
+    JsonWrapper wrapper = JsonWrapper::kUnspecified;
+    JsonQuotes quotes = JsonQuotes::kUnspecified;
     JsonBehavior on_empty, on_error;
     std::string_view column;  ///< Name of the JSON_TABLE column, for error messages.
 };

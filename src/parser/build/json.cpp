@@ -22,16 +22,17 @@ const ast::Expr* TreeBuilder::json_function(Cursor c) {
         case sql::K_JSON_ARRAYAGG:
             return json_aggregate(c, word == sql::K_JSON_OBJECTAGG, location);
         case sql::K_JSON_SCALAR:
-            return json_made(c, json_call("json_scalar", {expr_next(c)}, location),
-                             JsonForm::kScalar);
+            return wrap_json_call(c, json_call("json_scalar", {expr_next(c)}, location),
+                                  JsonForm::kScalar);
         case sql::K_JSON_SERIALIZE:
-            return json_made(c, json_call("json_serialize", {json_input(c.enter())}, location),
-                             JsonForm::kSerialize);
+            return wrap_json_call(c, json_call("json_serialize", {json_input(c.enter())}, location),
+                                  JsonForm::kSerialize);
         case sql::JSON_LA: {
             const ast::Expr* value = json_input(c.enter());
-            return json_made(c,
-                             json_call("json", {value, boolean(json_making(c).unique)}, location),
-                             JsonForm::kParse);
+            return wrap_json_call(
+                c,
+                json_call("json", {value, boolean(json_constructor_options(c).unique)}, location),
+                JsonForm::kParse);
         }
         default:
             syntax_error(c.token() - 1);  // JSON_TABLE is only allowed in FROM.
@@ -90,8 +91,8 @@ ast::JsonFormat TreeBuilder::json_format(Cursor& c) {
                .at(format.location));
 }
 
-TreeBuilder::JsonMaking TreeBuilder::json_making(Cursor& c) {
-    JsonMaking making;
+TreeBuilder::JsonConstructorOptions TreeBuilder::json_constructor_options(Cursor& c) {
+    JsonConstructorOptions making;
     for (; c.is_rule(sql::RuleJsonMaking); c.skip()) {
         Cursor clause = c.peek();
         if (clause.is(sql::K_NULL) || clause.is(sql::K_ABSENT))
@@ -110,7 +111,7 @@ ast::JsonReturning TreeBuilder::json_returning(Cursor& c) {
 }
 
 /// Wraps `call` in an ast::JsonCall and consumes the optional RETURNING clause.
-ast::JsonCall* TreeBuilder::json_made(Cursor& c, const ast::Expr* call, JsonForm form) {
+ast::JsonCall* TreeBuilder::wrap_json_call(Cursor& c, const ast::Expr* call, JsonForm form) {
     auto* made = make<ast::JsonCall>(call->location);
     made->form = form;
     made->call = call;
@@ -131,7 +132,7 @@ const ast::Expr* TreeBuilder::json_object(Cursor& c, int location) {
         member.skip();
         members.push_back(json_input(member.enter()));
     }
-    JsonMaking making = json_making(c);
+    JsonConstructorOptions making = json_constructor_options(c);
     if (plain) {  // json_object(text[], text[]) is an ordinary function.
         auto* call = json_call("json_object", members, location);
         call->name = plain_name("json_object", location);
@@ -139,7 +140,7 @@ const ast::Expr* TreeBuilder::json_object(Cursor& c, int location) {
     }
     members.insert(members.begin(),
                    {boolean(making.absent.value_or(false)), boolean(making.unique)});
-    return json_made(c, json_call("json_object", members, location));
+    return wrap_json_call(c, json_call("json_object", members, location));
 }
 
 const ast::Expr* TreeBuilder::json_array(Cursor& c, int location) {
@@ -148,8 +149,8 @@ const ast::Expr* TreeBuilder::json_array(Cursor& c, int location) {
     for (; c.is_rule(sql::RuleJsonInput); c.accept(sql::COMMA))
         items.push_back(json_input(c.enter()));
     // The default for arrays is ABSENT ON NULL.
-    items.insert(items.begin(), boolean(json_making(c).absent.value_or(true)));
-    return json_made(c, json_call("json_array", items, location));
+    items.insert(items.begin(), boolean(json_constructor_options(c).absent.value_or(true)));
+    return wrap_json_call(c, json_call("json_array", items, location));
 }
 
 /// Rewrites JSON_ARRAY(query) as coalesce((SELECT JSON_ARRAYAGG(item) FROM (query) rows(item)), '[]').
@@ -162,12 +163,14 @@ const ast::Expr* TreeBuilder::json_array_of(Cursor& c, int location) {
     const ast::Expr* item = json_formatted(column("json_rows", "item", location), c);
     auto* select = make<ast::SelectStatement>(location);
     select->from = one<const ast::TableRef*>(rows);
-    select->targets = one(ast::Target{
-        json_made(c, json_call("json_arrayagg", {boolean(true), item}, location)), {}, location});
+    select->targets = one(
+        ast::Target{wrap_json_call(c, json_call("json_arrayagg", {boolean(true), item}, location)),
+                    {},
+                    location});
     auto* coalesce = make<ast::CoalesceExpr>(location);
     coalesce->arguments = list(std::vector<const ast::Expr*>{
         make_sublink(ast::SubLinkKind::kScalar, select, location), text_constant("[]", location)});
-    return json_made(c, coalesce, JsonForm::kArrayOfQuery);
+    return wrap_json_call(c, coalesce, JsonForm::kArrayOfQuery);
 }
 
 const ast::Expr* TreeBuilder::json_aggregate(Cursor& c, bool object, int location) {
@@ -183,13 +186,13 @@ const ast::Expr* TreeBuilder::json_aggregate(Cursor& c, bool object, int locatio
     }
     ast::List<ast::SortItem> order;
     if (c.is_rule(sql::RuleSortClause)) order = sort_clause(c.enter());
-    JsonMaking making = json_making(c);
+    JsonConstructorOptions making = json_constructor_options(c);
     if (object) arguments.insert(arguments.begin(), boolean(making.unique));
     arguments.insert(arguments.begin(), boolean(making.absent.value_or(!object)));
     ast::FunctionCall* call =
         json_call(object ? "json_objectagg" : "json_arrayagg", arguments, location);
     call->order_by = order;
-    const ast::Expr* result = json_made(c, call);
+    const ast::Expr* result = wrap_json_call(c, call);
     c.accept(sql::RP);
     Cursor over = c.enter();
     filter_and_window(over, *call);
@@ -210,7 +213,7 @@ const ast::Expr* TreeBuilder::json_test(Cursor& c, const ast::Expr* value, int l
     c.accept(sql::JSON_TEST_WITHOUT);
     c.accept(sql::K_UNIQUE);
     c.accept(sql::JSON_TEST_KEYS);
-    return json_made(
+    return wrap_json_call(
         c, json_call("is_json", {value, text_constant(kind, location), boolean(unique)}, location),
         JsonForm::kTest);
 }

@@ -128,8 +128,8 @@ const ast::JsonQuery* TreeBuilder::json_column(Cursor c, JsonTableNames& names) 
     if (exists && query->on_empty.kind != ast::JsonBehavior::Kind::kNone)
         syntax_error(behaviors + 2);
     const bool is_json = query->returning.format.is_given ||
-                         query->wrapper != ast::JsonWrapper::kUnsaid ||
-                         query->quotes != ast::JsonQuotes::kUnsaid;
+                         query->wrapper != ast::JsonWrapper::kUnspecified ||
+                         query->quotes != ast::JsonQuotes::kUnspecified;
     if (is_json) query->function = ast::JsonQueryKind::kQuery;
     if (exists) query->function = ast::JsonQueryKind::kExists;
     return query;

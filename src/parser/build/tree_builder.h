@@ -25,7 +25,7 @@ class TreeBuilder {
         : text_(text), tokens_(tokens), nodes_(nodes.data()), arena_(arena), guard_(guard) {}
 
     /// Treats backslashes in plain string literals as escapes (standard_conforming_strings = off).
-    void take_escapes_in_plain_strings() { escapes_ = true; }
+    void enable_backslash_escapes() { escapes_ = true; }
 
     /// Builds the AST of the statement at node index `node`.
     const ast::Statement* statement(std::uint32_t node);
@@ -195,7 +195,7 @@ class TreeBuilder {
     ast::FrameBound frame_bound(Cursor c);
 
     // json.cpp
-    struct JsonMaking {
+    struct JsonConstructorOptions {
         // True: ABSENT ON NULL; false: NULL ON NULL; nullopt: not specified
         std::optional<bool> absent;
         bool unique = false;
@@ -209,10 +209,10 @@ class TreeBuilder {
     const ast::Expr* json_input(Cursor c);
     ast::JsonFormat json_format(Cursor& c);
     const ast::Expr* json_formatted(const ast::Expr* value, Cursor& c);
-    JsonMaking json_making(Cursor& c);
+    JsonConstructorOptions json_constructor_options(Cursor& c);
     ast::JsonReturning json_returning(Cursor& c);
-    ast::JsonCall* json_made(Cursor& c, const ast::Expr* call,
-                             JsonForm form = JsonForm::kContainer);
+    ast::JsonCall* wrap_json_call(Cursor& c, const ast::Expr* call,
+                                  JsonForm form = JsonForm::kContainer);
     const ast::Expr* json_object(Cursor& c, int location);
     const ast::Expr* json_array(Cursor& c, int location);
     const ast::Expr* json_array_of(Cursor& c, int location);
@@ -406,7 +406,7 @@ class TreeBuilder {
 
     // policies.cpp
     const ast::Statement* create_policy(Cursor c);
-    void refuse_language(const ast::ObjectName& collation);
+    void reject_linguistic_collation(const ast::ObjectName& collation);
     const ast::Statement* create_rule(Cursor c);
     const ast::Statement* alter_rule(Cursor c);
     const ast::Statement* alter_policy(Cursor c);

@@ -30,10 +30,11 @@ const ast::Statement* TreeBuilder::create_type(Cursor c) {
 }
 
 /// Rejects linguistic collations, because domains and composite types always compare strings bytewise.
-void TreeBuilder::refuse_language(const ast::ObjectName& collation) {
+void TreeBuilder::reject_linguistic_collation(const ast::ObjectName& collation) {
     for (std::string_view by_bytes : {"", "default", "C", "POSIX", "ucs_basic"})
         if (collation.base() == by_bytes) return;
-    refuse(not_supported("a linguistic collation in a domain or composite type", collation.location));
+    refuse(
+        not_supported("a linguistic collation in a domain or composite type", collation.location));
 }
 
 ast::ColumnDefinition TreeBuilder::type_attribute(Cursor c) {
@@ -42,7 +43,7 @@ ast::ColumnDefinition TreeBuilder::type_attribute(Cursor c) {
     attribute.name = ident(c);
     attribute.type = type_name(c.enter());
     if (c.accept(sql::K_COLLATE)) attribute.collation = object_name(c.enter());
-    refuse_language(attribute.collation);
+    reject_linguistic_collation(attribute.collation);
     return attribute;
 }
 
@@ -56,7 +57,7 @@ const ast::Statement* TreeBuilder::create_domain(Cursor c) {
     std::vector<ast::Constraint> constraints;
     while (!c.done()) column_constraint(c.enter(), domain->definition, constraints);
     domain->definition.constraints = list(constraints);
-    refuse_language(domain->definition.collation);
+    reject_linguistic_collation(domain->definition.collation);
     return domain;
 }
 

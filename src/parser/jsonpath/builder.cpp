@@ -40,7 +40,7 @@ const Operator* find_operator(std::uint32_t token) {
     return nullptr;  // STARTS WITH, LIKE_REGEX and IS UNKNOWN have comparison precedence
 }
 
-ParseFailure refusal(std::string_view message) {
+ParseFailure misplaced_item_error(std::string_view message) {
     return {Error(SqlState::kSyntaxError, std::string(message))};
 }
 ParseFailure invalid_arguments(std::string detail) {
@@ -90,7 +90,7 @@ Builder::Part Builder::climb(Cursor& at, int level) {
         const Operator* op = find_operator(at.symbol());
         if ((op ? op->level : kComparisonLevel) < level) return left;
         if (!op) {
-            left = condition_behind(left, at);
+            left = postfix_predicate(left, at);
             continue;
         }
         bool joins_conditions = op->level <= kAndLevel;
@@ -105,7 +105,7 @@ Builder::Part Builder::climb(Cursor& at, int level) {
 }
 
 /// Parses the postfix predicate `starts with`, `like_regex` or `is unknown` that follows `left`.
-Builder::Part Builder::condition_behind(const Part& left, Cursor& at) {
+Builder::Part Builder::postfix_predicate(const Part& left, Cursor& at) {
     std::uint32_t word = at.token();
     bool is_unknown = at.is(K_IS);
     if (left.is_condition != is_unknown || (is_unknown && !left.is_enclosed)) fail(word);
@@ -329,9 +329,9 @@ void Builder::check(std::uint32_t number, bool in_filter, bool in_subscript) {
     for (; number; number = tree_.nodes[number].next) {
         const JsonPathNode& node = tree_.nodes[number];
         if (node.kind == Kind::kCurrent && !in_filter)
-            throw refusal("@ is not allowed in root expressions");
+            throw misplaced_item_error("@ is not allowed in root expressions");
         if (node.kind == Kind::kLast && !in_subscript)
-            throw refusal("LAST is allowed only in array subscripts");
+            throw misplaced_item_error("LAST is allowed only in array subscripts");
         if (node.kind == Kind::kLevels) continue;
         check(node.left, in_filter || node.kind == Kind::kFilter,
               in_subscript || node.kind == Kind::kElements);

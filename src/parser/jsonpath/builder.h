@@ -32,7 +32,7 @@ class Builder {
 
     Part expression(Cursor& at);
     Part climb(Cursor& at, int level);
-    Part condition_behind(const Part& left, Cursor& at);
+    Part postfix_predicate(const Part& left, Cursor& at);
     Part operand(Cursor& at);
     Part negated(Part part, std::uint32_t sign);
     Part primary(Cursor at);

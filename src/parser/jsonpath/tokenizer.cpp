@@ -48,7 +48,7 @@ void append_code(std::uint32_t code, std::string& out) {
 
 }  // namespace
 
-Error complaint(std::string_view what, std::string_view near) {
+Error path_syntax_error(std::string_view what, std::string_view near) {
     if (near.empty()) return error(SqlState::kSyntaxError, "{} at end of jsonpath input", what);
     return error(SqlState::kSyntaxError, "{} at or near \"{}\" of jsonpath input", what, near);
 }
@@ -88,9 +88,9 @@ std::size_t Tokenizer::one_token(std::size_t at) {
         case QUOTED_VARIABLE:
             return quoted(VARIABLE, at, end);
         case BAD_NUMBER:
-            throw ParseFailure{complaint("invalid numeric literal", text)};
+            throw ParseFailure{path_syntax_error("invalid numeric literal", text)};
         case NUMBER_JUNK:
-            throw ParseFailure{complaint("trailing junk after numeric literal", text)};
+            throw ParseFailure{path_syntax_error("trailing junk after numeric literal", text)};
         case VARIABLE:
             push(VARIABLE, at, end, std::string(text.substr(1)));
             return end;
@@ -103,7 +103,7 @@ std::size_t Tokenizer::one_token(std::size_t at) {
 
 std::size_t Tokenizer::comment(std::size_t at) {
     std::size_t end = text_.find("*/", at);
-    if (end == text_.npos) throw ParseFailure{complaint("unexpected end of comment", {})};
+    if (end == text_.npos) throw ParseFailure{path_syntax_error("unexpected end of comment", {})};
     return end + 2;
 }
 
@@ -118,7 +118,8 @@ std::size_t Tokenizer::quoted(std::uint32_t type, std::size_t begin, std::size_t
             at = end;
         }
     }
-    if (at >= text_.size()) throw ParseFailure{complaint("unexpected end of quoted string", {})};
+    if (at >= text_.size())
+        throw ParseFailure{path_syntax_error("unexpected end of quoted string", {})};
     push(type, begin, at + 1, std::move(value));
     return at + 1;
 }
@@ -154,11 +155,12 @@ std::size_t Tokenizer::escape(std::size_t at, std::string& out) {
     if (kind == 'x') {
         std::size_t digits = count_hex(text_, at + 2, 2);
         std::string_view text = text_.substr(at, digits + 2);
-        if (digits < 2) throw ParseFailure{complaint("invalid hex character sequence", text)};
+        if (digits < 2)
+            throw ParseFailure{path_syntax_error("invalid hex character sequence", text)};
         append_code(hex_value(text.substr(2)), out);
         return at + 4;
     }
-    if (kind == '\n') throw ParseFailure{complaint("unexpected end after backslash", "\\")};
+    if (kind == '\n') throw ParseFailure{path_syntax_error("unexpected end after backslash", "\\")};
     out += simple_escape(kind);
     return at + 2;
 }
@@ -175,7 +177,7 @@ std::size_t Tokenizer::unicode_escapes(std::size_t at, std::string& out) {
         bool complete = braces ? digits > 0 && text_.substr(end, 1) == "}" : digits == 4;
         if (!complete) {
             throw ParseFailure{
-                complaint("invalid unicode sequence", text_.substr(begin, end - begin))};
+                path_syntax_error("invalid unicode sequence", text_.substr(begin, end - begin))};
         }
         codes.push_back(hex_value(text_.substr(first, digits)));
         at = end + braces;
@@ -208,7 +210,7 @@ Error Tokenizer::unexpected(std::uint32_t index) {
         std::size_t end = std::min(text_.find_first_not_of(" \t\n\r\f", token.end()), text_.size());
         near = text_.substr(token.end(), end - token.end());
     }
-    return complaint("syntax error", near);
+    return path_syntax_error("syntax error", near);
 }
 
 }  // namespace aerolith::jsonpath

@@ -49,6 +49,6 @@ class Tokenizer {
 
 /// Returns the syntax error `<what> at or near "<near>" of jsonpath input`, or `<what> at end of jsonpath input` if
 /// `near` is empty.
-Error complaint(std::string_view what, std::string_view near);
+Error path_syntax_error(std::string_view what, std::string_view near);
 
 }  // namespace aerolith::jsonpath

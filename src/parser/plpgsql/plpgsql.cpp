@@ -60,7 +60,7 @@ class BodyReader {
                 at += 2;  // skip the name and value; another directive may follow
                 continue;
             }
-            depth = depth_behind(token.type, depth);
+            depth = depth_after(token.type, depth);
             // Inside parentheses or brackets these keywords belong to the SQL text and do not end an expression.
             if (depth > 0 &&
                 (token.type == PlPgSqlParser::K_THEN || token.type == PlPgSqlParser::K_WHEN ||
@@ -82,7 +82,7 @@ class BodyReader {
         }
     }
 
-    static int depth_behind(std::uint32_t type, int depth) {
+    static int depth_after(std::uint32_t type, int depth) {
         if (type == PlPgSqlParser::LP || type == PlPgSqlParser::LB) return depth + 1;
         if (type == PlPgSqlParser::RP || type == PlPgSqlParser::RB) return depth - 1;
         return type == PlPgSqlParser::SEMI ? 0 : depth;

@@ -16,9 +16,9 @@ class LiteralParameters;
 struct PartitionChoice;
 
 /// Specifies where a statement may use AS OF SYSTEM TIME.
-enum class PastReads : std::uint8_t {
+enum class AsOfMode : std::uint8_t {
     kNone,
-    kQueries,  ///< Each query with the clause runs separately; see PastQuery.
+    kQueries,  ///< Each query with the clause runs separately; see HistoricalQuery.
     /// Like kQueries, but the clause of the outermost query sets the read timestamp of the whole statement.
     kStatement,
 };
@@ -60,9 +60,9 @@ struct BindEnvironment {
     bool is_for_cursor = false;
     /// Controls whether partitions that are being detached concurrently are included. Constraint checks must not rely
     /// on their rows.
-    Detaching detaching = Detaching::kBySnapshot;
+    DetachPolicy detaching = DetachPolicy::kBySnapshot;
     /// Unless this is kNone, the syntax tree must outlive all executions of the plan.
-    PastReads past_reads = PastReads::kNone;
+    AsOfMode as_of_mode = AsOfMode::kNone;
     /// The table that CREATE TABLE is defining. It is not in the catalog yet, but a regclass
     /// constant can name it.
     const RelationDescriptor* new_table = nullptr;

@@ -15,7 +15,7 @@ Binder::Binder(BindEnvironment& environment, ParameterTypes& parameters)
 Binder::~Binder() = default;
 
 Result<BoundStatement> Binder::bind(const ast::Statement& statement) {
-    return bind_whole(*context_, statement);
+    return bind_top_level(*context_, statement);
 }
 
 Result<ExprPtr> Binder::bind_table_expression(const ast::Expr& expr,
@@ -82,7 +82,7 @@ Result<BoundStatement> bind_statement(const ast::Statement& statement, BindEnvir
                                       std::vector<Oid> parameter_types, bool more_parameters) {
     ParameterTypes parameters(std::move(parameter_types), more_parameters);
     BindContext context(environment, parameters);
-    BoundStatement bound = TRY(bind_whole(context, statement));
+    BoundStatement bound = TRY(bind_top_level(context, statement));
     bound.parameters = TRY(parameters.finish());
     return bound;
 }

@@ -6,9 +6,9 @@
 #include "planner/bind/context/symbols.h"
 #include "planner/bind/parent_row.h"
 #include "planner/bind/polymorphic.h"
-#include "types/range/range_facts.h"
+#include "types/range/range_type_info.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -116,7 +116,7 @@ ExprPtr as_domain(ExprPtr value, Type domain, bool is_explicit) {
 
 /// Adapts a stored ROW(...) to the current definition of its type: removes dropped fields and adds NULL for new ones.
 /// For `positions`, see Symbols::field_positions().
-void fit_present_fields(Expr& row, const std::vector<std::ptrdiff_t>& positions) {
+void adapt_to_current_fields(Expr& row, const std::vector<std::ptrdiff_t>& positions) {
     RowCall& call = row.get<RowCall>();
     // A whole-row reference already has the current fields.
     if (positions.empty() || !call.alias.empty()) return;
@@ -139,7 +139,7 @@ void fit_present_fields(Expr& row, const std::vector<std::ptrdiff_t>& positions)
 bool names_new_table(std::string_view text, const CatalogScope& scope) {
     if (!scope.new_table) return false;
     const RelationDescriptor& table = *scope.new_table;
-    const Result<std::vector<std::string>> parts = split_name(text, Named::kRelation, {});
+    const Result<std::vector<std::string>> parts = split_name(text, NameKind::kRelation, {});
     if (!parts.ok() || parts->back() != table.name) return false;
     if (parts->size() > 1)
         return parts->front() == scope.catalog.schema(table.schema)->name ||
@@ -392,7 +392,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
 Result<ExprPtr> Coercer::coerce_row(ExprPtr row, Type to, CastContext context) const {
     const std::vector<RowTypeField> fields = row_type_fields(type_info(to.oid));
     RowCall& call = row->get<RowCall>();
-    if (scope_.symbols) fit_present_fields(*row, scope_.symbols->field_positions(to.oid));
+    if (scope_.symbols) adapt_to_current_fields(*row, scope_.symbols->field_positions(to.oid));
     auto cannot = [&](std::string detail) {
         return error(SqlState::kCannotCoerce, "cannot cast type record to {}",
                      format_type({to.oid}))

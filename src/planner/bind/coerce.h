@@ -23,7 +23,7 @@ class ParameterTypes {
     Result<Oid> type_of(std::uint32_t index, int location);
     /// Returns whether the parameter values come from a client, and so have not been checked against domain
     /// constraints.
-    bool are_of_client() const { return may_grow_; }
+    bool are_client_supplied() const { return may_grow_; }
     /// Returns `arguments` without the parameters of type void, which JDBC sends as placeholders for OUT parameters.
     std::vector<ast::FunctionArgument> without_void(
         ast::List<ast::FunctionArgument> arguments) const;
@@ -51,7 +51,8 @@ struct CatalogScope {
 };
 
 /// Returns a CatalogScope::use for conversions outside of a statement's binding.
-inline auto keep_in(std::vector<RoutinePtr>& routines, Authority authority, Oid role) {
+inline auto make_routine_retainer(std::vector<RoutinePtr>& routines, AccessChecker authority,
+                                  Oid role) {
     return [&routines, authority, role](const ScalarFunction& function) {
         if (function.routine) routines.push_back(function.routine->shared_from_this());
         return authority.require(role, AclKind::kFunction, function.spec->oid);
@@ -139,7 +140,8 @@ ExprPtr with_domain_checks(ExprPtr value);
 /// Returns the concrete type of the result or output column type `declared` in a call whose declared argument types are
 /// `parameters` and whose actual types are `actual`. Returns `declared` itself if it is not polymorphic or cannot be
 /// resolved.
-Oid settled_type(Oid declared, std::span<const Oid> parameters, std::span<const Oid> actual);
+Oid resolved_polymorphic_type(Oid declared, std::span<const Oid> parameters,
+                              std::span<const Oid> actual);
 /// Replaces the polymorphic types in `declared` and `result` with the concrete types that `actual` implies. Returns
 /// false if the actual types are inconsistent or do not determine them.
 bool resolve_polymorphic(std::vector<Oid>& declared, Oid& result, std::span<const Oid> actual);

@@ -5,7 +5,7 @@
 #include "functions/text/collated_case.h"
 #include "functions/text/collation_list.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -29,7 +29,7 @@ bool calls(const Expr& expr, Oid function) {
     return expr.kind == ExprKind::kFunction && expr.call().function->spec->oid == function;
 }
 
-bool asks_order(const Expr& expr) {
+bool is_ordering_comparison(const Expr& expr) {
     using enum OperatorSpec::Kind;
     const OperatorSpec* op = expr.kind == ExprKind::kFunction ? expr.call().op : nullptr;
     return op && !op->name.starts_with('~') &&
@@ -199,7 +199,7 @@ Result<Collations::Derived> Collations::derive(ExprPtr& expr) {
         TRY(apply(*subquery->plan));
         if (subquery->comparison) TRY(derive(subquery->comparison));
         if (subquery->kind == SubqueryKind::kScalar) all = columns_[subquery->columns[0]];
-    } else if (asks_order(*expr)) {
+    } else if (is_ordering_comparison(*expr)) {
         TRY(use_keys(expr->children, all));
     } else if (expr->kind == ExprKind::kMinMax && TRY(use_keys(expr->children, all))) {
         expr = call(collation_function::kOfKey, std::move(expr), nullptr);

@@ -4,7 +4,7 @@
 
 #include "planner/logical/parameters.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

@@ -6,7 +6,7 @@
 #include "planner/bind/expr/let.h"
 #include "planner/bind/expr/rows.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 

@@ -4,9 +4,9 @@
 
 #include "functions/registry.h"
 #include "planner/bind/coerce.h"
-#include "types/range/range_facts.h"
+#include "types/range/range_type_info.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 /// Resolution of polymorphic pseudo-types in a call.
 namespace aerolith {
@@ -43,7 +43,7 @@ Status check_polymorphic_result(Oid result, std::span<const Oid> inputs) {
 }
 
 bool is_range_like(Oid type, Oid any) {
-    const RangeFacts* facts = find_range_facts(type);
+    const RangeTypeInfo* facts = find_range_type(type);
     return facts && type == (any == kAnyRange || any == kAnyCompatibleRange ? facts->range
                                                                             : facts->multirange);
 }
@@ -55,10 +55,10 @@ bool resolve_ranges(std::vector<Oid>& declared, Oid& result, std::span<const Oid
                     Oid multirange, Oid& element) {
     auto is_any = [&](Oid type) { return type == range || type == multirange; };
     if (std::ranges::none_of(declared, is_any)) return true;
-    const RangeFacts* facts = nullptr;
+    const RangeTypeInfo* facts = nullptr;
     for (std::size_t i = 0; i < declared.size(); ++i) {
         if (!is_any(declared[i]) || actual[i] == type_oid::kUnknown) continue;
-        const RangeFacts* seen = find_range_facts(actual[i]);
+        const RangeTypeInfo* seen = find_range_type(actual[i]);
         if (!is_range_like(actual[i], declared[i]) || (facts && facts != seen)) return false;
         facts = seen;
     }
@@ -140,7 +140,8 @@ bool resolve_family(std::vector<Oid>& declared, Oid& result, std::span<const Oid
 
 }  // namespace
 
-Oid settled_type(Oid declared, std::span<const Oid> parameters, std::span<const Oid> actual) {
+Oid resolved_polymorphic_type(Oid declared, std::span<const Oid> parameters,
+                              std::span<const Oid> actual) {
     if (!is_polymorphic(declared) || parameters.size() != actual.size()) return declared;
     std::vector<Oid> types(parameters.begin(), parameters.end());
     Oid settled = declared;

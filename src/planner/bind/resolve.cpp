@@ -2,7 +2,7 @@
 
 #include "functions/registry.h"
 #include "planner/bind/context/symbols.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -139,8 +139,8 @@ void keep_domains(std::vector<Oid> declared, const FunctionCandidate& function,
         actual = kept;
 }
 
-Status settle_types(ResolvedCall& call, CandidateSignature chosen, const Signature& signature,
-                    std::span<const Oid> actual, std::string_view name, int location) {
+Status resolve_call_types(ResolvedCall& call, CandidateSignature chosen, const Signature& signature,
+                          std::span<const Oid> actual, std::string_view name, int location) {
     call.argument_types = std::move(chosen.arguments);
     call.result = signature.result;
     if (!resolve_polymorphic(call.argument_types, call.result, actual)) {
@@ -228,8 +228,8 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
     auto finish = [&](CandidateSignature& chosen) -> Result<ResolvedCall> {
         FunctionCandidate& candidate = all[chosen.index];
         keep_domains(chosen.arguments, candidate, written, actual);
-        TRY(settle_types(candidate.call, std::move(chosen), *candidate.signature, actual, name,
-                         location));
+        TRY(resolve_call_types(candidate.call, std::move(chosen), *candidate.signature, actual,
+                               name, location));
         if (symbols) symbols->note(key, candidate.call.oid());
         return candidate.call;
     };
@@ -265,7 +265,7 @@ Type set_column_type(Oid declared, const Signature& function,
     std::vector<Oid> actual;
     actual.reserve(arguments.size());
     for (const ExprPtr& argument : arguments) actual.push_back(argument->type.oid);
-    return {settled_type(declared, function.arguments, actual)};
+    return {resolved_polymorphic_type(declared, function.arguments, actual)};
 }
 
 }  // namespace aerolith

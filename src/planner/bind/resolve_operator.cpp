@@ -1,12 +1,12 @@
 #include "functions/registry.h"
 #include "planner/bind/context/symbols.h"
 #include "planner/bind/resolve.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
 
-bool is_own_operator(const OperatorSpec* spec) {
+bool is_user_defined_operator(const OperatorSpec* spec) {
     return spec->oid >= kFirstUserOid;
 }
 
@@ -108,7 +108,7 @@ Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid rig
         symbols ? symbols->key(Symbols::Kind::kOperator, symbol, std::array{left, right}) : "";
     const std::vector<const OperatorSpec*> specs =
         operators_named(name, left, right, coercer.scope(), use, key);
-    const bool has_own = std::ranges::any_of(specs, is_own_operator);
+    const bool has_own = std::ranges::any_of(specs, is_user_defined_operator);
     const bool prefix = left == kInvalidOid;
     // An operator defined on a domain takes precedence over those of its base type.
     const OperatorSpec* chosen = nullptr;
@@ -174,10 +174,10 @@ Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid rig
     }
     if (symbols) {
         symbols->note(key, chosen->oid);
-        if (is_own_operator(chosen)) symbols->note_use({chosen->oid});
+        if (is_user_defined_operator(chosen)) symbols->note_use({chosen->oid});
     }
     ResolvedScalar resolved;
-    resolved.op = !is_own_operator(chosen) || coercer.keeps_form()
+    resolved.op = !is_user_defined_operator(chosen) || coercer.keeps_form()
                       ? chosen
                       : built_in_operator_of(chosen->function);
     resolved.function = TRY(coercer.use_function(chosen->function));
@@ -188,7 +188,7 @@ Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid rig
                      "could not determine polymorphic type because input has type unknown")
             .at(location);
     }
-    if (use == OperatorUse::kImplied && is_own_operator(chosen) &&
+    if (use == OperatorUse::kImplied && is_user_defined_operator(chosen) &&
         resolved.result != type_oid::kBool)
         return error(SqlState::kDatatypeMismatch,
                      "operator {} must return type boolean, not type {}", name,

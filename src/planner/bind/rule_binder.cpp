@@ -5,7 +5,7 @@
 #include "parser/ast/notify.h"
 #include "planner/bind/call/calls.h"
 #include "planner/bind/change/change.h"
-#include "planner/bind/change/family_binder.h"
+#include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
@@ -125,7 +125,7 @@ LogicalPtr RuleBinder::for_outer_rows(LogicalPtr plan) const {
                   : std::move(plan);
 }
 
-LogicalPtr RuleBinder::beside_outer_rows(LogicalPtr target) const {
+LogicalPtr RuleBinder::join_target_to_outer_rows(LogicalPtr target) const {
     return outer_ ? join_pair(JoinKind::kInner, std::move(target), outer_->plan->clone())
                   : std::move(target);
 }
@@ -136,7 +136,7 @@ Result<LogicalPtr> RuleBinder::read_whole(const LogicalScan& scan) {
     Scope scope;
     auto rows = std::make_unique<LogicalProject>();
     rows->children.push_back(TRY(table->has_rows()
-                                     ? FamilyBinder(context_).scan(table, scan.alias, scope)
+                                     ? InheritanceBinder(context_).scan(table, scan.alias, scope)
                                      : scan_view(context_, table, scan.alias, scope)));
     context_.uses.access(table->oid).needed = needed;
     const ScopeTable& read = scope.tables.front();
@@ -225,7 +225,7 @@ Result<ExprPtr> RuleBinder::bind_condition(const BoundTree& condition, const Sco
 Result<BoundStatement> RuleBinder::bind_action(const ast::Statement& action, Rows& rows) {
     rows.action = &action;
     const ScopedValue<const Rows*> firing(firing_, &rows);
-    const auto top = context_.ctes.forget_top();
+    const auto top = context_.ctes.clear_top_level();
     BoundStatement bound;
     if (const auto* select = action.try_as<ast::SelectStatement>()) {
         bound.plan = join_pair(JoinKind::kInner, rows.plan->clone(),
@@ -283,7 +283,7 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
         LogicalFilter own;
         own.conditions.push_back(condition->clone());
         substitute(own, values->items);
-        taken_over_.push_back(std::move(own.conditions[0]));
+        instead_conditions_.push_back(std::move(own.conditions[0]));
     }
     const auto rows_of = [&](LogicalPtr plan) {
         return Rows{&named_rows(scope, *change.table),
@@ -340,7 +340,7 @@ Status RuleBinder::fire(LogicalModify& change, std::uint8_t event, const ScopeTa
         has_fired_ = true;
         is_replaced_ |= rule.replaces();
     }
-    if (change.returning.present && (is_replaced_ || !taken_over_.empty()) &&
+    if (change.returning.present && (is_replaced_ || !instead_conditions_.empty()) &&
         std::ranges::none_of(actions_, &Action::returns))
         return error(SqlState::kFeatureNotSupported,
                      "cannot perform {} RETURNING on relation \"{}\"", command_of(statement_.kind),
@@ -349,7 +349,7 @@ Status RuleBinder::fire(LogicalModify& change, std::uint8_t event, const ScopeTa
                 "You need an unconditional ON {} DO INSTEAD rule with a RETURNING clause.",
                 command_of(statement_.kind)));
     if (is_replaced_) note_written(context_, change);
-    for (ExprPtr& condition : std::exchange(taken_over_, {})) {
+    for (ExprPtr& condition : std::exchange(instead_conditions_, {})) {
         ExprPtr is_left = make_expr(ExprKind::kBooleanTest, {type_oid::kBool}, {});
         is_left->payload = BooleanTestKind::kNotTrue;
         is_left->children.push_back(std::move(condition));

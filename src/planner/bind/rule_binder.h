@@ -38,7 +38,7 @@ class RuleBinder {
     /// statement is not a rule action.
     LogicalPtr for_outer_rows(LogicalPtr plan) const;
     /// Like for_outer_rows(), but keeps `target` on the left side of the join.
-    LogicalPtr beside_outer_rows(LogicalPtr target) const;
+    LogicalPtr join_target_to_outer_rows(LogicalPtr target) const;
 
   private:
     /// The NEW and OLD rows of a firing rule.
@@ -74,7 +74,7 @@ class RuleBinder {
     const Rows* outer_ = nullptr;
     const Rows* firing_ = nullptr;
     std::vector<Action> actions_;
-    std::vector<ExprPtr> taken_over_;  // conditions of conditional DO INSTEAD rules
+    std::vector<ExprPtr> instead_conditions_;  // conditions of conditional DO INSTEAD rules
     std::string_view obstacle_;  // the kind of rule that is not allowed in WITH, if any
     bool collects_ = true, is_replaced_ = false, has_fired_ = false;
     bool is_in_with_;

@@ -36,18 +36,18 @@ struct ScopeColumn {
 /// A range table entry: a FROM item whose columns can be referenced as `alias.column`.
 struct ScopeTable {
     std::string alias;
-    std::string schema;  // set if unaliased, for schema.table.column
+    std::string schema;                // set if unaliased, for schema.table.column
     RelationPtr relation;              // null unless a stored table
-    Oid source = kInvalidOid;  // OID of the table, system table or view
+    Oid source = kInvalidOid;          // OID of the table, system table or view
     Oid row_type = type_oid::kRecord;  // set for a function that returns a composite type
-    LogicalScan* scan = nullptr;  // owned by the plan being built
+    LogicalScan* scan = nullptr;       // owned by the plan being built
     LogicalFilter* barrier = nullptr;  // row-level security filter above the scan, if any
     // List that receives referenced system columns; owned by the plan
     std::vector<ScanColumn>* system = nullptr;
     /// Replaces `scan` for a table that is read together with its children.
     struct Family {
         std::vector<ScanColumn> columns;  // the parent's columns and the system columns
-        std::vector<RowMark> marks;  // one per member table, if rows are to be locked
+        std::vector<RowMark> marks;       // one per member table, if rows are to be locked
     };
     std::shared_ptr<Family> family;
     std::vector<ScopeColumn> columns;
@@ -56,17 +56,17 @@ struct ScopeTable {
     std::set<std::size_t> dropped;
     bool visible = true;  // false inside a join that has an alias
     // A function in FROM; if it has one column, that is its whole-row value
-    bool of_function = false;
-    bool of_view = false;              // a view has no system columns
-    bool of_join = false;  // the alias of a join; used for error messages
-    bool unreachable = false;  // set on the UPDATE or DELETE target while FROM is bound
+    bool is_function = false;
+    bool is_view = false;              // a view has no system columns
+    bool is_join_alias = false;        // the alias of a join; used for error messages
+    bool unreachable = false;          // set on the UPDATE or DELETE target while FROM is bound
     bool recursive_reference = false;  // the working table of WITH RECURSIVE
-    bool of_with = false;              // a reference to a WITH query
-    bool nullable = false;  // on the nullable side of an outer join
-    const LogicalOp* plan = nullptr;  // the operator that produces its rows
+    bool is_cte = false;               // a reference to a WITH query
+    bool nullable = false;             // on the nullable side of an outer join
+    const LogicalOp* plan = nullptr;   // the operator that produces its rows
     LogicalPtr* place = nullptr;  // the slot of `plan` in its parent join; null if not joined yet
 
-    bool has_system_columns() const { return source != kInvalidOid && !of_view; }
+    bool has_system_columns() const { return source != kInvalidOid && !is_view; }
     /// Returns the columns of the scan or of `family`. REQUIRES: the entry is a stored table.
     const std::vector<ScanColumn>& stored_columns() const {
         return scan ? scan->columns : family->columns;
@@ -95,7 +95,7 @@ class Scope {
     std::vector<ScopeTable> tables;
     /// Index of the first table to check for a duplicate alias when a table is added. Inside a join that has an alias,
     /// this excludes the tables outside the join.
-    std::size_t first_rival = 0;
+    std::size_t first_conflicting_table = 0;
     ast::List<ast::WindowDefinition> windows;  // the WINDOW clause
     // FOR UPDATE / SHARE clauses, including inherited ones
     std::vector<ast::LockingClause> locking;

@@ -1,7 +1,7 @@
 // Chooses among overloads (PostgreSQL manual, 10.2 and 10.3).
 #include "planner/bind/coerce.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

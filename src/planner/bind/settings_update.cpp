@@ -20,7 +20,8 @@ Result<std::optional<BoundStatement>> bind_settings_update(BindContext& context,
     if (update->assignments.size() > 1 || assignment.target.column != "setting" ||
         !assignment.target.steps.empty() || assignment.value->kind == ast::ExprKind::kMultiAssign ||
         assignment.value->kind == ast::ExprKind::kSetToDefault)
-        return not_supported("UPDATE of pg_settings other than SET setting = expression", assignment.target.location);
+        return not_supported("UPDATE of pg_settings other than SET setting = expression",
+                             assignment.target.location);
 
     context.uses.access(VirtualTables::find("pg_catalog", table.name)->oid).needed |=
         privilege::kUpdate;
@@ -49,7 +50,7 @@ Result<std::optional<BoundStatement>> bind_settings_update(BindContext& context,
     query.targets = targets;
     query.from = from;
     query.where = update->where;
-    return std::optional(TRY(bind_whole(context, query)));
+    return std::optional(TRY(bind_top_level(context, query)));
 }
 
 }  // namespace aerolith

@@ -8,16 +8,17 @@
 
 namespace aerolith {
 
-Result<BoundStatement> bind_whole(BindContext& context, const ast::Statement& statement) {
+Result<BoundStatement> bind_top_level(BindContext& context, const ast::Statement& statement) {
     if (auto query = TRY(bind_settings_update(context, statement))) return std::move(*query);
     const auto deferred = context.uses.defer_checks();
     BoundStatement bound;
     if (const auto* select = statement.try_as<ast::SelectStatement>()) {
-        const auto afresh = context.ctes.forget_top();
-        context.ctes.offer_top(select->with);
+        const auto afresh = context.ctes.clear_top_level();
+        context.ctes.set_top_level_if_unset(select->with);
         bound.is_for_cursor = context.environment.is_for_cursor;
-        if (bound.is_for_cursor) context.top.of_cursor = select;
-        if (context.environment.past_reads == PastReads::kStatement) context.top.in_past = select;
+        if (bound.is_for_cursor) context.top.cursor_query = select;
+        if (context.environment.as_of_mode == AsOfMode::kStatement)
+            context.top.as_of_query = select;
         SelectOutput output = TRY(bind_select(context, *select, nullptr, true));
         bound.plan = std::move(output.plan);
         output.columns.resize(output.columns.size() - context.top.positioned.size());

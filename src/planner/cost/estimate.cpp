@@ -5,8 +5,8 @@
 #include "catalog/index_methods.h"
 #include "catalog/virtual_table.h"
 #include "planner/cost/estimated_value.h"
-#include "planner/cost/joint_shares.h"
-#include "planner/cost/term_shares.h"
+#include "planner/cost/joint_selectivity.h"
+#include "planner/cost/term_selectivity.h"
 #include "planner/logical/comparisons.h"
 #include "types/type_info.h"
 
@@ -22,14 +22,15 @@ double system_table_rows(std::string_view name) {
 }
 
 /// Returns null if no inverted index includes the column.
-std::shared_ptr<TermShares> term_shares_of(const RelationDescriptor& table, std::int16_t number,
-                                           const ColumnStatistics& statistics) {
+std::shared_ptr<TermSelectivity> term_shares_of(const RelationDescriptor& table,
+                                                std::int16_t number,
+                                                const ColumnStatistics& statistics) {
     for (const IndexDescriptor& index : table.indexes) {
         if (kind_of(index) != IndexKind::kInverted) continue;
         const auto column = std::ranges::find(index.columns, number, &IndexColumn::number);
         if (column == index.columns.end()) continue;
         if (const auto served = operator_class_of(*column); served.ok())
-            return std::make_shared<TermShares>(statistics, **served);
+            return std::make_shared<TermSelectivity>(statistics, **served);
     }
     return nullptr;
 }
@@ -55,9 +56,9 @@ bool is_of(const ColumnStatistics& statistics, const Type& type) {
     return are(statistics.common_values) && are(statistics.histogram);
 }
 
-void Estimator::learn_scan(const LogicalScan& scan) {
+void Estimator::register_scan(const LogicalScan& scan) {
     for (const ScanColumn& column : scan.columns) {
-        ColumnFacts facts;
+        ColumnEstimates facts;
         facts.table_rows = facts.scan_rows = facts.kept_rows = table_rows(scan);
         facts.keep = scan.statistics;
         if (scan.statistics) {
@@ -75,9 +76,9 @@ void Estimator::learn_scan(const LogicalScan& scan) {
     }
 }
 
-void Estimator::learn_definition(const LogicalCte& cte) {
+void Estimator::register_cte(const LogicalCte& cte) {
     learn(cte.child(0));
-    CteFacts learnt{rows(cte.child(0))};
+    CteEstimates learnt{rows(cte.child(0))};
     for (const ColumnId id : cte.columns) {
         const auto known = columns_.find(id);
         learnt.columns.push_back(known == columns_.end() ? std::nullopt
@@ -86,25 +87,25 @@ void Estimator::learn_definition(const LogicalCte& cte) {
     ctes_[cte.cte] = std::move(learnt);
 }
 
-void Estimator::learn_cte_scan(const LogicalCteScan& scan) {
+void Estimator::register_cte_scan(const LogicalCteScan& scan) {
     const auto cte = ctes_.find(scan.cte);
     for (std::size_t i = 0; cte != ctes_.end() && i < scan.columns.size(); ++i) {
         if (!cte->second.columns[i]) continue;
-        ColumnFacts& facts = columns_[scan.columns[i].id] = *cte->second.columns[i];
+        ColumnEstimates& facts = columns_[scan.columns[i].id] = *cte->second.columns[i];
         facts.table = nullptr;
         facts.scan = scan.columns.front().id;
         facts.scan_rows = facts.kept_rows = cte->second.rows;
     }
 }
 
-void Estimator::learn_kept_rows(const LogicalFilter& filter) {
+void Estimator::register_filtered_rows(const LogicalFilter& filter) {
     const double kept = rows(filter);
     for (const ScanColumn& column : static_cast<const LogicalScan&>(filter.child()).columns)
         columns_[column.id].kept_rows = kept;
 }
 
 /// Estimates the distinct values of row_number() and dense_rank(): the rows or distinct sort keys per partition.
-void Estimator::learn_numbers(const LogicalWindow& window) {
+void Estimator::register_window_numbers(const LogicalWindow& window) {
     for (const AggregateItem& item : window.calls) {
         const WindowFunction* function = item.call->get<WindowCall>().function;
         if (!function) continue;
@@ -121,11 +122,11 @@ void Estimator::learn_numbers(const LogicalWindow& window) {
 }
 
 void Estimator::learn(const LogicalOp& op, bool is_grouped) {
-    if (op.kind == LogicalKind::kScan) return learn_scan(static_cast<const LogicalScan&>(op));
+    if (op.kind == LogicalKind::kScan) return register_scan(static_cast<const LogicalScan&>(op));
     if (op.kind == LogicalKind::kCteScan)
-        return learn_cte_scan(static_cast<const LogicalCteScan&>(op));
+        return register_cte_scan(static_cast<const LogicalCteScan&>(op));
     if (op.kind == LogicalKind::kCte) {
-        learn_definition(static_cast<const LogicalCte&>(op));
+        register_cte(static_cast<const LogicalCte&>(op));
         return learn(op.child(1), is_grouped);
     }
     is_grouped |= op.kind == LogicalKind::kDistinct ||
@@ -133,11 +134,11 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
                    !static_cast<const LogicalAggregate&>(op).groups.empty());
     for (const LogicalPtr& child : op.children) learn(*child, is_grouped);
     if (is_grouped && op.kind == LogicalKind::kFilter && op.child().kind == LogicalKind::kScan)
-        learn_kept_rows(static_cast<const LogicalFilter&>(op));
+        register_filtered_rows(static_cast<const LogicalFilter&>(op));
     if (op.kind == LogicalKind::kSetOperation) {
         // Keep a column's statistics if all arms take it from the same table column.
         const auto& set = static_cast<const LogicalSetOperation&>(op);
-        const auto is_alike = [&](std::size_t i, const ColumnFacts& first) {
+        const auto is_alike = [&](std::size_t i, const ColumnEstimates& first) {
             return std::ranges::all_of(set.inputs, [&](const std::vector<ColumnId>& arm) {
                 const auto known = columns_.find(arm[i]);
                 return known != columns_.end() && known->second.statistics == first.statistics;
@@ -149,7 +150,8 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
                 columns_[set.columns[i].id] = first->second;
         }
     }
-    if (op.kind == LogicalKind::kWindow) learn_numbers(static_cast<const LogicalWindow&>(op));
+    if (op.kind == LogicalKind::kWindow)
+        register_window_numbers(static_cast<const LogicalWindow&>(op));
     const auto pass_on = [this](const std::vector<ProjectItem>& items) {
         for (const ProjectItem& item : items)
             if (item.expr->kind == ExprKind::kColumn && facts(*item.expr))
@@ -162,7 +164,7 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
         pass_on(static_cast<const LogicalAggregate&>(op).groups);
 }
 
-const Estimator::ColumnFacts* Estimator::facts(const Expr& expr) const {
+const Estimator::ColumnEstimates* Estimator::facts(const Expr& expr) const {
     const Expr& column = strip_relabels(expr);
     if (column.kind != ExprKind::kColumn) return nullptr;
     const auto found = columns_.find(column.column());
@@ -176,7 +178,7 @@ double Estimator::table_rows(const LogicalScan& scan) const {
 
 double Estimator::distinct(const Expr& expr, double rows) const {
     if (strip_relabels(expr).is_constant()) return 1;
-    const ColumnFacts* column = facts(expr);
+    const ColumnEstimates* column = facts(expr);
     if (column && column->unique) return std::max(1.0, column->table_rows);
     if (column && column->statistics)
         return std::max(1.0, std::min(column->statistics->distinct, column->table_rows));
@@ -184,7 +186,8 @@ double Estimator::distinct(const Expr& expr, double rows) const {
 }
 
 /// Returns the fraction of left rows whose join keys occur on the right side, or nullopt if that is unknown.
-std::optional<double> Estimator::matched_share(const LogicalJoin& join, double right_rows) const {
+std::optional<double> Estimator::matched_fraction(const LogicalJoin& join,
+                                                  double right_rows) const {
     const std::vector<ColumnId> right_columns = output_columns(join.child(1));
     std::optional<double> least;
     for (const ExprPtr& condition : join.conditions) {
@@ -219,11 +222,12 @@ double Estimator::join_rows(const LogicalJoin& join) const {
         case JoinKind::kSemi:
             return std::max(
                 1.0,
-                left * matched_share(join, right).value_or(matched < left ? matched / left : 0.5));
+                left *
+                    matched_fraction(join, right).value_or(matched < left ? matched / left : 0.5));
         case JoinKind::kAnti:
             // A query that looks for unmatched rows presumably expects some.
             return std::max(1.0,
-                            left * std::max(0.1, 1 - matched_share(join, right).value_or(0.5)));
+                            left * std::max(0.1, 1 - matched_fraction(join, right).value_or(0.5)));
     }
     return matched;
 }
@@ -237,11 +241,11 @@ double Estimator::groups(const std::vector<const Expr*>& keys, double input_rows
     std::map<std::pair<ColumnId, const TableStatistics*>, OfTable> tables;
     double all = 1;
     // The row number of a domain (rules/domain.h) determines the domain's other columns.
-    const ColumnFacts* first = keys.empty() ? nullptr : facts(*keys[0]);
+    const ColumnEstimates* first = keys.empty() ? nullptr : facts(*keys[0]);
     const ColumnId numbered =
         first && first->unique && !first->keep && !first->table ? first->scan : 0;
     for (const Expr* key : keys) {
-        const ColumnFacts* column = facts(*key);
+        const ColumnEstimates* column = facts(*key);
         if (numbered != 0 && column && column != first && column->scan == numbered) continue;
         if (!column || !column->statistics) {
             all *= distinct(*key, input_rows);
@@ -253,7 +257,7 @@ double Estimator::groups(const std::vector<const Expr*>& keys, double input_rows
         table.columns.push_back(column->statistics);
     }
     for (const auto& [scan, table] : tables) {
-        const double share = table.columns.size() > 1 ? combination_share(table.columns) : 1;
+        const double share = table.columns.size() > 1 ? combination_fraction(table.columns) : 1;
         all *= std::min(table.combinations * share, table.rows);
     }
     return std::max(1.0, std::min(all, input_rows));

@@ -9,7 +9,7 @@
 namespace aerolith {
 
 class EvalContext;
-class TermShares;
+class TermSelectivity;
 
 /// Estimates row counts and selectivities from ANALYZE statistics, using PostgreSQL's defaults where there are none
 /// (PostgreSQL manual, "Row Estimation Examples"). Not thread-safe.
@@ -22,7 +22,7 @@ class Estimator {
     /// subqueries are registered when they are planned.
     void learn(const LogicalOp& op) { learn(op, false); }
     /// Collects the statistics of a WITH query, which plans registered later may scan.
-    void learn_definition(const LogicalCte& cte);
+    void register_cte(const LogicalCte& cte);
 
     /// Returns the estimated number of output rows of `op`.
     double rows(const LogicalOp& op) const;
@@ -51,15 +51,15 @@ class Estimator {
     bool has_read_setting() const { return has_read_setting_; }
 
   private:
-    struct ColumnFacts {
+    struct ColumnEstimates {
         const ColumnStatistics* statistics = nullptr;
         double table_rows = 0;
         bool unique = false;
         TableStatisticsPtr keep;
-        std::shared_ptr<TermShares> terms;
+        std::shared_ptr<TermSelectivity> terms;
         RelationPtr table;  // null: the scan is of a WITH query
         std::int16_t number = 0;
-        ColumnId scan = 0;  // identifies its table or CTE scan: that scan's first column
+        ColumnId scan = 0;     // identifies its table or CTE scan: that scan's first column
         double scan_rows = 0;  // rows produced by the scan
         double kept_rows = 0;  // rows left after the scan's filter; computed only below a grouping
 
@@ -70,32 +70,32 @@ class Estimator {
         const Expr* left;
         OperatorSpec::Kind kind;
         const Expr* right;
-        const ColumnFacts *column, *other;  // for `left` and `right`; may be null
+        const ColumnEstimates *column, *other;  // for `left` and `right`; may be null
 
         bool is_below() const;
         bool is_above() const;
     };
     /// A comparison of a column with any one of a list of constants.
     struct Restriction {
-        const ColumnFacts* column;
+        const ColumnEstimates* column;
         OperatorSpec::Kind kind;
         std::vector<Value> values;
     };
-    struct CteFacts {
+    struct CteEstimates {
         double rows = 0;
-        std::vector<std::optional<ColumnFacts>> columns;
+        std::vector<std::optional<ColumnEstimates>> columns;
     };
 
     void learn(const LogicalOp& op, bool is_grouped);
-    void learn_scan(const LogicalScan& scan);
-    void learn_cte_scan(const LogicalCteScan& scan);
-    void learn_numbers(const LogicalWindow& window);
-    void learn_kept_rows(const LogicalFilter& filter);
-    const ColumnFacts* facts(const Expr& expr) const;
+    void register_scan(const LogicalScan& scan);
+    void register_cte_scan(const LogicalCteScan& scan);
+    void register_window_numbers(const LogicalWindow& window);
+    void register_filtered_rows(const LogicalFilter& filter);
+    const ColumnEstimates* facts(const Expr& expr) const;
     std::optional<Comparison> comparison_of(const Expr& condition) const;
     std::optional<Restriction> restriction_of(const Expr& condition) const;
     double call_selectivity(const Expr& call) const;
-    double equal_selectivity(const ColumnFacts* column, const Expr& other) const;
+    double equal_selectivity(const ColumnEstimates* column, const Expr& other) const;
     double truth_selectivity(const Expr& tested, bool truth) const;
     double any_selectivity(const Expr& condition) const;
     double or_selectivity(const Expr& condition) const;
@@ -104,12 +104,12 @@ class Estimator {
     std::optional<double> bound_selectivity(const Comparison& bound) const;
     double range_selectivity(const Comparison& one, const Comparison& other) const;
     double key_selectivity(std::span<const Comparison> equalities) const;
-    std::optional<double> matched_share(const LogicalJoin& join, double right_rows) const;
+    std::optional<double> matched_fraction(const LogicalJoin& join, double right_rows) const;
     double join_rows(const LogicalJoin& join) const;
 
     EvalContext* eval_;
-    std::map<ColumnId, ColumnFacts> columns_;
-    std::map<std::uint32_t, CteFacts> ctes_;
+    std::map<ColumnId, ColumnEstimates> columns_;
+    std::map<std::uint32_t, CteEstimates> ctes_;
     mutable bool has_ignored_skew_ = false, has_read_setting_ = false;
 };
 

@@ -6,7 +6,7 @@
 #include "planner/cost/value_shares.h"
 #include "planner/logical/cast_value.h"
 #include "planner/logical/comparisons.h"
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
 
@@ -51,7 +51,8 @@ std::optional<Value> estimated_cast(const Expr& cast, EvalContext& eval) {
         value->set_type(cast.type);
         return value;
     }
-    if (!parses_anywhere(cast.type.oid) || !prints_no_names(cast.children)) return std::nullopt;
+    if (!parses_without_session(cast.type.oid) || !prints_without_catalog(cast.children))
+        return std::nullopt;
     Result<Value> result = cast_value(cast, *value, eval.format());
     return result.ok() ? std::optional(std::move(*result)) : std::nullopt;
 }
@@ -87,7 +88,8 @@ std::optional<Value> estimated_value(const Expr& expr, EvalContext& eval) {
         expr.call().variadic_array)
         return std::nullopt;
     const FunctionSpec& spec = *expr.call().function->spec;
-    if (spec.volatility != Volatility::kImmutable && !spec.by_format && !is_current_setting(expr))
+    if (spec.volatility != Volatility::kImmutable && !spec.format_dependent &&
+        !is_current_setting(expr))
         return std::nullopt;
     std::vector<Vector> arguments;
     for (const ExprPtr& child : expr.children) {

@@ -1,8 +1,8 @@
 #include "functions/text/collation_list.h"
 #include "planner/cost/estimate.h"
 #include "planner/cost/estimated_value.h"
-#include "planner/cost/joint_shares.h"
-#include "planner/cost/term_shares.h"
+#include "planner/cost/joint_selectivity.h"
+#include "planner/cost/term_selectivity.h"
 #include "planner/cost/value_shares.h"
 #include "planner/logical/comparisons.h"
 #include "planner/logical/pattern_prefix.h"
@@ -28,16 +28,16 @@ double like_selectivity(const ColumnStatistics* column, const Expr& call) {
     const Expr &text = *call.children[0], &pattern = *call.children[1];
     std::optional<double> share;
     if (std::string prefix = column ? pattern_prefix(call) : std::string(); !prefix.empty()) {
-        const std::optional<double> before = share_below(*column, Value::text(prefix), false);
+        const std::optional<double> before = fraction_below(*column, Value::text(prefix), false);
         ++prefix.back();
-        const std::optional<double> through = share_below(*column, Value::text(prefix), false);
+        const std::optional<double> through = fraction_below(*column, Value::text(prefix), false);
         // A prefix within one bucket of the histogram is rare, but not absent.
         if (before && through)
             return std::max(*through - *before, 1 / std::max(1.0, column->distinct));
     }
     if (column && name.find("~~") != name.npos && type_info(text.type.oid).category == 'S' &&
         pattern.is_constant() && !pattern.is_null_constant())
-        share = share_like(*column, pattern.value().as<std::string_view>(), name.ends_with('*'));
+        share = like_fraction(*column, pattern.value().as<std::string_view>(), name.ends_with('*'));
     return name.starts_with('!') ? 1 - share.value_or(kDefaultLike) : share.value_or(kDefaultLike);
 }
 
@@ -116,13 +116,13 @@ std::optional<Estimator::Comparison> Estimator::comparison_of(const Expr& condit
     return Comparison{left, kind, right, facts(*left), facts(*right)};
 }
 
-double Estimator::equal_selectivity(const ColumnFacts* column, const Expr& other) const {
+double Estimator::equal_selectivity(const ColumnEstimates* column, const Expr& other) const {
     if (!column) return kDefaultEqual;
     if (column->unique) return 1.0 / std::max(1.0, column->table_rows);
     const ColumnStatistics* statistics = column->statistics;
     if (!statistics) return std::max(kDefaultEqual, 1.0 / std::max(1.0, column->table_rows));
     if (other.is_constant() && is_comparable(*statistics, other.value()))
-        return share_equal(*statistics, other.value());
+        return equal_fraction(*statistics, other.value());
     constexpr double kSkew = 10, kNegligibleRows = 1000;
     const double average = (1 - statistics->null_fraction) / std::max(1.0, statistics->distinct);
     if (statistics->common_frequencies.empty()) return clamp(average);
@@ -134,24 +134,24 @@ double Estimator::equal_selectivity(const ColumnFacts* column, const Expr& other
         is_skewed || !is_setting ? estimated_value(other, *eval_) : std::nullopt;
     if (!value || !is_comparable(*statistics, *value)) return clamp(average);
     has_read_setting_ |= is_setting;
-    return share_equal(*statistics, *value);
+    return equal_fraction(*statistics, *value);
 }
 
 double Estimator::truth_selectivity(const Expr& tested, bool truth) const {
-    const ColumnFacts* column = facts(tested);
+    const ColumnEstimates* column = facts(tested);
     if (column && column->statistics)
-        return share_equal(*column->statistics, Value::boolean(truth));
+        return equal_fraction(*column->statistics, Value::boolean(truth));
     if (tested.kind == ExprKind::kColumn) return 0.5;
     return truth ? selectivity(tested) : 1 - selectivity(tested);
 }
 
 double Estimator::any_selectivity(const Expr& condition) const {
-    constexpr std::size_t kMostLookedUp = 100;
+    constexpr std::size_t kMaxLookedUp = 100;
     if (!is_in_list(condition)) return 0.5;
     const Expr &left = *condition.children[0], &array = *condition.children[1];
-    const ColumnFacts* column = facts(left);
+    const ColumnEstimates* column = facts(left);
     const std::optional<Value> known =
-        estimated_length(array) <= kMostLookedUp && !reads_setting(array)
+        estimated_length(array) <= kMaxLookedUp && !reads_setting(array)
             ? estimated_value(array, *eval_)
             : std::nullopt;
     if (const std::optional<std::vector<Value>> values =
@@ -210,9 +210,9 @@ std::optional<double> Estimator::bound_selectivity(const Comparison& bound) cons
     if (!value) return std::nullopt;
     has_read_setting_ |= reads_setting(*bound.right);
     const ColumnStatistics& statistics = *bound.column->statistics;
-    const std::optional<double> below =
-        share_below(statistics, *value,
-                    bound.kind == OperatorKind::kLessEqual || bound.kind == OperatorKind::kGreater);
+    const std::optional<double> below = fraction_below(
+        statistics, *value,
+        bound.kind == OperatorKind::kLessEqual || bound.kind == OperatorKind::kGreater);
     if (!below) return std::nullopt;
     return clamp(bound.is_below() ? *below : 1 - statistics.null_fraction - *below);
 }
@@ -228,21 +228,21 @@ double Estimator::range_selectivity(const Comparison& one, const Comparison& oth
 /// Returns the selectivity of several equalities between two scans, with each scan always on the same side. A side
 /// cannot have more value combinations than rows. If one side is a unique key, the other is assumed to reference it.
 double Estimator::key_selectivity(std::span<const Comparison> equalities) const {
-    double most = 1, most_of_key = 0;
+    double most = 1, max_of_key = 0;
     for (const bool is_left : {true, false}) {
         std::set<std::int16_t> numbers;
         double combinations = 1;
         for (const Comparison& equality : equalities) {
-            const ColumnFacts& column = *(is_left ? equality.column : equality.other);
+            const ColumnEstimates& column = *(is_left ? equality.column : equality.other);
             numbers.insert(column.number);
             combinations *= distinct(is_left ? *equality.left : *equality.right, column.table_rows);
         }
-        const ColumnFacts& side = *(is_left ? equalities[0].column : equalities[0].other);
+        const ColumnEstimates& side = *(is_left ? equalities[0].column : equalities[0].other);
         most = std::max(most, std::min(combinations, side.scan_rows));
         if (side.table && includes_unique_key(*side.table, numbers))
-            most_of_key = std::max(most_of_key, side.table_rows);
+            max_of_key = std::max(max_of_key, side.table_rows);
     }
-    return 1 / (most_of_key > 0 ? most_of_key : most);
+    return 1 / (max_of_key > 0 ? max_of_key : most);
 }
 
 std::optional<double> Estimator::term_selectivity(const Expr& condition) const {
@@ -251,7 +251,7 @@ std::optional<double> Estimator::term_selectivity(const Expr& condition) const {
     if (!op || op->kind == OperatorSpec::Kind::kEqual) return {};
     for (std::size_t side = 0; side < 2; ++side) {
         const Expr& operand = *condition.children[1 - side];
-        const ColumnFacts* column = facts(*condition.children[side]);
+        const ColumnEstimates* column = facts(*condition.children[side]);
         if (column && column->terms && operand.is_constant())
             return column->terms->share(op->oid, side, operand.value());
     }
@@ -305,7 +305,7 @@ double Estimator::selectivity(const Expr& condition) const {
             return call_selectivity(condition);
         case ExprKind::kIsNull:
         case ExprKind::kIsNotNull: {
-            const ColumnFacts* column = facts(*condition.children.front());
+            const ColumnEstimates* column = facts(*condition.children.front());
             double nulls = column && column->statistics ? column->statistics->null_fraction : 0.005;
             return condition.kind == ExprKind::kIsNull ? nulls : 1 - nulls;
         }
@@ -364,7 +364,7 @@ std::optional<Estimator::Restriction> Estimator::restriction_of(const Expr& cond
         return Restriction{found->column, found->kind, {found->right->value()}};
     }
     if (is_in_list(condition)) {
-        const ColumnFacts* column = facts(*condition.children[0]);
+        const ColumnEstimates* column = facts(*condition.children[0]);
         auto values = column ? constant_elements(*condition.children[1]) : std::nullopt;
         if (!values) return std::nullopt;
         return Restriction{column, OperatorKind::kEqual, *std::move(values)};
@@ -385,14 +385,14 @@ void Estimator::add_dependence(std::span<const Expr* const> conditions,
                                std::vector<double>& shares) const {
     struct OfTable {
         std::size_t first;
-        JointShares joint;
+        JointSelectivity joint;
     };
     std::map<std::pair<ColumnId, const TableStatistics*>, OfTable> tables;
-    std::map<const ColumnFacts*, std::size_t> lists;
+    std::map<const ColumnEstimates*, std::size_t> lists;
     for (std::size_t at = 0; at < conditions.size(); ++at) {
         const std::optional<Restriction> found = restriction_of(*conditions[at]);
         if (!found || !found->column->statistics) continue;
-        const ColumnFacts& column = *found->column;
+        const ColumnEstimates& column = *found->column;
         if (column.unique && found->kind == OperatorKind::kEqual) return;
         if (found->kind == OperatorKind::kEqual) {
             // Of two value lists for the same column, one usually contains the other.

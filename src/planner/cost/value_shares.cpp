@@ -90,26 +90,26 @@ int order_of(const Value& known, const Value& value) {
     return (position_of(known) > position_of(value)) - (position_of(known) < position_of(value));
 }
 
-double share_equal(const ColumnStatistics& column, const Value& value) {
+double equal_fraction(const ColumnStatistics& column, const Value& value) {
     for (std::size_t i = 0; i < column.common_values.size(); ++i)
         if (order_of(column.common_values[i], value) == 0) return column.common_frequencies[i];
     return share_of_others(column) /
            std::max(1.0, column.distinct - static_cast<double>(column.common_values.size()));
 }
 
-std::optional<double> share_below(const ColumnStatistics& column, const Value& bound,
-                                  bool or_equal) {
+std::optional<double> fraction_below(const ColumnStatistics& column, const Value& bound,
+                                     bool or_equal) {
     if (!is_comparable(column, bound)) return std::nullopt;
     const auto is_below = [&](const Value& value) { return order_of(value, bound) < or_equal; };
     return common_share(column, is_below) +
            histogram_below(column.histogram, bound) * share_of_others(column);
 }
 
-std::optional<double> share_like(const ColumnStatistics& column, std::string_view pattern,
-                                 bool ignores_case) {
-    constexpr std::size_t kLeastEdges = 10;
+std::optional<double> like_fraction(const ColumnStatistics& column, std::string_view pattern,
+                                    bool ignores_case) {
+    constexpr std::size_t kMinEdges = 10;
     const double others = share_of_others(column);
-    if (column.histogram.size() < kLeastEdges && others > 0.1) return std::nullopt;
+    if (column.histogram.size() < kMinEdges && others > 0.1) return std::nullopt;
     const auto folded = [&](std::string_view text, std::string& lower) -> std::string_view {
         if (!ignores_case) return text;
         lower_text(text, lower);

@@ -18,13 +18,13 @@ bool is_comparable(const ColumnStatistics& column, const Value& value);
 int order_of(const Value& known, const Value& value);
 
 /// Returns the fraction of rows equal to `value`. REQUIRES: is_comparable().
-double share_equal(const ColumnStatistics& column, const Value& value);
+double equal_fraction(const ColumnStatistics& column, const Value& value);
 /// Returns the fraction of rows less than `bound`, or also equal to it if `or_equal` is set. Returns nullopt if `bound`
 /// is not comparable.
-std::optional<double> share_below(const ColumnStatistics& column, const Value& bound,
-                                  bool or_equal);
+std::optional<double> fraction_below(const ColumnStatistics& column, const Value& bound,
+                                     bool or_equal);
 /// Returns the fraction of rows that match a LIKE pattern, or nullopt if the statistics have too few values.
-std::optional<double> share_like(const ColumnStatistics& column, std::string_view pattern,
-                                 bool ignores_case);
+std::optional<double> like_fraction(const ColumnStatistics& column, std::string_view pattern,
+                                    bool ignores_case);
 
 }  // namespace aerolith

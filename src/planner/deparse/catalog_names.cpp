@@ -30,7 +30,7 @@ std::string CatalogNames::relation(Oid oid) const {
         if (is_visible(oid, name)) return quoted(name);
         return quoted(schema) + "." + quoted(name);
     }
-    if (Catalog::IndexPlace found = catalog.listed_index(oid); found.index) {
+    if (Catalog::IndexLocation found = catalog.listed_index(oid); found.index) {
         if (is_visible(oid, found.index->name)) return quoted(found.index->name);
         return quoted(catalog.schema(found.table->schema)->name) + "." + quoted(found.index->name);
     }

@@ -46,7 +46,7 @@ class Deparser {
     /// The names that the columns of USING must have on both sides of their joins.
     struct UsingNames {
         std::map<ColumnId, std::string> of_columns;  ///< no other column may use these names
-        std::set<std::string> reserved;  // no other column can have these
+        std::set<std::string> reserved;              // no other column can have these
     };
     static constexpr int kStep = 8;  // indentation of a nested query
     using Names = const std::vector<std::string>*;
@@ -135,7 +135,7 @@ class Deparser {
     void put_from_item(const QueryRecord& query, const ast::TableRef& ref);
     void put_join(const QueryRecord& query, const ast::JoinRef& ref);
     void put_table_function(const QueryRecord& query, const ast::FunctionRef& ref);
-    static bool reads_beside(const QueryRecord& query, const TableRecord& table);
+    static bool references_sibling_tables(const QueryRecord& query, const TableRecord& table);
     void put_as_call(const Expr& expr);
     void put_definitions(const SetFunctionItem& function);
     void put_alias(const QueryRecord& query, const ast::TableRef& ref);
@@ -173,7 +173,7 @@ class Deparser {
     std::map<const ast::TableRef*, std::map<ColumnId, ColumnLabel>> inner_labels_;
     std::map<ColumnId, const Expr*> outer_aggregates_;
     std::set<const TableRecord*> with_renamed_columns_;  // these need a column alias list
-    std::set<std::string_view> cte_names_;  // these hide unqualified relations
+    std::set<std::string_view> cte_names_;               // these hide unqualified relations
     bool omits_table_names_ = false;
     std::set<std::string> taken_;  // aliases used by this query and enclosing queries
 };

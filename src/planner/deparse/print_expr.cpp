@@ -1,7 +1,7 @@
 #include "planner/deparse/deparser.h"
 #include "planner/deparse/node_simplicity.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

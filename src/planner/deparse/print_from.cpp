@@ -36,7 +36,7 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
     } else if (const auto* function = ref.try_as<ast::FunctionRef>()) {
         put_table_function(query, *function);
     } else if (const auto* json = ref.try_as<ast::JsonTable>()) {
-        if (reads_beside(query, table)) out_ += "LATERAL ";
+        if (references_sibling_tables(query, table)) out_ += "LATERAL ";
         put_json_table(table, *json);
         if (ref.alias.name.empty() && aliases_[&table] == "json_table") return;
     } else {
@@ -57,7 +57,7 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
 }
 
 /// Returns whether the functions of `table` reference other tables of the same FROM clause.
-bool Deparser::reads_beside(const QueryRecord& query, const TableRecord& table) {
+bool Deparser::references_sibling_tables(const QueryRecord& query, const TableRecord& table) {
     std::set<ColumnId> read;
     for (const SetFunctionItem& item : table.functions) {
         if (item.scalar) collect_columns(*item.scalar, read);
@@ -73,7 +73,7 @@ bool Deparser::reads_beside(const QueryRecord& query, const TableRecord& table) 
 
 void Deparser::put_table_function(const QueryRecord& query, const ast::FunctionRef& ref) {
     const TableRecord& table = query.tables.at(&ref);
-    if (reads_beside(query, table)) out_ += "LATERAL ";
+    if (references_sibling_tables(query, table)) out_ += "LATERAL ";
     const bool only_unnests = table.functions.size() > 1 &&
                               std::ranges::all_of(table.functions, [](const SetFunctionItem& item) {
                                   return item.function && !item.function->routine &&

@@ -7,7 +7,7 @@ namespace aerolith {
 namespace {
 
 constexpr std::size_t kMany = SIZE_MAX;
-constexpr TravellingKind kKinds[] = {
+constexpr SerializableKind kKinds[] = {
     {ExprKind::kConstant, 0, 0},     {ExprKind::kSlot, 0, 0},          {ExprKind::kParameter, 0, 0},
     {ExprKind::kFunction, 0, kMany}, {ExprKind::kAnd, 1, kMany},       {ExprKind::kOr, 1, kMany},
     {ExprKind::kNot, 1, 1},          {ExprKind::kIsNull, 1, 1},        {ExprKind::kIsNotNull, 1, 1},
@@ -84,15 +84,15 @@ bool is_sound(const Expr& expr) {
 
 }  // namespace
 
-const TravellingKind* travelling_kind(ExprKind kind) {
-    for (const TravellingKind& known : kKinds)
+const SerializableKind* serializable_kind(ExprKind kind) {
+    for (const SerializableKind& known : kKinds)
         if (known.kind == kind) return &known;
     return nullptr;
 }
 
 void PlanWriter::write(const ExprPtr& expr) {
     (*this)(expr->kind, expr->type, expr->location, expr->children);
-    travel_payload(*this, *expr);
+    serialize_payload(*this, *expr);
 }
 
 void PlanReader::read(ExprPtr& expr) {
@@ -104,11 +104,11 @@ void PlanReader::read(ExprPtr& expr) {
     const bool is_aggregate = std::exchange(reads_aggregates_, false);
     if (is_aggregate != (expr->kind == ExprKind::kAggregate)) fail();
     (*this)(expr->type, expr->location, expr->children);
-    const TravellingKind* known = travelling_kind(expr->kind);
+    const SerializableKind* known = serializable_kind(expr->kind);
     const std::size_t children = expr->children.size();
-    if (!known || children < known->least_children || children > known->most_children || failed())
+    if (!known || children < known->min_children || children > known->max_children || failed())
         fail();
-    if (!failed()) travel_payload(*this, *expr);
+    if (!failed()) serialize_payload(*this, *expr);
     if (!failed() && expr->kind == ExprKind::kSlot) {
         bool known_slot =
             input_ && expr->column() < input_->size() &&

@@ -5,17 +5,17 @@
 namespace aerolith {
 
 /// An expression kind that can be serialized, with its allowed number of children.
-struct TravellingKind {
+struct SerializableKind {
     ExprKind kind;
-    std::size_t least_children, most_children;
+    std::size_t min_children, max_children;
 };
 
 /// Returns null if expressions of this kind cannot be sent to another node.
-const TravellingKind* travelling_kind(ExprKind kind);
+const SerializableKind* serializable_kind(ExprKind kind);
 
 /// Writes or reads the kind-specific payload of `expr`. When reading, also creates the payload.
 template <class Archive, class Expression>
-void travel_payload(Archive& archive, Expression& expr) {
+void serialize_payload(Archive& archive, Expression& expr) {
     auto with = [&]<class T>(auto&& fields) {
         if constexpr (Archive::kReads) expr.payload = T{};
         fields(std::get<T>(expr.payload));

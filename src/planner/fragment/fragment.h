@@ -23,8 +23,8 @@ std::uint64_t relation_digest(const RelationDescriptor& relation);
 
 /// Returns whether the plan can be serialized. The right sides of non-partitioned joins are not checked, because they
 /// are sent as rows.
-bool can_travel(const PhysicalNode& root);
-/// Serializes a fragment. REQUIRES: can_travel(root).
+bool can_encode_plan(const PhysicalNode& root);
+/// Serializes a fragment. REQUIRES: can_encode_plan(root).
 std::string encode_plan(const PhysicalNode& root);
 /// Deserializes and validates a fragment. Safe on arbitrary input: a returned plan can be executed. Fails with 08P01
 /// for malformed bytes, 0A000 for another format version, or the error of `relations`.
@@ -38,7 +38,7 @@ ShippedSize shipped_size(const PhysicalNode& root);
 /// Returns the approximate size in bytes of a row with these types.
 double row_bytes(const std::vector<Type>& types);
 /// The maximum size of the join inputs sent with a fragment. A larger plan runs locally.
-inline constexpr std::size_t kMostShippedBytes = 16 << 20;
+inline constexpr std::size_t kMaxShippedBytes = 16 << 20;
 
 std::string encode_values(const std::vector<Value>& values);
 Result<std::vector<Value>> decode_values(std::string_view bytes);

@@ -111,7 +111,7 @@ FindRelation only(const RelationPtr& table) {
 TEST_CASE("A plan is the same after it has travelled") {
     const RelationPtr table = sample_table();
     const PhysicalPtr plan = sample_plan(table);
-    CHECK(can_travel(*plan));
+    CHECK(can_encode_plan(*plan));
     const std::string bytes = encode_plan(*plan);
     Result<PhysicalPtr> arrived = decode_plan(bytes, only(table));
     REQUIRE(arrived.ok());
@@ -126,7 +126,7 @@ TEST_CASE("Of a partitioned join the sides travel by themselves") {
     PhysicalPtr plan = sample_plan(table);
     PhysicalNode& join = *plan->children[0];
     const PhysicalPtr side = exchange(sample_scan(table), 0);
-    CHECK(can_travel(*side));
+    CHECK(can_encode_plan(*side));
     Result<PhysicalPtr> arrived_side = decode_plan(encode_plan(*side), only(table));
     REQUIRE(arrived_side.ok());
     CHECK((*arrived_side)->kind == PlanKind::kExchange);
@@ -137,7 +137,7 @@ TEST_CASE("Of a partitioned join the sides travel by themselves") {
     join.types = join.child(0).types;
     std::ranges::copy(join.child(1).types, std::back_inserter(join.types));
     static_cast<PhysicalHashJoin&>(join).right_keys = list(slot(0, type_oid::kInt4));
-    CHECK(can_travel(*plan));
+    CHECK(can_encode_plan(*plan));
     const std::string bytes = encode_plan(*plan);
     Result<PhysicalPtr> arrived = decode_plan(bytes, only(table));
     REQUIRE(arrived.ok());
@@ -176,7 +176,7 @@ TEST_CASE("Damaged plans are refused or are plans") {
             damaged[random() % damaged.size()] = static_cast<char>(random());
         Result<PhysicalPtr> arrived = decode_plan(damaged, only(table));
         if (arrived.ok())
-            CHECK(can_travel(**arrived));
+            CHECK(can_encode_plan(**arrived));
         else
             ++refused;
     }
@@ -192,7 +192,7 @@ TEST_CASE("Only what an expression needs elsewhere travels, and nesting has an e
     scan->filter.push_back(std::move(deep));
     CHECK(!decode_plan(encode_plan(*scan), only(table)).ok());
     scan->filter.back() = make_expr(ExprKind::kSubquery, {type_oid::kBool}, {});
-    CHECK(!can_travel(*scan));
+    CHECK(!can_encode_plan(*scan));
 }
 
 TEST_CASE("Values travel with their types") {

@@ -11,7 +11,7 @@ namespace {
 // The kind-specific fields of each plan node, after kind, types and children. `input` is the child's slot types.
 
 template <class Archive, class Scan>
-void travel_scan(Archive& archive, Scan& scan) {
+void serialize_scan(Archive& archive, Scan& scan) {
     Oid index = scan.index ? scan.index->oid : kInvalidOid;
     archive(scan.table, index, scan.output, scan.filter);
     if constexpr (Archive::kReads) {
@@ -21,8 +21,8 @@ void travel_scan(Archive& archive, Scan& scan) {
 }
 
 template <class Archive, class Join>
-void travel_join(Archive& archive, Join& join, const std::vector<Type>& left,
-                 const std::vector<Type>& right) {
+void serialize_join(Archive& archive, Join& join, const std::vector<Type>& left,
+                    const std::vector<Type>& right) {
     std::vector<Type> both = left;
     both.insert(both.end(), right.begin(), right.end());
     auto over = [&]([[maybe_unused]] const std::vector<Type>& input) {
@@ -38,7 +38,7 @@ void travel_join(Archive& archive, Join& join, const std::vector<Type>& left,
 }
 
 template <class Archive, class Rows>
-void travel_set_function(Archive& archive, Rows& node) {
+void serialize_set_function(Archive& archive, Rows& node) {
     if constexpr (Archive::kReads) {
         SetFunctionItem& item = node.items.emplace_back();
         Oid function = kInvalidOid;
@@ -64,7 +64,7 @@ std::vector<Type> types_of(const std::vector<ExprPtr>& exprs) {
     return types;
 }
 
-bool is_sound_scan(const PhysicalScan& scan) {
+bool is_valid_scan(const PhysicalScan& scan) {
     if (scan.output.size() != scan.types.size()) return false;
     for (std::size_t i = 0; i < scan.output.size(); ++i) {
         const Physical physical = physical_of_type(scan.types[i].oid);
@@ -87,14 +87,14 @@ bool is_sound_scan(const PhysicalScan& scan) {
     return true;
 }
 
-bool is_sound_key(const std::vector<ExprPtr>& keys, const std::vector<Oid>& types) {
+bool is_valid_key_list(const std::vector<ExprPtr>& keys, const std::vector<Oid>& types) {
     return keys.size() == types.size() && !keys.empty() &&
            std::ranges::all_of(types, [](Oid type) { return find_type(type) != nullptr; });
 }
 
-bool is_sound_join(const PhysicalHashJoin& join) {
-    if (!is_sound_key(join.left_keys, join.key_types) ||
-        !is_sound_key(join.right_keys, join.key_types))
+bool is_valid_join(const PhysicalHashJoin& join) {
+    if (!is_valid_key_list(join.left_keys, join.key_types) ||
+        !is_valid_key_list(join.right_keys, join.key_types))
         return false;
     std::vector<Type> output = join.child(0).types;
     const std::vector<Type>& right = join.child(1).types;
@@ -108,10 +108,10 @@ bool is_sound_join(const PhysicalHashJoin& join) {
 }
 
 /// Returns whether the node's declared output types match its inputs and expressions.
-bool is_sound_node(const PhysicalNode& node) {
+bool is_valid_node(const PhysicalNode& node) {
     switch (node.kind) {
         case PlanKind::kScan:
-            return is_sound_scan(static_cast<const PhysicalScan&>(node));
+            return is_valid_scan(static_cast<const PhysicalScan&>(node));
         case PlanKind::kProject:
             return same_form(node.types, types_of(static_cast<const PhysicalProject&>(node).exprs));
         case PlanKind::kAggregate: {
@@ -121,7 +121,7 @@ bool is_sound_node(const PhysicalNode& node) {
             return same_form(node.types, types);
         }
         case PlanKind::kHashJoin:
-            return is_sound_join(static_cast<const PhysicalHashJoin&>(node));
+            return is_valid_join(static_cast<const PhysicalHashJoin&>(node));
         case PlanKind::kShippedRows:
             return true;
         case PlanKind::kProjectSet: {
@@ -133,7 +133,7 @@ bool is_sound_node(const PhysicalNode& node) {
         }
         case PlanKind::kExchange: {
             const auto& exchange = static_cast<const PhysicalExchange&>(node);
-            return is_sound_key(exchange.keys, exchange.key_types) &&
+            return is_valid_key_list(exchange.keys, exchange.key_types) &&
                    same_form(node.types, node.child().types);
         }
         default:  // passes its child's rows on
@@ -165,7 +165,7 @@ constexpr NodeKind kNodes[] = {
 };
 
 template <class Archive, class Node>
-void travel_details(Archive& archive, Node& node) {
+void serialize_details(Archive& archive, Node& node) {
     auto as = [&]<class T>() -> auto& {
         if constexpr (Archive::kReads)
             return static_cast<T&>(node);
@@ -174,11 +174,11 @@ void travel_details(Archive& archive, Node& node) {
     };
     switch (node.kind) {
         case PlanKind::kScan:
-            return travel_scan(archive, as.template operator()<PhysicalScan>());
+            return serialize_scan(archive, as.template operator()<PhysicalScan>());
         case PlanKind::kProject:
             return archive(as.template operator()<PhysicalProject>().exprs);
         case PlanKind::kProjectSet:
-            return travel_set_function(archive, as.template operator()<PhysicalSetFunction>());
+            return serialize_set_function(archive, as.template operator()<PhysicalSetFunction>());
         case PlanKind::kFilter:
             return archive(as.template operator()<PhysicalFilter>().conditions);
         case PlanKind::kAggregate: {
@@ -189,8 +189,8 @@ void travel_details(Archive& archive, Node& node) {
         case PlanKind::kSort:
             return archive(as.template operator()<PhysicalSort>().keys);
         case PlanKind::kHashJoin:
-            return travel_join(archive, as.template operator()<PhysicalHashJoin>(),
-                               node.child(0).types, node.child(1).types);
+            return serialize_join(archive, as.template operator()<PhysicalHashJoin>(),
+                                  node.child(0).types, node.child(1).types);
         case PlanKind::kExchange: {
             auto& exchange = as.template operator()<PhysicalExchange>();
             return archive(exchange.key_types, exchange.keys);
@@ -239,7 +239,7 @@ void PlanWriter::write_node(const PhysicalNode& node) {
         if (comes_as_rows) shipped.types = node.child(i).types;
         write_node(comes_as_rows ? shipped : node.child(i));
     }
-    travel_details(*this, node);
+    serialize_details(*this, node);
 }
 
 void PlanReader::read(PhysicalPtr& node) {
@@ -254,8 +254,8 @@ void PlanReader::read(PhysicalPtr& node) {
     if (node->children.size() != known->children) fail();
     if (failed()) return;
     input_ = known->children == 0 ? &node->types : &node->child().types;
-    travel_details(*this, *node);
-    if (!failed() && !is_sound_node(*node)) fail();
+    serialize_details(*this, *node);
+    if (!failed() && !is_valid_node(*node)) fail();
     --depth_;
 }
 
@@ -294,7 +294,8 @@ Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& rela
     std::uint8_t version = 0;
     reader(version);
     if (!reader.failed() && version != kPlanVersion)
-        return Error(SqlState::kFeatureNotSupported, "plan from another node has an unsupported format version");
+        return Error(SqlState::kFeatureNotSupported,
+                     "plan from another node has an unsupported format version");
     PhysicalPtr root;
     reader(root);
     TRY(reader.finish());
@@ -303,59 +304,59 @@ Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& rela
 
 namespace {
 
-bool can_travel(const Expr& expr) {
+bool can_encode_plan(const Expr& expr) {
     bool all = true;
     walk(expr, [&](const Expr& node) {
-        all = all && travelling_kind(node.kind);
+        all = all && serializable_kind(node.kind);
         if (auto* aggregate = std::get_if<AggregateCall>(&node.payload))
             all = all && aggregate->function->spec->encode;
     });
     return all;
 }
 
-bool all_travel(const std::vector<ExprPtr>& exprs) {
-    return std::ranges::all_of(exprs, [](const ExprPtr& expr) { return can_travel(*expr); });
+bool can_encode_all(const std::vector<ExprPtr>& exprs) {
+    return std::ranges::all_of(exprs, [](const ExprPtr& expr) { return can_encode_plan(*expr); });
 }
 
 }  // namespace
 
-bool can_travel(const PhysicalNode& node) {
+bool can_encode_plan(const PhysicalNode& node) {
     switch (node.kind) {
         case PlanKind::kScan: {
             const auto& scan = static_cast<const PhysicalScan&>(node);
-            return !scan.search && scan.unread.empty() && all_travel(scan.filter);
+            return !scan.search && scan.unread.empty() && can_encode_all(scan.filter);
         }
         case PlanKind::kProject:
-            return all_travel(static_cast<const PhysicalProject&>(node).exprs) &&
-                   can_travel(node.child());
+            return can_encode_all(static_cast<const PhysicalProject&>(node).exprs) &&
+                   can_encode_plan(node.child());
         case PlanKind::kProjectSet: {
             const auto& rows = static_cast<const PhysicalSetFunction&>(node);
-            return rows.is_batched() && all_travel(rows.items[0].arguments) &&
-                   can_travel(node.child());
+            return rows.is_batched() && can_encode_all(rows.items[0].arguments) &&
+                   can_encode_plan(node.child());
         }
         case PlanKind::kFilter:
-            return all_travel(static_cast<const PhysicalFilter&>(node).conditions) &&
-                   can_travel(node.child());
+            return can_encode_all(static_cast<const PhysicalFilter&>(node).conditions) &&
+                   can_encode_plan(node.child());
         case PlanKind::kAggregate: {
             const auto& aggregate = static_cast<const PhysicalAggregate&>(node);
-            return all_travel(aggregate.groups) && all_travel(aggregate.aggregates) &&
-                   can_travel(node.child());
+            return can_encode_all(aggregate.groups) && can_encode_all(aggregate.aggregates) &&
+                   can_encode_plan(node.child());
         }
         case PlanKind::kSort: {
             const auto& sort = static_cast<const PhysicalSort&>(node);
-            return std::ranges::all_of(sort.keys,
-                                       [](const SortKey& key) { return can_travel(*key.expr); }) &&
-                   can_travel(node.child());
+            return std::ranges::all_of(
+                       sort.keys, [](const SortKey& key) { return can_encode_plan(*key.expr); }) &&
+                   can_encode_plan(node.child());
         }
         case PlanKind::kHashJoin: {
             const auto& join = static_cast<const PhysicalHashJoin&>(node);
-            return all_travel(join.left_keys) && all_travel(join.right_keys) &&
-                   all_travel(join.conditions) && can_travel(join.child()) &&
-                   (!join.is_partitioned() || can_travel(join.child(1)));
+            return can_encode_all(join.left_keys) && can_encode_all(join.right_keys) &&
+                   can_encode_all(join.conditions) && can_encode_plan(join.child()) &&
+                   (!join.is_partitioned() || can_encode_plan(join.child(1)));
         }
         case PlanKind::kExchange:
-            return all_travel(static_cast<const PhysicalExchange&>(node).keys) &&
-                   can_travel(node.child());
+            return can_encode_all(static_cast<const PhysicalExchange&>(node).keys) &&
+                   can_encode_plan(node.child());
         case PlanKind::kShippedRows:
             return true;
         default:

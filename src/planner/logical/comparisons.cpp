@@ -2,7 +2,7 @@
 
 #include "planner/logical/operators.h"
 #include "types/array/array.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -17,7 +17,7 @@ const Expr& unconverted_array(const Expr& list) {
 
 }  // namespace
 
-bool has_one_form(Type type) {
+bool equality_implies_identity(Type type) {
     using namespace type_oid;
     const Oid base = base_type(type).oid;
     return is_integer_type(base) || is_datetime_type(base) || type_info(base).kind == 'e' ||

@@ -35,7 +35,7 @@ inline bool is_datetime_type(Oid type) {
 }
 
 /// Returns whether equal values of the type are always identical. False for numeric, where 1.0 equals 1.00.
-bool has_one_form(Type type);
+bool equality_implies_identity(Type type);
 
 /// Returns the elements of an array that are not NULL, or nullopt unless all are constants. Sets
 /// `has_null`, if given, when an element is NULL.

@@ -14,7 +14,7 @@ inline bool is_transitive_equality(const Expr& condition) {
         condition.call().function->routine)
         return false;
     const Type left = condition.children[0]->type, right = condition.children[1]->type;
-    return has_one_form(left) &&
+    return equality_implies_identity(left) &&
            (left.oid == right.oid || compare_as_integers(left.oid, right.oid));
 }
 

@@ -17,7 +17,7 @@ inline ExprPtr make_column(const OutputColumn& column) {
     return make_column(column.id, column.type);
 }
 /// Returns a projection item that passes `column` through unchanged.
-inline ProjectItem passed_on(const OutputColumn& column) {
+inline ProjectItem pass_through(const OutputColumn& column) {
     return {column, make_column(column)};
 }
 

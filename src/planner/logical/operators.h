@@ -109,7 +109,7 @@ struct LogicalScan : LogicalOp {
     std::string alias;
     std::vector<ScanColumn> columns;
     TableStatisticsPtr statistics;
-    double stored_bytes = 0;  // the table's size, used if there are no statistics
+    double stored_bytes = 0;   // the table's size, used if there are no statistics
     double segment_bytes = 0;  // the node's memory budget for column segments; 0 if disabled
     /// For a partition scanned through its parent: the partition constraint, which holds for all its rows.
     std::shared_ptr<const Expr> partition_condition;
@@ -136,7 +136,7 @@ struct Statement;
 
 /// A query with AS OF SYSTEM TIME inside another statement. It is planned at execution time, because the table
 /// definitions at that timestamp are not known earlier.
-struct PastQuery {
+struct HistoricalQuery {
     const ast::Statement* syntax = nullptr;
     std::shared_ptr<Variables> variables;  // null outside a function
     std::vector<OutputColumn> columns;
@@ -158,7 +158,7 @@ struct LogicalValues : LogicalOp {
     }
     std::vector<OutputColumn> columns;
     std::vector<std::vector<ExprPtr>> rows;
-    std::shared_ptr<const PastQuery> past;  // if set, replaces `rows`
+    std::shared_ptr<const HistoricalQuery> past;  // if set, replaces `rows`
 };
 
 struct SetFunctionItem {
@@ -303,7 +303,7 @@ struct LogicalCte : LogicalOp {
     std::uint32_t cte = 0;
     std::string name;
     std::vector<ColumnId> columns;  // of the definition
-    bool materialized = false;  // declared MATERIALIZED, so never inlined
+    bool materialized = false;      // declared MATERIALIZED, so never inlined
 };
 
 struct LogicalCteScan : LogicalOp {
@@ -357,7 +357,7 @@ struct RowCheck {
         kPolicyOfOldRow,  // a policy on the existing row
         kViewOption,      // WITH CHECK OPTION
         kViewOfOldRow,    // the row that ON CONFLICT updates is in this view
-        kPartition,  // the row belongs in this partition
+        kPartition,       // the row belongs in this partition
     };
     Kind kind = Kind::kConstraint;
     std::string name;  // of the constraint, policy or view; empty for several policies
@@ -377,7 +377,7 @@ struct AssignmentTarget {
 /// A foreign key that a modification must enforce. Also represents a deferrable unique key, as a key from the table to
 /// itself.
 struct ForeignKeyUse {
-    RelationPtr table;  // the referencing table
+    RelationPtr table;         // the referencing table
     std::size_t position = 0;  ///< in `table->constraints`
     RelationPtr referenced;
     std::string table_schema, referenced_schema;
@@ -398,8 +398,8 @@ struct Route {
     std::vector<ScanColumn> row;  // at the root: the columns that all expressions read
     /// Selects which of the parent's rows belong to this partition. Null selects all.
     ExprPtr condition;
-    std::vector<ExprPtr> key;  // the partition key, if any, for error messages
-    std::vector<Route> partitions;  // if partitioned; the default partition is last
+    std::vector<ExprPtr> key;                     // the partition key, if any, for error messages
+    std::vector<Route> partitions;                // if partitioned; the default partition is last
     std::shared_ptr<const LogicalInsert> insert;  // for a leaf: its own part of the INSERT
 };
 
@@ -414,7 +414,7 @@ struct LogicalModify : LogicalOp {
     std::vector<ScanColumn> row;
     std::vector<ScanColumn> system;  // system columns of the written row that RETURNING reads
     std::vector<RowCheck> checks;
-    std::vector<std::int16_t> given;  // columns that the statement supplies values for
+    std::vector<std::int16_t> given;           // columns that the statement supplies values for
     std::vector<AssignmentTarget> generated;   // columns computed from the rest of the row
     std::vector<ForeignKeyUse> references;     // foreign keys and deferrable keys of the table
     std::vector<ForeignKeyUse> referenced_by;  // foreign keys to the table, including its own
@@ -488,7 +488,7 @@ struct LogicalMerge : LogicalModify {
 struct LogicalCommands : LogicalOp {
     LogicalCommands() : LogicalOp(LogicalKind::kCommands) {}
     LogicalPtr clone() const override { return std::make_unique<LogicalCommands>(*this); }
-    std::optional<std::size_t> counted;  // the child whose row count the command tag reports
+    std::optional<std::size_t> counted;    // the child whose row count the command tag reports
     std::optional<std::size_t> returning;  // the child whose rows are the result
 };
 

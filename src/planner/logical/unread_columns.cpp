@@ -20,7 +20,7 @@ bool index_expressions_read(const IndexDescriptor& index, ColumnId id, const Log
 
 }  // namespace
 
-ValueNeeds::ValueNeeds(const LogicalModify& change) : change_(change) {
+RequiredValues::RequiredValues(const LogicalModify& change) : change_(change) {
     const auto read_old = [this](const std::vector<ExprPtr>& exprs) {
         for (const ExprPtr& expr : exprs) collect_columns(*expr, read_from_old_);
     };
@@ -50,7 +50,7 @@ ValueNeeds::ValueNeeds(const LogicalModify& change) : change_(change) {
     add_table(change);
 }
 
-void ValueNeeds::add_assignments(const std::vector<AssignmentTarget>& assignments) {
+void RequiredValues::add_assignments(const std::vector<AssignmentTarget>& assignments) {
     events_ |= TriggerDescriptor::kUpdate;
     ++set_lists_;
     std::set<std::string> names;
@@ -61,7 +61,7 @@ void ValueNeeds::add_assignments(const std::vector<AssignmentTarget>& assignment
     for (const std::string& name : names) ++assignments_[name];
 }
 
-void ValueNeeds::add_table(const LogicalModify& table) {
+void RequiredValues::add_table(const LogicalModify& table) {
     for (const ScanColumn& column : table.row) row_ids_.emplace(column.name, column.id);
     for (const RowCheck& check : table.checks) {
         const bool is_of_old_row = check.kind == RowCheck::Kind::kPolicyOfOldRow ||
@@ -80,7 +80,7 @@ void ValueNeeds::add_table(const LogicalModify& table) {
     }
 }
 
-bool ValueNeeds::by_expressions(const std::string& name, ColumnId old_id) const {
+bool RequiredValues::by_expressions(const std::string& name, ColumnId old_id) const {
     const auto assigned = assignments_.find(name);
     const bool is_replaced = assigned != assignments_.end();
     // Within one statement, a column of the new rows must hold either only references or only values.
@@ -96,8 +96,8 @@ bool ValueNeeds::by_expressions(const std::string& name, ColumnId old_id) const 
     return !is_row_id && read_from_new_.contains(old_id);
 }
 
-bool ValueNeeds::by_table(const RelationDescriptor& table, const ScanColumn& column,
-                          const LogicalScan* scan) const {
+bool RequiredValues::by_table(const RelationDescriptor& table, const ScanColumn& column,
+                              const LogicalScan* scan) const {
     const auto has_column = [&](const std::vector<std::int16_t>& numbers) {
         return std::ranges::count(numbers, column.number) > 0;
     };
@@ -122,7 +122,7 @@ std::vector<std::int16_t> unread_on_conflict(const LogicalInsert& insert,
                                              const LogicalInsert& table) {
     std::vector<std::int16_t> unread;
     if (table.table->overflow == 0) return unread;
-    ValueNeeds needs(insert);
+    RequiredValues needs(insert);
     if (&table != &insert) needs.add_table(table);
     for (const ScanColumn& column : table.row)
         if (may_be_large(column.type) && !needs.by_expressions(column.name, column.id) &&

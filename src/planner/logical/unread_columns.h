@@ -8,10 +8,10 @@ namespace aerolith {
 /// loaded. A value is needed by an expression of the statement, a check, a policy, a recomputed generated column, an
 /// index, a key, a foreign key or a trigger. The executor loads a skipped value on demand for an error detail, or if
 /// the row moves to another partition.
-class ValueNeeds {
+class RequiredValues {
   public:
     /// `change` is an UPDATE, DELETE or MERGE, or an INSERT with ON CONFLICT DO UPDATE. It must outlive this object.
-    explicit ValueNeeds(const LogicalModify& change);
+    explicit RequiredValues(const LogicalModify& change);
 
     /// Adds the checks and generated columns of a partition or child that the change reaches.
     void add_table(const LogicalModify& table);

@@ -1,7 +1,7 @@
 #include "planner/nodes/aggregate.h"
 
 #include "planner/nodes/explainer.h"
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 
 namespace aerolith {
 
@@ -41,7 +41,7 @@ SlotNames PhysicalAggregate::describe(Explainer& explainer, ExplainedNode& out) 
 }
 
 std::optional<ScanSlot> PhysicalAggregate::filterable_source(std::uint32_t slot) const {
-    return all_run_anywhere(aggregates) ? source_of_item(groups, slot) : std::nullopt;
+    return all_parallel_safe(aggregates) ? source_of_item(groups, slot) : std::nullopt;
 }
 
 }  // namespace aerolith

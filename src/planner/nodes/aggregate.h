@@ -14,7 +14,7 @@ struct PhysicalAggregate : PhysicalNode {
     /// as they are complete, in the order of these keys.
     std::vector<ExprPtr> presorted;
     // If set, workers aggregate parts of the input in parallel and their partial results are combined.
-    WorkDivision division;
+    Parallelism division;
     // If true, each worker instead aggregates whole hash partitions, so there are no partial results.
     bool is_partitioned = false;
 

@@ -6,7 +6,7 @@ namespace aerolith {
 
 void PhysicalCommands::derive() {
     for (const PhysicalPtr& command : children) cost += command->cost;
-    if (returning) pass_on_columns(child(*returning));
+    if (returning) pass_through_columns(child(*returning));
 }
 
 SlotNames PhysicalCommands::describe(Explainer& explainer, ExplainedNode& out) const {

@@ -5,7 +5,7 @@
 namespace aerolith {
 
 void PhysicalCte::derive() {
-    pass_on_rows(child(1));
+    pass_through_rows(child(1));
     cost += child(0).cost;
 }
 

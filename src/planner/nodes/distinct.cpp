@@ -5,7 +5,7 @@
 namespace aerolith {
 
 void PhysicalDistinct::derive() {
-    pass_on_columns(child());
+    pass_through_columns(child());
     cost = child().cost + child().rows * row_cost(sorted);
 }
 

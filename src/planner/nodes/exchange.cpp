@@ -5,7 +5,7 @@
 namespace aerolith {
 
 void PhysicalExchange::derive() {
-    pass_on_rows(child());
+    pass_through_rows(child());
     startup_cost = child().startup_cost;
 }
 

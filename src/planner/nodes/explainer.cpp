@@ -55,7 +55,7 @@ void add_conditions(ExplainedNode& out, std::string label,
                              JsonTree::string(conditions.size() > 1 ? "(" + all + ")" : all));
 }
 
-void add_division(ExplainedNode& out, const WorkDivision& division) {
+void add_division(ExplainedNode& out, const Parallelism& division) {
     if (division.workers > 0)
         out.details.emplace_back("Workers Planned",
                                  JsonTree::number(std::to_string(division.workers)));

@@ -44,7 +44,7 @@ void add_list(ExplainedNode& out, std::string label, const std::vector<std::stri
 void add_sort_keys(ExplainedNode& out, const std::vector<SortKey>& keys, const SlotNames& names);
 void add_conditions(ExplainedNode& out, std::string label,
                     const std::vector<std::string>& conditions);
-void add_division(ExplainedNode& out, const WorkDivision& division);
+void add_division(ExplainedNode& out, const Parallelism& division);
 /// Returns `names` resized to one name per output slot of `plan`. Missing names become "?column?".
 SlotNames names_for(const PhysicalNode& plan, SlotNames names = {});
 

@@ -1,12 +1,12 @@
 #include "planner/nodes/filter.h"
 
 #include "planner/nodes/explainer.h"
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 
 namespace aerolith {
 
 void PhysicalFilter::derive() {
-    pass_on_columns(child());
+    pass_through_columns(child());
     cost = child().cost + child().rows * kRowCost;
 }
 
@@ -17,11 +17,11 @@ SlotNames PhysicalFilter::describe(Explainer& explainer, ExplainedNode& out) con
 }
 
 const PhysicalNode* PhysicalFilter::pipeline_source() const {
-    return all_run_anywhere(conditions) ? child().pipeline_source() : nullptr;
+    return all_parallel_safe(conditions) ? child().pipeline_source() : nullptr;
 }
 
 std::optional<ScanSlot> PhysicalFilter::filterable_source(std::uint32_t slot) const {
-    return all_run_anywhere(conditions) ? child().filterable_source(slot) : std::nullopt;
+    return all_parallel_safe(conditions) ? child().filterable_source(slot) : std::nullopt;
 }
 
 }  // namespace aerolith

@@ -5,7 +5,7 @@
 namespace aerolith {
 
 void PhysicalGather::derive() {
-    pass_on_columns(child());
+    pass_through_columns(child());
     rows = child().rows;
 }
 

@@ -8,7 +8,7 @@ namespace aerolith {
 /// reads. Rows are returned in range order. The cost comes from physical/division.h.
 struct PhysicalGather : PhysicalNode {
     PhysicalGather() : PhysicalNode(PlanKind::kGather) {}
-    WorkDivision division;
+    Parallelism division;
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

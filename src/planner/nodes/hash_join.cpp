@@ -2,7 +2,7 @@
 
 #include "planner/logical/comparisons.h"
 #include "planner/nodes/explainer.h"
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 
 namespace aerolith {
 namespace {
@@ -13,8 +13,8 @@ bool keeps_right(JoinKind join) {
     return join == JoinKind::kRight || join == JoinKind::kFull;
 }
 
-bool runs_anywhere(const PhysicalHashJoin& join) {
-    return all_run_anywhere(join.left_keys) && all_run_anywhere(join.conditions);
+bool is_parallel_safe(const PhysicalHashJoin& join) {
+    return all_parallel_safe(join.left_keys) && all_parallel_safe(join.conditions);
 }
 
 }  // namespace
@@ -25,7 +25,7 @@ void PhysicalHashJoin::derive() {
     for (std::size_t i = 0; i < left_keys.size(); ++i)
         is_filtered |= are_filter_keys(*left_keys[i], *right_keys[i]);
     is_filtered &= join == JoinKind::kInner || join == JoinKind::kSemi;
-    startup_cost = child(1).cost + child(1).rows * right_share * kBuildRowCost;
+    startup_cost = child(1).cost + child(1).rows * right_fraction * kBuildRowCost;
     cost = startup_cost + child(0).cost +
            probe_cost(child(0).rows, is_filtered ? child(0).rows - rows : 0) + rows * kPairCost;
 }
@@ -48,13 +48,13 @@ SlotNames PhysicalHashJoin::describe(Explainer& explainer, ExplainedNode& out) c
 }
 
 const PhysicalNode* PhysicalHashJoin::pipeline_source() const {
-    if (left_first || !runs_anywhere(*this)) return nullptr;
+    if (left_first || !is_parallel_safe(*this)) return nullptr;
     if (is_partitioned()) return this;
     return keeps_right(join) ? nullptr : child().pipeline_source();
 }
 
 std::optional<ScanSlot> PhysicalHashJoin::filterable_source(std::uint32_t slot) const {
-    if (keeps_right(join) || !runs_anywhere(*this)) return std::nullopt;
+    if (keeps_right(join) || !is_parallel_safe(*this)) return std::nullopt;
     const auto left_slots = static_cast<std::uint32_t>(child(0).types.size());
     if (slot < left_slots) return child(0).filterable_source(slot);
     return join == JoinKind::kInner ? child(1).filterable_source(slot - left_slots) : std::nullopt;

@@ -13,7 +13,7 @@ struct PhysicalHashJoin : PhysicalJoin {
     /// If true, the left side runs first and is buffered, so that its keys can filter the right side. Never set for
     /// kRight or kFull, and such a join cannot be part of a parallel pipeline.
     bool left_first = false;
-    double right_share = 1;  // the fraction of right rows that pass that filter
+    double right_fraction = 1;  // the fraction of right rows that pass that filter
 
     /// Returns whether both sides are hash-partitioned by key, so that each partition is joined separately.
     bool is_partitioned() const {

@@ -26,8 +26,8 @@ std::string_view join_name(JoinKind kind) {
 }  // namespace
 
 void PhysicalJoin::derive_columns() {
-    if (join != JoinKind::kSemi && join != JoinKind::kAnti) pass_on_columns(child(1));
-    pass_on_columns(child(0));
+    if (join != JoinKind::kSemi && join != JoinKind::kAnti) pass_through_columns(child(1));
+    pass_through_columns(child(0));
 }
 
 SlotNames PhysicalJoin::describe_join(SlotNames left, const SlotNames& right, Explainer& explainer,

@@ -5,7 +5,7 @@
 namespace aerolith {
 
 void PhysicalLimit::derive() {
-    pass_on_columns(child());
+    pass_through_columns(child());
     rows = std::min(rows, child().rows);
 }
 

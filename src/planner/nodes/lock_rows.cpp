@@ -5,7 +5,7 @@
 namespace aerolith {
 
 void PhysicalLockRows::derive() {
-    pass_on_rows(child());
+    pass_through_rows(child());
     cost += rows * kRowCost;
 }
 

@@ -2,7 +2,7 @@
 
 #include "planner/nodes/explainer.h"
 #include "planner/nodes/scan.h"
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 
 namespace aerolith {
 
@@ -20,13 +20,13 @@ SlotNames PhysicalMergeJoin::describe(Explainer& explainer, ExplainedNode& out) 
 
 const PhysicalNode* PhysicalMergeJoin::pipeline_source() const {
     const auto& right = static_cast<const PhysicalScan&>(child(1));
-    const bool is_free = all_run_anywhere(conditions) && all_run_anywhere(right.filter) &&
-                         all_run_anywhere(right.range.equal) && !right.gate;
+    const bool is_free = all_parallel_safe(conditions) && all_parallel_safe(right.filter) &&
+                         all_parallel_safe(right.range.equal) && !right.gate;
     return is_free ? child().pipeline_source() : nullptr;
 }
 
 std::optional<ScanSlot> PhysicalMergeJoin::filterable_source(std::uint32_t slot) const {
-    if (slot >= child().types.size() || !all_run_anywhere(conditions)) return std::nullopt;
+    if (slot >= child().types.size() || !all_parallel_safe(conditions)) return std::nullopt;
     return child().filterable_source(slot);
 }
 

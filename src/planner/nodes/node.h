@@ -44,9 +44,9 @@ enum class PlanKind : std::uint8_t {
 };
 
 /// The degree of parallelism of a plan whose input is split into ranges.
-struct WorkDivision {
+struct Parallelism {
     int workers = 0;  // threads per node, in addition to the statement's own
-    int nodes = 0;  // other cluster nodes
+    int nodes = 0;    // other cluster nodes
     bool any() const { return workers > 0 || nodes > 0; }
 };
 
@@ -90,7 +90,7 @@ struct PhysicalNode {
     /// How the node appears in EXPLAIN, which shows PostgreSQL's node types rather than ours.
     enum class Shown {
         kAlone,
-        kAsChild,  ///< merged into its child
+        kAsChild,     ///< merged into its child
         kWithHelper,  ///< shown above a helper node, which gets its notes
     };
     virtual Shown shown() const { return Shown::kAlone; }
@@ -106,9 +106,9 @@ struct PhysicalNode {
 
   protected:
     /// Prepends the output columns of `from` to this node's.
-    void pass_on_columns(const PhysicalNode& from);
-    /// Like pass_on_columns(), and also copies the row count and the cost.
-    void pass_on_rows(const PhysicalNode& from);
+    void pass_through_columns(const PhysicalNode& from);
+    /// Like pass_through_columns(), and also copies the row count and the cost.
+    void pass_through_rows(const PhysicalNode& from);
     /// Implements filterable_source() for a node whose first slots are `items`, evaluated over its child's slots.
     std::optional<ScanSlot> source_of_item(const std::vector<ExprPtr>& items,
                                            std::uint32_t slot) const;

@@ -1,7 +1,7 @@
 #include "planner/nodes/project.h"
 
 #include "planner/nodes/explainer.h"
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 
 namespace aerolith {
 
@@ -19,7 +19,7 @@ SlotNames PhysicalProject::describe(Explainer& explainer, ExplainedNode& out) co
 }
 
 const PhysicalNode* PhysicalProject::pipeline_source() const {
-    return all_run_anywhere(exprs) ? child().pipeline_source() : nullptr;
+    return all_parallel_safe(exprs) ? child().pipeline_source() : nullptr;
 }
 
 std::optional<ScanSlot> PhysicalProject::filterable_source(std::uint32_t slot) const {

@@ -2,7 +2,7 @@
 
 #include "catalog/system_columns.h"
 #include "planner/nodes/explainer.h"
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 #include "planner/physical/row_search.h"
 
 namespace aerolith {
@@ -57,7 +57,7 @@ SlotNames PhysicalScan::describe(Explainer& explainer, ExplainedNode& out) const
     if (search) {
         name_node(out, "Bitmap Heap Scan", {}, explainer.is_divided(*this));
         out.children.push_back(describe_search(search->rows, *this, names, explainer));
-    } else if (by_place) {
+    } else if (by_ctid) {
         name_node(out, "Tid Scan");
     } else if (uses_index()) {
         const std::string name = name_of(index, *table);
@@ -70,9 +70,9 @@ SlotNames PhysicalScan::describe(Explainer& explainer, ExplainedNode& out) const
     }
     name_target(out, "Relation Name", table->name, alias);
     add_conditions(out,
-                   search     ? "Recheck Cond"
-                   : by_place ? "TID Cond"
-                              : "Index Cond",
+                   search    ? "Recheck Cond"
+                   : by_ctid ? "TID Cond"
+                             : "Index Cond",
                    explainer.printed(index_conditions, names));
     if (distance || (search && search->ranked)) {
         std::vector<ExprPtr> rank;
@@ -94,7 +94,7 @@ SlotNames PhysicalScan::describe(Explainer& explainer, ExplainedNode& out) const
 const PhysicalNode* PhysicalScan::pipeline_source() const {
     const bool can_divide = !(search && search->ranked) && !unique_lookup && !reverse &&
                             !range.skips_first && !distance && is_uncorrelated(gate) &&
-                            is_uncorrelated(range.shape) && all_run_anywhere(filter) &&
+                            is_uncorrelated(range.shape) && all_parallel_safe(filter) &&
                             std::ranges::all_of(range.equal, is_uncorrelated) &&
                             is_uncorrelated(range.low) && is_uncorrelated(range.high) &&
                             std::ranges::all_of(range.low_rest, is_uncorrelated) &&

@@ -37,7 +37,7 @@ struct IndexRange {
 };
 
 /// After this many distinct values of the first column, a skip scan continues sequentially.
-inline constexpr std::size_t kMostSkips = 4096;
+inline constexpr std::size_t kMaxSkips = 4096;
 
 struct BitmapSearch;  // row_search.h
 
@@ -50,7 +50,7 @@ struct PhysicalScan : PhysicalNode {
     IndexRange range;
     std::shared_ptr<const BitmapSearch> search;  // if set, replaces `index` and `range`
     bool unique_lookup = false;                  // at most one row: a get, no iterator
-    bool by_place = false;  // TID scan: `range.equal` is a ctid or an array of them
+    bool by_ctid = false;  // TID scan: `range.equal` is a ctid or an array of them
     bool reverse = false;
     // The index entries contain all columns that are read. Not sent in plan fragments.
     bool index_only = false;
@@ -60,10 +60,10 @@ struct PhysicalScan : PhysicalNode {
     /// plan fragments.
     std::vector<ExprPtr> entry_filter;
     std::vector<ExprPtr> index_conditions;  // for EXPLAIN: the conditions behind the range
-    double scanned_rows = 0;  // estimated rows before the filter
+    double scanned_rows = 0;                // estimated rows before the filter
     double scanned_bytes = 0;
     double expected_rows = 0;  // rows read before the parent stops the scan; 0 if it does not
-    ExprPtr distance;  // nearest-first sort key over the output slots; may be null
+    ExprPtr distance;          // nearest-first sort key over the output slots; may be null
     /// A condition that reads no slots. If it is not true, no row can match and the scan is skipped. May be null.
     ExprPtr gate;
     /// For each slot with a large document: the only parts that must be read. Not sent in plan fragments.
@@ -71,7 +71,7 @@ struct PhysicalScan : PhysicalNode {
     /// The slots whose large values are left as references. A scan with such slots is not sent to other nodes.
     std::vector<std::uint32_t> unread;
 
-    /// Returns whether EXPLAIN shows an index scan, unless `search` or `by_place` is set.
+    /// Returns whether EXPLAIN shows an index scan, unless `search` or `by_ctid` is set.
     bool uses_index() const {
         return index || reverse || !range.equal.empty() || range.low || range.high;
     }

@@ -1,13 +1,13 @@
 #include "planner/nodes/set_function.h"
 
 #include "planner/nodes/explainer.h"
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 
 namespace aerolith {
 
 void PhysicalSetFunction::derive() {
     if (!children.empty()) {
-        pass_on_columns(child());
+        pass_through_columns(child());
         cost = child().cost;
     }
     cost += rows * kRowCost;
@@ -36,8 +36,8 @@ SlotNames PhysicalSetFunction::describe(Explainer& explainer, ExplainedNode& out
 }
 
 const PhysicalNode* PhysicalSetFunction::pipeline_source() const {
-    const bool is_free =
-        is_batched() && all_run_anywhere(items[0].arguments) && prints_no_names(items[0].arguments);
+    const bool is_free = is_batched() && all_parallel_safe(items[0].arguments) &&
+                         prints_without_catalog(items[0].arguments);
     return is_free ? child().pipeline_source() : nullptr;
 }
 

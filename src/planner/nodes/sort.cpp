@@ -11,7 +11,7 @@ constexpr double kComparisonCost = 0.15;
 }  // namespace
 
 void PhysicalSort::derive() {
-    pass_on_rows(child());
+    pass_through_rows(child());
     startup_cost = cost += cost_of(rows);
 }
 

@@ -12,7 +12,7 @@ struct PhysicalSort : PhysicalNode {
     /// Top-N: limit + offset of the operator above, evaluated before the sort starts.
     ExprPtr limit, offset;
     // If set, each thread sorts part of the input and the results are merged.
-    WorkDivision division;
+    Parallelism division;
 
     /// Returns the cost of sorting `rows` rows, excluding the cost of the input.
     static double cost_of(double rows);

@@ -6,7 +6,7 @@ namespace aerolith {
 
 void PhysicalWindow::derive() {
     for (const ExprPtr& call : calls) types.push_back(call->type);
-    pass_on_rows(child());
+    pass_through_rows(child());
     cost += rows * kValueCost * static_cast<double>(calls.size());
 }
 

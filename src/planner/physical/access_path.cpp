@@ -230,13 +230,13 @@ void add_skip_paths(const LogicalScan& scan, const ConditionList& conditions,
         const IndexDescriptor* index =
             paths[i].is_table_key ? scan.table->primary_key() : paths[i].index;
         if (!index || !paths[i].consumed.empty() || index->columns.size() < 2 ||
-            !is_readable_key(index->columns[0].type.oid) ||
+            !is_decodable_key(index->columns[0].type.oid) ||
             index->columns[0].form != IndexColumn::Form::kPlain ||
             (paths[i].is_table_key &&
              (index->storage != scan.table->storage || scan.table->sharding.is_hashed())))
             continue;
         const auto first = scan.statistics->columns.find(index->columns[0].number);
-        if (first == scan.statistics->columns.end() || first->second.distinct > kMostSkips / 2.0)
+        if (first == scan.statistics->columns.end() || first->second.distinct > kMaxSkips / 2.0)
             continue;
         std::vector<KeyColumn> key = key_of(*scan.table, *index, expressions_of(scan, *index));
         key.erase(key.begin());
@@ -271,9 +271,9 @@ std::vector<AccessPath> single_paths(const LogicalScan& scan, const ConditionLis
     const RangeMatcher matcher(scan, conditions, estimator);
     std::vector<AccessPath> paths;
     paths.push_back(table_key_path(table, matcher));
-    if (std::ranges::count(scan.columns, kPlaceColumn, &ScanColumn::number) > 0) {
-        AccessPath place = matcher.match({{kPlaceColumn, {type_oid::kTid}}});
-        place.by_place = true;
+    if (std::ranges::count(scan.columns, kCtidColumn, &ScanColumn::number) > 0) {
+        AccessPath place = matcher.match({{kCtidColumn, {type_oid::kTid}}});
+        place.by_ctid = true;
         place.unique_lookup = place.range.is_one_key();
         place.order.clear();
         if (!place.range.equal.empty()) paths.push_back(std::move(place));

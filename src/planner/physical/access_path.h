@@ -20,7 +20,7 @@ struct AccessPath {
     double seeks = 1;
     double selectivity = 1;  ///< the fraction of the table's rows that is read
     bool unique_lookup = false;
-    bool by_place = false;  ///< see PhysicalScan
+    bool by_ctid = false;  ///< see PhysicalScan
     /// The columns by which a forward scan sorts the rows, and whether they identify a row.
     std::vector<KeyColumn> order;
     bool order_is_unique = false;

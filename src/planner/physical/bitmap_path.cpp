@@ -54,13 +54,13 @@ class SearchFinder {
     }
 
     double whole_cost(double cost, double share) const {
-        return cost + named_rows_cost(share, table_rows_);
+        return cost + bitmap_fetch_cost(share, table_rows_);
     }
 
     std::vector<Found> candidates(const ConditionList& conditions) const {
         std::vector<Found> all;
         for (AccessPath& path : single_paths(scan_, conditions, estimator_)) {
-            if (path.consumed.empty() || path.by_place) continue;
+            if (path.consumed.empty() || path.by_ctid) continue;
             is_lossy_ |= !path.rechecked.empty();
             all.push_back({path.search ? std::move(path.search->rows) : range_of(path, conditions),
                            std::move(path.consumed)});

@@ -26,9 +26,9 @@ Input input_of(const PhysicalNode& source) {
 
 /// Adds one worker each time the data size triples, as PostgreSQL does.
 int worker_count(double bytes, const ParallelSettings& settings) {
-    if (bytes < settings.least_bytes) return 0;
-    double ratio = bytes / std::max(settings.least_bytes, 1.0);
-    int workers = settings.least_bytes == 0
+    if (bytes < settings.min_bytes) return 0;
+    double ratio = bytes / std::max(settings.min_bytes, 1.0);
+    int workers = settings.min_bytes == 0
                       ? settings.workers
                       : 1 + static_cast<int>(std::log(std::max(ratio, 1.0)) / std::log(3.0));
     return std::min(workers, settings.workers);
@@ -37,10 +37,10 @@ int worker_count(double bytes, const ParallelSettings& settings) {
 /// Returns the number of other nodes that may take part; 0 if the plan cannot be distributed or the scan is too small.
 int node_count(double bytes, const PhysicalNode& fragment, EvalContext& eval) {
     const auto nodes = static_cast<int>(eval.other_nodes());
-    if (nodes == 0 || !can_travel(fragment)) return 0;
+    if (nodes == 0 || !can_encode_plan(fragment)) return 0;
     Result<std::string> enabled = eval.setting("aerolith.enable_distributed", true);
     if (!enabled.ok() || *enabled != "on") return 0;
-    if (shipped_size(fragment).bytes > static_cast<double>(kMostShippedBytes)) return 0;
+    if (shipped_size(fragment).bytes > static_cast<double>(kMaxShippedBytes)) return 0;
     return bytes < number_setting(eval, "aerolith.min_distributed_scan_size") ? 0 : nodes;
 }
 
@@ -64,22 +64,22 @@ double number_setting(EvalContext& eval, std::string_view name) {
 ParallelSettings parallel_settings(EvalContext& eval) {
     ParallelSettings settings{.eval = eval};
     settings.workers = static_cast<int>(number_setting(eval, "max_parallel_workers_per_gather"));
-    settings.least_bytes = number_setting(eval, "min_parallel_table_scan_size");
+    settings.min_bytes = number_setting(eval, "min_parallel_table_scan_size");
     settings.setup_cost = number_setting(eval, "parallel_setup_cost");
     settings.row_cost = number_setting(eval, "parallel_tuple_cost");
     return settings;
 }
 
-double division_setup_cost(const WorkDivision& division, const ParallelSettings& settings) {
+double parallelism_setup_cost(const Parallelism& division, const ParallelSettings& settings) {
     double cost = division.workers > 0 ? settings.setup_cost : 0;
     if (division.nodes > 0)
         cost += number_setting(settings.eval, "aerolith.distributed_setup_cost");
     return cost;
 }
 
-double divided_cost(const Exchange& exchange, const WorkDivision& division,
-                    const ParallelSettings& settings) {
-    double cost = division_setup_cost(division, settings) +
+double parallel_cost(const Exchange& exchange, const Parallelism& division,
+                     const ParallelSettings& settings) {
+    double cost = parallelism_setup_cost(division, settings) +
                   exchange.pipeline.cost / (division.workers + 1) / (division.nodes + 1);
     if (division.workers > 0) cost += exchange.rows_passed * settings.row_cost;
     if (division.nodes > 0) {
@@ -93,9 +93,9 @@ double divided_cost(const Exchange& exchange, const WorkDivision& division,
     return cost;
 }
 
-WorkDivision best_division(const Exchange& exchange, const PhysicalNode& fragment,
-                           const ParallelSettings& settings) {
-    WorkDivision best;
+Parallelism best_parallelism(const Exchange& exchange, const PhysicalNode& fragment,
+                             const ParallelSettings& settings) {
+    Parallelism best;
     const PhysicalNode* source = exchange.pipeline.pipeline_source();
     if (!source) return best;
     const double bytes = input_of(*source).bytes;
@@ -103,9 +103,9 @@ WorkDivision best_division(const Exchange& exchange, const PhysicalNode& fragmen
     const double own =
         fragment.kind == PlanKind::kAggregate ? fragment.cost - exchange.pipeline.cost : 0;
     double least = exchange.pipeline.cost + own;
-    auto consider = [&](WorkDivision division) {
+    auto consider = [&](Parallelism division) {
         const double cost =
-            divided_cost(exchange, division, settings) + own / (division.workers + 1);
+            parallel_cost(exchange, division, settings) + own / (division.workers + 1);
         if (cost > least) return;
         best = division;
         least = cost;

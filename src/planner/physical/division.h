@@ -14,14 +14,14 @@ struct Exchange {
 
 /// Returns the cheapest number of workers and nodes for the pipeline, which may be none. `fragment` is the part of the
 /// plan that other nodes would run.
-WorkDivision best_division(const Exchange& exchange, const PhysicalNode& fragment,
-                           const ParallelSettings& settings);
+Parallelism best_parallelism(const Exchange& exchange, const PhysicalNode& fragment,
+                             const ParallelSettings& settings);
 /// Returns the numeric value of a setting, in bytes if it has a memory unit. Returns 0 if it cannot be read.
 double number_setting(EvalContext& eval, std::string_view name);
 /// Returns the fixed cost of starting the workers and remote nodes of `division`.
-double division_setup_cost(const WorkDivision& division, const ParallelSettings& settings);
+double parallelism_setup_cost(const Parallelism& division, const ParallelSettings& settings);
 /// Returns the total cost of the pipeline under `division`, including setup and row transfer.
-double divided_cost(const Exchange& exchange, const WorkDivision& division,
-                    const ParallelSettings& settings);
+double parallel_cost(const Exchange& exchange, const Parallelism& division,
+                     const ParallelSettings& settings);
 
 }  // namespace aerolith

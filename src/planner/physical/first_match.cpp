@@ -1,7 +1,7 @@
 #include "planner/physical/first_match.h"
 
 #include "planner/cost/estimated_value.h"
-#include "planner/cost/joint_shares.h"
+#include "planner/cost/joint_selectivity.h"
 #include "planner/logical/comparisons.h"
 
 namespace aerolith {
@@ -16,7 +16,7 @@ const ColumnStatistics* sampled_column(const LogicalScan& scan, std::int16_t num
 }
 
 /// Ignores a bound whose value is not known at planning time.
-void add_known_bound(const KeyBound& bound, const ColumnStatistics& column, JointShares& rows,
+void add_known_bound(const KeyBound& bound, const ColumnStatistics& column, JointSelectivity& rows,
                      EvalContext& eval) {
     using Comparison = OperatorSpec::Kind;
     if (!bound.value || reads_setting(*bound.value)) return;
@@ -34,21 +34,21 @@ void add_known_bound(const KeyBound& bound, const ColumnStatistics& column, Join
 
 }  // namespace
 
-double share_before_first_match(const LogicalScan& scan, const ConditionList& conditions,
-                                const AccessPath& path, bool reverse, EvalContext& eval) {
+double fraction_before_first_match(const LogicalScan& scan, const ConditionList& conditions,
+                                   const AccessPath& path, bool reverse, EvalContext& eval) {
     // The sample has too few rows of one value to show their order.
     if (path.order.empty() || path.search || path.distance || !path.range.equal.empty()) return 0;
     const KeyColumn& key = path.order.front();
     const ColumnStatistics* ordered = sampled_column(scan, key.number);
     if (!ordered || !key.collation.empty()) return 0;
-    JointShares range, filter;
+    JointSelectivity range, filter;
     for (const ScanColumn& column : scan.columns)
         if (const ColumnStatistics* statistics = sampled_column(scan, column.number))
             for (const KeyBound& bound :
                  key_bounds(scan.columns, conditions, {column.number, column.type}))
                 add_known_bound(bound, *statistics, statistics == ordered ? range : filter, eval);
-    return filter.share_before_first(range, *ordered, key.descending != reverse,
-                                     key.nulls_first != reverse);
+    return filter.fraction_before_first(range, *ordered, key.descending != reverse,
+                                        key.nulls_first != reverse);
 }
 
 }  // namespace aerolith

@@ -11,7 +11,8 @@ ColumnSources::ColumnSources(const LogicalOp& op, PathSearch& search) : search_(
 
 void ColumnSources::add_plain_columns(const std::vector<ExprPtr>& keys) {
     for (const ExprPtr& key : keys)
-        if (key->kind == ExprKind::kColumn && has_one_form(key->type)) add(key->column(), *key);
+        if (key->kind == ExprKind::kColumn && equality_implies_identity(key->type))
+            add(key->column(), *key);
 }
 
 const Expr* ColumnSources::substitute(const Expr& expr, bool (*is_allowed)(const Expr&)) const {

@@ -76,7 +76,7 @@ PhysicalPtr append_node(std::vector<PhysicalPtr> inputs, const std::vector<Colum
 }
 
 /// If all aggregates are min() or max(), they need only the first row in the order of each argument.
-void offer_extremes(const LogicalAggregate& op, PathSet& set, PathSearch& search) {
+void offer_min_max_path(const LogicalAggregate& op, PathSet& set, PathSearch& search) {
     SortOrder orders;
     for (const AggregateItem& item : op.aggregates) {
         const std::optional<OrderKey> key = order_of_extreme(*item.call);
@@ -106,7 +106,7 @@ void offer_extremes(const LogicalAggregate& op, PathSet& set, PathSearch& search
         });
 }
 
-/// Returns whether the aggregate reads all of a range of unknown width, although offer_extremes()
+/// Returns whether the aggregate reads all of a range of unknown width, although offer_min_max_path()
 /// might need only one row.
 bool risks_wide_range(const LogicalAggregate& op, const PhysicalNode& input) {
     return op.groups.empty() && input.kind == PlanKind::kScan &&
@@ -155,7 +155,8 @@ PathSet aggregate_paths(const LogicalAggregate& op, const PathGoal& goal, PathSe
         ColumnSources sources(op, search), filtered(op, search);
         for (const ProjectItem& group : op.groups) {
             sources.add(group.column.id, *group.expr);
-            if (has_one_form(group.expr->type)) filtered.add(group.column.id, *group.expr);
+            if (equality_implies_identity(group.expr->type))
+                filtered.add(group.column.id, *group.expr);
             keys.push_back(group.expr.get());
         }
         below.conditions = filtered.translate(goal.conditions, kept);
@@ -173,7 +174,7 @@ PathSet aggregate_paths(const LogicalAggregate& op, const PathGoal& goal, PathSe
         if (risks_wide_range(op, *input)) builder.note_risky_estimate();
         return aggregate_node(op, std::move(input), {}, rows, builder);
     });
-    if (op.groups.empty()) offer_extremes(op, set, search);
+    if (op.groups.empty()) offer_min_max_path(op, set, search);
 
     // When all groups are needed, hashing is as good and can run in parallel.
     if (goal.stops_early && !keys.empty() && !search.is_over_budget()) {

@@ -20,7 +20,7 @@ bool reaches_local_scan(const LogicalOp& op, ColumnId column) {
         case LogicalKind::kScan: {
             const auto& scan = static_cast<const LogicalScan&>(op);
             return std::ranges::count(scan.columns, column, &ScanColumn::id) > 0 &&
-                   !may_be_away(*scan.table);
+                   !may_be_remote(*scan.table);
         }
         case LogicalKind::kFilter:
             return reaches_local_scan(op.child(), column);
@@ -39,8 +39,8 @@ bool reaches_local_scan(const LogicalOp& op, ColumnId column) {
 
 /// Returns the fraction of the right side that remains when the left side's keys filter it. Returns 1 if they cannot,
 /// or if buffering the left side does not pay. An inner join already has its smaller side on the right.
-double partner_share(const JoinInputs& join, double left_rows, double right_rows,
-                     const std::function<bool(ColumnId)>& is_filterable) {
+double matching_fraction(const JoinInputs& join, double left_rows, double right_rows,
+                         const std::function<bool(ColumnId)>& is_filterable) {
     constexpr double kMaxShare = 0.25;
     const JoinKind kind = join.op.join;
     if (kind != JoinKind::kSemi && kind != JoinKind::kAnti && kind != JoinKind::kLeft) return 1;
@@ -64,13 +64,13 @@ PhysicalPtr hash_join_node(const JoinInputs& inputs, PhysicalPtr left, PhysicalP
                            double rows, bool drops_unneeded, PhysicalBuilder& builder) {
     const LogicalJoin& op = inputs.op;
     auto join = std::make_unique<PhysicalHashJoin>();
-    join->right_share = partner_share(inputs, left->rows, right->rows, [&](ColumnId key) {
+    join->right_fraction = matching_fraction(inputs, left->rows, right->rows, [&](ColumnId key) {
         const std::optional<ScanSlot> source =
             right->filterable_source(slot_of(right->columns, key));
         // Runtime filters are not sent to other nodes.
-        return source && !may_be_away(*source->scan->table);
+        return source && !may_be_remote(*source->scan->table);
     });
-    join->left_first = join->right_share < 1;
+    join->left_first = join->right_fraction < 1;
     if (drops_unneeded) right = without_unneeded(std::move(right), op);
     if (drops_unneeded && join->left_first) left = without_unneeded(std::move(left), op);
     join->join = op.join;
@@ -108,7 +108,7 @@ void offer_hash_join(const JoinInputs& join, PathSet& set) {
     const bool is_filtered = (op.join == JoinKind::kInner || op.join == JoinKind::kSemi) &&
                              std::ranges::any_of(join.equalities, is_filter_key);
     for (const PlanPath* left : join.paths(0, {}, join.goal.stops_early)) {
-        const double share = partner_share(join, left->rows, right->rows, [&](ColumnId key) {
+        const double share = matching_fraction(join, left->rows, right->rows, [&](ColumnId key) {
             return reaches_local_scan(op.child(1), key);
         });
         const double build = right->total_cost +

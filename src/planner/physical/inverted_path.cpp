@@ -4,7 +4,7 @@
 #include "planner/physical/access_path.h"
 #include "planner/physical/row_search.h"
 #include "planner/physical/scan_costs.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -153,11 +153,11 @@ std::optional<AccessPath> inverted_path(const LogicalScan& scan, const Condition
         if (!served) continue;
         // Be optimistic: if the terms are more common than assumed, the scan reads the table in key order and costs
         // little more than a sequential scan.
-        constexpr double kMostAssumed = 0.01;
+        constexpr double kMaxAssumed = 0.01;
         const std::optional<double> known = estimator.term_selectivity(*conditions[i]);
         if (narrows(*served))
             path.selectivity *=
-                known ? *known : std::min(estimator.selectivity(*conditions[i]), kMostAssumed);
+                known ? *known : std::min(estimator.selectivity(*conditions[i]), kMaxAssumed);
         search.conditions.push_back(index_condition(*conditions[i], *served));
         search.terms.parts.push_back(std::move(*served));
         path.consumed.push_back(i);

@@ -236,8 +236,8 @@ class LoopFinder {
         // A side that an outer loop already drives gets no second set of parameters. That keeps the
         // number of goals quadratic in the number of joins.
         if (!join_.conditions[inner_side_].empty() || search_.is_over_budget()) return false;
-        const double least_cost = outers_.cheapest()->rows * kLookupCost;
-        return (join_.goal.stops_early || least_cost < join_.cheapest(inner_side_).total_cost) &&
+        const double min_cost = outers_.cheapest()->rows * kLookupCost;
+        return (join_.goal.stops_early || min_cost < join_.cheapest(inner_side_).total_cost) &&
                is_repeatable(*inner_.op);
     }
 

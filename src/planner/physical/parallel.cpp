@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "planner/physical/division.h"
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 #include "planner/physical/partition.h"
 #include "planner/physical/row_search.h"
 
@@ -13,12 +13,12 @@ namespace {
 
 /// With `by_groups`, one thread gets all rows of a group, so DISTINCT aggregates are allowed.
 bool can_divide(const PhysicalAggregate& node, bool by_groups) {
-    return node.presorted.empty() && all_run_anywhere(node.groups) &&
+    return node.presorted.empty() && all_parallel_safe(node.groups) &&
            std::ranges::all_of(node.aggregates, [&](const ExprPtr& expr) {
                const auto& call = expr->get<AggregateCall>();
                return call.function->spec->combine && (by_groups || !call.distinct) &&
-                      call.order.empty() && all_run_anywhere(expr->children) &&
-                      (!call.filter || runs_anywhere(*call.filter));
+                      call.order.empty() && all_parallel_safe(expr->children) &&
+                      (!call.filter || is_parallel_safe(*call.filter));
            });
 }
 
@@ -34,11 +34,11 @@ void enter_builds(PhysicalNode& pipeline, const ParallelSettings& settings) {
 }
 
 /// `fragment` is the plan that other nodes would run: the pipeline or the node on top of it.
-WorkDivision divide(PhysicalNode& pipeline, const Exchange& exchange, const PhysicalNode& fragment,
-                    const ParallelSettings& settings) {
+Parallelism divide(PhysicalNode& pipeline, const Exchange& exchange, const PhysicalNode& fragment,
+                   const ParallelSettings& settings) {
     partition_joins(pipeline, settings.eval);
-    const WorkDivision division = best_division(exchange, fragment, settings);
-    if (!division.any()) join_partitions(pipeline);
+    const Parallelism division = best_parallelism(exchange, fragment, settings);
+    if (!division.any()) unpartition_joins(pipeline);
     return division;
 }
 
@@ -50,17 +50,17 @@ void divide_by_groups(PhysicalAggregate& node, const ParallelSettings& settings)
     node.division = divide(*node.children[0], {node.child(), 0, node.child().rows}, node, settings);
     node.division.nodes = 0;
     node.is_partitioned = node.division.any();
-    if (!node.is_partitioned) join_partitions(*node.children[0]);
+    if (!node.is_partitioned) unpartition_joins(*node.children[0]);
 }
 
 void add_gather(PhysicalPtr& node, const ParallelSettings& settings) {
     const Exchange exchange{*node, node->rows, node->rows};
-    const WorkDivision division = divide(*node, exchange, *node, settings);
+    const Parallelism division = divide(*node, exchange, *node, settings);
     if (!division.any()) return;
     auto gather = std::make_unique<PhysicalGather>();
     gather->division = division;
-    gather->startup_cost = division_setup_cost(division, settings);
-    gather->cost = divided_cost(exchange, division, settings);
+    gather->startup_cost = parallelism_setup_cost(division, settings);
+    gather->cost = parallel_cost(exchange, division, settings);
     node = finish(std::move(gather), std::move(node));
 }
 
@@ -85,7 +85,7 @@ void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
     if (node->kind == PlanKind::kSort) {
         auto& sort = static_cast<PhysicalSort&>(*node);
         bool free = std::ranges::all_of(
-            sort.keys, [](const SortKey& key) { return runs_anywhere(*key.expr); });
+            sort.keys, [](const SortKey& key) { return is_parallel_safe(*key.expr); });
         if (free && sort.presorted_keys == 0) {
             const Exchange exchange{node->child(), sort.limit ? 0 : node->rows,
                                     sort.limit ? node->rows : node->child().rows};

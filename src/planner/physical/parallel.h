@@ -7,11 +7,11 @@ namespace aerolith {
 
 /// The session's settings for parallel query.
 struct ParallelSettings {
-    int workers = 0;  ///< max_parallel_workers_per_gather
-    double least_bytes = 0;  ///< min_parallel_table_scan_size
+    int workers = 0;        ///< max_parallel_workers_per_gather
+    double min_bytes = 0;   ///< min_parallel_table_scan_size
     double setup_cost = 0;  ///< parallel_setup_cost
-    double row_cost = 0;  ///< parallel_tuple_cost
-    EvalContext& eval;  // for settings that only large plans need
+    double row_cost = 0;    ///< parallel_tuple_cost
+    EvalContext& eval;      // for settings that only large plans need
 };
 ParallelSettings parallel_settings(EvalContext& eval);
 

@@ -2,7 +2,7 @@
 
 #include "planner/fragment/fragment.h"
 #include "planner/physical/division.h"
-#include "planner/physical/mobility.h"
+#include "planner/physical/parallel_safety.h"
 
 namespace aerolith {
 namespace {
@@ -43,17 +43,18 @@ void partition_joins(PhysicalNode& pipeline, EvalContext& eval) {
     if (!needs_partitions(join, eval)) return;
     PhysicalPtr& right = join.children[1];
     partition_joins(*right, eval);
-    if (!all_run_anywhere(join.left_keys) || !all_run_anywhere(join.right_keys) ||
-        !all_run_anywhere(join.conditions) || !left->pipeline_source() || !right->pipeline_source())
+    if (!all_parallel_safe(join.left_keys) || !all_parallel_safe(join.right_keys) ||
+        !all_parallel_safe(join.conditions) || !left->pipeline_source() ||
+        !right->pipeline_source())
         return;
     left = exchange(std::move(left), join.left_keys, join.key_types);
     right = exchange(std::move(right), join.right_keys, join.key_types);
 }
 
-void join_partitions(PhysicalNode& pipeline) {
+void unpartition_joins(PhysicalNode& pipeline) {
     for (PhysicalPtr& child : pipeline.children) {
         if (child->kind == PlanKind::kExchange) child = std::move(child->children[0]);
-        join_partitions(*child);
+        unpartition_joins(*child);
     }
 }
 

@@ -11,6 +11,6 @@ bool fits_hash(double rows, const std::vector<Type>& types, EvalContext& eval);
 /// does not fit in memory, and right and full joins. A join is partitioned only if both its sides can run in parallel.
 void partition_joins(PhysicalNode& pipeline, EvalContext& eval);
 /// Undoes partition_joins() by removing the exchanges.
-void join_partitions(PhysicalNode& pipeline);
+void unpartition_joins(PhysicalNode& pipeline);
 
 }  // namespace aerolith

@@ -62,10 +62,10 @@ struct PhysicalPlan {
     /// Whether the true cost can be far higher for some parameter values: a filtered scan is expected
     /// to stop early, a costly subquery is not part of `cost`, or a column has skewed values.
     bool has_risky_estimate = false;
-    bool suits_one_setting = false;       ///< see Estimator::has_read_setting()
+    bool depends_on_setting = false;      ///< see Estimator::has_read_setting()
     std::uint32_t correlation_count = 0;  // correlation parameters used anywhere
     bool read_only = true;
-    bool in_turn = false;  // rows are processed one at a time; see needs_row_turns()
+    bool in_turn = false;     // rows are processed one at a time; see needs_row_at_a_time()
     std::vector<Oid> tables;  // the tables that the plan uses
     /// The error from evaluating a constant expression during planning. It must be raised before the plan runs and
     /// before its result columns are described to the client.

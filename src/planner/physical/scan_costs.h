@@ -35,7 +35,7 @@ double table_scan_cost(const LogicalScan& scan, double table_rows, double rows);
 
 /// Returns the cost of fetching the fraction `share` of a table by sorted keys. If there are many keys, the rows are
 /// picked from a scan that skips the others without evaluating them.
-inline double named_rows_cost(double share, double table_rows) {
+inline double bitmap_fetch_cost(double share, double table_rows) {
     const double rows = std::max(1.0, table_rows * share);
     return std::min(rows * (kRowCost + kLookupCost), (table_rows / 2 + rows) * kRowCost);
 }

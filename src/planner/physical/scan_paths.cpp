@@ -17,7 +17,7 @@ namespace {
 /// The selectivity of a join condition assumes that most outer values find no row if the outer column has more distinct
 /// values. But a query typically selects the outer rows that do have matches, such as the dates on which there were
 /// sales. Returns the factor that corrects for this.
-double partner_factor(const LogicalScan& scan, const Expr& condition, const Estimator& estimator) {
+double match_factor(const LogicalScan& scan, const Expr& condition, const Estimator& estimator) {
     const OperatorSpec* op = condition.kind == ExprKind::kFunction ? condition.call().op : nullptr;
     if (!op || op->kind != OperatorSpec::Kind::kEqual) return 1;
     const Expr *own = condition.children[0].get(), *outer = condition.children[1].get();
@@ -37,7 +37,7 @@ struct ScanCandidates {
     PathSearch& search;
     std::optional<OrderKey> first_key = {};  // of the wanted order, if the parent stops early
     std::vector<AccessPath> paths = {};
-    double lookup_factor = 1;  // see partner_factor(); for the last condition
+    double lookup_factor = 1;  // see match_factor(); for the last condition
 
     void find_paths() {
         paths = access_paths(op, conditions, search.estimator);
@@ -57,7 +57,7 @@ struct ScanChoice {
     std::size_t position = 0;  // in ScanCandidates::paths
     bool reverse = false;
     bool index_only = false;
-    double fetched_share = 1;  // see fetched_share()
+    double fetched_fraction = 1;  // see fetched_fraction()
 };
 
 bool is_covered(const LogicalScan& scan, const ConditionList& conditions, const AccessPath& path) {
@@ -98,9 +98,9 @@ bool is_enabled(const AccessPath& path, const PlanMethods& methods) {
 }
 
 /// Returns the fraction of an index range whose rows are fetched; see PhysicalScan::entry_filter.
-double fetched_share(const LogicalScan& scan, const ConditionList& conditions,
-                     const AccessPath& path, const Estimator& estimator) {
-    if (!path.index || path.unique_lookup || path.distance || may_be_away(*scan.table)) return 1;
+double fetched_fraction(const LogicalScan& scan, const ConditionList& conditions,
+                        const AccessPath& path, const Estimator& estimator) {
+    if (!path.index || path.unique_lookup || path.distance || may_be_remote(*scan.table)) return 1;
     ConditionList tested;
     for (std::size_t i = 0; i < conditions.size(); ++i) {
         if (std::ranges::count(path.consumed, i) + std::ranges::count(path.implied, i) > 0)
@@ -126,7 +126,7 @@ void add_costs(const LogicalScan& scan, const AccessPath& path, const ScanChoice
         out.startup_cost = out.total_cost = (path.index ? 2 : 1) * kLookupCost * miss_factor;
     } else if (path.search) {
         out.startup_cost = path.search->rows.cost;
-        out.total_cost = out.startup_cost + named_rows_cost(path.selectivity, table_rows);
+        out.total_cost = out.startup_cost + bitmap_fetch_cost(path.selectivity, table_rows);
     } else {
         // A skip scan finds its ranges before it reads them.
         out.startup_cost =
@@ -138,7 +138,7 @@ void add_costs(const LogicalScan& scan, const AccessPath& path, const ScanChoice
             out.total_cost +=
                 rows * std::max(kEntryCost * miss_factor,
                                 kRowCost * miss_factor +
-                                    choice.fetched_share * row_fetch_cost(table_rows));
+                                    choice.fetched_fraction * row_fetch_cost(table_rows));
         else if (by_rows || choice.reverse || path.range.skips_first)
             out.total_cost += rows * kRowCost;
         else
@@ -154,8 +154,8 @@ void add_search_for_first_row(const ScanCandidates& candidates, const ScanChoice
     if (path.unique_lookup ||
         path.consumed.size() + path.implied.size() == candidates.conditions.size())
         return;
-    const double skipped = share_before_first_match(candidates.op, candidates.conditions, path,
-                                                    choice.reverse, candidates.search.methods.eval);
+    const double skipped = fraction_before_first_match(
+        candidates.op, candidates.conditions, path, choice.reverse, candidates.search.methods.eval);
     const double table_rows = candidates.search.estimator.table_rows(candidates.op);
     // The skipped part of an index has none of the matching rows to fetch.
     double cost_without_matches = out.total_cost - out.startup_cost;
@@ -239,7 +239,7 @@ PhysicalPtr scan_node(ScanCandidates& candidates, const ScanChoice& choice,
     scan->alias = op.alias;
     scan->index = path.index;
     scan->unique_lookup = path.unique_lookup;
-    scan->by_place = path.by_place;
+    scan->by_ctid = path.by_ctid;
     scan->index_only = choice.index_only;
     scan->reverse = choice.reverse;
     for (const ScanColumn& column : op.columns) {
@@ -284,7 +284,7 @@ PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGo
     conditions.insert(conditions.end(), goal.conditions.begin(), goal.conditions.end());
     if (goal.stops_early && !goal.order.empty()) candidates->first_key = goal.order[0];
     if (goal.conditions.size() == 1)
-        candidates->lookup_factor = partner_factor(op, *goal.conditions[0], search.estimator);
+        candidates->lookup_factor = match_factor(op, *goal.conditions[0], search.estimator);
     candidates->find_paths();
     const std::vector<AccessPath>& paths = candidates->paths;
 
@@ -306,13 +306,13 @@ PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGo
         ScanChoice choice{i, order.reverse,
                           search.methods.index_only_scan && is_covered(op, conditions, path)};
         if (!choice.index_only && (order.sorted_keys > 0 || !path.consumed.empty()))
-            choice.fetched_share = fetched_share(op, conditions, path, search.estimator);
+            choice.fetched_fraction = fetched_fraction(op, conditions, path, search.estimator);
         PathProperties properties{
             .rows = std::max(1.0, table_rows * selectivity),
             .sorted_keys = order.sorted_keys,
             .is_parameterized = std::ranges::any_of(
                 path.consumed, [&](std::size_t position) { return position >= own.size(); }),
-            .remote_scans = may_be_away(*op.table) ? 1.0 : 0.0,
+            .remote_scans = may_be_remote(*op.table) ? 1.0 : 0.0,
             .is_key_lookup = path.unique_lookup,
             .has_open_range = order.has_open_range};
         const bool is_risky = goal.stops_early && order.sorted_keys > 0 && !path.unique_lookup &&
@@ -336,7 +336,7 @@ PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGo
         if (!choice.reverse && !is_risky) continue;
         properties.sorted_keys = 0;
         properties.has_open_range = false;
-        offer({i, false, choice.index_only, choice.fetched_share});
+        offer({i, false, choice.index_only, choice.fetched_fraction});
     }
     return set;
 }

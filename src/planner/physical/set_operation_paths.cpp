@@ -56,7 +56,7 @@ PathGoal goal_of_arm(const LogicalSetOperation& op, std::size_t arm, const PathG
                      ConditionList& kept, PathSearch& search) {
     ColumnSources sources(op, search);
     for (std::size_t i = 0; i < op.columns.size(); ++i)
-        if (op.is_append() || has_one_form(op.columns[i].type))
+        if (op.is_append() || equality_implies_identity(op.columns[i].type))
             sources.add(op.columns[i].id,
                         *search.keep(make_column(op.inputs[arm][i], op.columns[i].type)));
     kept.clear();

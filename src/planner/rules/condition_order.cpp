@@ -187,8 +187,8 @@ ExprPtr disjunction(std::vector<std::vector<ExprPtr>> arms) {
     for (std::vector<ExprPtr>& arm : arms) {
         ExprPtr part = conjunction(std::move(arm));
         auto is_it = [&](const ExprPtr& other) { return same_expr(*part, *other); };
-        constexpr std::size_t kMostCompared = 32;
-        if (parts.size() > kMostCompared || volatility_of(*part) == Volatility::kVolatile ||
+        constexpr std::size_t kMaxCompared = 32;
+        if (parts.size() > kMaxCompared || volatility_of(*part) == Volatility::kVolatile ||
             std::ranges::none_of(parts, is_it))
             parts.push_back(std::move(part));
     }

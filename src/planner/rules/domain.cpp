@@ -12,7 +12,7 @@ namespace {
 constexpr Type kKeyType{type_oid::kInt8};
 
 /// Returns whether equal values of the column's type are always identical.
-bool is_its_identity(const OutputColumn& column) {
+bool equal_values_are_identical(const OutputColumn& column) {
     const Oid type = column.type.oid;
     return compare_as_integers(type, type) || type == type_oid::kBool || type == type_oid::kUuid ||
            type == type_oid::kText || type == type_oid::kVarchar;
@@ -71,8 +71,8 @@ Domain::Domain(const LogicalOp& outer, std::vector<OutputColumn> values, std::se
       unread_(std::move(unread)),
       cte_(context.next_id++),
       key_(context.new_column(kKeyType, "key")),
-      shares_keys_(std::ranges::all_of(values_, is_its_identity)) {
-    context.outer.learn_definition(*define(outer.clone()));
+      shares_keys_(std::ranges::all_of(values_, equal_values_are_identical)) {
+    context.outer.register_cte(*define(outer.clone()));
 }
 
 /// The columns of the WITH query are the key, the values, and the other outer columns that are read.
@@ -124,7 +124,7 @@ Domain::Keyed Domain::scan() {
         keyed.values[value.id] =
             rows->columns.emplace_back(context_.new_column(value.type, "domain." + value.name));
     auto once = std::make_unique<LogicalAggregate>();
-    for (const OutputColumn& column : rows->columns) once->groups.push_back(passed_on(column));
+    for (const OutputColumn& column : rows->columns) once->groups.push_back(pass_through(column));
     keyed.plan = std::move(rows);
     if (!shares_keys_) return keyed;
     once->children.push_back(std::move(keyed.plan));
@@ -231,10 +231,10 @@ Domain::Keyed Domain::put_above(LogicalPtr op, Keyed rows) {
     read_values(rows, *op);
     if (op->kind == LogicalKind::kProject) {
         auto& items = static_cast<LogicalProject&>(*op).items;
-        items.push_back(passed_on(rows.key));
-        for (const auto& [outer, value] : rows.values) items.push_back(passed_on(value));
+        items.push_back(pass_through(rows.key));
+        for (const auto& [outer, value] : rows.values) items.push_back(pass_through(value));
     } else if (op->kind == LogicalKind::kAggregate) {
-        static_cast<LogicalAggregate&>(*op).groups.push_back(passed_on(rows.key));
+        static_cast<LogicalAggregate&>(*op).groups.push_back(pass_through(rows.key));
         rows.values.clear();
     } else if (op->kind == LogicalKind::kWindow) {
         static_cast<LogicalWindow&>(*op).window.partition.push_back(make_column(rows.key));

@@ -38,7 +38,7 @@ std::optional<OutputColumn> stored_form_of_project(LogicalProject& project, Colu
         std::ranges::find(project.items, id, [](const ProjectItem& one) { return one.column.id; });
     if (item == project.items.end() || item->expr->kind != ExprKind::kColumn) return std::nullopt;
     std::optional<OutputColumn> stored = stored_form_below(project, item->expr->column(), context);
-    if (stored) project.items.push_back(passed_on(*stored));
+    if (stored) project.items.push_back(pass_through(*stored));
     return stored;
 }
 
@@ -78,7 +78,7 @@ std::optional<OutputColumn> add_stored_form(LogicalOp& op, ColumnId id, RuleCont
     }
 }
 
-bool asks_for_compression(const Expr& expr) {
+bool is_compression_call(const Expr& expr) {
     return expr.kind == ExprKind::kFunction && !expr.call().function->routine &&
            expr.call().function->spec->oid == kColumnCompressionFunction &&
            expr.children[0]->kind == ExprKind::kColumn;
@@ -91,7 +91,7 @@ void expose_compression(LogicalPtr& root, RuleContext& context) {
     std::vector<Expr*> calls;
     for_each_expr(*root, [&](ExprPtr& expr) {
         walk(*expr, [&](const Expr& node) {
-            if (asks_for_compression(node)) calls.push_back(const_cast<Expr*>(&node));
+            if (is_compression_call(node)) calls.push_back(const_cast<Expr*>(&node));
         });
     });
     for (Expr* call : calls) {

@@ -10,7 +10,7 @@ namespace aerolith {
 namespace {
 
 /// Smaller inputs are not parallelized anyway.
-constexpr double kLeastDistinctRows = 20000;
+constexpr double kMinDistinctRows = 20000;
 
 /// Returns the column that all aggregates apply DISTINCT to, or null if the rule does not apply to all of them.
 const Expr* distinct_column(const LogicalAggregate& aggregate) {
@@ -38,7 +38,7 @@ void group_distinct(LogicalPtr& root, RuleContext& context) {
         std::ranges::count(output_columns(outer.child()), column->column()) == 0 ||
         std::ranges::count(output_columns(outer), column->column()) > 0)
         return;
-    if (context.estimator_for(outer).rows(outer.child()) < kLeastDistinctRows) return;
+    if (context.estimator_for(outer).rows(outer.child()) < kMinDistinctRows) return;
     auto inner = std::make_unique<LogicalAggregate>();
     for (ProjectItem& group : outer.groups) {
         ExprPtr value = make_column(group.column.id, group.expr->type);

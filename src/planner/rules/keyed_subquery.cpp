@@ -50,7 +50,7 @@ ExprPtr two_rows(Type type, RuleContext& context) {
 
 /// The select-list expression is evaluated per outer row, because some rows may never need it.
 std::optional<KeyedSubquery> keyed_scalar(const Expr& subquery, LogicalPtr plan,
-                                          bool is_always_asked, Domain& domain,
+                                          bool is_always_evaluated, Domain& domain,
                                           const LogicalOp& outer, RuleContext& context) {
     const ColumnId result = subquery.get<SubqueryCall>().columns[0];
     ExprPtr value = make_column(result, subquery.type);
@@ -61,8 +61,9 @@ std::optional<KeyedSubquery> keyed_scalar(const Expr& subquery, LogicalPtr plan,
         value = std::move(items[0].expr);
         plan = LogicalPtr(std::move(plan->children[0]));
     }
-    if (!domain.depends(*plan) || !(domain.can_enter(*plan, outer) ||
-                                    (is_always_asked && fails_only_at_top(*plan, domain, outer))))
+    if (!domain.depends(*plan) ||
+        !(domain.can_enter(*plan, outer) ||
+          (is_always_evaluated && fails_only_at_top(*plan, domain, outer))))
         return std::nullopt;
     const bool has_a_row = is_ungrouped(*plan), has_no_more = has_one_row_at_most(*plan);
     Domain::Keyed rows = domain.push_into(std::move(plan));
@@ -103,7 +104,7 @@ std::optional<KeyedSubquery> keyed_test(const SubqueryCall& call, LogicalPtr pla
     Domain::Keyed rows = domain.push_into(std::move(plan));
     if (comparison) domain.read_values(rows, comparison);
     auto groups = make_above<LogicalAggregate>(std::move(rows.plan));
-    groups->groups.push_back(passed_on(rows.key));
+    groups->groups.push_back(pass_through(rows.key));
     ExprPtr value = unary(ExprKind::kIsNotNull, make_column(rows.key));
     if (comparison) {
         const bool is_all = call.kind == SubqueryKind::kAll;
@@ -123,7 +124,7 @@ std::optional<KeyedSubquery> keyed_test(const SubqueryCall& call, LogicalPtr pla
 void rename_columns(KeyedSubquery& keyed, RuleContext& context) {
     const std::vector<ColumnId> inner = output_columns(*keyed.rows.plan);
     auto project = make_above<LogicalProject>(std::move(keyed.rows.plan));
-    project->items.push_back(passed_on(keyed.rows.key));
+    project->items.push_back(pass_through(keyed.rows.key));
     rewrite(keyed.value, [&](ExprPtr& node) {
         if (node->kind != ExprKind::kColumn || std::ranges::count(inner, node->column()) == 0)
             return;
@@ -135,7 +136,7 @@ void rename_columns(KeyedSubquery& keyed, RuleContext& context) {
 
 }  // namespace
 
-std::optional<KeyedSubquery> KeyedSubquery::of(const Expr& subquery, bool is_always_asked,
+std::optional<KeyedSubquery> KeyedSubquery::of(const Expr& subquery, bool is_always_evaluated,
                                                Domain& domain, const LogicalOp& outer,
                                                RuleContext& context) {
     const auto& call = subquery.get<SubqueryCall>();
@@ -144,7 +145,7 @@ std::optional<KeyedSubquery> KeyedSubquery::of(const Expr& subquery, bool is_alw
     apply_rules_before(simplify_outer_joins, plan, context);
     std::optional<KeyedSubquery> keyed =
         call.kind == SubqueryKind::kScalar
-            ? keyed_scalar(subquery, std::move(plan), is_always_asked, domain, outer, context)
+            ? keyed_scalar(subquery, std::move(plan), is_always_evaluated, domain, outer, context)
             : keyed_test(call, std::move(plan), domain, outer, context);
     if (keyed) rename_columns(*keyed, context);
     return keyed;

@@ -9,9 +9,9 @@ struct KeyedSubquery {
     Domain::Keyed rows;
     ExprPtr value;  ///< over the join's columns
 
-    /// Rewrites `subquery`, or returns nullopt if that is not possible (see Domain::can_enter()). `is_always_asked`
+    /// Rewrites `subquery`, or returns nullopt if that is not possible (see Domain::can_enter()). `is_always_evaluated`
     /// means that every outer row evaluates the subquery, so its aggregates are allowed to fail.
-    static std::optional<KeyedSubquery> of(const Expr& subquery, bool is_always_asked,
+    static std::optional<KeyedSubquery> of(const Expr& subquery, bool is_always_evaluated,
                                            Domain& domain, const LogicalOp& outer,
                                            RuleContext& context);
 };

@@ -1,5 +1,5 @@
-#include "planner/rules/rule.h"
 #include "common/name_list.h"
+#include "planner/rules/rule.h"
 
 namespace aerolith {
 namespace {
@@ -30,7 +30,7 @@ constexpr Rule kRules[] = {
 using Rewritten = std::map<std::vector<ColumnId>, std::shared_ptr<LogicalOp>>;
 
 void apply_to_subqueries(LogicalOp& op, RuleContext& context, Rewritten& rewritten) {
-    if (op.kind == LogicalKind::kCte) context.outer.learn_definition(static_cast<LogicalCte&>(op));
+    if (op.kind == LogicalKind::kCte) context.outer.register_cte(static_cast<LogicalCte&>(op));
     for_each_expr(op, [&](ExprPtr& expr) {
         walk(*expr, [&](const Expr& node) {
             if (node.kind != ExprKind::kSubquery) return;

@@ -86,8 +86,8 @@ void expand_any(ExprPtr& expr) {
                 values.push_back(make_constant(
                     Value::from(element, type_info(element.oid).physical, at.datum())));
     }
-    constexpr std::size_t kMost = 256;
-    if (values.empty() || values.size() > kMost) return;
+    constexpr std::size_t kMax = 256;
+    if (values.empty() || values.size() > kMax) return;
     for (ExprPtr& value : values)
         value = call_operator(*any.op, expr->children[0]->clone(), std::move(value));
     expr = make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(values));

@@ -70,7 +70,7 @@ void place_filter(LogicalPtr& op, Conditions conditions) {
 }
 
 /// Moves from `below` to `above` the conditions that could raise an error before an inner condition that stays above.
-void keep_behind(Conditions& below, Conditions& above) {
+void hold_back_failing(Conditions& below, Conditions& above) {
     int innermost = 0;
     for (const PushedCondition& condition : above) innermost = std::max(innermost, condition.level);
     const auto waiting =
@@ -169,7 +169,7 @@ void push_past(LogicalPtr& op, const std::vector<ProjectItem>& items,
             is_movable(expr) && !reads_any(expr, fixed) && (in_one_place || !depth.is_unsafe(expr));
         (moves ? below : above).push_back(std::move(condition));
     }
-    keep_behind(below, above);
+    hold_back_failing(below, above);
     for (PushedCondition& condition : below) substitute(condition.expr, items);
     push(op->children.front(), std::move(below), depth);
     place_filter(op, std::move(above));
@@ -191,7 +191,7 @@ void push_free(LogicalPtr& op, Conditions conditions, Depth depth) {
     Conditions below, above;
     for (PushedCondition& condition : conditions)
         (is_movable(*condition.expr) ? below : above).push_back(std::move(condition));
-    keep_behind(below, above);
+    hold_back_failing(below, above);
     if (op->kind == LogicalKind::kLockRows) {
         auto& recheck = static_cast<LogicalLockRows&>(*op).recheck;
         for (const PushedCondition& condition : below) recheck.push_back(condition.expr->clone());
@@ -206,14 +206,15 @@ void push_into_groups(LogicalPtr& op, const std::vector<ExprPtr>& keys, Conditio
                       Depth depth) {
     std::set<ColumnId> others = columns_of(*op);
     for (const ExprPtr& key : keys)
-        if (key->kind == ExprKind::kColumn && has_one_form(key->type)) others.erase(key->column());
+        if (key->kind == ExprKind::kColumn && equality_implies_identity(key->type))
+            others.erase(key->column());
     Conditions below, above;
     for (PushedCondition& condition : conditions) {
         const Expr& expr = *condition.expr;
         const bool moves = is_movable(expr) && !depth.is_unsafe(expr) && !reads_any(expr, others);
         (moves ? below : above).push_back(std::move(condition));
     }
-    keep_behind(below, above);
+    hold_back_failing(below, above);
     push(op->children.front(), std::move(below), depth);
     place_filter(op, std::move(above));
 }
@@ -227,7 +228,8 @@ void push_into_arms(LogicalPtr& op, Conditions conditions, Depth depth) {
     const bool all_are_copied = std::ranges::all_of(conditions, is_copied);
     std::set<ColumnId> ambiguous;
     for (const OutputColumn& column : append.columns)
-        if (!append.is_append() && !has_one_form(column.type)) ambiguous.insert(column.id);
+        if (!append.is_append() && !equality_implies_identity(column.type))
+            ambiguous.insert(column.id);
     Conditions below, above;
     for (PushedCondition& condition : conditions) {
         const Expr& expr = *condition.expr;
@@ -236,7 +238,7 @@ void push_into_arms(LogicalPtr& op, Conditions conditions, Depth depth) {
             (is_copied(condition) && !depth.is_unsafe(expr) && !reads_any(expr, ambiguous));
         (moves ? below : above).push_back(std::move(condition));
     }
-    keep_behind(below, above);
+    hold_back_failing(below, above);
     for (std::size_t arm = 0; arm < op->children.size(); ++arm) {
         std::vector<ProjectItem> items;
         items.reserve(append.columns.size());

@@ -11,7 +11,7 @@ namespace {
 /// Follows one column of a change's old rows down to the scans that produce it.
 class ColumnOrigins {
   public:
-    explicit ColumnOrigins(const ValueNeeds& needs) : needs_(needs) {}
+    explicit ColumnOrigins(const RequiredValues& needs) : needs_(needs) {}
 
     /// Returns false if an operator or a table on the way needs the value.
     bool find(LogicalOp& op, ColumnId id) {
@@ -86,7 +86,7 @@ class ColumnOrigins {
         return is_found;
     }
 
-    const ValueNeeds& needs_;
+    const RequiredValues& needs_;
     std::vector<std::pair<LogicalScan*, ColumnId>> scans_;
 };
 
@@ -101,7 +101,7 @@ void skip_in_change(LogicalModify& change, RowMark& mark,
     add_candidates(mark);
     for (const auto& member : members) add_candidates(member->mark);
     if (candidates.empty()) return;
-    ValueNeeds needs(change);
+    RequiredValues needs(change);
     for (const auto& member : members) needs.add_table(*member);
     for (const auto& [id, name] : candidates) {
         ColumnOrigins origins(needs);

@@ -17,9 +17,9 @@ namespace {
 
 /// Estimated factors: costs assume full chunks, but a subquery runs for single rows.
 constexpr double kSubqueryRunFactor = 3, kJoinedRowCost = 0.3;
-constexpr double kLeastOuterRows = 4;
+constexpr double kMinOuterRows = 4;
 /// The minimum total cost of all runs. Below it, planning the alternative would take longer than it could save.
-constexpr double kLeastKeyedCost = 2000;
+constexpr double kMinKeyedCost = 2000;
 
 bool is_join_tree(const LogicalOp& op) {
     if (op.kind == LogicalKind::kFilter) return is_join_tree(op.child());
@@ -51,10 +51,10 @@ bool reads_tables(const LogicalOp& op) {
 }
 
 /// Returns whether every evaluation of `expr` also evaluates `part`.
-bool always_asks(const Expr& expr, const Expr& part) {
+bool always_evaluates(const Expr& expr, const Expr& part) {
     return &expr == &part || (expr.kind == ExprKind::kFunction &&
                               std::ranges::any_of(expr.children, [&](const ExprPtr& argument) {
-                                  return always_asks(*argument, part);
+                                  return always_evaluates(*argument, part);
                               }));
 }
 
@@ -121,7 +121,7 @@ class AggregateUnnester {
             if (tree.inputs[0] != &op) return unnest_conditions(op, tree, wants_all);
         }
         if (op->kind == LogicalKind::kCte)
-            context_.outer.learn_definition(static_cast<LogicalCte&>(*op));
+            context_.outer.register_cte(static_cast<LogicalCte&>(*op));
         const bool reads_all =
             (op->kind == LogicalKind::kSort || op->kind == LogicalKind::kAggregate) &&
             (wants_all || !has_correlation(*op) || !can_stream(*op));
@@ -167,15 +167,15 @@ class AggregateUnnester {
     }
 
     /// Replaces the subqueries in `expr` by expressions over new joins, which are appended to `joins`.
-    void take_subqueries(ExprPtr& expr, bool is_always_asked, const LogicalOp& input, double rows,
-                         std::vector<Join>& joins) {
-        if (rows < kLeastOuterRows) return;
+    void take_subqueries(ExprPtr& expr, bool is_always_evaluated, const LogicalOp& input,
+                         double rows, std::vector<Join>& joins) {
+        if (rows < kMinOuterRows) return;
         rewrite(expr, [&](ExprPtr& node) {
             if (node->kind != ExprKind::kSubquery || reads_no_columns(*node)) return;
             ExprPtr value = as_groups(node->get<SubqueryCall>(), input, rows, joins);
             if (!value)
-                value = as_keyed(*node, is_always_asked && always_asks(*expr, *node), input, rows,
-                                 joins);
+                value = as_keyed(*node, is_always_evaluated && always_evaluates(*expr, *node),
+                                 input, rows, joins);
             if (!value) return;
             node = std::move(value);
             fold_expression(node, context_.eval);
@@ -191,7 +191,7 @@ class AggregateUnnester {
         return std::move(std::get<GroupedSubquery>(joins.emplace_back(*std::move(grouped))).value);
     }
 
-    ExprPtr as_keyed(const Expr& subquery, bool is_always_asked, const LogicalOp& input,
+    ExprPtr as_keyed(const Expr& subquery, bool is_always_evaluated, const LogicalOp& input,
                      double rows, std::vector<Join>& joins) {
         const auto& call = subquery.get<SubqueryCall>();
         std::set<ColumnId> read;
@@ -202,7 +202,7 @@ class AggregateUnnester {
         std::optional<Domain> domain = domain_of(*call.plan, read, input);
         if (!domain) return nullptr;
         std::optional<KeyedSubquery> keyed =
-            KeyedSubquery::of(subquery, is_always_asked, *domain, input, context_);
+            KeyedSubquery::of(subquery, is_always_evaluated, *domain, input, context_);
         if (!keyed ||
             !is_cheaper(*domain, keyed->rows, *call.plan, rows, call.kind == SubqueryKind::kExists))
             return nullptr;
@@ -221,7 +221,7 @@ class AggregateUnnester {
         if (!join.lateral || !is_join_tree(join.child(0))) return;
         const double rows = rows_of(join.child(0));
         const LogicalOp &outer = join.child(0), &inner = join.child(1);
-        if (rows < kLeastOuterRows) return;
+        if (rows < kMinOuterRows) return;
         std::optional<Domain> domain = domain_of(inner, free_columns(inner), outer);
         if (!domain || !domain->can_enter(inner, outer)) return;
         Domain::Keyed keyed = domain->push_into(inner.clone());
@@ -260,7 +260,7 @@ class AggregateUnnester {
         LogicalPtr correlated = plan.clone();
         apply_rules(correlated, context_);
         const double runs = rows * cost_of(*correlated) / (ends_early ? rows_of(*correlated) : 1);
-        if (may_loop && runs < kLeastKeyedCost) return false;
+        if (may_loop && runs < kMinKeyedCost) return false;
         apply_rules(keyed.plan, context_);
         return !may_loop || domain.cost(rows) + cost_of(*keyed.plan) < runs;
     }

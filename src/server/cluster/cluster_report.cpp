@@ -20,7 +20,7 @@ struct NodeRow {
     std::string node, address, role, state, labels;
     bool is_leader = false, is_self = false, connected = false;
 
-    bool is_kept_out() const { return state == "quarantined" || state == "convicted"; }
+    bool is_excluded() const { return state == "quarantined" || state == "convicted"; }
     std::string remarks() const {
         std::string text;
         for (auto [holds, word] :
@@ -54,19 +54,22 @@ void print_nodes(const std::vector<NodeRow>& nodes) {
 
 void print_lost_majority(std::size_t there, std::size_t voters) {
     fmt::print(
-        "only {} of them {} reachable from the queried node, and {} are needed.\n" "Writes are blocked until then: start the missing nodes, or repair the network.\n" "To read this node's local data:  PGOPTIONS='-c read_from=local' psql ...\n" "If they are permanently lost:    aerolith cluster recover --help\n",
+        "only {} of them {} reachable from the queried node, and {} are needed.\n"
+        "Writes are blocked until then: start the missing nodes, or repair the network.\n"
+        "To read this node's local data:  PGOPTIONS='-c read_from=local' psql ...\n"
+        "If they are permanently lost:    aerolith cluster recover --help\n",
         there, there == 1 ? "is" : "are", voters / 2 + 1);
 }
 
-void print_meaning(const std::vector<NodeRow>& nodes) {
+void print_fault_tolerance(const std::vector<NodeRow>& nodes) {
     std::size_t voters = 0, there = 0, kept_out = 0;
     bool has_leader = false;
     for (const NodeRow& node : nodes) {
         has_leader = has_leader || node.is_leader;
         if (node.role != "voter") continue;
         ++voters;
-        kept_out += node.is_kept_out();
-        there += node.connected && !node.is_kept_out();
+        kept_out += node.is_excluded();
+        there += node.connected && !node.is_excluded();
     }
     fmt::print("\n{} voter{}: ", voters, voters == 1 ? "" : "s");
     if (there <= voters / 2) return print_lost_majority(there, voters);
@@ -77,12 +80,15 @@ void print_meaning(const std::vector<NodeRow>& nodes) {
     else if (there == voters)
         fmt::print("the cluster cannot tolerate a node failure; three voters tolerate one.\n");
     else
-        fmt::print("while {} {}, the cluster cannot tolerate another failure.\n", voters - there == 1 ? "one is" : "some are", kept_out > 0 ? "excluded" : "unreachable");
+        fmt::print("while {} {}, the cluster cannot tolerate another failure.\n",
+                   voters - there == 1 ? "one is" : "some are",
+                   kept_out > 0 ? "excluded" : "unreachable");
     if (!has_leader) fmt::print("The queried node currently knows of no leader.\n");
     for (const NodeRow& node : nodes)
-        if (!node.connected && !node.is_kept_out())
+        if (!node.connected && !node.is_excluded())
             fmt::print(
-                "Node {} is not connected. If it does not come back, add a replacement node and run\n"
+                "Node {} is not connected. If it does not come back, add a replacement node and "
+                "run\n"
                 "  aerolith cluster decommission --node {}\n",
                 node.node, node.node);
 }
@@ -101,11 +107,12 @@ Status print_cluster_status(const NodeClientOptions& options) {
     if (std::ranges::none_of(nodes, &NodeRow::is_leader) &&
         !TRY(client.query(kRemovedQuery)).empty()) {
         fmt::print(
-            "The queried node has been removed from its cluster: connect to another node.\n" "You can stop this node and delete its data directory.\n");
+            "The queried node has been removed from its cluster: connect to another node.\n"
+            "You can stop this node and delete its data directory.\n");
         return {};
     }
     print_nodes(nodes);
-    print_meaning(nodes);
+    print_fault_tolerance(nodes);
     return {};
 }
 
@@ -113,11 +120,12 @@ Status decommission_node(const NodeClientOptions& options, std::uint64_t node) {
     NodeClient client = TRY(NodeClient::connect(options));
     TRY(client.query("SELECT aerolith.remove_node($1)", {std::to_string(node)}));
     fmt::print(
-        "Node {} has left the cluster. You can stop its process and delete its data directory.\n" "A replacement node needs a new node number.\n\n",
+        "Node {} has left the cluster. You can stop its process and delete its data directory.\n"
+        "A replacement node needs a new node number.\n\n",
         node);
     const std::vector<NodeRow> nodes = TRY(ask_for_nodes(client));
     print_nodes(nodes);
-    print_meaning(nodes);
+    print_fault_tolerance(nodes);
     return {};
 }
 
@@ -126,7 +134,9 @@ Status change_node(const NodeClientOptions& options, std::uint64_t node, NodeCha
         const char *statement, *done;
     };
     constexpr Words kWords[] = {
-        {"DRAIN", "is drained: it leads no Raft group and accepts no new clients; existing sessions continue"},
+        {"DRAIN",
+         "is drained: it leads no Raft group and accepts no new clients; existing sessions "
+         "continue"},
         {"RESUME", "accepts clients again and can become a leader"},
         {"QUARANTINE", "is quarantined: the other nodes ignore its messages"},
         {"END QUARANTINE", "is no longer quarantined"},
@@ -137,7 +147,7 @@ Status change_node(const NodeClientOptions& options, std::uint64_t node, NodeCha
     fmt::print("Node {} {}.\n\n", node, words.done);
     const std::vector<NodeRow> nodes = TRY(ask_for_nodes(client));
     print_nodes(nodes);
-    print_meaning(nodes);
+    print_fault_tolerance(nodes);
     return {};
 }
 

@@ -15,12 +15,16 @@ constexpr int kIdentityDays = 3650;
 Result<std::unique_ptr<DirectoryLock>> hold_directory(Disk& disk, const std::string& path) {
     TRY(DataDirectory::check_format(disk, path));
     if (TRY(disk.exists(path + "/cluster")))
-        return error(SqlState::kObjectNotInPrerequisiteState,
-                     "data directory \"{}\" already belongs to a cluster node: \"{}/cluster\" exists", path, path).hint("Choose another directory.");
+        return error(
+                   SqlState::kObjectNotInPrerequisiteState,
+                   "data directory \"{}\" already belongs to a cluster node: \"{}/cluster\" exists",
+                   path, path)
+            .hint("Choose another directory.");
     TRY(disk.create_directories(path));
     std::unique_ptr<DirectoryLock> lock = TRY(disk.try_lock(path + "/lock"));
     if (lock) return lock;
-    return error(SqlState::kObjectInUse, "a server is running in data directory \"{}\"", path).hint("Stop the server first.");
+    return error(SqlState::kObjectInUse, "a server is running in data directory \"{}\"", path)
+        .hint("Stop the server first.");
 }
 
 Status check_empty(Disk& disk, const std::string& path) {
@@ -51,7 +55,8 @@ Result<CertificatePair> make_or_read_authority(Disk& disk, const NodeSetup& setu
     const std::string cluster = TRY(cluster_of_authority(authority.certificate_pem));
     if (cluster == setup.cluster) return authority;
     return error(SqlState::kObjectNotInPrerequisiteState,
-                 "the certificate authority in \"{}\" belongs to another cluster, \"{}\"", directory, cluster)
+                 "the certificate authority in \"{}\" belongs to another cluster, \"{}\"",
+                 directory, cluster)
         .hint("Choose another directory with --ca.");
 }
 
@@ -74,7 +79,7 @@ Status write_identity(Disk& disk, const NodeSetup& setup, const CertificatePair&
 
 }  // namespace
 
-Status set_up_founder(const NodeSetup& setup) {
+Status set_up_first_node(const NodeSetup& setup) {
     umask(0077);
     Disk& disk = system_disk();
     TRY(check_cluster_name(setup.cluster));
@@ -91,7 +96,8 @@ Status set_up_joining_node(NodeSetup& setup) {
     CertificatePair authority = TRY(read_authority(disk, setup.authority_directory));
     setup.cluster = TRY(cluster_of_authority(authority.certificate_pem));
     if (setup.peers.contains(setup.node))
-        return error(SqlState::kInvalidParameterValue, "node {} cannot be its own peer", setup.node).hint("Use --peer to name nodes that are already in the cluster.");
+        return error(SqlState::kInvalidParameterValue, "node {} cannot be its own peer", setup.node)
+            .hint("Use --peer to name nodes that are already in the cluster.");
     std::unique_ptr<DirectoryLock> lock = TRY(hold_directory(disk, setup.data_directory));
     TRY(check_empty(disk, setup.data_directory));
     return write_identity(disk, setup, authority, false);

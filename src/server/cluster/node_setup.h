@@ -22,7 +22,7 @@ struct NodeSetup {
 
 /// Sets up the first node of a new cluster, in a new directory or in that of a stopped standalone server, whose data is
 /// kept. Creates the certificate authority if it does not exist.
-Status set_up_founder(const NodeSetup& setup);
+Status set_up_first_node(const NodeSetup& setup);
 /// Sets up an additional node in a new or empty directory. Sets `setup.cluster` from the CA certificate.
 Status set_up_joining_node(NodeSetup& setup);
 

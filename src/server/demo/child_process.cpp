@@ -106,7 +106,7 @@ bool ChildProcess::reap() {
     return true;
 }
 
-std::string ChildProcess::how_it_ended() const {
+std::string ChildProcess::exit_description() const {
     if (WIFSIGNALED(status_)) return fmt::format("signal {}", WTERMSIG(status_));
     return fmt::format("exit code {}", WEXITSTATUS(status_));
 }

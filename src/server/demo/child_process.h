@@ -28,7 +28,7 @@ class ChildProcess {
     /// Collects the exit status without blocking. Returns true only on the call that finds that the process has exited.
     bool reap();
     /// Describes the exit status after reap(), for example "exit code 1" or "signal 9".
-    std::string how_it_ended() const;
+    std::string exit_description() const;
 
   private:
     ChildProcess(pid_t process, int output) : process_(process), output_(output) {}

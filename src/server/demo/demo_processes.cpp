@@ -16,10 +16,10 @@ namespace {
 
 std::vector<std::string> start_arguments(const DemoCluster& cluster, const DemoNode& node) {
     std::vector<std::string> arguments{"aerolith",     "start",
-            "--data-dir",   node.data_directory,
-            "--port",       std::to_string(node.port),
-            "--http-port",  std::to_string(node.http_port),
-            "--socket-dir", cluster.socket_directory};
+                                       "--data-dir",   node.data_directory,
+                                       "--port",       std::to_string(node.port),
+                                       "--http-port",  std::to_string(node.http_port),
+                                       "--socket-dir", cluster.socket_directory};
     arguments.insert(arguments.end(), cluster.node_options.begin(), cluster.node_options.end());
     return arguments;
 }
@@ -50,7 +50,8 @@ class DemoRun {
                 if (child.process.reap()) ended(child);
         }
         if (signals_heard_ == 0)
-            return Error(SqlState::kSystemError, "all nodes of the demo cluster have exited unexpectedly");
+            return Error(SqlState::kSystemError,
+                         "all nodes of the demo cluster have exited unexpectedly");
         say("all nodes have stopped");
         return {};
     }
@@ -119,8 +120,8 @@ class DemoRun {
     void ended(Child& child) {
         take_output(child);
         if (signals_heard_ > 0) return;
-        say(fmt::format("node {} has exited ({}). To restart it, run:\n  {}",
-                        child.node.number, child.process.how_it_ended(),
+        say(fmt::format("node {} has exited ({}). To restart it, run:\n  {}", child.node.number,
+                        child.process.exit_description(),
                         command_line(start_arguments(cluster_, child.node))));
     }
 

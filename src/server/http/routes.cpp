@@ -7,30 +7,31 @@ constexpr std::string_view kConsolePage =
 #include "console_page.inc"
     ;
 
-HttpAnswer readiness(Instance& instance) {
+HttpResponse readiness(Instance& instance) {
     const Status ready = instance.check_ready();
-    return ready.ok() ? HttpAnswer{200, "ready\n"}
-                      : HttpAnswer{503, ready.error().message() + "\n"};
+    return ready.ok() ? HttpResponse{200, "ready\n"}
+                      : HttpResponse{503, ready.error().message() + "\n"};
 }
 
-HttpAnswer scraped_metrics(Instance& instance) {
+HttpResponse scraped_metrics(Instance& instance) {
     return {200, prometheus_text(node_metrics(instance.parts())),
             "text/plain; version=0.0.4; charset=utf-8"};
 }
 
-HttpAnswer cluster_status(Instance& instance) {
+HttpResponse cluster_status(Instance& instance) {
     return {200, status_json(instance.parts()), "application/json"};
 }
 
-HttpAnswer console_page(Instance&) {
+HttpResponse console_page(Instance&) {
     return {200, std::string(kConsolePage), "text/html; charset=utf-8"};
 }
 
-HttpAnswer after_login(Instance& instance, const HttpLogin& login,
-                       HttpAnswer (*answer)(Instance&)) {
+HttpResponse after_login(Instance& instance, const HttpLogin& login,
+                         HttpResponse (*answer)(Instance&)) {
     const Result<bool> allowed =
         login.user.empty() ? Result<bool>(false) : instance.may_monitor(login.user, login.password);
-    if (!allowed.ok()) return {503, "could not check the login: the role catalog could not be read\n"};
+    if (!allowed.ok())
+        return {503, "could not check the login: the role catalog could not be read\n"};
     if (*allowed) return answer(instance);
     return {401, "log in with the password of a superuser or of a member of pg_monitor\n"};
 }
@@ -38,17 +39,17 @@ HttpAnswer after_login(Instance& instance, const HttpLogin& login,
 }  // namespace
 
 std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool with_console) {
-    const auto when_open = [&instance](HttpAnswer (*answer)(Instance&), bool needs_login) {
+    const auto when_open = [&instance](HttpResponse (*answer)(Instance&), bool needs_login) {
         return [&instance, answer, needs_login](const HttpLogin& login) {
             Instance* open = instance.load();
-            if (!open) return HttpAnswer{503, "the database system is starting up\n"};
+            if (!open) return HttpResponse{503, "the database system is starting up\n"};
             return needs_login ? after_login(*open, login, answer) : answer(*open);
         };
     };
     std::vector<HttpRoute> routes{
         {"/health",
          [](const HttpLogin&) {
-             return HttpAnswer{200, "alive\n"};
+             return HttpResponse{200, "alive\n"};
          }},
         {"/ready", when_open(readiness, false)},
         {"/metrics", when_open(scraped_metrics, false)},

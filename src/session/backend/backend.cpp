@@ -57,7 +57,7 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
     if (spec.name == "default_text_search_config" && transaction_.is_open() && catalog_.current() &&
         !settings_.is_restoring()) {
         const Result<std::vector<std::string>> name =
-            split_name(value, Named::kInSchema, database_name());
+            split_name(value, NameKind::kInSchema, database_name());
         if (!name.ok() ||
             !get_text_search_object(fts::kRegconfig, *name, catalog(), search_path()).ok())
             return error(SqlState::kInvalidParameterValue,
@@ -93,7 +93,7 @@ Status Backend::catalog_changed() {
 void Backend::notice(Diagnostic diagnostic) {
     if (!process_.client) return;
     log_.report(diagnostic, process_.use.text);
-    if (!settings_.client_hears(diagnostic.severity)) return;
+    if (!settings_.is_sent_to_client(diagnostic.severity)) return;
     eval_.return_home();
     process_.client->notice(diagnostic);
 }
@@ -120,7 +120,7 @@ ExecContext Backend::exec_context(const Snapshot& snapshot) {
     context.pending_list_bytes = settings_.hot().pending_list_bytes;
     context.internal = &constraints_;
     context.use = &process_.use;
-    context.keeps_foreign_keys = settings_.hot().keeps_foreign_keys;
+    context.enforces_foreign_keys = settings_.hot().enforces_foreign_keys;
     context.cluster = process_.node.storage->cluster();
     context.fragments = &process_.node.fragments;
     context.folder = process_.node.folder.get();
@@ -149,14 +149,14 @@ double Backend::stored_bytes(const RelationDescriptor& table) {
 }
 
 double Backend::segment_bytes() {
-    return static_cast<double>(storage().store().segments().most_bytes());
+    return static_cast<double>(storage().store().segments().max_bytes());
 }
 
 JobOrigin Backend::job_origin() {
     JobOrigin origin{
         database(), session_role(), current_role(), {}, std::string(frame_.utility_text)};
     for (const SettingSpec* spec : settings_.chosen())
-        if (spec->context == SettingContext::kUser && is_of_session(*spec))
+        if (spec->context == SettingContext::kUser && is_session_scoped(*spec))
             origin.settings.push_back({std::string(spec->name), settings_.value(spec->name)});
     return origin;
 }
@@ -177,13 +177,13 @@ Status Backend::terminate_sessions_in(Oid database) {
     return {};
 }
 
-Status Backend::commit_beside(const CatalogChange& change, CancelToken* cancel) {
-    constexpr std::chrono::seconds kMostPatience{10};
+Status Backend::commit_separately(const CatalogChange& change, CancelToken* cancel) {
+    constexpr std::chrono::seconds kMaxTimeout{10};
     TransactionManager& transactions = process_.transactions();
     const std::unique_ptr<SessionSlot> slot = transactions.attach_session(process_.id, cancel);
     eval_.return_home();
     const CancelTimer timer(process_.executor, slot->cancel(),
-                            cancel ? std::chrono::seconds() : kMostPatience);
+                            cancel ? std::chrono::seconds() : kMaxTimeout);
     const std::unique_ptr<Transaction> transaction = transactions.begin(*slot);
     TRY(transaction->begin_statement());
     CatalogStore store(*transaction, process_.database);

@@ -81,7 +81,7 @@ class Backend final : public StatementContext {
     const std::string& data_directory() override { return process_.node.options.data_directory; }
     Oid session_role() override { return roles_.session_role(); }
     void become(Oid role) override { roles_.borrow(role); }
-    std::string_view& role_pinned_by() override { return role_pinned_by_; }
+    std::string_view& role_restriction() override { return role_pinned_by_; }
     std::vector<Oid> history_readers(Timestamp snapshot) override {
         return transaction_.history_readers(snapshot);
     }
@@ -91,20 +91,20 @@ class Backend final : public StatementContext {
     void notice(Diagnostic diagnostic) override;
     using StatementContext::notice;
     bool in_transaction_block() override {
-        return transaction_.state() == TransactionState::kBlock || frame_.is_in_string;
+        return transaction_.state() == TransactionState::kBlock || frame_.is_multi_statement;
     }
-    bool is_whole_transaction() override { return frame_.is_whole_transaction; }
-    Status try_out(const std::function<Status()>& work) override {
-        return transaction_.try_out(work);
+    bool is_sole_statement() override { return frame_.is_sole_statement; }
+    Status dry_run(const std::function<Status()>& work) override {
+        return transaction_.dry_run(work);
     }
-    Status commit_beside(const CatalogChange& change, CancelToken* cancel) override;
+    Status commit_separately(const CatalogChange& change, CancelToken* cancel) override;
     Status next_transaction() override;
     Status restart_transaction() override { return transaction_.restart(); }
     Result<std::uint64_t> run_plan(const PhysicalPlanPtr& plan, PushTarget& target) override;
     std::unique_ptr<ExecContext> make_exec_context() override;
     InternalQueries& internal_queries() override { return constraints_; }
     Result<Oid> temporary_schema() override;
-    void forget_sequence_on_commit(Oid sequence, std::uint32_t generation) override {
+    void discard_sequence_on_commit(Oid sequence, std::uint32_t generation) override {
         transaction_.forget_on_commit({sequence, generation});
     }
     Result<SettingChange> read_setting(const ast::SetStatement& statement) override;
@@ -112,7 +112,7 @@ class Backend final : public StatementContext {
     int sessions_in(Oid database) override;
     Status terminate_sessions_in(Oid database) override;
     Status check_routine(const FunctionDescriptor& function) override;
-    bool take_table(Oid table) override { return tables_in_use_.take(table); }
+    bool claim_table_for_ddl(Oid table) override { return tables_in_use_.take(table); }
 
   private:
     Status setting_changed(const SettingSpec& spec, const std::string& value);

@@ -1,7 +1,7 @@
 #include "session/backend/constraint_queries.h"
 
-#include "ddl/access/acting_as.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/stored_expressions.h"
 #include "executor/triggers/row_triggers.h"
@@ -51,8 +51,8 @@ class AsTableOwner {
         : backend_(backend),
           caller_(backend.current_role()),
           viewer_(backend.roles().keep_as_viewer()),
-          pinned_(backend.role_pinned_by()) {
-        if (backend.role_pinned_by().empty()) backend.role_pinned_by() = kDefinerFunction;
+          pinned_(backend.role_restriction()) {
+        if (backend.role_restriction().empty()) backend.role_restriction() = kDefinerFunction;
         if (table.owner != caller_) backend.become(table.owner);
     }
     ~AsTableOwner() {
@@ -120,8 +120,8 @@ Result<PreparedPtr> ConstraintQueries::cached_statement(std::string_view sql,
     prepared->is_query = true;
     prepared->generated = std::move(generated);
     TRY(plan_prepared(*prepared, backend_));
-    constexpr std::size_t kMost = 256;
-    if (internal_statements_.size() >= kMost) internal_statements_.clear();
+    constexpr std::size_t kMax = 256;
+    if (internal_statements_.size() >= kMax) internal_statements_.clear();
     internal_statements_[key] = prepared;
     return prepared;
 }
@@ -189,13 +189,13 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
     return prepared->kind == ast::StatementKind::kSelect ? rows.rows : context.rows_affected;
 }
 
-Status ConstraintQueries::run_past(const PastQuery& query, const ExecContext& outer,
+Status ConstraintQueries::run_past(const HistoricalQuery& query, const ExecContext& outer,
                                    PushTarget& target) {
     Prepared prepared;
     // The enclosing statement owns the syntax tree.
     prepared.raw = {{std::shared_ptr<void>(), query.syntax}, prepared.kind};
     prepared.is_query = true;
-    prepared.past_reads = PastReads::kStatement;
+    prepared.as_of_mode = AsOfMode::kStatement;
     prepared.variables = query.variables.get();
     for (const Value& value : outer.parameters) prepared.parameters.push_back(value.type().oid);
     if (query.variables) prepared.parameters = query.variables->parameter_types();
@@ -220,9 +220,9 @@ Result<TriggerOutcome> ConstraintQueries::fire(const TriggerCall& call) {
     return backend_.routines().fire(call);
 }
 
-Chunk ConstraintQueries::fire_quietly(const TriggerCall& call, const Chunk* before,
+Chunk ConstraintQueries::fire_batched(const TriggerCall& call, const Chunk* before,
                                       const Chunk& after) {
-    return backend_.routines().fire_quietly(call, before, after);
+    return backend_.routines().fire_batched(call, before, after);
 }
 
 bool ConstraintQueries::has_deferred_events(Oid table) {
@@ -246,17 +246,17 @@ Status ConstraintQueries::settle_deferred(bool all) {
         const std::optional<ForeignKeyEvent> event =
             with_present_definitions(queued, backend_.catalog());
         if (!event) return {};
-        TRY(settle_foreign_key(*event, *this, backend_.format(), true));
+        TRY(process_constraint_event(*event, *this, backend_.format(), true));
         return deferred_.add(take_events());
     }));
-    if (backend_.transaction_state().savepoint_depth() == 0) TRY(deferred_.forget_settled());
+    if (backend_.transaction_state().savepoint_depth() == 0) TRY(deferred_.discard_settled());
     return {};
 }
 
 Status ConstraintQueries::with_safe_search_path(const std::function<Status()>& work) {
     const Oid caller = backend_.roles().viewer(), owner = backend_.current_role();
     if (caller == kInvalidOid || authority_of(backend_).owns(caller, owner)) return work();
-    const ActingAs restricted(owner, backend_);
+    const ScopedRoleSwitch restricted(owner, backend_);
     TRY(restricted.use_safe_search_path());
     return work();
 }

@@ -29,7 +29,8 @@ class ConstraintQueries final : public InternalQueries {
     Result<std::uint64_t> inspect(std::vector<Oid> tables, std::string_view sql,
                                   std::vector<Value> parameters,
                                   std::vector<Value>* first_row) override;
-    Status run_past(const PastQuery& query, const ExecContext& outer, PushTarget& target) override;
+    Status run_past(const HistoricalQuery& query, const ExecContext& outer,
+                    PushTarget& target) override;
     bool is_deferred(const ConstraintDescriptor& constraint) override;
     Result<bool> hold(ForeignKeyUse& use) override;
     Status with_safe_search_path(const std::function<Status()>& work) override;
@@ -39,13 +40,13 @@ class ConstraintQueries final : public InternalQueries {
     bool has_deferred_events(Oid table) override;
     Status defer(ForeignKeyEvent event) override;
     Result<TriggerOutcome> fire(const TriggerCall& call) override;
-    Chunk fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after) override;
+    Chunk fire_batched(const TriggerCall& call, const Chunk* before, const Chunk& after) override;
     bool is_deferred(const TriggerDescriptor& trigger) override;
 
     /// Parses and plans server-generated SQL, and caches the result by text and parameter types.
     Result<PreparedPtr> cached_statement(std::string_view sql, const std::vector<Value>& parameters,
                                          GeneratedFor generated = {});
-    void forget_statements() { internal_statements_.clear(); }
+    void clear_statement_cache() { internal_statements_.clear(); }
 
     DeferredChecks& deferred() { return deferred_; }
     /// Runs the queued checks of constraints that are no longer deferred. With `all`, at the end of the transaction,

@@ -80,7 +80,7 @@ Status SessionCatalog::mark_newer_indexes() {
     // An index that this transaction builds contains the newest rows, not those of its snapshot.
     const bool may_have_built = has_own_changes_ && process_.transactions().visible() > *snapshot;
     if (snapshot->value >= catalog_->read_at() && !may_have_built) return {};
-    catalog_ = for_older_snapshot(catalog_, *TRY(at(*snapshot)));
+    catalog_ = catalog_for_older_snapshot(catalog_, *TRY(at(*snapshot)));
     return {};
 }
 
@@ -121,7 +121,7 @@ void SessionCatalog::resolve_search_path() {
         name.clear();
         const SchemaDescriptor* schema = catalog_->find_schema(wanted);
         // Skip schemas on which the role lacks USAGE.
-        if (schema && (Authority(*catalog_, process_.database).on(process_.role, *schema, own) &
+        if (schema && (AccessChecker(*catalog_, process_.database).on(process_.role, *schema, own) &
                        privilege::kUsage)) {
             if (std::ranges::count(search_path_, schema->oid) > 0) return;
             has_catalog = has_catalog || schema->oid == kPgCatalogSchema;

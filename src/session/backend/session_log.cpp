@@ -62,8 +62,8 @@ std::string duration_text(std::int64_t nanos) {
     return fmt::format("duration: {:.3f} ms", static_cast<double>(nanos) / 1e6);
 }
 
-bool has_taken(std::int64_t nanos, std::int64_t least_millis) {
-    return least_millis >= 0 && nanos >= least_millis * 1'000'000;
+bool has_taken(std::int64_t nanos, std::int64_t min_millis) {
+    return min_millis >= 0 && nanos >= min_millis * 1'000'000;
 }
 
 }  // namespace

@@ -6,7 +6,7 @@ namespace aerolith {
 
 void SessionRoles::borrow(Oid role) {
     process_.role = role;
-    bool superuser = Authority(*catalog_.current(), process_.database).is_superuser(role);
+    bool superuser = AccessChecker(*catalog_.current(), process_.database).is_superuser(role);
     settings_.set_internal("is_superuser", superuser ? "on" : "off");
     catalog_.resolve_search_path();
 }
@@ -29,7 +29,7 @@ Status SessionRoles::set_role(const std::string& name) {
     if (name == "none" && !catalog_.current()) return {};
     const Oid role = name == "none" ? kInvalidOid : TRY(role_named(name));
     if (role != kInvalidOid && !settings_.is_restoring() &&
-        !Authority(*catalog_.current(), process_.database).is_member(session_role_, role)) {
+        !AccessChecker(*catalog_.current(), process_.database).is_member(session_role_, role)) {
         return error(SqlState::kInsufficientPrivilege, "permission denied to set role \"{}\"",
                      name);
     }
@@ -42,7 +42,7 @@ Status SessionRoles::set_session_authorization(const std::string& name) {
     if (!catalog_.current()) return {};
     const Oid role = TRY(role_named(name));
     if (role != login_role_ && !settings_.is_restoring() &&
-        !Authority(*catalog_.current(), process_.database).is_superuser(login_role_)) {
+        !AccessChecker(*catalog_.current(), process_.database).is_superuser(login_role_)) {
         return error(SqlState::kInsufficientPrivilege,
                      "permission denied to set session authorization \"{}\"", name);
     }
@@ -53,11 +53,11 @@ Status SessionRoles::set_session_authorization(const std::string& name) {
 
 bool SessionRoles::is_superuser() const {
     if (!catalog_.current()) return settings_.boolean("is_superuser");
-    return Authority(*catalog_.current(), process_.database).is_superuser(process_.role);
+    return AccessChecker(*catalog_.current(), process_.database).is_superuser(process_.role);
 }
 
 bool SessionRoles::may_see(const SettingSpec& spec) const {
-    return !is_restricted(spec) || Authority(*catalog_.current(), process_.database)
+    return !is_restricted(spec) || AccessChecker(*catalog_.current(), process_.database)
                                        .owns(process_.role, kReadAllSettingsRole);
 }
 
@@ -70,7 +70,7 @@ Result<std::string> SessionRoles::shown_setting(const SettingSpec& spec) const {
 
 bool SessionRoles::may_show(Oid relation, std::span<const std::int16_t> columns) {
     const RelationPtr table = catalog_.current()->relation(relation);
-    const Authority authority(*catalog_.current(), process_.database);
+    const AccessChecker authority(*catalog_.current(), process_.database);
     const auto may_read = [&](Oid role) {
         if (has_row_security(*table, role, authority)) return false;
         if (authority.on(role, *table) & privilege::kSelect) return true;

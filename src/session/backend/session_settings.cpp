@@ -39,7 +39,7 @@ Status SessionSettings::start(const DatabaseDescriptor& database, const RoleDesc
     process_.slot->set_deadlock_timeout(std::chrono::milliseconds(integer("deadlock_timeout")));
     set_internal("config_file", process_.node.setting_files->main_file());
     for (const auto& [name, value] : process_.node.options.shown_options) set_internal(name, value);
-    follow_files();
+    apply_reloaded_files();
     auto take = [&](const std::vector<std::string>& settings, SettingSource source) {
         for (const std::string& setting : settings) {
             const std::size_t equals = setting.find('=');
@@ -63,7 +63,7 @@ Status SessionSettings::start(const DatabaseDescriptor& database, const RoleDesc
     return {};
 }
 
-void SessionSettings::follow_files() {
+void SessionSettings::apply_reloaded_files() {
     const std::uint64_t generation = process_.node.setting_files->generation();
     if (std::exchange(files_generation_, generation) == generation) return;
     take_from_files(process_.node.setting_files->values());
@@ -92,7 +92,7 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
         hot_.reads_from_follower = value != "leader";
         hot_.reads_without_leader = value == "local";
     }
-    if (spec.name == "session_replication_role") hot_.keeps_foreign_keys = value != "replica";
+    if (spec.name == "session_replication_role") hot_.enforces_foreign_keys = value != "replica";
     if (spec.name == "aerolith.query_cache") hot_.caches_queries = value == "on";
     if (spec.name == "row_security") hot_.row_security = value == "on";
     if (spec.name == "standard_conforming_strings") hot_.strings_have_escapes = value == "off";
@@ -167,7 +167,7 @@ void SessionSettings::show_transaction(const TransactionOptions& options,
     shown_options_ = options;
 }
 
-bool SessionSettings::client_hears(Severity severity) const {
+bool SessionSettings::is_sent_to_client(Severity severity) const {
     static constexpr std::string_view kLevels[] = {
         "debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice", "warning", "error"};
     const std::string& least = value("client_min_messages");

@@ -23,7 +23,7 @@ struct HotSettings {
     bool parallel = true;
     bool reads_from_follower = false;
     bool reads_without_leader = false;  // read_from = local; implies reads_from_follower
-    bool keeps_foreign_keys = true;
+    bool enforces_foreign_keys = true;
     bool row_security = true;
     bool caches_queries = true;
     bool strings_have_escapes = false;
@@ -48,7 +48,7 @@ class SessionSettings final : public Settings {
     Status start(const DatabaseDescriptor& database, const RoleDescriptor& role);
     /// Applies the configuration files if they have been reloaded.
     /// REQUIRES: no transaction is open.
-    void follow_files();
+    void apply_reloaded_files();
 
     const HotSettings& hot() const { return hot_; }
     /// Returns a number that changes with every setting that binding or planning may have read,
@@ -59,7 +59,7 @@ class SessionSettings final : public Settings {
     /// Returns the names and values for the ParameterStatus messages at startup.
     std::vector<std::pair<std::string, std::string>> reported() const;
     /// Returns whether client_min_messages allows a message of `severity` to be sent to the client.
-    bool client_hears(Severity severity) const;
+    bool is_sent_to_client(Severity severity) const;
 
     /// Updates transaction_isolation, transaction_read_only and transaction_deferrable to match `options`.
     /// `uncommitted` is true if READ UNCOMMITTED was requested; nullopt keeps the previous choice.

@@ -14,7 +14,7 @@ void SessionStatistics::end_transaction(bool committed) {
     NodeCounters& counters = process_.node.counters;
     NodeCounters::count(committed ? counters.commits : counters.rollbacks);
     if (committed) process_.node.table_sizes->rows_written(counts_.all_written());
-    process_.node.cluster_sessions.reset_counts_elsewhere(counts_.end(committed));
+    process_.node.cluster_sessions.reset_counts_on_other_nodes(counts_.end(committed));
 }
 
 void SessionStatistics::begin_statement(const StatementShape& shape) {
@@ -52,7 +52,8 @@ void SessionStatistics::reset(Oid relation) {
     // Keep the counters of changes since the last ANALYZE, which a reset does not make obsolete.
     const CountSet which = ~(bit_of(Count::kGrowth) | bit_of(Count::kChanged));
     process_.node.counts.reset({process_.database, relation}, which);
-    process_.node.cluster_sessions.reset_counts_elsewhere({{process_.database, relation, which}});
+    process_.node.cluster_sessions.reset_counts_on_other_nodes(
+        {{process_.database, relation, which}});
     process_.node.counts.add({process_.database},
                              {{Count::kLastReset, system_clock().wall_micros()}});
     seen_.reset();

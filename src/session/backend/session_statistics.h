@@ -28,7 +28,7 @@ class SessionStatistics {
     /// Returns the counters of `object`, summed over all nodes. They are cached until the transaction ends, unless
     /// stats_fetch_consistency is none.
     Counts seen(const CountedObject& object);
-    void forget_seen() { seen_.reset(); }
+    void clear_cached_counts() { seen_.reset(); }
     /// Resets the counters of `relation` on all nodes. With kInvalidOid, resets those of the session's database and all
     /// its relations.
     void reset(Oid relation);

@@ -2,12 +2,12 @@
 
 #include "catalog/authority.h"
 #include "common/assert.h"
+#include "common/fast_paths.h"
 #include "common/scoped_value.h"
 #include "session/backend/backend.h"
 #include "session/backend/temporary_tables.h"
 #include "session/run/queries.h"
 #include "types/datetime/epoch.h"
-#include "common/fast_paths.h"
 
 namespace aerolith {
 namespace {
@@ -24,7 +24,7 @@ Status SessionTransaction::ensure() {
     if (transaction_) return {};
     BackendProcess& process = backend_.process();
     SessionSettings& settings = backend_.settings();
-    settings.follow_files();
+    settings.apply_reloaded_files();
     transaction_ = process.transactions().begin(*process.slot, settings.hot().default_options);
     settings.show_transaction(settings.hot().default_options, settings.hot().default_uncommitted);
     backend_.catalog_state().begin_transaction(*transaction_);
@@ -96,7 +96,7 @@ std::vector<Oid> SessionTransaction::history_readers(Timestamp snapshot) const {
 }
 
 Status SessionTransaction::check_not_in_past(std::string_view action) const {
-    const Authority authority(backend_.catalog(), backend_.database());
+    const AccessChecker authority(backend_.catalog(), backend_.database());
     for (Oid reader : history_readers(transaction_->snapshot().timestamp))
         if (!authority.is_superuser(reader))
             return error(SqlState::kInsufficientPrivilege,
@@ -135,8 +135,9 @@ Status SessionTransaction::commit_written() noexcept {
     options.synchronous = backend_.settings().hot().synchronous_commit;
     options.notifications = backend_.notifications().begin_commit();
     const Waiting waiting(transaction_->has_writes() ? WaitEvent::kCommit : WaitEvent::kNone);
-    options.lends_thread =
-        transaction_->has_writes() && backend_.process().executor.has_one_client() && is_enabled(FastPath::kInlineCommit);
+    options.lends_thread = transaction_->has_writes() &&
+                           backend_.process().executor.has_one_client() &&
+                           is_enabled(FastPath::kInlineCommit);
     Status committed = options.lends_thread ? commit_away(*transaction_, options, backend_)
                                             : transaction_->commit(options);
     if (committed.ok() && transaction_->log_index() != 0)
@@ -251,7 +252,7 @@ Result<std::size_t> SessionTransaction::find_savepoint(std::string_view name) co
     return error(SqlState::kInvalidSavepointSpecification, "savepoint \"{}\" does not exist", name);
 }
 
-Status SessionTransaction::try_out(const std::function<Status()>& work) {
+Status SessionTransaction::dry_run(const std::function<Status()>& work) {
     const ScopedValue<Client*> nobody(backend_.process().client, nullptr);
     return attempt(work, false);
 }

@@ -19,8 +19,8 @@ class Backend;
 enum class TransactionState : std::uint8_t {
     kIdle,
     kImplicit,  ///< ends with the statement or query string, or at Sync
-    kBlock,  ///< started by BEGIN
-    kFailed,  ///< an aborted block that waits for ROLLBACK
+    kBlock,     ///< started by BEGIN
+    kFailed,    ///< an aborted block that waits for ROLLBACK
 };
 
 /// Manages a session's transaction and savepoints. Notifies the session's other components when the transaction begins,
@@ -52,10 +52,10 @@ class SessionTransaction {
     void rollback() noexcept;
     /// Handles a failed statement: rolls back an implicit transaction, or marks a block as failed.
     void abort_statement() noexcept;
-    /// The next three methods implement next_transaction(), restart_transaction() and try_out() of StatementContext.
+    /// The next three methods implement next_transaction(), restart_transaction() and dry_run() of StatementContext.
     Status next();
     Status restart();
-    Status try_out(const std::function<Status()>& work);
+    Status dry_run(const std::function<Status()>& work);
     /// Runs `work` in a savepoint. Undoes its catalog changes unless it succeeds and `keeps` is true.
     Status attempt(const std::function<Status()>& work, bool keeps);
 

@@ -1,7 +1,7 @@
 #include "session/backend/temporary_tables.h"
 
-#include "ddl/access/acting_as.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/tables/referencing.h"
@@ -20,7 +20,7 @@ Status empty_table(const RelationPtr& table, Backend& backend) {
                 .detail(fmt::format("Table \"{}\" references \"{}\", but they do not have the same "
                                     "ON COMMIT setting.",
                                     use.table->name, table->name));
-    const ActingAs owner(table->owner, backend);  // index expressions are evaluated
+    const ScopedRoleSwitch owner(table->owner, backend);  // index expressions are evaluated
     const std::unique_ptr<ExecContext> context = backend.make_exec_context();
     TableWriter writer(table, *context);
     return scan_rows(table, backend,

@@ -10,21 +10,24 @@ namespace {
 Result<ClusterNode*> cluster_for(Backend& session) {
     ClusterNode* cluster = session.storage().cluster();
     if (!cluster)
-        return error(SqlState::kObjectNotInPrerequisiteState, "this node is not a member of a cluster").hint("Run `aerolith cluster init` to create a cluster from this node's data.");
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "this node is not a member of a cluster")
+            .hint("Run `aerolith cluster init` to create a cluster from this node's data.");
     return cluster;
 }
 
 Result<RaftNode> node_number(const Value& argument) {
     const std::int64_t number = argument.as<std::int64_t>();
     if (number > 0) return static_cast<RaftNode>(number);
-    return error(SqlState::kInvalidParameterValue, "invalid node id {}: node ids start at 1", number);
+    return error(SqlState::kInvalidParameterValue, "invalid node id {}: node ids start at 1",
+                 number);
 }
 
 Result<Value> transfer_leadership(Backend& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session));
     const bool of_group = arguments.size() == 2;
     const auto group =
-        of_group ? static_cast<std::uint64_t>(arguments[0].as<std::int64_t>()) : kLocalGroup;
+        of_group ? static_cast<std::uint64_t>(arguments[0].as<std::int64_t>()) : kSystemGroup;
     const RaftNode node = TRY(node_number(arguments.back()));
     return Value::boolean(
         TRY(cluster->administration().transfer_leadership(group, node, &session.cancel_token())));

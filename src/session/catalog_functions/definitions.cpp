@@ -58,7 +58,7 @@ std::string index_column_options(Backend& session, const IndexColumn& column) {
 }
 
 Result<Value> get_index_definition(Backend& session, const std::vector<Value>& arguments) {
-    Catalog::IndexPlace place = session.catalog().listed_index(oid_at(arguments, 0));
+    Catalog::IndexLocation place = session.catalog().listed_index(oid_at(arguments, 0));
     if (!place.index) return no_text();
     std::int32_t number = arguments.size() > 1 ? arguments[1].as<std::int32_t>() : 0;
     bool pretty = arguments.size() > 2 && arguments[2].as<bool>();

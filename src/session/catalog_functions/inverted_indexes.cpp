@@ -31,7 +31,7 @@ Result<std::size_t> posting_bytes(const IndexDescriptor& index, PostingKind kind
 Result<Value> clean_pending_list(Backend& session, const std::vector<Value>& arguments) {
     constexpr std::size_t kPageBytes = 8192;
     const Oid oid = oid_at(arguments, 0);
-    const Catalog::IndexPlace place = session.catalog().index(oid);
+    const Catalog::IndexLocation place = session.catalog().index(oid);
     if (!place.index)
         return error(SqlState::kWrongObjectType, "\"{}\" is not an index",
                      session.eval().relation_name(oid));

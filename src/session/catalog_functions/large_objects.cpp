@@ -14,7 +14,7 @@ using OpenObject = OpenLargeObjects::Descriptor;
 /// The modes of lo_open(), INV_WRITE and INV_READ. Write mode also allows reading.
 constexpr std::int32_t kForWriting = 0x20000, kForReading = 0x40000;
 /// The maximum size of one bytea value.
-constexpr std::int64_t kMostRead = (1 << 30) - 5;
+constexpr std::int64_t kMaxRead = (1 << 30) - 5;
 
 Oid object_oid(const Value& value) {
     return static_cast<Oid>(value.as<std::int32_t>());
@@ -47,7 +47,7 @@ Status require_writable(std::string_view function, Backend& session) {
 }
 
 Status check_target(std::int64_t target, std::string_view what) {
-    if (target >= 0 && target <= LargeObjectStore::kMostBytes) return {};
+    if (target >= 0 && target <= LargeObjectStore::kMaxBytes) return {};
     return error(SqlState::kInvalidParameterValue, "invalid large object {} target: {}", what,
                  target);
 }
@@ -59,7 +59,7 @@ Snapshot seen_by(const OpenObject& open, LargeObjectStore& objects) {
 Status write_at(Oid object, std::int64_t offset, std::string_view bytes,
                 LargeObjectStore& objects) {
     const auto size = static_cast<std::int64_t>(bytes.size());
-    if (offset + size > LargeObjectStore::kMostBytes)
+    if (offset + size > LargeObjectStore::kMaxBytes)
         return error(SqlState::kInvalidParameterValue,
                      "invalid large object write request size: {}", size);
     return objects.write(object, offset, bytes);
@@ -67,7 +67,7 @@ Status write_at(Oid object, std::int64_t offset, std::string_view bytes,
 
 Result<std::string> read_at(const Snapshot& snapshot, Oid object, std::int64_t offset,
                             std::int64_t size, LargeObjectStore& objects) {
-    if (size > kMostRead)
+    if (size > kMaxRead)
         return Error(SqlState::kProgramLimitExceeded, "large object read request is too large");
     return objects.read(snapshot, object, offset, size);
 }

@@ -14,7 +14,7 @@ const CallByName& calls() {
     static const CallByName instance = [] {
         CallByName all;
         for (auto family : {definition_functions(),
-                            program_functions(),
+                            routine_definition_functions(),
                             cursor_calls(),
                             event_trigger_calls(),
                             visibility_functions(),

@@ -49,7 +49,7 @@ Result<std::int32_t> change_bits(Backend& session, const std::vector<Value>& arg
     const RelationPtr relation =
         session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
     if (!relation) return 0;
-    const std::uint8_t events = TRY(possible_changes(*relation, column, arguments.back().as<bool>(),
+    const std::uint8_t events = TRY(updatable_events(*relation, column, arguments.back().as<bool>(),
                                                      session.bind_environment()));
     return (events & TriggerDescriptor::kUpdate ? 4 : 0) |
            (events & TriggerDescriptor::kInsert ? 8 : 0) |

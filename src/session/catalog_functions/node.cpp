@@ -80,7 +80,7 @@ Result<std::int64_t> database_bytes(Backend& session, Oid database) {
 Result<Value> database_size(Backend& session, const std::vector<Value>& arguments) {
     const DatabaseDescriptor* database = TRY(database_named_by(arguments[0], session.catalog()));
     if (!database) return Value::null({type_oid::kInt8});
-    const Authority authority = authority_of(session);
+    const AccessChecker authority = authority_of(session);
     if (!(authority.on(session.current_role(), *database) & privilege::kConnect) &&
         !authority.acts_as(session.current_role(), kReadAllStatsRole))
         return error(SqlState::kInsufficientPrivilege, "permission denied for database {}",
@@ -112,7 +112,7 @@ Result<Value> relation_filenode(Backend& session, const std::vector<Value>& argu
     Oid node = kInvalidOid;
     if (const RelationPtr relation = session.catalog().relation(oid))
         node = file_node(*relation);
-    else if (const Catalog::IndexPlace place = session.catalog().index(oid); place.index)
+    else if (const Catalog::IndexLocation place = session.catalog().index(oid); place.index)
         node = file_node(*place.index, *place.table);
     if (node == kInvalidOid) return Value::null({type_oid::kOid});
     return Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(node));
@@ -229,7 +229,9 @@ Result<Value> is_false(Backend&, const std::vector<Value>&) {
 Result<Value> reload_configuration(Backend& session, const std::vector<Value>&) {
     // Reload synchronously, so that the next statement sees the new values.
     if (Status read = session.parts().setting_files->reload(); !read.ok())
-        session.notice(Severity::kWarning, "could not reload the configuration files, no changes were applied: " + read.error().message());
+        session.notice(Severity::kWarning,
+                       "could not reload the configuration files, no changes were applied: " +
+                           read.error().message());
     const std::function<void()>& reload = session.parts().options.reload;
     if (reload) reload();
     return Value::boolean(reload != nullptr);

@@ -15,7 +15,7 @@ struct TreeNode {
 
 /// Returns nullopt if the relation is neither partitioned nor a partition.
 std::optional<TreeNode> node_of(Oid oid, const Catalog& catalog) {
-    const Catalog::IndexPlace place = catalog.index(oid);
+    const Catalog::IndexLocation place = catalog.index(oid);
     const RelationPtr table = place.index ? place.table : catalog.relation(oid);
     if (!table) return std::nullopt;
     const Oid parent = place.index              ? place.index->parent

@@ -38,7 +38,7 @@ Result<std::vector<Question>> parse_questions(std::string_view text, Privileges 
         Question question;
         question.grantable = name.ends_with(kOption);
         if (question.grantable) name.resize(name.size() - kOption.size());
-        question.privilege = privilege_named(name) & allowed;
+        question.privilege = privilege_from_name(name) & allowed;
         if (!question.privilege && name != "RULE") {
             return error(SqlState::kInvalidParameterValue, "unrecognized privilege type: \"{}\"",
                          item);
@@ -82,7 +82,7 @@ Result<Oid> relation_of(Backend& session, const Value& value) {
                          : session.eval().relation_oid(value.as<std::string_view>());
 }
 
-Authority authority(Backend& session) {
+AccessChecker authority(Backend& session) {
     return {session.catalog(), session.database()};
 }
 

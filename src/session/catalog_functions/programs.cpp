@@ -246,7 +246,7 @@ Result<std::string> trigger_definition(Backend& session, const RelationDescripto
     return text + ")";
 }
 
-std::span<const CatalogFunction> program_functions() {
+std::span<const CatalogFunction> routine_definition_functions() {
     return kProgramFunctions;
 }
 

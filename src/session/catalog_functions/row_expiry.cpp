@@ -37,7 +37,7 @@ Result<Value> expire_rows(Backend& session, const std::vector<Value>& arguments)
     const RoleDescriptor* owner = catalog->role(table->owner);
     if (!owner)
         return error(SqlState::kUndefinedObject, "role {} was concurrently dropped", table->owner);
-    const std::unique_ptr<LastingJob> job =
+    const std::unique_ptr<DurableJob> job =
         make_expiry_job(*table, session.database(), false, session.storage());
     std::uint64_t deleted = 0;
     TRY(run_in_side_session(*catalog->databases().at(session.database()), *owner,

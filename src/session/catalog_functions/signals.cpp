@@ -8,7 +8,7 @@ namespace aerolith {
 
 Status check_may_stop(Backend& session, Oid owner, CancelReason reason) {
     const bool cancels = reason == CancelReason::kUserRequest;
-    const Authority authority(session.catalog(), session.database());
+    const AccessChecker authority(session.catalog(), session.database());
     const Oid role = session.current_role();
     if (authority.is_superuser(role)) return {};
     if (authority.is_superuser(owner)) {

@@ -53,7 +53,7 @@ Result<Value> nothing_to_do(Backend&, const std::vector<Value>&) {
 }
 
 Result<Value> clear_snapshot(Backend& session, const std::vector<Value>& arguments) {
-    session.statistics().forget_seen();
+    session.statistics().clear_cached_counts();
     return nothing_to_do(session, arguments);
 }
 

@@ -5,7 +5,7 @@
 #include "ddl/catalog/statistics_codec.h"
 #include "ddl/objects/database.h"
 #include "ddl/objects/objects.h"
-#include "ddl/sharding/row_places.h"
+#include "ddl/sharding/replica_placement.h"
 #include "ddl/sharding/sharding.h"
 #include "runtime/failpoint.h"
 #include "session/backend/backend.h"
@@ -165,7 +165,7 @@ class DatabaseCopier {
         for (const RelationDescriptor& table : image_.relations)
             if (table.has_rows() && session_.storage().cluster()) TRY(check_nodes(table, session_));
         for (const RelationDescriptor& table : image_.relations)
-            if (table.has_rows()) TRY(place_new_table(table, session_.catalog(), session_));
+            if (table.has_rows()) TRY(create_table_shards(table, session_.catalog(), session_));
         for (const RelationDescriptor& old : old_relations_)
             if (old.has_rows()) TRY(copier.add_table(old));
         return copier.run(source_, image_.database.oid);

@@ -2,7 +2,7 @@
 
 #include "backup/cluster_contents.h"
 #include "catalog/value_bytes.h"
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/catalog/large_object_store.h"
 #include "executor/rows/table_writer.h"
@@ -115,7 +115,7 @@ Status DataCopier::insert_translated(const StagedTable& tables) {
     // An index that is not valid may contradict the rows, and needs REINDEX in any case.
     auto table = std::make_shared<RelationDescriptor>(*tables.table);
     std::erase_if(table->indexes, [](const IndexDescriptor& index) { return !index.valid; });
-    const ActingAs owner(table->owner, session_);  // index expressions are evaluated
+    const ScopedRoleSwitch owner(table->owner, session_);  // index expressions are evaluated
     TRY(owner.use_safe_search_path());
     const std::unique_ptr<ExecContext> exec = session_.make_exec_context();
     TableWriter writer(table, *exec);

@@ -5,7 +5,7 @@
 #include "txn/sequences/sequence_manager.h"
 #include "types/array/array.h"
 #include "types/full_text/languages.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

@@ -4,7 +4,7 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/operator.h"
 #include "executor/overflow/overflow_reader.h"
-#include "executor/rows/row_place.h"
+#include "executor/rows/ctid.h"
 #include "executor/rows/table_format.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/stored/stored_trees.h"
@@ -56,8 +56,8 @@ class ExpiryFilter {
                 for (std::size_t row = 0; row < rows.size; ++row)
                     if (!times.ok() ||
                         (!times->is_null(row) && times->at(row).as<std::int64_t>() <= now))
-                        append_row_place(format_->table(), stored.key(first + row),
-                                         ctids.emplace_back());
+                        append_ctid(format_->table(), stored.key(first + row),
+                                    ctids.emplace_back());
                 return true;
             }));
         return {};

@@ -30,10 +30,10 @@ Status ExpiryScheduler::refresh_tables() {
     return {};
 }
 
-Result<std::vector<std::unique_ptr<LastingJob>>> ExpiryScheduler::due_jobs(
+Result<std::vector<std::unique_ptr<DurableJob>>> ExpiryScheduler::due_jobs(
     std::span<const StoredJob> stored, CancelToken& cancel) {
     constexpr std::size_t kMaxRunning = 4, kMaxRunningPerOwner = 2;
-    std::vector<std::unique_ptr<LastingJob>> due;
+    std::vector<std::unique_ptr<DurableJob>> due;
     if (!next_round_.passed()) return due;
     next_round_ = Deadline::after(std::chrono::seconds(1));
     const std::int64_t now = system_clock().wall_micros();

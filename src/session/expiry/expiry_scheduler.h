@@ -4,12 +4,12 @@
 
 #include "catalog/catalog.h"
 #include "jobs/cron_schedule.h"
-#include "jobs/lasting_job.h"
+#include "jobs/durable_job.h"
 #include "session/instance.h"
 
 namespace aerolith {
 
-/// Decides when each table's row expiry job starts. Not thread-safe: only the JobKeeper's thread uses it.
+/// Decides when each table's row expiry job starts. Not thread-safe: only the JobScheduler's thread uses it.
 class ExpiryScheduler {
   public:
     explicit ExpiryScheduler(Instance::Parts& node) : node_(node) {}
@@ -17,7 +17,7 @@ class ExpiryScheduler {
     /// Returns a new job for each table that is due and has no unfinished job, the most overdue first. A table's
     /// schedule counts from its last stored job or, if there is none, from when this node first saw the table. Also
     /// deletes all but the newest finished job of each table.
-    Result<std::vector<std::unique_ptr<LastingJob>>> due_jobs(std::span<const StoredJob> stored,
+    Result<std::vector<std::unique_ptr<DurableJob>>> due_jobs(std::span<const StoredJob> stored,
                                                               CancelToken& cancel);
 
   private:

@@ -1,8 +1,8 @@
 #include "session/expiry/row_expiry.h"
 
 #include "catalog/inheritance.h"
-#include "ddl/access/acting_as.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/dependency_lock.h"
 #include "executor/rows/table_format.h"
 #include "runtime/failpoint.h"
@@ -30,7 +30,7 @@ struct ExpiryProgress {
 
 class RowExpiry {
   public:
-    RowExpiry(LastingJob& job, Backend& session) : job_(job), session_(session) {}
+    RowExpiry(DurableJob& job, Backend& session) : job_(job), session_(session) {}
 
     Result<std::uint64_t> run() {
         session_.transaction_state().rollback();
@@ -164,7 +164,7 @@ class RowExpiry {
     }
 
     Status as_owner(const Work& work) {
-        const ActingAs owner(table_->owner, session_);
+        const ScopedRoleSwitch owner(table_->owner, session_);
         // The owner of the database can set its search path, and so choose what triggers call.
         const Oid database_owner = session_.catalog().databases().at(session_.database())->owner;
         if (!authority_of(session_).owns(database_owner, table_->owner))
@@ -188,7 +188,7 @@ class RowExpiry {
 
     std::vector<RelationPtr> family() {
         std::vector<RelationPtr> members =
-            descendants_of(table_->oid, session_.catalog(), Detaching::kLeftOut);
+            descendants_of(table_->oid, session_.catalog(), DetachPolicy::kLeftOut);
         members.push_back(table_);
         return members;
     }
@@ -225,7 +225,7 @@ class RowExpiry {
         return session_.cancel_token().check();
     }
 
-    LastingJob& job_;
+    DurableJob& job_;
     Backend& session_;
     ExpiryTask task_;
     ExpiryProgress progress_;
@@ -243,18 +243,18 @@ class RowExpiry {
 
 }  // namespace
 
-std::unique_ptr<LastingJob> make_expiry_job(const RelationDescriptor& table, Oid database,
+std::unique_ptr<DurableJob> make_expiry_job(const RelationDescriptor& table, Oid database,
                                             bool is_scheduled, NodeStorage& storage) {
     JobOrigin origin{database, table.owner, table.owner, {}, "row expiry: " + table.name};
-    return std::make_unique<LastingJob>(storage, std::string(kExpiryJob), table.name,
+    return std::make_unique<DurableJob>(storage, std::string(kExpiryJob), table.name,
                                         std::move(origin), ExpiryTask{is_scheduled}, table.oid);
 }
 
-Result<std::uint64_t> run_expiry(LastingJob& job, Backend& session) {
+Result<std::uint64_t> run_expiry(DurableJob& job, Backend& session) {
     return RowExpiry(job, session).run();
 }
 
-Status resume_expiry(LastingJob& job, Backend& session) {
+Status resume_expiry(DurableJob& job, Backend& session) {
     TRY(run_expiry(job, session));
     return {};
 }

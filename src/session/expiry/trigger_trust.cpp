@@ -3,7 +3,7 @@
 namespace aerolith {
 
 Status require_trusted_triggers(const RelationDescriptor& table, const RelationDescriptor& member,
-                                const Authority& authority) {
+                                const AccessChecker& authority) {
     if (std::ranges::none_of(member.triggers, [](const TriggerDescriptor& trigger) {
             return (trigger.events & TriggerDescriptor::kDelete) != 0;
         }))

@@ -27,16 +27,17 @@ Result<std::unique_ptr<Backend>> open_session(const StoredJob& job, Instance::Pa
     const auto database = shared->databases().find(origin.database);
     const RoleDescriptor* role = shared->role(origin.session_role);
     if (database == shared->databases().end() || !role || !shared->role(origin.role))
-        return Error(SqlState::kUndefinedObject, "cannot resume job: its database or role has been dropped");
+        return Error(SqlState::kUndefinedObject,
+                     "cannot resume job: its database or role has been dropped");
     auto session = TRY(connect_job(*database->second, *role, job.record.number, node));
     for (const auto& [name, value] : origin.settings)
         TRY(session->settings().set_initial(name, value));
     return session;
 }
 
-Status resume_in(Backend& session, LastingJob& job) {
+Status resume_in(Backend& session, DurableJob& job) {
     const JobOrigin& origin = job.stored().origin;
-    const ScopedValue frame(session.frame(), StatementFrame{.is_whole_transaction = true});
+    const ScopedValue frame(session.frame(), StatementFrame{.is_sole_statement = true});
     session.process().set_activity("active", origin.statement, system_clock().wall_micros());
     TRY(session.transaction_state().ensure());
     TRY(session.transaction().begin_statement());
@@ -47,7 +48,7 @@ Status resume_in(Backend& session, LastingJob& job) {
     return resume_job(job, session);
 }
 
-Status run(LastingJob& job, Instance::Parts& node) {
+Status run(DurableJob& job, Instance::Parts& node) {
     const std::unique_ptr<Backend> session = TRY(open_session(job.stored(), node));
     return metered(session->process().meter, [&] { return resume_in(*session, job); });
 }
@@ -72,7 +73,7 @@ Status run_in_side_session(const DatabaseDescriptor& database, const RoleDescrip
     Event has_ended;
     Fiber::start(*node.workers, [&] {
         done = metered(session->process().meter, [&] {
-            const ScopedValue frame(session->frame(), StatementFrame{.is_whole_transaction = true});
+            const ScopedValue frame(session->frame(), StatementFrame{.is_sole_statement = true});
             session->eval().set_statement_time(session->eval().clock_time());
             const SessionEval::Away away = session->away();
             return work(*session);
@@ -90,7 +91,7 @@ Status run_in_side_session(const DatabaseDescriptor& database, const RoleDescrip
     return done;
 }
 
-void run_in_session(LastingJob& job, Instance::Parts& node) {
+void run_in_session(DurableJob& job, Instance::Parts& node) {
     Status done;
     Event has_ended;
     Fiber::start(*node.workers, [&] {

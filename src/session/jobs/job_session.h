@@ -1,7 +1,7 @@
 #pragma once
 
 #include "catalog/descriptors.h"
-#include "jobs/lasting_job.h"
+#include "jobs/durable_job.h"
 #include "session/instance.h"
 
 namespace aerolith {
@@ -10,11 +10,11 @@ class Backend;
 
 /// Resumes a durable job of any kind (see list.cpp).
 /// REQUIRES: the session has the database, role and settings of the job's origin, and a transaction is open.
-Status resume_job(LastingJob& job, Backend& session);
+Status resume_job(DurableJob& job, Backend& session);
 
 /// Resumes `job` in a new session that has no client, and logs the outcome. Blocks the calling thread until the job
 /// stops.
-void run_in_session(LastingJob& job, Instance::Parts& node);
+void run_in_session(DurableJob& job, Instance::Parts& node);
 
 /// Runs `work` for the job with this number in a new session that has no client, while the caller
 /// waits. Cancelling the caller cancels the work. The session begins without a transaction, and one

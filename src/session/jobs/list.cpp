@@ -1,4 +1,4 @@
-#include "ddl/alter_table/online_alteration.h"
+#include "ddl/alter_table/online_alter_table.h"
 #include "ddl/indexes/index_build.h"
 #include "runtime/blocking.h"
 #include "session/backend/backend.h"
@@ -9,16 +9,16 @@
 namespace aerolith {
 namespace {
 
-Status resume_alteration(LastingJob& job, Backend& session) {
+Status resume_alteration(DurableJob& job, Backend& session) {
     Parser parser;
     const std::vector<RawStatement> parsed = TRY(
         parser.parse(job.stored().origin.statement, session.settings().hot().strings_have_escapes));
     ASSERT(parsed.size() == 1);
-    return OnlineAlteration(parsed[0].statement->as<ast::AlterTableStatement>(), session)
+    return OnlineAlterTable(parsed[0].statement->as<ast::AlterTableStatement>(), session)
         .resume(job);
 }
 
-Status resume_analysis(LastingJob& job, Backend& session) {
+Status resume_analysis(DurableJob& job, Backend& session) {
     Status done;
     run_blocking(nullptr, [&](std::atomic<bool>&) {
         done = session.parts().analyzer->run(job, session.cancel_token());
@@ -28,13 +28,13 @@ Status resume_analysis(LastingJob& job, Backend& session) {
 
 struct JobKind {
     std::string_view name;
-    Status (*resume)(LastingJob& job, Backend& session);
+    Status (*resume)(DurableJob& job, Backend& session);
 };
 
 constexpr JobKind kJobKinds[] = {
     {kIndexBuildJob,
-     [](LastingJob& job, Backend& session) { return resume_index_build(job, session); }},
-    {OnlineAlteration::kJob, resume_alteration},
+     [](DurableJob& job, Backend& session) { return resume_index_build(job, session); }},
+    {OnlineAlterTable::kJob, resume_alteration},
     {AutoAnalyzer::kJob, resume_analysis},
     {BackupTask::kJob, resume_backup},
     {RestoreTask::kJob, resume_restore},
@@ -43,11 +43,12 @@ constexpr JobKind kJobKinds[] = {
 
 }  // namespace
 
-Status resume_job(LastingJob& job, Backend& session) {
+Status resume_job(DurableJob& job, Backend& session) {
     const std::string& name = job.stored().record.kind;
     const auto* kind = std::ranges::find(kJobKinds, name, &JobKind::name);
     if (kind == std::end(kJobKinds))
-        return error(SqlState::kFeatureNotSupported, "job kind \"{}\" is not supported by this server version", name);
+        return error(SqlState::kFeatureNotSupported,
+                     "job kind \"{}\" is not supported by this server version", name);
     return kind->resume(job, session);
 }
 

@@ -1,7 +1,7 @@
 #include "session/jobs/repository_jobs.h"
 
 #include "common/statement_boundary.h"
-#include "ddl/sharding/row_places.h"
+#include "ddl/sharding/replica_placement.h"
 #include "ddl/sharding/sharding.h"
 #include "runtime/blocking.h"
 #include "session/backend/backend.h"
@@ -17,14 +17,14 @@ RestoreHost restore_host(Backend& session) {
                 },
             .place_table =
                 [&session](const RelationDescriptor& table, const Catalog& catalog) {
-                    return place_new_table(table, catalog, session);
+                    return create_table_shards(table, catalog, session);
                 },
             .commit_catalog = [&node = session.parts()](Transaction& transaction) -> Status {
                 node.catalogs.begin_change();
                 Status committed = transaction.commit();
                 node.catalogs.end_change();
                 TRY(std::move(committed));
-                node.clear_up_after_crash();
+                node.clean_up_after_crash();
                 return {};
             }};
 }
@@ -35,7 +35,7 @@ RepositoryWork::RepositoryWork(Backend& session, std::string place, RepositoryKe
     : session_(session),
       place_(std::move(place)),
       keys_(std::move(keys)),
-      crew_(Crew::for_maintenance(session.workers(), *session.make_exec_context())) {}
+      crew_(WorkerGroup::for_maintenance(session.workers(), *session.make_exec_context())) {}
 
 Status RepositoryWork::off_fiber(const std::function<Status()>& work) {
     Status done;
@@ -74,7 +74,7 @@ Status RepositoryWork::read(std::string kind, bool rests,
 }
 
 Result<RestorePoint> RepositoryWork::run_job(
-    LastingJob& job, bool writes, const std::function<Result<RestorePoint>(BackupRun&)>& work) {
+    DurableJob& job, bool writes, const std::function<Result<RestorePoint>(BackupRun&)>& work) {
     CancelToken& cancel = session_.cancel_token();
     RestorePoint point;
     const auto with_repository = [&]() -> Status {
@@ -93,33 +93,33 @@ Result<RestorePoint> RepositoryWork::run_job(
     return point;
 }
 
-Result<RestorePoint> RepositoryWork::back_up(const BackupTask& task, LastingJob& job) {
+Result<RestorePoint> RepositoryWork::back_up(const BackupTask& task, DurableJob& job) {
     return run_job(job, true, [&](BackupRun& run) -> Result<RestorePoint> {
         return RestorePoint{TRY(take_backup(run, task, job))};
     });
 }
 
-Result<RestorePoint> RepositoryWork::restore(const RestoreTask& task, LastingJob& job) {
+Result<RestorePoint> RepositoryWork::restore(const RestoreTask& task, DurableJob& job) {
     return run_job(job, false, [&](BackupRun& run) {
         return restore_backup(run, task, job, restore_host(session_));
     });
 }
 
-void RepositoryWork::tell_warnings() {
+void RepositoryWork::send_warnings() {
     for (std::string& warning : std::exchange(warnings_, {}))
         session_.notice(Severity::kWarning, std::move(warning));
 }
 
-Status resume_backup(LastingJob& job, Backend& session) {
+Status resume_backup(DurableJob& job, Backend& session) {
     BackupTask task;
     TRY(job.read_task(task));
     RepositoryWork work(session, task.place, task.keys);
     TRY(work.back_up(task, job));
-    work.tell_warnings();
+    work.send_warnings();
     return {};
 }
 
-Status resume_restore(LastingJob& job, Backend& session) {
+Status resume_restore(DurableJob& job, Backend& session) {
     RestoreTask task;
     TRY(job.read_task(task));
     TRY(RepositoryWork(session, task.place, task.keys).restore(task, job));

@@ -13,34 +13,34 @@ class RepositoryWork {
     RepositoryWork(Backend& session, std::string place, RepositoryKeys keys);
 
     /// Runs the durable job `job` to take a backup, and returns the backup's restore point.
-    Result<RestorePoint> back_up(const BackupTask& task, LastingJob& job);
+    Result<RestorePoint> back_up(const BackupTask& task, DurableJob& job);
     /// Runs the durable job `job` to restore a backup, and returns the point restored.
-    Result<RestorePoint> restore(const RestoreTask& task, LastingJob& job);
+    Result<RestorePoint> restore(const RestoreTask& task, DurableJob& job);
     /// Runs `work` as a non-durable job, with a shared lock on the repository. If `rests`, the work is throttled by
     /// aerolith.backup_busy_share (see Pace).
     Status read(std::string kind, bool rests, const std::function<Status(BackupRun&)>& work);
     /// Runs `work` on the repository without locking it.
     Status look(const std::function<Status(const Repository&)>& work);
     /// Sends the warnings collected so far to the client.
-    void tell_warnings();
+    void send_warnings();
 
   private:
     Status off_fiber(const std::function<Status()>& work);
     Status run_with(const Repository& repository, Job& job, bool rests,
                     const std::function<Status(BackupRun&)>& work);
-    Result<RestorePoint> run_job(LastingJob& job, bool writes,
+    Result<RestorePoint> run_job(DurableJob& job, bool writes,
                                  const std::function<Result<RestorePoint>(BackupRun&)>& work);
 
     Backend& session_;
     const std::string place_;
     const RepositoryKeys keys_;
-    const Crew crew_;
+    const WorkerGroup crew_;
     std::vector<std::string> warnings_;
 };
 
 /// Resumes an interrupted BACKUP job.
-Status resume_backup(LastingJob& job, Backend& session);
+Status resume_backup(DurableJob& job, Backend& session);
 /// Resumes an interrupted RESTORE job.
-Status resume_restore(LastingJob& job, Backend& session);
+Status resume_restore(DurableJob& job, Backend& session);
 
 }  // namespace aerolith

@@ -26,12 +26,12 @@ class AnalyzerEval final : public RestrictedEval {
 };
 
 void rest_for(const std::string& delay, CancelToken& cancel) {
-    constexpr double kMostMicros = 100'000;
+    constexpr double kMaxMicros = 100'000;
     // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): an invalid delay means none
     const double micros = std::atof(delay.c_str()) * (delay.ends_with("us") ? 1 : 1000);
     if (!(micros > 0)) return;
     Event never;
-    const std::chrono::microseconds rest(static_cast<std::int64_t>(std::min(micros, kMostMicros)));
+    const std::chrono::microseconds rest(static_cast<std::int64_t>(std::min(micros, kMaxMicros)));
     (void)wait(never, Deadline::after(rest), &cancel);
 }
 
@@ -60,7 +60,8 @@ bool AutoAnalyzer::step() {
     Status done = forget_dropped();
     if (done.ok() && settings.value("autovacuum") == "on" && node_.leads())
         done = analyze_changed();
-    if (!done.ok()) report(Severity::kWarning, "automatic analyze failed: " + done.error().message());
+    if (!done.ok())
+        report(Severity::kWarning, "automatic analyze failed: " + done.error().message());
     return false;
 }
 
@@ -95,7 +96,9 @@ Status AutoAnalyzer::analyze_changed() {
             const std::int64_t millis = (system_clock().monotonic_nanos() - begin) / 1'000'000;
             const std::int64_t logged = node_.setting_files->integer("log_autovacuum_min_duration");
             if (!analyzed.ok())
-                report(Severity::kWarning, fmt::format("automatic analyze of table \"{}\" failed: {}", name, analyzed.error().message()));
+                report(Severity::kWarning,
+                       fmt::format("automatic analyze of table \"{}\" failed: {}", name,
+                                   analyzed.error().message()));
             else if (logged >= 0 && millis >= logged)
                 report(Severity::kLog,
                        fmt::format("automatic analyze of table \"{}\": {} ms", name, millis));
@@ -144,14 +147,14 @@ Status AutoAnalyzer::analyze(Oid database, const RelationPtr& table) {
         if (other.record.kind == kJob && !other.record.has_ended() &&
             TRY(ByteReader(other.task).get<Oid>()) == table->oid)
             return {};
-    LastingJob job(*node_.storage, std::string(kJob), table->name,
+    DurableJob job(*node_.storage, std::string(kJob), table->name,
                    {database, kBootstrapRole, kBootstrapRole}, table->oid);
     Status done = run(job, stop_);
     stop_.clear_statement();
     return done;
 }
 
-Status AutoAnalyzer::run(LastingJob& job, CancelToken& cancel) {
+Status AutoAnalyzer::run(DurableJob& job, CancelToken& cancel) {
     return job.run(cancel, [&]() -> Status {
         const Oid database = job.stored().origin.database;
         Oid oid = kInvalidOid;
@@ -162,7 +165,7 @@ Status AutoAnalyzer::run(LastingJob& job, CancelToken& cancel) {
     });
 }
 
-Status AutoAnalyzer::sample(Oid database, const RelationPtr& table, Job& job, LastingJob* lasting,
+Status AutoAnalyzer::sample(Oid database, const RelationPtr& table, Job& job, DurableJob* lasting,
                             CancelToken& cancel) {
     TransactionManager& transactions = node_.storage->transactions();
     const std::unique_ptr<SessionSlot> slot = transactions.attach_session(0, &cancel);
@@ -171,20 +174,21 @@ Status AutoAnalyzer::sample(Oid database, const RelationPtr& table, Job& job, La
     // A descriptor that is the same before and after the snapshot was taken is valid for it. The snapshot protects the
     // rows.
     if (!TRY(is_unchanged(database, *table))) return {};
-    expect_rows_of(*table, *TRY(node_.catalog(database)), *node_.storage, cancel, job);
+    set_estimated_row_total(*table, *TRY(node_.catalog(database)), *node_.storage, cancel, job);
     AnalyzerEval eval(*node_.setting_files, cancel);
     StatementUse use{cancel};
     const TableStatistics statistics = TRY(metered(use, [&]() -> Result<TableStatistics> {
         RowSample rows(table, eval, &job);
-        if (lasting) TRY(rows.last_as(*lasting));
-        rows.rest_by([&] { rest_for(parameter(*table, "autovacuum_vacuum_cost_delay"), cancel); });
+        if (lasting) TRY(rows.make_resumable(*lasting));
+        rows.set_throttle(
+            [&] { rest_for(parameter(*table, "autovacuum_vacuum_cost_delay"), cancel); });
         TRY(rows.read(table, snapshot, *reader));
         return rows.finish();
     }));
     if (!TRY(store(database, *table, &statistics))) return {};
     TransactionCounts counts(node_.counts, database);
     counts.analyzed(table->oid, true);
-    node_.cluster_sessions.reset_counts_elsewhere(counts.end(true));
+    node_.cluster_sessions.reset_counts_on_other_nodes(counts.end(true));
     return {};
 }
 

@@ -11,7 +11,7 @@
 namespace aerolith {
 
 class Job;
-class LastingJob;
+class DurableJob;
 
 /// Analyzes tables that have changed enough, using the thresholds and settings of PostgreSQL's autovacuum (manual,
 /// 25.1.6). In a cluster, only the leader analyzes. A table is scanned without a lock, so no statement waits for the
@@ -26,7 +26,7 @@ class AutoAnalyzer {
     /// The job kind. Only the analysis of a large table is a durable job.
     static constexpr std::string_view kJob = "AUTO ANALYZE";
     /// Runs or resumes the durable job. May be called on any thread, and blocks it.
-    Status run(LastingJob& job, CancelToken& cancel);
+    Status run(DurableJob& job, CancelToken& cancel);
 
   private:
     bool step();
@@ -37,7 +37,7 @@ class AutoAnalyzer {
     /// Skips a table that is being altered or analyzed.
     Status analyze(Oid database, const RelationPtr& table);
     /// `lasting` is the durable job whose progress `job` reports, or nullptr.
-    Status sample(Oid database, const RelationPtr& table, Job& job, LastingJob* lasting,
+    Status sample(Oid database, const RelationPtr& table, Job& job, DurableJob* lasting,
                   CancelToken& cancel);
     /// Returns the table's storage parameter `name`, or the server setting if the table has none.
     std::string parameter(const RelationDescriptor& table, std::string_view name) const;

@@ -35,9 +35,9 @@ std::vector<TransactionRecord> transaction_records(NodeStorage& storage) {
 }  // namespace
 
 template <class Record>
-ClusterSessions::FromNodes<Record> ClusterSessions::ask_all(SessionRequest what,
-                                                            std::vector<Record> own,
-                                                            CancelToken& cancel) {
+ClusterSessions::FromNodes<Record> ClusterSessions::collect_from_all_nodes(SessionRequest what,
+                                                                           std::vector<Record> own,
+                                                                           CancelToken& cancel) {
     FromNodes<Record> all;
     all.emplace(node_ ? node_->configuration().node : 1, std::move(own));
     for (RaftNode node : other_nodes()) {
@@ -54,7 +54,7 @@ ClusterSessions::FromNodes<Record> ClusterSessions::ask_all(SessionRequest what,
 }
 
 ClusterSessions::FromNodes<JobRecord> ClusterSessions::all_jobs(CancelToken& cancel) {
-    FromNodes<JobRecord> all = ask_all(SessionRequest::kJobs, jobs().list(), cancel);
+    FromNodes<JobRecord> all = collect_from_all_nodes(SessionRequest::kJobs, jobs().list(), cancel);
     Result<std::vector<StoredJob>> stored = JobTable(parts_.storage->transactions()).list();
     if (!stored.ok()) return all;
     for (StoredJob& job : *stored) {
@@ -70,7 +70,7 @@ ClusterSessions::FromNodes<JobRecord> ClusterSessions::all_jobs(CancelToken& can
     return all;
 }
 
-bool ClusterSessions::does_any_other(CancelToken& cancel, const auto&... fields) {
+bool ClusterSessions::any_other_node_confirms(CancelToken& cancel, const auto&... fields) {
     return std::ranges::any_of(other_nodes(), [&](RaftNode node) {
         FieldWriter request;
         request(fields...);
@@ -90,29 +90,31 @@ bool ClusterSessions::own_has_exported(Oid database, const std::string& snapshot
 
 bool ClusterSessions::has_exported(Oid database, const std::string& snapshot, CancelToken& cancel) {
     return own_has_exported(database, snapshot) ||
-           does_any_other(cancel, SessionRequest::kHasExported, database, snapshot);
+           any_other_node_confirms(cancel, SessionRequest::kHasExported, database, snapshot);
 }
 
 bool ClusterSessions::cancel_job(std::uint64_t number, CancelToken& cancel) {
-    return jobs().cancel(number) || does_any_other(cancel, SessionRequest::kCancelJob, number);
+    return jobs().cancel(number) ||
+           any_other_node_confirms(cancel, SessionRequest::kCancelJob, number);
 }
 
 bool ClusterSessions::steer_job(std::uint64_t number, JobState state, CancelToken& cancel) {
-    return jobs().steer(number, state) ||
-           does_any_other(cancel, SessionRequest::kSteerJob, number, state);
+    return jobs().request_state(number, state) ||
+           any_other_node_confirms(cancel, SessionRequest::kSteerJob, number, state);
 }
 
 ClusterSessions::FromNodes<TransactionRecord> ClusterSessions::all_transactions(
     CancelToken& cancel) {
-    return ask_all(SessionRequest::kTransactions, transaction_records(*parts_.storage), cancel);
+    return collect_from_all_nodes(SessionRequest::kTransactions,
+                                  transaction_records(*parts_.storage), cancel);
 }
 
 ClusterSessions::FromNodes<NodeMetric> ClusterSessions::all_metrics(CancelToken& cancel) {
-    return ask_all(SessionRequest::kMetrics, node_metrics(parts_), cancel);
+    return collect_from_all_nodes(SessionRequest::kMetrics, node_metrics(parts_), cancel);
 }
 
 ClusterSessions::FromNodes<ProgressRecord> ClusterSessions::all_progress(CancelToken& cancel) {
-    return ask_all(SessionRequest::kProgress, CommandProgress::list(), cancel);
+    return collect_from_all_nodes(SessionRequest::kProgress, CommandProgress::list(), cancel);
 }
 
 std::vector<EncryptedSession> ClusterSessions::own_encrypted() {
@@ -128,25 +130,25 @@ std::vector<EncryptedSession> ClusterSessions::own_encrypted() {
 }
 
 ClusterSessions::FromNodes<EncryptedSession> ClusterSessions::all_encrypted(CancelToken& cancel) {
-    return ask_all(SessionRequest::kEncrypted, own_encrypted(), cancel);
+    return collect_from_all_nodes(SessionRequest::kEncrypted, own_encrypted(), cancel);
 }
 
 ClusterSessions::FromNodes<SessionSample> ClusterSessions::all_samples(CancelToken& cancel) {
-    return ask_all(SessionRequest::kSamples, parts_.sample_sessions(), cancel);
+    return collect_from_all_nodes(SessionRequest::kSamples, parts_.sample_sessions(), cancel);
 }
 
 ClusterSessions::FromNodes<SessionSample> ClusterSessions::all_history(CancelToken& cancel) {
-    return ask_all(SessionRequest::kHistory, parts_.history.read(), cancel);
+    return collect_from_all_nodes(SessionRequest::kHistory, parts_.history.read(), cancel);
 }
 
 ClusterSessions::FromNodes<StatementRecord> ClusterSessions::all_statements(CancelToken& cancel) {
-    return ask_all(SessionRequest::kStatements, parts_.statements.read(), cancel);
+    return collect_from_all_nodes(SessionRequest::kStatements, parts_.statements.read(), cancel);
 }
 
 CountsByObject ClusterSessions::summed_counts(CancelToken& cancel) {
     CountsByObject sums;
     for (const auto& [node, records] :
-         ask_all(SessionRequest::kCounts, count_records(parts_.counts), cancel)) {
+         collect_from_all_nodes(SessionRequest::kCounts, count_records(parts_.counts), cancel)) {
         for (const auto& [object, values] : records) {
             Counts counts;
             std::copy_n(values.begin(), std::min(values.size(), counts.values.size()),
@@ -158,7 +160,7 @@ CountsByObject ClusterSessions::summed_counts(CancelToken& cancel) {
     return sums;
 }
 
-void ClusterSessions::tell_others(SessionRequest what, const auto& body) {
+void ClusterSessions::send_to_other_nodes(SessionRequest what, const auto& body) {
     for (RaftNode node : other_nodes()) {
         FieldWriter request;
         request(what, body);
@@ -166,16 +168,17 @@ void ClusterSessions::tell_others(SessionRequest what, const auto& body) {
     }
 }
 
-void ClusterSessions::reset_counts_elsewhere(const std::vector<CountReset>& resets) {
-    if (!resets.empty()) tell_others(SessionRequest::kResetCounts, resets);
+void ClusterSessions::reset_counts_on_other_nodes(const std::vector<CountReset>& resets) {
+    if (!resets.empty()) send_to_other_nodes(SessionRequest::kResetCounts, resets);
 }
 
 void ClusterSessions::reset_statements(const StatementRecord::Key& pattern) {
     parts_.statements.reset(pattern);
-    tell_others(SessionRequest::kResetStatements, pattern);
+    send_to_other_nodes(SessionRequest::kResetStatements, pattern);
 }
 
-Result<std::string> ClusterSessions::answer_report(SessionRequest what, std::string_view body) {
+Result<std::string> ClusterSessions::serve_report_request(SessionRequest what,
+                                                          std::string_view body) {
     FieldReader request(body);
     FieldWriter answer;
     switch (what) {
@@ -199,13 +202,15 @@ Result<std::string> ClusterSessions::answer_report(SessionRequest what, std::str
             std::uint64_t number = 0;
             JobState state{};
             request(number, state);
-            answer(request.finish().ok() && jobs().steer(number, state));
+            answer(request.finish().ok() && jobs().request_state(number, state));
             break;
         }
         case SessionRequest::kMetrics:
         case SessionRequest::kTransactions: {
             const std::lock_guard lock(parts_.open_mutex);
-            if (!parts_.is_open) return Error(SqlState::kCannotConnectNow, "the node is starting up or shutting down");
+            if (!parts_.is_open)
+                return Error(SqlState::kCannotConnectNow,
+                             "the node is starting up or shutting down");
             if (what == SessionRequest::kMetrics)
                 answer(node_metrics(parts_));
             else
@@ -246,7 +251,8 @@ Result<std::string> ClusterSessions::answer_report(SessionRequest what, std::str
             break;
         }
         default:
-            return Error(SqlState::kProtocolViolation, "received an unknown session request from another node");
+            return Error(SqlState::kProtocolViolation,
+                         "received an unknown session request from another node");
     }
     return answer.take();
 }

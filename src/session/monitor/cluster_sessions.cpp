@@ -125,7 +125,7 @@ Result<std::string> ClusterSessions::answer(std::string_view request) {
         return answer.take();
     }
     if (kind != SessionRequest::kCancel && kind != SessionRequest::kTerminate)
-        return answer_report(kind, reader.rest());
+        return serve_report_request(kind, reader.rest());
     const bool stopped = stop_own(TRY(reader.get<std::int32_t>()),
                                   kind == SessionRequest::kCancel ? CancelReason::kUserRequest
                                                                   : CancelReason::kAdministrator);

@@ -89,16 +89,17 @@ class ClusterSessions final : public SessionRequests {
     /// relations.
     CountsByObject summed_counts(CancelToken& cancel);
     /// Applies `resets` on all other nodes. Ignores nodes that do not respond.
-    void reset_counts_elsewhere(const std::vector<CountReset>& resets);
+    void reset_counts_on_other_nodes(const std::vector<CountReset>& resets);
     /// Resets the pg_stat_statements entries that match `pattern` on all nodes.
     void reset_statements(const StatementRecord::Key& pattern);
 
   private:
     template <class Record>
-    FromNodes<Record> ask_all(SessionRequest what, std::vector<Record> own, CancelToken& cancel);
-    bool does_any_other(CancelToken& cancel, const auto&... fields);
-    void tell_others(SessionRequest what, const auto& body);
-    Result<std::string> answer_report(SessionRequest what, std::string_view body);
+    FromNodes<Record> collect_from_all_nodes(SessionRequest what, std::vector<Record> own,
+                                             CancelToken& cancel);
+    bool any_other_node_confirms(CancelToken& cancel, const auto&... fields);
+    void send_to_other_nodes(SessionRequest what, const auto& body);
+    Result<std::string> serve_report_request(SessionRequest what, std::string_view body);
     Result<std::string> answer(std::string_view request) override;
     std::vector<ActivityRecord> own();
     std::vector<EncryptedSession> own_encrypted();

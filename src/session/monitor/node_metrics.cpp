@@ -52,7 +52,8 @@ void add_sessions(Instance::Parts& parts, MetricList& list) {
     const auto is_blocked = [](const SessionSample& each) {
         return name_of(each.wait_event).type == "Lock";
     };
-    list.add("sessions_active", active.size(), "", "Number of sessions that are executing a statement.");
+    list.add("sessions_active", active.size(), "",
+             "Number of sessions that are executing a statement.");
     list.add("sessions_blocked",
              static_cast<std::uint64_t>(std::ranges::count_if(active, is_blocked)), "",
              "Number of sessions that are waiting for a lock.");
@@ -61,12 +62,15 @@ void add_sessions(Instance::Parts& parts, MetricList& list) {
     list.count("sessions_opened", counters.sessions, "", "Number of client connections accepted.");
     list.count("sessions_refused", counters.sessions_refused, "",
                "Number of client connections rejected after successful authentication.");
-    list.count("statements", counters.statements, "", "Number of statements received from clients.");
+    list.count("statements", counters.statements, "",
+               "Number of statements received from clients.");
     list.count("reused_queries", counters.reused_queries, "",
                "Unprepared queries that reused the parsing and binding of an earlier one.");
     list.count("errors", counters.errors, "", "Number of errors reported to clients.");
-    list.count("transactions_committed", counters.commits, "", "Number of transactions committed by this node's clients.");
-    list.count("transactions_rolled_back", counters.rollbacks, "", "Number of transactions of this node's clients that were rolled back.");
+    list.count("transactions_committed", counters.commits, "",
+               "Number of transactions committed by this node's clients.");
+    list.count("transactions_rolled_back", counters.rollbacks, "",
+               "Number of transactions of this node's clients that were rolled back.");
     const std::vector<JobRecord> all = jobs().list();
     list.add(
         "jobs_running",
@@ -99,7 +103,8 @@ void add_machine(Instance::Parts& parts, MetricList& list) {
     const auto disk = std::filesystem::space(parts.options.data_directory, failure);
     if (failure) return;
     list.add("disk_bytes", disk.capacity, "B", "Size of the file system of the data directory.");
-    list.add("disk_free_bytes", disk.available, "B", "Free space on the file system of the data directory.");
+    list.add("disk_free_bytes", disk.available, "B",
+             "Free space on the file system of the data directory.");
     DiskSpaceGuard& guard = parts.storage->disk_space();
     list.add("disk_full", guard.is_full(), "",
              "1 if writes are rejected because the disk of the data directory is full.");
@@ -140,28 +145,37 @@ void add_members(ClusterNode& cluster, MetricList& list) {
         ++voters;
         reached += member.id == cluster.configuration().node || cluster.connected(member.id);
     }
-    list.add("leader", status.leader, "", "Id of the cluster leader known to this node, or 0 if there is none.");
+    list.add("leader", status.leader, "",
+             "Id of the cluster leader known to this node, or 0 if there is none.");
     list.add("voters", voters, "", "Number of voting nodes. A majority of them forms a quorum.");
-    list.add("voters_reached", reached, "", "Number of voting nodes that this node can reach, including itself.");
+    list.add("voters_reached", reached, "",
+             "Number of voting nodes that this node can reach, including itself.");
 }
 
 void add_storage(Instance::Parts& parts, MetricList& list) {
     const NodeStorage::Statistics statistics = parts.storage->statistics();
-    list.add("log_bytes", statistics.log_bytes, "B", "Size of the write-ahead log that crash recovery would read.");
-    list.add("log_segments", statistics.log_segments, "", "Number of write-ahead log segment files.");
-    list.count("log_syncs", statistics.log_syncs, "", "Number of times the write-ahead log was synced to disk.");
+    list.add("log_bytes", statistics.log_bytes, "B",
+             "Size of the write-ahead log that crash recovery would read.");
+    list.add("log_segments", statistics.log_segments, "",
+             "Number of write-ahead log segment files.");
+    list.count("log_syncs", statistics.log_syncs, "",
+               "Number of times the write-ahead log was synced to disk.");
     list.count("index_folds", parts.folder ? parts.folder->folds() : 0, "",
                "Number of GIN pending-list merges, including merges of empty lists.");
-    list.add("log_replayed", statistics.replayed_entries, "", "Number of log entries replayed at the last startup.");
+    list.add("log_replayed", statistics.replayed_entries, "",
+             "Number of log entries replayed at the last startup.");
     list.count("commits_ordered", statistics.commits, "",
                "Number of commits that this node has sequenced, as leader or in single-node mode.");
-    list.add("store_table_bytes", statistics.table_file_bytes, "B", "Size of RocksDB's table (SST) files.");
+    list.add("store_table_bytes", statistics.table_file_bytes, "B",
+             "Size of RocksDB's table (SST) files.");
     list.add("spill_file_bytes", statistics.spill_file_bytes, "B",
              "Size of the files with the uncommitted writes and row locks of large transactions.");
     list.count("tombstones_read", statistics.tombstones_read, "",
                "Deleted rows and index entries that scans have had to step over.");
-    list.add("store_memtable_bytes", statistics.memtable_bytes, "B", "Size of RocksDB's memtables.");
-    list.add("store_cache_bytes", statistics.block_cache_bytes, "B", "Size of RocksDB's block cache.");
+    list.add("store_memtable_bytes", statistics.memtable_bytes, "B",
+             "Size of RocksDB's memtables.");
+    list.add("store_cache_bytes", statistics.block_cache_bytes, "B",
+             "Size of RocksDB's block cache.");
 }
 
 void add_io(MetricList& list) {
@@ -172,10 +186,13 @@ void add_io(MetricList& list) {
         for (std::size_t operation = 0; operation < std::size(kOperations); ++operation) {
             const IoCount& count = io_count(IoSource(source), IoOperation(operation));
             const std::string name = fmt::format("io_{}", kOperations[operation]);
-            list.count(name + "s", count.calls, "", "Number of system calls for this I/O operation. See pg_stat_io.", label);
-            list.count(name + "_time", count.nanos / 1000, "us", "Total time spent in this I/O operation.", label);
+            list.count(name + "s", count.calls, "",
+                       "Number of system calls for this I/O operation. See pg_stat_io.", label);
+            list.count(name + "_time", count.nanos / 1000, "us",
+                       "Total time spent in this I/O operation.", label);
             if (IoOperation(operation) != IoOperation::kSync)
-                list.count(name + "_bytes", count.bytes, "B", "Bytes transferred by this I/O operation.", label);
+                list.count(name + "_bytes", count.bytes, "B",
+                           "Bytes transferred by this I/O operation.", label);
         }
     }
 }
@@ -193,7 +210,7 @@ void add_groups(ClusterNode& cluster, MetricList& list) {
         const RaftStatus status = replica->status();
         ++groups;
         led += status.leader == replica->self();
-        resting += replica->is_resting();
+        resting += replica->is_quiesced();
         committed += status.commit;
         applied += std::min(replica->applied_index(), status.commit);
         proposed += replica->proposed();
@@ -201,21 +218,29 @@ void add_groups(ClusterNode& cluster, MetricList& list) {
     list.add("groups", groups, "", "Number of Raft groups with a replica on this node.");
     list.add("groups_led", led, "", "Number of Raft groups that this node leads.");
     list.add("groups_resting", resting, "", "Number of quiesced (idle) Raft groups on this node.");
-    list.add("entries_proposed", proposed, "", "Number of Raft log entries that this node has proposed as leader.");
+    list.add("entries_proposed", proposed, "",
+             "Number of Raft log entries that this node has proposed as leader.");
     list.add("entries_committed", committed, "",
              "Sum of the commit indexes of all Raft groups on this node.");
-    list.add("entries_unapplied", committed - applied, "", "Number of committed Raft log entries that this node has not applied yet.");
+    list.add("entries_unapplied", committed - applied, "",
+             "Number of committed Raft log entries that this node has not applied yet.");
 }
 
 void add_peers(ClusterNode& cluster, MetricList& list) {
     for (const auto& [node, traffic] : cluster.traffic()) {
         const std::string label = fmt::format("node {}", node);
-        list.add("peer_connected", cluster.connected(node), "", "1 if this node is connected to the peer node.", label);
-        list.count("peer_frames_sent", traffic.frames_sent, "", "Number of messages sent to the peer node.", label);
-        list.count("peer_bytes_sent", traffic.bytes_sent, "B", "Bytes sent to the peer node, before encryption.", label);
-        list.count("peer_frames_received", traffic.frames_received, "", "Number of messages received from the peer node.", label);
-        list.count("peer_bytes_received", traffic.bytes_received, "B", "Bytes received from the peer node, after decryption.", label);
-        list.add("peer_round_trip", traffic.round_trip_micros, "us", "Round-trip time of the last ping to the peer node.", label);
+        list.add("peer_connected", cluster.connected(node), "",
+                 "1 if this node is connected to the peer node.", label);
+        list.count("peer_frames_sent", traffic.frames_sent, "",
+                   "Number of messages sent to the peer node.", label);
+        list.count("peer_bytes_sent", traffic.bytes_sent, "B",
+                   "Bytes sent to the peer node, before encryption.", label);
+        list.count("peer_frames_received", traffic.frames_received, "",
+                   "Number of messages received from the peer node.", label);
+        list.count("peer_bytes_received", traffic.bytes_received, "B",
+                   "Bytes received from the peer node, after decryption.", label);
+        list.add("peer_round_trip", traffic.round_trip_micros, "us",
+                 "Round-trip time of the last ping to the peer node.", label);
     }
 }
 
@@ -229,9 +254,11 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     add_storage(parts, list);
     add_io(list);
     add_fast_paths(list);
-    list.count("spans_lost", spans().lost(), "", "Number of trace spans that were not delivered to the collector.");
+    list.count("spans_lost", spans().lost(), "",
+               "Number of trace spans that were not delivered to the collector.");
     list.add("backup_configured", !parts.setting_files->value("aerolith.backup_to").empty(), "",
-             "1 if aerolith.backup_to is set, so that this node takes scheduled backups while it is the leader.");
+             "1 if aerolith.backup_to is set, so that this node takes scheduled backups while it "
+             "is the leader.");
     add_backups(parts, list);
     if (ClusterNode* cluster = parts.storage->cluster()) {
         list.add("removed", !parts.check_member().ok(), "",

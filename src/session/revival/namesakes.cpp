@@ -28,7 +28,7 @@ void for_each_named(const Catalog& catalog, const auto& visit) {
 
 }  // namespace
 
-Status check_namesakes(Oid object, const PastTables& past, const Catalog& now) {
+Status check_name_not_hijacked(Oid object, const PastTables& past, const Catalog& now) {
     const RelationPtr relation = past.catalog->relation(object);
     const bool returns = past.has(object) || (relation && relation->sequence &&
                                               past.has(relation->sequence->owner_table));
@@ -57,12 +57,12 @@ Status check_namesakes(Oid object, const PastTables& past, const Catalog& now) {
                  old->name);
 }
 
-Status check_namesakes(const StoredTree& tree, const PastTables& past, const Catalog& now) {
+Status check_name_not_hijacked(const StoredTree& tree, const PastTables& past, const Catalog& now) {
     if (!tree) return {};
     Oid previous = kInvalidOid;
     for (const ObjectUse& use : tree->uses)
         if (use.object != std::exchange(previous, use.object))
-            TRY(check_namesakes(use.object, past, now));
+            TRY(check_name_not_hijacked(use.object, past, now));
     return {};
 }
 

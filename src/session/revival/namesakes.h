@@ -8,9 +8,9 @@ namespace aerolith {
 /// `object`, an OID in the past catalog, now belongs to another object whose owner is neither the former owner nor a
 /// superuser. That role could otherwise inject its own function into a check constraint, or its own rows into a policy.
 /// Succeeds if no object has the name.
-Status check_namesakes(Oid object, const PastTables& past, const Catalog& now);
+Status check_name_not_hijacked(Oid object, const PastTables& past, const Catalog& now);
 
-/// Calls check_namesakes() for every object that `tree` uses. `tree` may be null.
-Status check_namesakes(const StoredTree& tree, const PastTables& past, const Catalog& now);
+/// Calls check_name_not_hijacked() for every object that `tree` uses. `tree` may be null.
+Status check_name_not_hijacked(const StoredTree& tree, const PastTables& past, const Catalog& now);
 
 }  // namespace aerolith

@@ -59,11 +59,15 @@ bool type_lasts(Oid type, const Catalog& then, const Catalog& now) {
 
 }  // namespace
 
-Status check_types_last(const PastTables& past, const Catalog& now) {
+Status check_types_still_compatible(const PastTables& past, const Catalog& now) {
     for (const RelationPtr& table : past.tables) {
         for (const ColumnDescriptor& column : table->columns) {
             if (column.dropped || type_lasts(column.type.oid, *past.catalog, now)) continue;
-            return error(SqlState::kDatatypeMismatch, "cannot restore column \"{}\" of table \"{}\": its type has been dropped or changed", column.name, table->name).hint("Use RESTORE DATABASE to restore the table together with its types.");
+            return error(SqlState::kDatatypeMismatch,
+                         "cannot restore column \"{}\" of table \"{}\": its type has been dropped "
+                         "or changed",
+                         column.name, table->name)
+                .hint("Use RESTORE DATABASE to restore the table together with its types.");
         }
     }
     return {};
@@ -78,7 +82,8 @@ Status PastTables::add(const RelationPtr& table, const ast::TableAs& asked,
         return error(SqlState::kWrongObjectType, "\"{}\" is not a table", table->name)
             .at(asked.name.location);
     if (names.contains(table->oid))
-        return error(SqlState::kDuplicateTable, "table \"{}\" specified more than once", table->name)
+        return error(SqlState::kDuplicateTable, "table \"{}\" specified more than once",
+                     table->name)
             .at(asked.name.location);
     names[table->oid] = asked.new_name.name.empty() ? table->name : asked.new_name.name;
     if (!has(table->oid)) tables.push_back(table);

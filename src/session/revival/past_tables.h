@@ -17,8 +17,8 @@ class Client;
 struct PastTables {
     CatalogPtr catalog;
     Oid database = kInvalidOid;
-    bool is_of_this_cluster = false;  ///< match roles by OID if true, by name if false
-    std::vector<RelationPtr> tables;  ///< without duplicates
+    bool is_of_this_cluster = false;   ///< match roles by OID if true, by name if false
+    std::vector<RelationPtr> tables;   ///< without duplicates
     std::map<Oid, std::string> names;  ///< target names of the explicitly requested tables
 
     /// Adds `table` and those of its partitions and children that `is_wanted` accepts. Fails with 42809 if it is not an
@@ -42,12 +42,12 @@ struct PastContents {
 
 /// Fails with 42804 unless every column type still exists in `now` and accepts all the values that it accepted in the
 /// past.
-Status check_types_last(const PastTables& past, const Catalog& now);
+Status check_types_still_compatible(const PastTables& past, const Catalog& now);
 
 /// Recreates the tables under new OIDs in the session's transaction, by running ordinary DDL statements, and loads
 /// their rows. A foreign key, trigger or similar element that cannot be recreated is skipped with a warning.
-Status revive_tables(const PastTables& past, const PastContents& contents, Backend& session,
-                     Client& client);
+Status recreate_tables(const PastTables& past, const PastContents& contents, Backend& session,
+                       Client& client);
 
 /// Returns the schemas to search for `name`, in order: its own schema if it is qualified, or else the search path.
 std::vector<std::string> schemas_to_search(const ast::RelationName& name, Backend& session);

@@ -38,7 +38,7 @@ Status StagedTables::read(ast::List<ast::TableAs> names, BackupRun& run,
             return not_supported("RESTORE TABLE from several databases", asked.name.location);
         TRY(find(asked));
     }
-    TRY(check_types_last(past_, session_.catalog()));
+    TRY(check_types_still_compatible(past_, session_.catalog()));
     for (const RelationPtr& relation : past_.sequences()) {
         const SequenceDescriptor& sequence = *relation->sequence;
         const auto state = TRY(catalog.sequence({relation->oid, sequence.generation}));
@@ -66,7 +66,7 @@ Status StagedTables::revive(Client& client) {
         return scan_rows(staged, KeySpan::of_prefix(index_prefix(staged->storage)), snapshot,
                          *transaction_, session_.eval(), each);
     };
-    return revive_tables(past_, contents_, session_, client);
+    return recreate_tables(past_, contents_, session_, client);
 }
 
 }  // namespace aerolith

@@ -14,7 +14,7 @@ class StagedTables {
     /// Reads the tables `names` at `point`. Blocks the calling thread, and the session must wait meanwhile. Fails with
     /// 42P01 if a table is not in the backup.
     Status read(ast::List<ast::TableAs> names, BackupRun& run, const RestorePoint& point);
-    /// Recreates the tables that read() has staged. See revive_tables().
+    /// Recreates the tables that read() has staged. See recreate_tables().
     Status revive(Client& client);
 
   private:

@@ -96,8 +96,8 @@ class ScriptWriter {
     /// Returns `sql`, or an error if it would now refer to objects of another role.
     Result<std::string> checked(Result<std::string> sql, const std::vector<StoredTree>& trees,
                                 Oid object = kInvalidOid) const {
-        for (const StoredTree& tree : trees) TRY(check_namesakes(tree, past_, now_));
-        TRY(check_namesakes(object, past_, now_));
+        for (const StoredTree& tree : trees) TRY(check_name_not_hijacked(tree, past_, now_));
+        TRY(check_name_not_hijacked(object, past_, now_));
         return sql;
     }
     Result<std::string> expression_sql(const StoredTree& tree,

@@ -96,7 +96,7 @@ Result<TriggeredRow> update_tsvector(const TriggerCall& call, EvalContext& eval)
         if (!text.is_null()) TRY(analyzer.add(text.as<std::string_view>(), position, vector));
     }
     std::string bytes;
-    vector.normalise(fts::kMostPositionsOfText);
+    vector.normalise(fts::kMaxPositionsOfText);
     TRY(vector.encode(bytes));
     if (is_due) row[target] = Value::of<std::string_view>(call.fields[target].type, bytes);
     return TriggeredRow(std::move(row));

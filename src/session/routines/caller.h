@@ -1,6 +1,6 @@
 #pragma once
 
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 
@@ -23,10 +23,10 @@ class RoutineCalls::Caller {
             settings_.emplace_back(spec, session_.settings().value(spec->name));
             (void)session_.settings().set(*spec, setting.substr(equals + 1), true);
         }
-        if (is_definer_ && pinned_by_.empty()) session_.role_pinned_by() = kDefinerFunction;
+        if (is_definer_ && pinned_by_.empty()) session_.role_restriction() = kDefinerFunction;
     }
     ~Caller() {
-        session_.role_pinned_by() = pinned_by_;
+        session_.role_restriction() = pinned_by_;
         for (auto at = settings_.rbegin(); at != settings_.rend(); ++at)
             if (!session_.settings().was_set_since(depth_, *at->first))
                 (void)session_.settings().set(*at->first, at->second, true);
@@ -41,7 +41,7 @@ class RoutineCalls::Caller {
     const Oid role_;
     const std::size_t depth_;
     const bool is_definer_;
-    const std::string_view pinned_by_ = session_.role_pinned_by();
+    const std::string_view pinned_by_ = session_.role_restriction();
     std::vector<std::pair<const SettingSpec*, std::string>> settings_;
 };
 

@@ -102,7 +102,7 @@ Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine
     return known.program;
 }
 
-Status RoutineCalls::give_arguments(Activation& function, std::span<Value> arguments) {
+Status RoutineCalls::assign_arguments(Activation& function, std::span<Value> arguments) {
     const Program& program = function.program;
     for (std::size_t i = 0; i < arguments.size(); ++i) {
         const std::uint32_t variable = program.arguments[i], slot = program.argument_slots[i];
@@ -128,7 +128,7 @@ Status RoutineCalls::give_arguments(Activation& function, std::span<Value> argum
 
 Status RoutineCalls::run(Program& program, const Routine& routine, Activation& function) {
     TRY(check_stack_depth());
-    TRY(sql_.may_act());
+    TRY(sql_.check_not_speculative());
     const Caller caller(session_, routine.descriptor);
     function.reads_as_caller = routine.descriptor.volatility != 'v';
     const ScopedValue depth(depth_, depth_ + 1);
@@ -215,7 +215,7 @@ Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> ar
         return Value::null(result);
     Activation function(*program, sql_);
     function.result_type = result;
-    TRY(give_arguments(function, arguments));
+    TRY(assign_arguments(function, arguments));
     TRY(run(*program, routine, function));
     return result_of(function, result);
 }
@@ -252,8 +252,8 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::open(const Routine& routine,
     std::vector<RowTypeField> fields;
     fields.reserve(routine.columns.size());
     for (const auto& [name, type] : routine.columns)
-        fields.push_back({std::string(name), {settled_type(type, declared, actual)}});
-    const Oid result = settled_type(routine.descriptor.result, declared, actual);
+        fields.push_back({std::string(name), {resolved_polymorphic_type(type, declared, actual)}});
+    const Oid result = resolved_polymorphic_type(routine.descriptor.result, declared, actual);
     if (fields.empty() && result == type_oid::kRecord)
         return std::unique_ptr<SetSource>(new DefinedRows(*this, routine, arguments));
     if (fields.empty()) {
@@ -267,8 +267,8 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::open(const Routine& routine,
 Result<std::unique_ptr<SetSource>> RoutineCalls::rows_of(const Routine& routine,
                                                          std::vector<Value> arguments,
                                                          std::vector<RowTypeField> fields) {
-    const Oid result = settled_type(routine.descriptor.result, routine.descriptor.input_types(),
-                                    types_of(arguments));
+    const Oid result = resolved_polymorphic_type(
+        routine.descriptor.result, routine.descriptor.input_types(), types_of(arguments));
     const ProgramPtr program = TRY(program_of(routine, arguments));
     const std::unique_ptr<ExecContext> context = sql_.expression_context();
     auto rows =
@@ -277,7 +277,7 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::rows_of(const Routine& routine,
     function.result_type = {result};
     function.result_columns = rows->fields;
     if (routine.descriptor.returns_set) function.rows = &rows->spool;
-    TRY(give_arguments(function, arguments));
+    TRY(assign_arguments(function, arguments));
     TRY(run(*program, routine, function));
     if (!routine.descriptor.returns_set) {
         const Value row = TRY(result_of(function, {result}));
@@ -324,7 +324,7 @@ Result<std::vector<Value>> RoutineCalls::call_procedure(const Routine& routine,
     function.in_procedure = (depth_ == 0 || may_end_transaction_) &&
                             !routine.descriptor.security_definer &&
                             routine.descriptor.settings.empty();
-    TRY(give_arguments(function, arguments));
+    TRY(assign_arguments(function, arguments));
     TRY(run(*program, routine, function));
     std::vector<Value> outputs;
     for (std::uint32_t output : program->outputs) outputs.push_back(function.value_of(output));
@@ -357,7 +357,7 @@ Status RoutineCalls::run_block(std::string_view language, std::string_view body)
     Activation function(**program, sql_);
     function.result_type = {type_oid::kVoid};
     function.in_procedure = depth_ == 0 || may_end_transaction_;
-    TRY(give_arguments(function, {}));
+    TRY(assign_arguments(function, {}));
     return run(**program, *routine, function);
 }
 
@@ -365,11 +365,11 @@ Status RoutineCalls::fire(const Routine& routine, const DdlEvent& event) {
     const ProgramPtr program = TRY(program_of(routine, {}));
     Activation function(*program, sql_);
     function.result_type = {type_oid::kVoid};
-    TRY(give_arguments(function, {}));
+    TRY(assign_arguments(function, {}));
     for (const auto& [fact, text] :
          {std::pair("tg_event", event.name), std::pair("tg_tag", event.tag)})
-        if (const auto found = program->trigger_facts.find(fact);
-            found != program->trigger_facts.end())
+        if (const auto found = program->trigger_variables.find(fact);
+            found != program->trigger_variables.end())
             function.values[program->variables[found->second].slot] = Value::text(text);
     const ScopedValue fired(event_, &event);
     return run(*program, routine, function);

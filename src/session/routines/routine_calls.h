@@ -37,8 +37,8 @@ class RoutineCalls {
     Status run_block(std::string_view language, std::string_view body);
     /// Calls the trigger's function if its WHEN condition holds. The outcome has the row that replaces the new row.
     Result<TriggerOutcome> fire(const TriggerCall& call);
-    /// See InternalQueries::fire_quietly().
-    Chunk fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after);
+    /// See InternalQueries::fire_batched().
+    Chunk fire_batched(const TriggerCall& call, const Chunk* before, const Chunk& after);
     /// Calls the function of an event trigger.
     Status fire(const Routine& routine, const DdlEvent& event);
     /// Returns the innermost event whose trigger is running, or nullptr.
@@ -74,7 +74,7 @@ class RoutineCalls {
     Result<ProgramPtr> program_of(const Routine& routine, std::span<const Value> arguments);
     Result<ProgramPtr> trigger_program(const Routine& routine, const RelationDescriptor& table);
     Status run(plpgsql::Program& program, const Routine& routine, plpgsql::Activation& function);
-    Status give_arguments(plpgsql::Activation& function, std::span<Value> arguments);
+    Status assign_arguments(plpgsql::Activation& function, std::span<Value> arguments);
     Result<Value> result_of(plpgsql::Activation& function, Type wanted);
     Result<std::unique_ptr<SetSource>> rows_of(const Routine& routine, std::vector<Value> arguments,
                                                std::vector<RowTypeField> fields);
@@ -82,7 +82,7 @@ class RoutineCalls {
     Result<Domain*> domain(Oid oid);
     Status check_parts(const TypeInfo& type, const Vector& values, std::size_t count);
     Status begin_trigger(const TriggerCall& call, plpgsql::Activation& function);
-    void set_trigger_facts(const TriggerCall& call, plpgsql::Activation& function);
+    void set_trigger_variables(const TriggerCall& call, plpgsql::Activation& function);
     /// Evaluates the trigger's WHEN condition. Returns true if it has none.
     Result<bool> holds(const TriggerCall& call);
     Result<bool> holds(const TriggerCall& call, const Chunk* before, const Chunk& after,
@@ -91,7 +91,7 @@ class RoutineCalls {
     Backend& session_;
     SessionSql sql_;
     std::map<std::pair<Oid, ArgumentTypes>, Compiled> compiled_;
-    RoutinePtr called_last_;  // the last routine called, and
+    RoutinePtr called_last_;                                       // the last routine called, and
     const decltype(compiled_)::value_type* found_last_ = nullptr;  // its cache entry
     unsigned calls_ = 0;
     std::map<Oid, Domain> domains_;

@@ -6,7 +6,7 @@
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/physical/plan.h"
 #include "planner/planner.h"
-#include "plpgsql/kept_rows.h"
+#include "plpgsql/capturing_client.h"
 #include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/embedded_statements.h"
@@ -71,9 +71,9 @@ Result<FunctionSql::Condition> SessionSql::prepare_condition(const BoundTree& tr
     prepared.is_query = true;
     prepared.plan = plan_statement(bound, eval());
     if (prepared.plan->constant_error) return prepared.plan->constant_error->clone();
-    std::shared_ptr<const Expr> condition = lone_expression(prepared);
+    std::shared_ptr<const Expr> condition = simple_expression(prepared);
     ASSERT(condition);
-    return Condition{std::make_shared<ReadyExpression>(std::move(condition)),
+    return Condition{std::make_shared<PreparedExpression>(std::move(condition)),
                      std::move(bound.routines)};
 }
 
@@ -84,22 +84,23 @@ std::unique_ptr<ExecContext> SessionSql::expression_context() {
 Result<std::uint64_t> SessionSql::run(Prepared& prepared, const std::vector<Value>& variables,
                                       bool reads_as_caller, PushTarget& target,
                                       const RowsByNumber* rows) {
-    TRY(may_act());
+    TRY(check_not_speculative());
     if (!prepared.is_query && prepared.returns_rows)
-        return push_answer(prepared, variables, target);
+        return push_utility_rows(prepared, variables, target);
     return run_embedded(prepared, variables, reads_as_caller, target, rows, session_);
 }
 
-Result<std::string> SessionSql::run_other(Prepared& prepared, Variables& names,
-                                          const std::vector<Value>& variables, Client& client) {
-    TRY(may_act());
+Result<std::string> SessionSql::run_utility_statement(Prepared& prepared, Variables& names,
+                                                      const std::vector<Value>& variables,
+                                                      Client& client) {
+    TRY(check_not_speculative());
     return run_embedded_utility(prepared, {&names, &variables}, client, session_);
 }
 
 Result<std::string> SessionSql::open(PreparedPtr prepared, std::vector<Value> variables,
                                      std::string name, std::optional<bool> scroll,
                                      bool is_positioned) {
-    TRY(may_act());
+    TRY(check_not_speculative());
     if (name.empty()) name = session_.portals().new_name();
     if (session_.portals().contains(name))
         return error(SqlState::kDuplicateCursor, "cursor \"{}\" already in use", name);
@@ -115,15 +116,15 @@ Result<std::string> SessionSql::open(PreparedPtr prepared, std::vector<Value> va
     if (portal->statement->is_query)
         TRY(open_cursor(*portal, session_));
     else
-        TRY(keep_answer(*portal));
+        TRY(materialize_utility_rows(*portal));
     session_.portals().add(std::move(portal));
     return name;
 }
 
-Status SessionSql::keep_answer(Portal& portal) {
+Status SessionSql::materialize_utility_rows(Portal& portal) {
     portal.rows = session_.new_cursor_rows();
     CollectTarget answer;
-    TRY(push_answer(*portal.statement, portal.parameters, answer));
+    TRY(push_utility_rows(*portal.statement, portal.parameters, answer));
     for (const Chunk& chunk : answer.chunks) TRY(portal.rows->add(chunk));
     return portal.rows->finish();
 }
@@ -133,7 +134,7 @@ void SessionSql::keep_beyond_transaction(const std::string& cursor) {
 }
 
 Result<Chunk> SessionSql::fetch(const std::string& cursor, std::uint64_t rows) {
-    TRY(may_act());
+    TRY(check_not_speculative());
     const PortalPtr portal = TRY(session_.portals().find(cursor));  // it may be closed meanwhile
     if (portal->run) {
         Chunk next = TRY(fetch_rows(*portal->run, rows, session_));
@@ -155,20 +156,20 @@ Result<Chunk> SessionSql::fetch(const std::string& cursor, std::uint64_t rows) {
 }
 
 Status SessionSql::close(const std::string& cursor) {
-    TRY(may_act());
+    TRY(check_not_speculative());
     return session_.portals().close_cursor(cursor);
 }
 
 Result<FunctionSql::Fetched> SessionSql::move(const std::string& cursor, std::string_view verb,
                                               const std::string& direction) {
-    TRY(may_act());
+    TRY(check_not_speculative());
     const std::string text =
         fmt::format("{} {} FROM {}", verb, direction, quoted_name(cursor, true));
     const std::vector<RawStatement> parsed = TRY(Parser().parse(text));
     Prepared prepared;
     prepared.raw = parsed.front();
     prepared.text = text;
-    KeptRows kept;
+    CapturingClient kept;
     const std::string tag = TRY(run_embedded_utility(prepared, {}, kept, session_));
     Fetched fetched;
     fetched.fields = std::move(kept.fields);
@@ -188,7 +189,7 @@ Status SessionSql::end_subtransaction(std::size_t subtransaction, bool undo) {
 }
 
 Status SessionSql::end_transaction(bool commit, bool chain) {
-    TRY(may_act());
+    TRY(check_not_speculative());
     return end_transaction_of_procedure(commit, chain, session_);
 }
 

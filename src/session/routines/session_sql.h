@@ -26,8 +26,9 @@ class SessionSql final : public FunctionSql {
     Result<std::uint64_t> run(Prepared& prepared, const std::vector<Value>& variables,
                               bool reads_as_caller, PushTarget& target,
                               const RowsByNumber* rows = nullptr) override;
-    Result<std::string> run_other(Prepared& prepared, Variables& names,
-                                  const std::vector<Value>& variables, Client& client) override;
+    Result<std::string> run_utility_statement(Prepared& prepared, Variables& names,
+                                              const std::vector<Value>& variables,
+                                              Client& client) override;
     Result<std::string> open(PreparedPtr prepared, std::vector<Value> variables, std::string name,
                              std::optional<bool> scroll, bool is_positioned) override;
     void keep_beyond_transaction(const std::string& cursor) override;
@@ -43,7 +44,7 @@ class SessionSql final : public FunctionSql {
     std::optional<Snapshot> take_own_snapshot() override;
     void restore_snapshot(const std::optional<Snapshot>& before) override;
     /// Runs the EXPLAIN or SHOW of `portal` to its end and stores the rows in the portal.
-    Status keep_answer(Portal& portal);
+    Status materialize_utility_rows(Portal& portal);
 
     Backend& session_;
     RoutineCalls& calls_;

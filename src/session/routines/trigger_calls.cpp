@@ -79,12 +79,12 @@ Result<bool> RoutineCalls::holds(const TriggerCall& call) {
 }
 
 /// Sets TG_NAME, TG_OP and the other TG_* variables.
-void RoutineCalls::set_trigger_facts(const TriggerCall& call, Activation& function) {
+void RoutineCalls::set_trigger_variables(const TriggerCall& call, Activation& function) {
     const SchemaDescriptor* schema = session_.catalog().schema(call.table->schema);
     const TriggerDescriptor& trigger = *call.trigger;
     auto set = [&](const std::string& fact, Value value) {
         const plpgsql::Variable& variable =
-            function.program.variables[function.program.trigger_facts.at(fact)];
+            function.program.variables[function.program.trigger_variables.at(fact)];
         value.set_type(variable.type);
         function.values[variable.slot] = std::move(value);
     };
@@ -128,8 +128,8 @@ Status RoutineCalls::begin_trigger(const TriggerCall& call, Activation& function
     function.tables = call.tables;
     for (const std::string& name : call.table_names)
         function.table_names.emplace_back(name, call.fields);
-    TRY(give_arguments(function, {}));
-    if (!program.trigger_facts.empty()) set_trigger_facts(call, function);
+    TRY(assign_arguments(function, {}));
+    if (!program.trigger_variables.empty()) set_trigger_variables(call, function);
     for (const auto& [variable, row] :
          {std::pair(program.new_row, call.new_row), std::pair(program.old_row, call.old_row)}) {
         // A missing OLD or NEW row is NULL in all its fields.
@@ -187,7 +187,7 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
 }
 
 /// Errors are dropped here: the trigger fails again when it is fired normally for that row.
-Chunk RoutineCalls::fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after) {
+Chunk RoutineCalls::fire_batched(const TriggerCall& call, const Chunk* before, const Chunk& after) {
     Chunk rows;
     const RoutinePtr routine = session_.catalog().routines().find(call.trigger->function);
     if (!routine || !routine->descriptor.settings.empty()) return rows;

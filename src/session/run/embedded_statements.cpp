@@ -42,7 +42,7 @@ Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
     prepared->parameters = variables.parameter_types();
     prepared->variables = &variables;
     prepared->wanted = wanted;
-    prepared->past_reads = PastReads::kQueries;
+    prepared->as_of_mode = AsOfMode::kQueries;
     TRY(backend.catalog_state().load());
     if (prepared->is_query) TRY(plan_prepared(*prepared, backend));
     return prepared;
@@ -50,7 +50,7 @@ Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
 
 Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>& variables,
                                    bool reads_as_caller, PushTarget& target,
-                                   const std::map<std::uint32_t, WithRows*>* rows,
+                                   const std::map<std::uint32_t, CteSource*>* rows,
                                    Backend& backend) {
     if (statement.kind == ast::StatementKind::kCreateTableAs)
         return Error(SqlState::kSyntaxError, "SELECT ... INTO is not allowed here");
@@ -95,10 +95,9 @@ Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Cli
         statement.kind == ast::StatementKind::kCall || statement.kind == ast::StatementKind::kDo;
     const StatementFrame& outer = backend.frame();
     const ScopedValue inner(
-        backend.frame(),
-        StatementFrame{.is_in_string = !runs_on || outer.is_in_string,
-                       .is_whole_transaction = runs_on && outer.is_whole_transaction,
-                       .embedding = reads_variables ? from : Embedding{}});
+        backend.frame(), StatementFrame{.is_multi_statement = !runs_on || outer.is_multi_statement,
+                                        .is_sole_statement = runs_on && outer.is_sole_statement,
+                                        .embedding = reads_variables ? from : Embedding{}});
     return run_utility(*prepared.raw, prepared.text, client, backend);
 }
 

@@ -21,7 +21,7 @@ Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
 /// function is not VOLATILE. `rows` holds its transition tables, or is nullptr.
 Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>& variables,
                                    bool reads_as_caller, PushTarget& target,
-                                   const std::map<std::uint32_t, WithRows*>* rows,
+                                   const std::map<std::uint32_t, CteSource*>* rows,
                                    Backend& backend);
 /// Runs a utility statement inside a function and returns its command tag. Fails with 0A000 for transaction control and
 /// for COPY to or from the client.

@@ -1,20 +1,21 @@
 #include "session/run/plan_instance.h"
 
-#include "executor/operators/renewable.h"
-#include "planner/physical/plan.h"
 #include "common/fast_paths.h"
+#include "executor/operators/reusable.h"
+#include "planner/physical/plan.h"
 
 namespace aerolith {
 
 Status PlanInstance::run(PushTarget& target) {
     // Instrumented operators differ from the normal ones, so they are never kept.
-    if (context_->statistics || !std::exchange(has_run_, true) || !is_enabled(FastPath::kOperatorReuse))
+    if (context_->statistics || !std::exchange(has_run_, true) ||
+        !is_enabled(FastPath::kOperatorReuse))
         return make_operator_tree(*plan_->root, *context_)->run(target);
     if (kept_) count_hit(FastPath::kOperatorReuse);
     // Move the tree out, so that a failure destroys it in whatever state it is left.
     OperatorPtr tree = kept_ ? std::move(kept_) : make_operator_tree(*plan_->root, *context_);
     TRY(tree->run(target));
-    if (!is_renewable_) is_renewable_ = can_renew(*tree);
+    if (!is_renewable_) is_renewable_ = can_reuse(*tree);
     if (*is_renewable_) {
         end_statement_of(*tree);
         kept_ = std::move(tree);

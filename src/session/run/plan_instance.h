@@ -7,7 +7,7 @@
 namespace aerolith {
 
 /// A plan with its execution context and operator tree, used by one statement at a time. From the plan's second run on,
-/// a reusable operator tree (executor/operators/renewable.h) is kept for the next statement.
+/// a reusable operator tree (executor/operators/reusable.h) is kept for the next statement.
 class PlanInstance {
   public:
     explicit PlanInstance(PhysicalPlanPtr plan) : plan_(std::move(plan)) {}

@@ -37,10 +37,11 @@ Status convert_result(BoundStatement& bound, Type wanted, BindEnvironment& envir
     ResultField& field = bound.fields.front();
     if (field.type == wanted || wanted.oid == type_oid::kRecord) return {};
     ParameterTypes parameters({}, false);
-    const Coercer coercer(environment.eval, parameters,
-                          {environment.catalog, environment.search_path,
-                           keep_in(bound.routines, {environment.catalog, environment.database_oid},
-                                   environment.role)});
+    const Coercer coercer(
+        environment.eval, parameters,
+        {environment.catalog, environment.search_path,
+         make_routine_retainer(bound.routines, {environment.catalog, environment.database_oid},
+                               environment.role)});
     // Without an assignment cast, PL/pgSQL converts the value through text at run time.
     if (!coercer.can_coerce(field.type.oid, wanted.oid, CastContext::kAssignment)) return {};
     if (bound.plan->kind == LogicalKind::kProject) {
@@ -88,7 +89,7 @@ Result<PreparedPtr> try_prepare(const RawStatement& raw, std::string_view sql,
         prepared->is_query = false;
         if (const ast::Statement* inner = query_inside(*raw.statement, more_parameters)) {
             BindEnvironment environment = backend.bind_environment();
-            environment.past_reads = PastReads::kQueries;
+            environment.as_of_mode = AsOfMode::kQueries;
             BoundStatement bound =
                 TRY(bind_statement(*inner, environment, prepared->parameters, more_parameters));
             prepared->parameters = bound.parameters;
@@ -175,7 +176,7 @@ PreparedPtr plan_for_values(Prepared& prepared, const std::vector<Value>& values
                                                       .kind = prepared.kind,
                                                       .known_values = values,
                                                       .generated = prepared.generated,
-                                                      .past_reads = prepared.past_reads,
+                                                      .as_of_mode = prepared.as_of_mode,
                                                       .variables = prepared.variables,
                                                       .wanted = prepared.wanted});
     // The statement itself reports any error when it runs.
@@ -198,10 +199,10 @@ Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* li
     if (!prepared.generated.tables.empty()) {
         environment.constrained_tables = prepared.generated.tables;
         environment.search_path = {kPgCatalogSchema};
-        environment.detaching = Detaching::kLeftOut;
+        environment.detaching = DetachPolicy::kLeftOut;
     }
     environment.is_for_cursor = prepared.is_for_cursor;
-    environment.past_reads = prepared.past_reads;
+    environment.as_of_mode = prepared.as_of_mode;
     environment.literals = literals;
     PartitionChoice partitions;
     environment.partitions = &partitions;
@@ -247,7 +248,7 @@ Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* li
     prepared.denial.reset();
     if (!allowed.ok()) prepared.denial = allowed.take_error();
     prepared.is_reusable = is_reusable && !prepared.denial && !prepared.plan->constant_error &&
-                           (!prepared.plan->suits_one_setting || prepared.custom_plans);
+                           (!prepared.plan->depends_on_setting || prepared.custom_plans);
     prepared.catalog_number = backend.catalog().number();
     prepared.catalog_version =
         backend.catalog_state().has_own_changes() ? 0 : backend.catalog().version();
@@ -268,8 +269,8 @@ Status plan_for_past(Prepared& prepared, Timestamp moment, Backend& backend) {
     const CatalogPtr then = TRY(catalog.at(moment));
     if (prepared.as_of)
         for (const TableUse& use : prepared.tables)
-            TRY(check_has_past(*use.table, *catalog.current(), *then));
-    CatalogPtr past = for_past(catalog.current(), *then, has_written);
+            TRY(check_readable_as_of(*use.table, *catalog.current(), *then));
+    CatalogPtr past = catalog_as_of(catalog.current(), *then, has_written);
     if (past == catalog.current()) return {};
     const std::vector<ResultField> told = prepared.fields;
     const ScopedValue may_change(prepared.fixed_result, false);

@@ -35,7 +35,7 @@ class ClientTarget final : public RowSink {
 /// Runs the statement and logs its plan if it is slow (PostgreSQL manual, F.4 auto_explain).
 Status run_explained(StatementRun& run, ExecContext& context, const Prepared& prepared,
                      PushTarget& target, Backend& backend) {
-    const std::int64_t least_millis = backend.settings().hot().logged_plan_ms;
+    const std::int64_t min_millis = backend.settings().hot().logged_plan_ms;
     const PhysicalPlanPtr plan = run.plan();
     PlanStatistics statistics;
     const ScopedValue measured(
@@ -44,7 +44,7 @@ Status run_explained(StatementRun& run, ExecContext& context, const Prepared& pr
     const std::int64_t begin = system_clock().monotonic_nanos();
     TRY(run.run(target));
     const std::int64_t nanos = system_clock().monotonic_nanos() - begin;
-    if (milliseconds(nanos) >= static_cast<double>(least_millis))
+    if (milliseconds(nanos) >= static_cast<double>(min_millis))
         backend.log().plan(prepared.text,
                            format_plan(measured_plan(*plan, false, context.statistics), {}), nanos);
     return {};
@@ -107,10 +107,10 @@ Status run_query(Portal& portal, bool describes, Client& client, Backend& backen
     if (!ran.ok()) {
         // A transaction that read the key as absent gets a serialization failure, not a unique violation.
         const bool is_stale = ran.error().state() == SqlState::kUniqueViolation &&
-                              TRY(backend.transaction().foresee_commit());
+                              TRY(backend.transaction().precheck_commit());
         return is_stale ? no_serial_order() : std::move(ran);
     }
-    TRY(backend.transaction().foresee_commit());
+    TRY(backend.transaction().precheck_commit());
     // Outside a transaction block, run the deferred checks before success is reported to the client.
     if (!backend.in_transaction_block()) TRY(backend.constraints().settle_deferred(true));
     portal.done = true;

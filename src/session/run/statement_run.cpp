@@ -153,7 +153,7 @@ Result<Snapshot> StatementRun::prepare_snapshot(const std::vector<Value>& parame
     }
     if (prepared_->as_of)
         snapshot = TRY(backend_->transaction().snapshot_as_of(TRY(choose_moment(parameters)),
-                                                              Reach::kRetainedTables));
+                                                              HistoryScope::kRetainedTables));
     if (prepared_->as_of ||
         (backend_->transaction().fixed_snapshot() && prepared_->plan->read_only))
         TRY(plan_for_past(*prepared_, snapshot.timestamp, *backend_));
@@ -175,7 +175,7 @@ Result<ExecContext*> StatementRun::open_with_variables(const std::vector<Value>&
 Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
     const std::vector<Value>& parameters = outer.variables ? *outer.variables : outer.parameters;
     const Timestamp moment = TRY(choose_moment(parameters));
-    const PastSnapshot past = TRY(backend_->transaction().look_back(moment));
+    const PastSnapshot past = TRY(backend_->transaction().past_snapshot_at(moment));
     TRY(plan_for_past(*prepared_, moment, *backend_));
     TRY(check_readable(prepared_->tables));
     ExecContext& context = open_at(*past);
@@ -218,7 +218,7 @@ Status StatementRun::run(PushTarget& target) {
     const ScopedValue<std::optional<Snapshot>> innermost(backend_->frame().snapshot,
                                                          instance_->context().snapshot);
     TRY(instance_->run(target));
-    return settle_foreign_keys(instance_->context());
+    return process_statement_events(instance_->context());
 }
 
 Result<EventQueue> StatementRun::run_operators(PushTarget& target) {

@@ -46,7 +46,7 @@ class StatementRun {
 
     /// Runs the plan into `target`, and then the statement's foreign key checks and AFTER triggers.
     Status run(PushTarget& target);
-    /// Replaces open() and run() for a PastQuery inside the statement of `outer`.
+    /// Replaces open() and run() for a HistoricalQuery inside the statement of `outer`.
     Status run_within(const ExecContext& outer, PushTarget& target);
     /// Runs only the plan. Returns the foreign key and trigger events, which the caller must process.
     Result<EventQueue> run_operators(PushTarget& target);
@@ -71,7 +71,7 @@ class StatementRun {
     std::optional<Snapshot> follower_snapshot_;
     /// The newest commit timestamp at the time that the locks were granted.
     std::optional<Timestamp> newest_;
-    bool is_nested_ = false;  // a statement inside a function
+    bool is_nested_ = false;                  // a statement inside a function
     std::shared_ptr<PlanInstance> instance_;  // set when the run is opened
 };
 

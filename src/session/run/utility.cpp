@@ -1,7 +1,7 @@
 #include "session/run/utility.h"
 
 #include "common/scoped_value.h"
-#include "ddl/access/acting_as.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/unsupported.h"
 #include "planner/bind/variables.h"
@@ -64,7 +64,7 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
     SessionTransaction& transactions = backend.transaction_state();
     const std::uint64_t first = transactions.count();
     for (;;) {
-        const TablesInUse::Reshaping reshaping(backend.tables_in_use());
+        const TablesInUse::DdlScope reshaping(backend.tables_in_use());
         const ScopedValue<std::optional<Snapshot>> snapshot(
             backend.frame().snapshot, TRY(backend.transaction().begin_statement()));
         const bool had_changes = backend.catalog_state().has_own_changes();

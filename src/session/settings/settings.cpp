@@ -77,7 +77,7 @@ bool same_setting_word(std::string_view a, std::string_view b) {
     return std::ranges::equal(a, b, {}, lower, lower);
 }
 
-bool is_of_session(const SettingSpec& spec) {
+bool is_session_scoped(const SettingSpec& spec) {
     return !spec.name.starts_with("transaction_") && spec.name != "role" &&
            spec.name != "session_authorization";
 }
@@ -232,7 +232,7 @@ void Settings::reset_all() {
     std::vector<const SettingSpec*> changed;
     for (const auto& [name, value] : values_) {
         const SettingSpec* spec = find(name);
-        if (is_of_session(*spec) &&
+        if (is_session_scoped(*spec) &&
             (spec->context == SettingContext::kUser || spec->context == SettingContext::kSuperuser))
             changed.push_back(spec);
     }
@@ -284,7 +284,7 @@ Result<std::string> try_setting(std::string_view name, std::optional<std::string
     };
     const SettingSpec* spec = trial.find_or_declare(name);
     if (!spec) return no_such_setting(name);
-    if (!is_of_session(*spec) && spec->name != "role")
+    if (!is_session_scoped(*spec) && spec->name != "role")
         return not_supported("changing the default of this setting for other sessions");
     TRY(value ? trial.set(*spec, *value, false) : trial.reset(*spec));
     return std::string(spec->name);

@@ -48,7 +48,7 @@ const SettingSpec* find_setting(std::string_view name);
 bool same_setting_word(std::string_view a, std::string_view b);
 
 /// Returns false for role, session_authorization and the transaction_* settings, and true for all others.
-bool is_of_session(const SettingSpec& spec);
+bool is_session_scoped(const SettingSpec& spec);
 /// Returns true if only superusers and members of pg_read_all_settings may read the setting, because it reveals details
 /// of the host.
 bool is_restricted(const SettingSpec& spec);

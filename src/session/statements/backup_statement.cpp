@@ -117,12 +117,13 @@ Result<BackupScope> scope_of_backup(const ast::BackupStatement& statement, Backe
     }
     for (const ast::TableAs& named : statement.tables) {
         if (!named.new_name.name.empty())
-            return Error(SqlState::kSyntaxError, "a table can be renamed with AS only in RESTORE, not in BACKUP")
+            return Error(SqlState::kSyntaxError,
+                         "a table can be renamed with AS only in RESTORE, not in BACKUP")
                 .at(named.new_name.location);
         const RelationPtr table = TRY(find_relation(named.name, session));
         if (table->kind != RelationKind::kTable || table->temporary)
-            return error(SqlState::kWrongObjectType, "cannot back up \"{}\": it is not a permanent table",
-                         table->name)
+            return error(SqlState::kWrongObjectType,
+                         "cannot back up \"{}\": it is not a permanent table", table->name)
                 .at(named.name.location);
         scope.databases = {session.database()};
         scope.tables.push_back(table->oid);
@@ -186,7 +187,7 @@ Result<RestorePoint> back_up(const ast::BackupStatement& statement, const Backup
                           options.is_full,
                           options.kept,
                           options.compares};
-    LastingJob job(session.storage(), std::string(task.kJob), task.place, session.job_origin(),
+    DurableJob job(session.storage(), std::string(task.kJob), task.place, session.job_origin(),
                    task);
     return work.back_up(task, job);
 }
@@ -204,7 +205,7 @@ Result<RestorePoint> restore(const ast::BackupStatement& statement, const Backup
         if (session.transaction().has_writes()) TRY(session.next_transaction());
         return restore_databases(task, options.new_database_name, session);
     }
-    LastingJob job(session.storage(), std::string(task.kJob), task.place, session.job_origin(),
+    DurableJob job(session.storage(), std::string(task.kJob), task.place, session.job_origin(),
                    task);
     return work.restore(task, job);
 }
@@ -242,7 +243,7 @@ Result<Summaries> carry_out(const ast::BackupStatement& statement, Backend& sess
         summaries = {summary_of(TRY(restore(statement, options, work, session)))};
     else
         summaries = {summary_of(TRY(read_backup(statement, options, work, session, client)))};
-    work.tell_warnings();
+    work.send_warnings();
     for (std::string& warning : warnings) session.notice(Severity::kWarning, std::move(warning));
     return summaries;
 }

@@ -172,7 +172,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     ExecContext& context = run.open_at(session.transaction().advance_command());
     context.copy_source = &counted;
     counted.report_inserts(context, client.progress(), statement.where != nullptr);
-    reader->set_crew(Crew::for_maintenance(session.workers(), context));
+    reader->set_crew(WorkerGroup::for_maintenance(session.workers(), context));
     CollectTarget none;
     TRY(run.run(none));
     return fmt::format("COPY {}", context.rows_affected);
@@ -185,7 +185,7 @@ Result<BoundStatement> bind_copied_query(const ast::Statement& query, Backend& s
     if (const auto* select = query.try_as<ast::SelectStatement>(); select && select->into)
         return Error(SqlState::kFeatureNotSupported, "COPY (SELECT INTO) is not supported");
     BindEnvironment environment = session.bind_environment();
-    environment.past_reads = PastReads::kQueries;
+    environment.as_of_mode = AsOfMode::kQueries;
     BoundStatement bound = TRY(bind_statement(query, environment, {}));
     if (!bound.returns_rows)
         return Error(SqlState::kFeatureNotSupported, "COPY query must have a RETURNING clause");
@@ -280,8 +280,8 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
     ExecContext& context = run.open_at(session.transaction().advance_command());
     context.variables = session.frame().embedding.values;
     context.reads_once = !statement.query;
-    writer.set_crew(Crew::for_maintenance(session.workers(), context));
-    if (statement.query || !TRY(copy_in_parts(*plan->root, session, context, writer, job)))
+    writer.set_crew(WorkerGroup::for_maintenance(session.workers(), context));
+    if (statement.query || !TRY(copy_to_in_parallel(*plan->root, session, context, writer, job)))
         TRY(run.run(counted));
     TRY(writer.end());
     return fmt::format("COPY {}", writer.rows());

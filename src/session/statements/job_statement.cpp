@@ -1,5 +1,5 @@
 #include "ddl/access/authorize.h"
-#include "jobs/lasting_job.h"
+#include "jobs/durable_job.h"
 #include "parser/ast/job.h"
 #include "runtime/job_names.h"
 #include "session/statements/session_statements.h"
@@ -25,7 +25,7 @@ Status check_owner(Oid owner, Backend& session) {
                  "must be superuser or the role that started the job");
 }
 
-/// Changes a durable job's state. This node claims a paused job, and its JobKeeper then resumes or cleans it up.
+/// Changes a durable job's state. This node claims a paused job, and its JobScheduler then resumes or cleans it up.
 Status steer(StoredJob& job, JobVerb verb, Backend& session) {
     TRY(check_owner(job.origin.role, session));
     JobRecord& record = job.record;
@@ -41,7 +41,7 @@ Status steer(StoredJob& job, JobVerb verb, Backend& session) {
 }
 
 /// Changes the state of a non-durable job, which exists only in the memory of its node.
-Status steer_passing(std::uint64_t number, JobVerb verb, Backend& session) {
+Status steer_non_durable_job(std::uint64_t number, JobVerb verb, Backend& session) {
     ClusterSessions& nodes = session.parts().cluster_sessions;
     for (const auto& [node, listed] : nodes.all_jobs(session.cancel_token())) {
         const auto job = std::ranges::find(listed, number, &JobRecord::number);
@@ -51,7 +51,9 @@ Status steer_passing(std::uint64_t number, JobVerb verb, Backend& session) {
         if (nodes.steer_job(number, state_after(verb), session.cancel_token())) return {};
         if (verb != JobVerb::kCancel)
             return error(SqlState::kWrongObjectType, "job {} cannot be paused", number)
-                .detail("The job belongs to a running statement or to the node's background maintenance.");
+                .detail(
+                    "The job belongs to a running statement or to the node's background "
+                    "maintenance.");
         if (nodes.cancel_job(number, session.cancel_token())) return {};
         return error(SqlState::kWrongObjectType, "job {} cannot be cancelled", number)
             .detail("The job belongs to the node's background maintenance, or it has just ended.");
@@ -75,7 +77,7 @@ Result<std::string> execute_job(const ast::Statement& syntax, std::string_view, 
     };
     TRY(JobTable(session.storage().transactions()).change(number, change, &session.cancel_token()));
     if (!was_running)
-        TRY(steer_passing(number, statement.verb, session));
+        TRY(steer_non_durable_job(number, statement.verb, session));
     else if (*was_running && statement.verb != JobVerb::kResume)
         session.parts().cluster_sessions.cancel_job(number, session.cancel_token());
     return std::string(kCommands[static_cast<std::size_t>(statement.verb)]);

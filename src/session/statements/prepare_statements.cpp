@@ -347,7 +347,7 @@ Status lock_as(Oid role, const RelationPtr& relation, bool only,
     if (relation->kind != RelationKind::kView) return {};
     TRY(check_stack_depth());
     views.push_back(relation->oid);
-    const Oid reader = reader_of(*relation);
+    const Oid reader = view_access_role(*relation);
     std::set<Oid> sources;
     for (const ObjectUse& use : relation->query->uses) sources.insert(use.object);
     for (Oid oid : sources) {

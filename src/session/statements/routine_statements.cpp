@@ -18,7 +18,8 @@ std::vector<ResultField> output_fields(const Binder::BoundCall& call) {
     for (const FunctionParameter& parameter : procedure.parameters) {
         if (parameter.is_output())
             fields.push_back(
-                {parameter.name, {settled_type(parameter.type, procedure.input_types(), actual)}});
+                {parameter.name,
+                 {resolved_polymorphic_type(parameter.type, procedure.input_types(), actual)}});
     }
     return fields;
 }

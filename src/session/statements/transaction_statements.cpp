@@ -116,7 +116,8 @@ Status import_snapshot(std::string_view name, Backend& backend) {
     std::from_chars(name.data(), name.data() + 8, high, 16);
     std::from_chars(name.data() + 9, name.data() + 17, low, 16);
     const Timestamp moment{std::uint64_t{high} << 32 | low};
-    Result<Snapshot> taken = backend.transaction().snapshot_as_of(moment, Reach::kRetainedTables);
+    Result<Snapshot> taken =
+        backend.transaction().snapshot_as_of(moment, HistoryScope::kRetainedTables);
     if (!taken.ok()) return invalid();
     return {};
 }

@@ -56,7 +56,7 @@ Result<std::string> end_prepared_transaction(std::string_view id, bool commits, 
         return error(SqlState::kUndefinedObject,
                      "prepared transaction with identifier \"{}\" does not exist", id);
     if (prepared->owner != backend.current_role() &&
-        !Authority(backend.catalog(), backend.database()).is_superuser(backend.current_role()))
+        !AccessChecker(backend.catalog(), backend.database()).is_superuser(backend.current_role()))
         return Error(SqlState::kInsufficientPrivilege,
                      "permission denied to finish prepared transaction")
             .hint("Must be superuser or the user that prepared the transaction.");

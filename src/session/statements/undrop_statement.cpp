@@ -50,7 +50,7 @@ Status undrop(const RelationPtr& table, const CatalogPtr& then, const Snapshot& 
         return scan_rows(old, KeySpan::of_prefix(index_prefix(old->storage)), snapshot,
                          session.transaction(), session.eval(), each);
     };
-    return revive_tables(past, contents, session, client);
+    return recreate_tables(past, contents, session, client);
 }
 
 }  // namespace
@@ -73,9 +73,11 @@ Result<std::string> execute_undrop(const ast::Statement& syntax, std::string_vie
             there ? committed->find_relation(there->oid, asked.name.name) : nullptr;
         if (going && !session.catalog().relation(going->oid))
             return error(SqlState::kObjectNotInPrerequisiteState,
-                         "cannot undrop table \"{}\": it was dropped by the current transaction", going->name).hint("Use ROLLBACK to undo the DROP.");
+                         "cannot undrop table \"{}\": it was dropped by the current transaction",
+                         going->name)
+                .hint("Use ROLLBACK to undo the DROP.");
         for (const auto& [oid, last] : dropped) {
-            const PastSnapshot snapshot = TRY(session.transaction().look_back(last));
+            const PastSnapshot snapshot = TRY(session.transaction().past_snapshot_at(last));
             const CatalogPtr then = TRY(session.catalog_state().at(last));
             const RelationPtr table = then->relation(oid);
             if (!table || then->schema(table->schema)->name != schema) continue;
@@ -83,7 +85,11 @@ Result<std::string> execute_undrop(const ast::Statement& syntax, std::string_vie
             return std::string("UNDROP TABLE");
         }
     }
-    return error(SqlState::kUndefinedTable, "no recently dropped table named \"{}\" was found", asked.name.name).hint("UNDROP TABLE works for ten minutes after the DROP, or for the table's retention period. Use RESTORE TABLE to restore it from a backup.")
+    return error(SqlState::kUndefinedTable, "no recently dropped table named \"{}\" was found",
+                 asked.name.name)
+        .hint(
+            "UNDROP TABLE works for ten minutes after the DROP, or for the table's retention "
+            "period. Use RESTORE TABLE to restore it from a backup.")
         .at(asked.name.location);
 }
 

@@ -7,7 +7,7 @@ namespace {
 
 constexpr std::size_t kIndexIdBytes = sizeof(std::uint32_t);
 
-std::uint64_t bytes_behind_id(std::string_view key) {
+std::uint64_t bytes_after_id(std::string_view key) {
     char head[kIndexIdBytes + sizeof(std::uint64_t)] = {};
     copy_short(head, key.substr(0, sizeof head));
     return load_big<std::uint64_t>(head + kIndexIdBytes);
@@ -19,18 +19,18 @@ KeySpan index_span_of(std::string_view key) {
     return KeySpan::of_prefix(key.substr(0, kIndexIdBytes));
 }
 
-/// The miss count is reset to 1 and not 0, because a concurrent read relies on was_asked() staying true.
-std::uint64_t IndexSummary::forget() {
+/// The miss count is reset to 1 and not 0, because a concurrent read relies on has_misses() staying true.
+std::uint64_t IndexSummary::invalidate_rows() {
     ++epoch_;
-    return was_asked() ? misses_.exchange(1) : 0;
+    return has_misses() ? misses_.exchange(1) : 0;
 }
 
 bool IndexSummary::is_beyond_last(std::string_view key) const {
-    return complete_.load() == index_and_epoch(key) && bytes_behind_id(key) > ceiling_.load();
+    return complete_.load() == index_and_epoch(key) && bytes_after_id(key) > ceiling_.load();
 }
 
 void IndexSummary::note_written(std::string_view key) {
-    const std::uint64_t head = bytes_behind_id(key);
+    const std::uint64_t head = bytes_after_id(key);
     for (auto old = ceiling_.load(); old < head && !ceiling_.compare_exchange_weak(old, head);) {
     }
 }

@@ -21,13 +21,13 @@ class IndexSummary {
     /// Returns the current epoch. Rows cached in an earlier epoch are invalid.
     std::uint32_t epoch() const { return epoch_.load(); }
     /// Invalidates all cached rows by starting a new epoch. Returns the miss count of the old epoch.
-    std::uint64_t forget();
+    std::uint64_t invalidate_rows();
 
     /// Counts a cache miss and returns the total for this epoch. Must be called before the row is read from the engine.
     std::uint64_t note_miss() { return ++misses_; }
     /// Returns whether note_miss() has ever been called. If not, no row of the index is cached or being read for
     /// caching.
-    bool was_asked() const { return misses_.load() > 0; }
+    bool has_misses() const { return misses_.load() > 0; }
 
     /// Returns true if `key` is known to be greater than every key in its index, as is typical of keys from a sequence.
     bool is_beyond_last(std::string_view key) const;

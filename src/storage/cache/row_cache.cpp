@@ -3,10 +3,10 @@
 #include <span>
 
 #include "common/assert.h"
+#include "common/fast_paths.h"
 #include "common/mutex_held.h"
 #include "common/unmetered.h"
 #include "runtime/background_work.h"
-#include "common/fast_paths.h"
 
 namespace aerolith {
 namespace {
@@ -36,26 +36,26 @@ void RowCache::drop_if(Shard& shard, const auto& goes) {
 
 RowCache::Entries::iterator RowCache::find(Shard& shard, const Key& key) const {
     const auto found = shard.entries.find(key);
-    if (found == shard.entries.end() || !is_forgotten(found->second)) return found;
+    if (found == shard.entries.end() || !is_invalidated(found->second)) return found;
     drop(shard, found);
     return shard.entries.end();
 }
 
-void RowCache::forget(const KeySpan& span) {
+void RowCache::invalidate_rows(const KeySpan& span) {
     std::span<IndexSummary> concerned = indexes_;
     if (index_of_key(span.start) != 0 && !span.end.empty() &&
         span.end <= index_span_of(span.start).end)
         concerned = concerned.subspan(slot_of(span.start), 1);
-    for (IndexSummary& index : concerned) forgotten_misses_ += index.forget();
-    regions_.forget();
+    for (IndexSummary& index : concerned) invalidated_misses_ += index.invalidate_rows();
+    regions_.invalidate_rows();
 }
 
 void RowCache::sweep() {
-    if (forgotten_misses_.load() < kMissesBeforeReadingAhead) return;
-    forgotten_misses_.store(0);
+    if (invalidated_misses_.load() < kMissesBeforeReadingAhead) return;
+    invalidated_misses_.store(0);
     for (Shard& shard : shards_) {
         const std::lock_guard lock(shard.mutex);
-        drop_if(shard, [this](const Key&, const Entry& entry) { return is_forgotten(entry); });
+        drop_if(shard, [this](const Key&, const Entry& entry) { return is_invalidated(entry); });
         if (shard.entries.size() < shard.entries.bucket_count() / 8) shard.entries.rehash(0);
         if (shard.bytes < shard_bytes_ / 2) shard.hand = 0;
     }
@@ -95,7 +95,7 @@ bool RowCache::keep(Shard& shard, Key key, std::uint32_t epoch, std::string_view
     return true;
 }
 
-bool RowCache::offer(const Key& key, std::string_view value, Moment read_at) {
+bool RowCache::offer(const Key& key, std::string_view value, ReadStamp read_at) {
     Shard& shard = shard_of(key);
     const std::lock_guard lock(shard.mutex);
     return shard.last_write <= read_at.writes && find(shard, key) == shard.entries.end() &&
@@ -103,10 +103,10 @@ bool RowCache::offer(const Key& key, std::string_view value, Moment read_at) {
 }
 
 void RowCache::want_rows_around(std::string_view key) {
-    constexpr std::size_t kWorthWaking = 16, kMostWaiting = 256;
+    constexpr std::size_t kWorthWaking = 16, kMaxWaiting = 256;
     const Unmetered unmetered;
     std::unique_lock lock(missed_mutex_);
-    if (missed_.size() == kMostWaiting) return;
+    if (missed_.size() == kMaxWaiting) return;
     missed_.emplace_back(key);
     if (missed_.size() != kWorthWaking) return;
     lock.unlock();
@@ -138,17 +138,17 @@ bool RowCache::read_ahead() {
 /// Reads in both directions; otherwise each miss would leave part of its gap for the next one. Errors are ignored,
 /// because a statement that needs these rows will encounter them itself.
 std::string RowCache::read_rows_around(std::string_view key) {
-    constexpr std::size_t kMostBytes = 128 << 10, kMostRefusedInARow = 8;
-    const Moment moment = now(key);
+    constexpr std::size_t kMaxBytes = 128 << 10, kMaxRefusedInARow = 8;
+    const ReadStamp moment = now(key);
     const KeySpan index = index_span_of(key);
-    const auto rows = engine_.iterate(Family::kRows, index.start, index.end, Caching::kSpare);
+    const auto rows = engine_.iterate(Family::kRows, index.start, index.end, Caching::kNoFill);
     const auto offer_all = [&](void (StoreIterator::*step)()) {
         for (std::size_t bytes = 0, refused = 0; rows->valid(); (*rows.*step)()) {
-            BackgroundWork::give_way();
+            BackgroundWork::maybe_yield();
             refused = offer(Key(rows->key()), rows->value(), moment) ? 0 : refused + 1;
             if (refused == 0) count_hit(FastPath::kReadAhead);
             bytes += bytes_of_entry(rows->key(), rows->value().size());
-            if (bytes >= std::min(kMostBytes, shard_bytes_) || refused == kMostRefusedInARow) break;
+            if (bytes >= std::min(kMaxBytes, shard_bytes_) || refused == kMaxRefusedInARow) break;
         }
     };
     rows->seek_before(key);
@@ -183,10 +183,10 @@ Result<bool> RowCache::get(std::string_view key_bytes, std::string& value, Cachi
     }
     const bool has_room = shard.hand == 0;
     const bool keeps =
-        caching != Caching::kSpare && (has_room || ++shard.misses % kMissesPerKept == 0);
+        caching != Caching::kNoFill && (has_room || ++shard.misses % kMissesPerKept == 0);
     lock.unlock();
     const std::uint64_t misses = keeps ? index.note_miss() : 0;
-    const Moment moment = now(key_bytes);
+    const ReadStamp moment = now(key_bytes);
     if (!TRY(read_through(index, key_bytes, value))) return false;
     if (keeps && offer(key, value, moment) && has_room && misses > kMissesBeforeReadingAhead &&
         wake_ && is_enabled(FastPath::kReadAhead))
@@ -198,7 +198,7 @@ void RowCache::written(std::string_view key_bytes, std::string_view value, std::
     regions_.written(key_bytes);
     IndexSummary& index = indexes_[slot_of(key_bytes)];
     index.note_written(key_bytes);
-    if (!index.was_asked()) return;
+    if (!index.has_misses()) return;
     const Key key(key_bytes);
     Shard& shard = shard_of(key);
     const std::lock_guard lock(shard.mutex);

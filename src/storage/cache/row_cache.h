@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "storage/cache/index_summary.h"
-#include "storage/cache/region_cache.h"
+#include "storage/cache/short_scan_cache.h"
 
 namespace aerolith {
 
@@ -18,19 +18,19 @@ namespace aerolith {
 /// engine and before the commit becomes visible. Thread-safe.
 class RowCache {
   public:
-    /// `most_bytes` is the capacity; 0 disables the cache.
-    RowCache(OrderedStore& engine, std::size_t most_bytes)
-        : engine_(engine), shard_bytes_(most_bytes / kShards) {}
+    /// `max_bytes` is the capacity; 0 disables the cache.
+    RowCache(OrderedStore& engine, std::size_t max_bytes)
+        : engine_(engine), shard_bytes_(max_bytes / kShards) {}
 
     /// Like OrderedStore::get() on the rows family. With Caching::kSpare, a miss does not add the row to the cache.
     Result<bool> get(std::string_view key, std::string& value, Caching caching = Caching::kKeep);
     /// Reports that `key` now has the concatenation of `value` and `more` as its value.
     void written(std::string_view key, std::string_view value, std::string_view more);
     /// Invalidates all cached rows in `span`, and possibly others. An empty `span.end` means no upper bound.
-    void forget(const KeySpan& span);
+    void invalidate_rows(const KeySpan& span);
     /// Returns false only if no row of the key's index is cached, so that invalidating the index loses nothing.
     bool may_have_index_of(std::string_view key) const {
-        return indexes_[slot_of(key)].was_asked();
+        return indexes_[slot_of(key)].has_misses();
     }
 
     /// Enables read-ahead. `wake` is called when read_ahead() has work. Must be called before any get().
@@ -43,8 +43,8 @@ class RowCache {
     /// thread.
     void sweep();
 
-    /// Returns the cache for short scans. written() and forget() update it too.
-    RegionCache& regions() { return regions_; }
+    /// Returns the cache for short scans. written() and invalidate_rows() update it too.
+    ShortScanCache& regions() { return regions_; }
     std::size_t bytes() const;
 
   private:
@@ -64,7 +64,7 @@ class RowCache {
     };
     struct Entry {
         std::unique_ptr<char[]> bytes;  // key and value
-        std::uint32_t epoch;  // epoch of indexes_[slot] when read
+        std::uint32_t epoch;            // epoch of indexes_[slot] when read
         std::uint16_t slot;
         std::uint16_t value_bytes : 15;
         bool was_used : 1;  // CLOCK reference bit
@@ -79,14 +79,14 @@ class RowCache {
         std::uint64_t last_write = 0;
     };
     /// Captured before reading from the engine, to detect changes that make the result stale.
-    struct Moment {
+    struct ReadStamp {
         std::uint32_t epoch;
         std::uint64_t writes;
     };
 
     Shard& shard_of(const Key& key) { return shards_[key.hash % kShards]; }
     static std::uint16_t slot_of(std::string_view key) { return index_of_key(key) % kSlots; }
-    bool is_forgotten(const Entry& entry) const {
+    bool is_invalidated(const Entry& entry) const {
         return entry.epoch != indexes_[entry.slot].epoch();
     }
     /// Looks up `key`. An invalidated entry is removed and reported as not found.
@@ -96,11 +96,11 @@ class RowCache {
     void make_room(Shard& shard, std::size_t bytes) const;
     bool keep(Shard& shard, Key key, std::uint32_t epoch, std::string_view value,
               std::string_view more) const;
-    Moment now(std::string_view key) const {
+    ReadStamp now(std::string_view key) const {
         return {indexes_[slot_of(key)].epoch(), writes_.load()};
     }
     /// Tries to cache a row read from the engine. Returns false if it is already cached, may be stale or is too large.
-    bool offer(const Key& key, std::string_view value, Moment read_at);
+    bool offer(const Key& key, std::string_view value, ReadStamp read_at);
     Result<bool> read_through(IndexSummary& index, std::string_view key, std::string& value);
     void want_rows_around(std::string_view key);
     /// Caches the rows on both sides of `key` and returns the last key read.
@@ -109,13 +109,13 @@ class RowCache {
     OrderedStore& engine_;
     const std::size_t shard_bytes_;
     std::array<IndexSummary, kSlots> indexes_;
-    std::atomic<std::uint64_t> forgotten_misses_{0};
+    std::atomic<std::uint64_t> invalidated_misses_{0};
     std::function<void()> wake_;
     std::mutex missed_mutex_;
     std::vector<std::string> missed_;
     alignas(64) std::atomic<std::uint64_t> writes_{0};
     std::array<Shard, kShards> shards_;
-    RegionCache regions_{engine_};
+    ShortScanCache regions_{engine_};
 };
 
 }  // namespace aerolith

@@ -29,14 +29,14 @@ TEST_CASE("the row cache answers without the engine until it is told of a change
     cache.written("k", "", "2");
     CHECK(read() == "2");
     write(store, "k", 3);
-    cache.forget({});
+    cache.invalidate_rows({});
     CHECK(read() == "3");
 }
 
 TEST_CASE("the row cache never gives what is older than a change that it was told of") {
-    constexpr std::size_t kKeys = 400, kMostBytes = 20000;  // not for all of them
+    constexpr std::size_t kKeys = 400, kMaxBytes = 20000;  // not for all of them
     MemoryStore store(std::make_shared<MemoryStoreImage>());
-    RowCache cache(store, kMostBytes);
+    RowCache cache(store, kMaxBytes);
     std::array<std::atomic<std::uint64_t>, kKeys> told{};
     for (std::size_t key = 0; key < kKeys; ++key) write(store, std::to_string(key), 0);
     std::atomic<bool> is_done = false;
@@ -59,7 +59,7 @@ TEST_CASE("the row cache never gives what is older than a change that it was tol
             const std::size_t key = choose(random);
             write(store, std::to_string(key), number);
             if (number % 100 == 0)
-                cache.forget({});
+                cache.invalidate_rows({});
             else
                 cache.written(std::to_string(key), std::to_string(number), {});
             told[key] = number;
@@ -67,7 +67,7 @@ TEST_CASE("the row cache never gives what is older than a change that it was tol
         is_done = true;
     }
     CHECK(outdated == 0);
-    CHECK(cache.bytes() <= kMostBytes);
+    CHECK(cache.bytes() <= kMaxBytes);
 }
 
 struct RowsOfOneIndex {
@@ -109,16 +109,16 @@ TEST_CASE_FIXTURE(RowsOfOneIndex, "the row cache forgets one index and keeps the
     RowCache cache(store, 64 << 20);
     for (std::uint64_t row = 0; row < 2000; ++row) read(cache, row);
     write_all(1);
-    cache.forget(KeySpan::of_prefix("more"));
+    cache.invalidate_rows(KeySpan::of_prefix("more"));
     CHECK(read(cache, 7) == "0");
     SUBCASE("the index") {
-        cache.forget(KeySpan::of_prefix("rows"));
+        cache.invalidate_rows(KeySpan::of_prefix("rows"));
     }
     SUBCASE("a span that begins in another") {
-        cache.forget({"more", "rows2"});
+        cache.invalidate_rows({"more", "rows2"});
     }
     SUBCASE("one without an end") {
-        cache.forget({"more", ""});
+        cache.invalidate_rows({"more", ""});
     }
     CHECK(read(cache, 7) == "1");
     cache.sweep();
@@ -135,7 +135,7 @@ TEST_CASE_FIXTURE(RowsOfOneIndex, "the row cache learns where an index ends") {
         cache.written(key(kRows + 5), "1", {});
     }
     SUBCASE("forgotten") {
-        cache.forget(KeySpan::of_key(key(kRows + 5)));
+        cache.invalidate_rows(KeySpan::of_key(key(kRows + 5)));
     }
     CHECK(read(cache, kRows + 5) == "1");
 }
@@ -161,7 +161,7 @@ TEST_CASE_FIXTURE(RowsOfOneIndex,
             for (const std::string& each : {key(told), key(kRows + told)}) {
                 write(store, each, 1);
                 if (told % 5000 == 0)
-                    cache.forget(KeySpan::of_key(each));
+                    cache.invalidate_rows(KeySpan::of_key(each));
                 else
                     cache.written(each, "1", {});
             }
@@ -171,8 +171,8 @@ TEST_CASE_FIXTURE(RowsOfOneIndex,
 }
 
 TEST_CASE_FIXTURE(RowsOfOneIndex, "a full row cache uses its room, and keeps what is asked for") {
-    constexpr std::size_t kMostBytes = 512 << 10, kHot = 100;
-    RowCache cache(store, kMostBytes);
+    constexpr std::size_t kMaxBytes = 512 << 10, kHot = 100;
+    RowCache cache(store, kMaxBytes);
     for (std::uint64_t row = 0; row < kHot; ++row) read(cache, row);
     write_all(1);
     int lost = 0;
@@ -181,8 +181,8 @@ TEST_CASE_FIXTURE(RowsOfOneIndex, "a full row cache uses its room, and keeps wha
         lost += read(cache, step % kHot) != "0";
     }
     CHECK(lost == 0);
-    CHECK(cache.bytes() <= kMostBytes);
-    CHECK(cache.bytes() > kMostBytes * 3 / 4);
+    CHECK(cache.bytes() <= kMaxBytes);
+    CHECK(cache.bytes() > kMaxBytes * 3 / 4);
 }
 
 }  // namespace

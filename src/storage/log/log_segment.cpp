@@ -184,7 +184,7 @@ Status LogSegment::read_records(std::string_view body, std::uint32_t count,
     return {};
 }
 
-Result<std::optional<std::uint64_t>> LogSegment::durable_behind_end() {
+Result<std::optional<std::uint64_t>> LogSegment::durable_after_end() {
     std::string_view bytes = TRY(content());
     std::optional<std::uint64_t> durable;
     BatchHead head;

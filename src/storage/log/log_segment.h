@@ -63,11 +63,11 @@ class LogSegment {
     Status read(std::uint64_t& sequence, std::uint64_t& durable,
                 const std::function<Status(const LogRecord&)>& each);
     /// Returns the highest `durable` field of any valid batch after end(), or nullopt if there is no such batch.
-    Result<std::optional<std::uint64_t>> durable_behind_end();
+    Result<std::optional<std::uint64_t>> durable_after_end();
     /// Returns the sequence number of the first batch, or 0 if there is none.
     Result<std::uint64_t> first_sequence();
-    /// Frees the copy of the file that read(), durable_behind_end() and first_sequence() keep in memory.
-    void forget_content() { content_.reset(); }
+    /// Frees the copy of the file that read(), durable_after_end() and first_sequence() keep in memory.
+    void release_content() { content_.reset(); }
 
     /// Returns the highest log index of each group in this segment.
     std::map<std::uint64_t, std::uint64_t>& last_indexes() { return last_indexes_; }

@@ -3,8 +3,8 @@
 #include <thread>
 
 #include "common/assert.h"
-#include "common/unmetered.h"
 #include "common/fast_paths.h"
+#include "common/unmetered.h"
 
 namespace aerolith {
 
@@ -34,7 +34,7 @@ void LogWriter::enqueue(LogItem item) {
     queue_.push_back(std::move(item));
 }
 
-void LogWriter::write_here() {
+void LogWriter::write_inline() {
     const Unmetered unmetered;
     std::unique_lock lock(mutex_);
     if (is_writing_) return;  // the current writer rechecks the queue

@@ -49,12 +49,12 @@ class LogWriter {
               Runtime& runtime, std::chrono::microseconds poll);
     ~LogWriter();
 
-    /// Queues `item`. Items are written in call order after the next wake() or write_here(). Thread-safe.
+    /// Queues `item`. Items are written in call order after the next wake() or write_inline(). Thread-safe.
     void enqueue(LogItem item);
     void wake() { service_->wake(); }
     /// Writes the queued items on the calling thread, which saves two thread switches, if the log thread is idle,
     /// little is queued and a recent write was fast. Otherwise leaves them to the log thread.
-    void write_here();
+    void write_inline();
     std::uint64_t batches() const { return batches_.load(std::memory_order_relaxed); }
 
   private:
@@ -63,10 +63,10 @@ class LogWriter {
     /// Asynchronous commits are synced within about twice this delay.
     static constexpr std::chrono::milliseconds kAsynchronousDelay{200};
 
-    /// Limits for write_here(), chosen so that it takes about one fiber time slice.
+    /// Limits for write_inline(), chosen so that it takes about one fiber time slice.
     static constexpr std::size_t kQuickBytes = 32u << 10;
     static constexpr std::chrono::milliseconds kQuickTime{1};
-    /// Consecutive slow writes that disable write_here(). Even a fast disk stalls occasionally.
+    /// Consecutive slow writes that disable write_inline(). Even a fast disk stalls occasionally.
     static constexpr int kSlowWrites = 3;
 
     bool step();

@@ -62,9 +62,9 @@ class SegmentLog final : public LogStore {
     Runtime& runtime_;
 
     std::mutex append_mutex_;  // acquired before the others
-    std::mutex sync_mutex_;  // acquired before mutex_
-    std::mutex mutex_;  // guards the list and the counters
-    std::mutex spare_mutex_;  // guards the spare; acquired before mutex_
+    std::mutex sync_mutex_;    // acquired before mutex_
+    std::mutex mutex_;         // guards the list and the counters
+    std::mutex spare_mutex_;   // guards the spare; acquired before mutex_
     std::deque<SegmentPointer> segments_;
     // Group -> number of the segment with its latest vote.
     std::map<std::uint64_t, std::uint64_t> last_vote_;
@@ -125,12 +125,12 @@ Status SegmentLog::replay(const std::function<Status(const LogRecord&)>& each) {
             note(record, *segments_[i]);
             return each(record);
         }));
-        if (i > 0) segments_[i - 1]->forget_content();
+        if (i > 0) segments_[i - 1]->release_content();
     }
     if (!segments_.empty()) {
         TRY(check_gap(segments_.size() - 1, std::max<std::uint64_t>(sequence, 1)));
-        start_segment_ = TRY(segments_.back()->durable_behind_end()).has_value();
-        for (const SegmentPointer& segment : segments_) segment->forget_content();
+        start_segment_ = TRY(segments_.back()->durable_after_end()).has_value();
+        for (const SegmentPointer& segment : segments_) segment->release_content();
     }
     next_sequence_ = std::max<std::uint64_t>(sequence, 1);
     durable_sequence_ = next_sequence_ - 1;
@@ -140,8 +140,9 @@ Status SegmentLog::replay(const std::function<Status(const LogRecord&)>& each) {
 /// Batch `expected` is missing after segment `damaged`. Fails if a later batch shows that it had been acknowledged.
 Status SegmentLog::check_gap(std::size_t damaged, std::uint64_t expected) {
     for (std::size_t i = damaged; i < segments_.size(); ++i) {
-        if (TRY(segments_[i]->durable_behind_end()).value_or(0) < expected) continue;
-        return error(SqlState::kDataCorrupted, "log segment \"{}\" is corrupt before the end of the log",
+        if (TRY(segments_[i]->durable_after_end()).value_or(0) < expected) continue;
+        return error(SqlState::kDataCorrupted,
+                     "log segment \"{}\" is corrupt before the end of the log",
                      path(segments_[damaged]->name()))
             .detail("An acknowledged batch cannot be read, but a later one can.");
     }

@@ -13,7 +13,7 @@ namespace {
 
 /// Prefetches the start of the next few rows, since each long row begins in a cold cache line. Rows of a table have
 /// similar lengths, which predicts their addresses.
-void prefetch_rows_behind(std::string_view row) {
+void prefetch_next_rows(std::string_view row) {
     constexpr std::size_t kLine = 64, kKeyBytes = 16;
     const auto start = reinterpret_cast<std::uintptr_t>(row.data()) - kKeyBytes;
     for (std::size_t ahead : {1, 2, 3})
@@ -24,7 +24,7 @@ void prefetch_rows_behind(std::string_view row) {
 
 class MvccCursor final : public ScanCursor {
   public:
-    MvccCursor(MvccStore& store, OrderedStore& engine, RegionCache& regions, KeySpan span,
+    MvccCursor(MvccStore& store, OrderedStore& engine, ShortScanCache& regions, KeySpan span,
                Timestamp at, Direction direction)
         : store_(store),
           engine_(engine),
@@ -61,16 +61,16 @@ class MvccCursor final : public ScanCursor {
         Arena older;            // rows from the history
     };
     /// Limits the bytes pinned per batch, so that they stay in the CPU cache until they are used.
-    static constexpr std::size_t kMostLent = 1u << 20;
+    static constexpr std::size_t kMaxLent = 1u << 20;
 
     Status fill(KeyValueBatch& batch, std::size_t max_rows) {
         while (!batch.full(max_rows) && iterator_->valid() &&
-               !(loan_ && loan_->bytes >= kMostLent)) {
+               !(loan_ && loan_->bytes >= kMaxLent)) {
             const auto [stamp, value] = iterator_->stamped_value();
             const VersionHead head = TRY(read_version_head(value, {stamp}));
             if (loan_) {
                 loan_->bytes += value.size();
-                prefetch_rows_behind(value);
+                prefetch_next_rows(value);
             }
             if (head.deleted && head.timestamp <= at_) {
                 TRY(tombstones_.skip(*iterator_));
@@ -87,7 +87,7 @@ class MvccCursor final : public ScanCursor {
         return {};
     }
 
-    /// Reads the first row with a point lookup if RegionCache knows its key, as is typical for inverted index searches.
+    /// Reads the first row with a point lookup if ShortScanCache knows its key, as is typical for inverted index searches.
     /// Returns false if an iterator is needed.
     Result<bool> look_up_first(KeyValueBatch& batch) {
         const std::optional<std::string> key =
@@ -102,7 +102,7 @@ class MvccCursor final : public ScanCursor {
 
     void start(const KeyValueBatch& batch) {
         const bool lends = batch.takes_loans() && direction_ == Direction::kForward;
-        iterator_ = regions_.iterate(span_, batch.reads_once() ? Caching::kSpare
+        iterator_ = regions_.iterate(span_, batch.reads_once() ? Caching::kNoFill
                                             : lends            ? Caching::kLend
                                                                : Caching::kKeep);
         tombstones_.start(*iterator_);
@@ -126,7 +126,7 @@ class MvccCursor final : public ScanCursor {
 
     MvccStore& store_;
     OrderedStore& engine_;
-    RegionCache& regions_;
+    ShortScanCache& regions_;
     KeySpan span_;
     Timestamp at_;
     Direction direction_;

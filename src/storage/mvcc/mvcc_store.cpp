@@ -5,7 +5,7 @@
 #include "common/assert.h"
 #include "common/fast_paths.h"
 #include "storage/cache/row_cache.h"
-#include "storage/mvcc/change_watch.h"
+#include "storage/mvcc/change_tracker.h"
 #include "storage/mvcc/deleted_ranges.h"
 #include "storage/mvcc/garbage_collector.h"
 #include "storage/mvcc/history_reader.h"
@@ -23,7 +23,7 @@ void raise_to(std::atomic<std::uint64_t>& greatest, Timestamp to) {
     }
 }
 
-void tell_cache(RowCache& cache, std::span<const RowChange> changes) {
+void update_row_cache(RowCache& cache, std::span<const RowChange> changes) {
     for (const RowChange& change : changes) {
         char head[VersionHead::kBytes];
         VersionHead{change.commit, change.deleted, change.keeps_keys}.store(head);
@@ -47,9 +47,9 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
                            [this](const KeySpan& span) {
                                ++rewrites_;
                                newest_writes_->invalidate();
-                               forget(span);
+                               invalidate_rows(span);
                            })),
-      watch_(std::make_unique<ChangeWatch>()) {
+      watch_(std::make_unique<ChangeTracker>()) {
     engine_->set_hooks({std::bind_front(&MvccStore::is_garbage, this), sync_log_});
 }
 
@@ -89,9 +89,9 @@ Result<bool> MvccStore::scan_written(const KeySpan& span, Timestamp since, Times
     return true;
 }
 
-void MvccStore::forget(const KeySpan& span) {
-    rows_->forget(span);
-    segments_->forget(span);
+void MvccStore::invalidate_rows(const KeySpan& span) {
+    rows_->invalidate_rows(span);
+    segments_->invalidate_rows(span);
     deleted_->invalidate(span);
 }
 
@@ -209,7 +209,7 @@ Status ApplyBatch::ingest(const StagedCommit& staged, Timestamp commit) {
     for (const KeySpan& span : staged.spans) store_.newest_writes_->note(span.start, commit);
     TRY(store_.engine_->ingest(staged.id, commit.value));
     for (const KeySpan& span : staged.spans) {
-        store_.forget(span);
+        store_.invalidate_rows(span);
         const auto differs = std::ranges::mismatch(span.start, span.end).in1;
         store_.watch_->note_row({span.start.begin(), differs}, commit);
     }
@@ -242,7 +242,7 @@ Status ApplyBatch::supersede(std::string_view key, Timestamp commit) {
             return {};
         }
     }
-    if (!TRY(store_.rows_->get(key, old_value_, Caching::kSpare))) return {};
+    if (!TRY(store_.rows_->get(key, old_value_, Caching::kNoFill))) return {};
     VersionHead head = TRY(read_version_head(old_value_));
     // The version is from this same transaction, which was partly persisted before a crash.
     if (head.timestamp == commit) return {};
@@ -318,8 +318,8 @@ Status ApplyBatch::commit() {
     store_.deleted_->written(changes_);
     // Until the log is durable, snapshots need the older versions that are still in the cache.
     store_.await_log();
-    tell_cache(*store_.rows_, changes_);
-    for (const KeySpan& span : dropped_) store_.forget(span);
+    update_row_cache(*store_.rows_, changes_);
+    for (const KeySpan& span : dropped_) store_.invalidate_rows(span);
     // If this fails, a compaction frees the space later.
     for (const KeySpan& span : std::exchange(dropped_for_good_, {}))
         for (const Family family : {Family::kRows, Family::kHistory})

@@ -44,7 +44,7 @@ enum class WriteEffect : std::uint8_t {
     kReplaceKeepingKeys = 4
 };
 
-class ChangeWatch;
+class ChangeTracker;
 class DeletedRanges;
 class GarbageCollector;
 class MvccStore;
@@ -70,7 +70,7 @@ class ApplyBatch {
     void put_state(std::string_view name, std::string_view value) {
         batch_->put(Family::kState, name, value);
     }
-    /// Like put_state(), and also records the change in the ChangeWatch for the commit archive.
+    /// Like put_state(), and also records the change in the ChangeTracker for the commit archive.
     void put_watched_state(std::string_view name, std::string_view value, Timestamp after);
     void erase_state(std::string_view name) { batch_->erase(Family::kState, name); }
     /// Ensures that the disk space of erased state entries is reclaimed soon, even if the node then becomes idle.
@@ -203,7 +203,7 @@ class MvccStore {
     /// Returns the underlying store, wrapped so that direct writes to it invalidate the caches.
     OrderedStore& engine() { return *watched_; }
     SegmentStore& segments() { return *segments_; }
-    ChangeWatch& watch() { return *watch_; }
+    ChangeTracker& watch() { return *watch_; }
     RowCache& row_cache() { return *rows_; }
     std::size_t row_cache_bytes() const;
 
@@ -211,7 +211,7 @@ class MvccStore {
     friend class ApplyBatch;
 
     /// Invalidates the caches for `span`, after rows in it were changed in bulk.
-    void forget(const KeySpan& span);
+    void invalidate_rows(const KeySpan& span);
     bool is_garbage(Family family, std::string_view key, std::string_view value);
     /// Returns the timestamp of the newest garbage-collected tombstone in the key's index, or in another index that
     /// shares its slot.
@@ -234,7 +234,7 @@ class MvccStore {
     std::unique_ptr<NewestWrites> newest_writes_;
     std::unique_ptr<GarbageCollector> garbage_;
     std::unique_ptr<OrderedStore> watched_;
-    std::unique_ptr<ChangeWatch> watch_;
+    std::unique_ptr<ChangeTracker> watch_;
 };
 
 }  // namespace aerolith

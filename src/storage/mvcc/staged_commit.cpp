@@ -28,7 +28,7 @@ Status StagedCommitWriter::add(WriteEffect effect, std::string_view key, std::st
 
 Status StagedCommitWriter::supersede(std::string_view key) {
     if (!old_rows_) {
-        old_rows_ = engine_.iterate(Family::kRows, key, index_span_of(key).end, Caching::kSpare);
+        old_rows_ = engine_.iterate(Family::kRows, key, index_span_of(key).end, Caching::kNoFill);
         old_rows_->seek(key);
     }
     // A step costs a small fraction of a seek, which reads a block of every level.

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <random>
 
-#include "storage/mvcc/change_watch.h"
+#include "storage/mvcc/change_tracker.h"
 #include "storage/mvcc/garbage_collector.h"
 #include "storage/rocksdb/rocks_store.h"
 

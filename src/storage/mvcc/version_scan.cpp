@@ -9,7 +9,7 @@ namespace aerolith {
 
 Result<std::vector<RowVersion>> scan_versions(MvccStore& store, const KeySpan& span, Timestamp at,
                                               std::size_t bytes, bool& more) {
-    auto rows = store.engine().iterate(Family::kRows, span.start, span.end, Caching::kSpare);
+    auto rows = store.engine().iterate(Family::kRows, span.start, span.end, Caching::kNoFill);
     HistoryReader history(store.engine());
     std::vector<RowVersion> versions;
     std::size_t read = 0;
@@ -39,7 +39,7 @@ Status scan_changes(MvccStore& store, const std::vector<KeySpan>& spans, Timesta
     const auto is_within = [&](Timestamp moment) { return moment > from && moment <= to; };
     const auto iterate = [&](Family family) {
         return store.engine().iterate(family, spans.front().start, spans.back().end,
-                                      Caching::kSpare);
+                                      Caching::kNoFill);
     };
     // Create the rows iterator first: a version that is superseded in between is then found in the history.
     const auto rows = iterate(Family::kRows), history = iterate(Family::kHistory);

@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "storage/memory_store.h"
-#include "storage/mvcc/change_watch.h"
+#include "storage/mvcc/change_tracker.h"
 
 namespace aerolith {
 namespace {

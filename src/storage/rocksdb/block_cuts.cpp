@@ -12,7 +12,7 @@ class CutAtSize final : public rocksdb::FlushBlockPolicy {
     explicit CutAtSize(std::size_t bytes) : bytes_(bytes) {}
 
     bool Update(const rocksdb::Slice& key, const rocksdb::Slice& value) override {
-        BackgroundWork::give_way();
+        BackgroundWork::maybe_yield();
         const std::size_t added = key.size() + value.size();
         const bool is_full = filled_ > 0 && (filled_ >= bytes_ || added >= bytes_);
         filled_ = is_full ? added : filled_ + added;

@@ -36,12 +36,12 @@ std::string_view MemtableIndex::internal_key(const char* entry) {
 
 void MemtableIndex::add(const char* entry) {
     // Limits the time that a reader spends in settle() to a fraction of a millisecond.
-    constexpr std::size_t kMostWaiting = 1024;
+    constexpr std::size_t kMaxWaiting = 1024;
     const Unmetered unmetered;
     std::unique_lock lock(waiting_mutex_);
     waiting_.emplace_back(internal_key(entry), entry);
     ++added_;
-    if (waiting_.size() < kMostWaiting) return;
+    if (waiting_.size() < kMaxWaiting) return;
     lock.unlock();
     settle();
 }

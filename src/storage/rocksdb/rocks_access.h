@@ -66,7 +66,7 @@ class RocksIterator final : public StoreIterator {
           lower_slice_(lower_),
           upper_slice_(upper_) {
         options_.table_filter = std::move(reads_file);
-        options_.fill_cache = caching != Caching::kSpare;
+        options_.fill_cache = caching != Caching::kNoFill;
         options_.pin_data = caching == Caching::kLend;
         if (options_.pin_data) options_.snapshot = snapshot_.emplace(&db).snapshot();
         if (!lower.empty()) options_.iterate_lower_bound = &lower_slice_;

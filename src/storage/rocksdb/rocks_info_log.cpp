@@ -22,7 +22,7 @@ class InfoLog final : public rocksdb::Logger {
         const std::string time =
             fmt::format("{:%F %T}.{:06} ", fmt::gmtime(now / kMicros), now % kMicros);
         const std::lock_guard lock(mutex_);
-        if (!file_ || std::ftell(file_.get()) > kMostBytes) rotate();
+        if (!file_ || std::ftell(file_.get()) > kMaxBytes) rotate();
         if (!file_) return;
         std::fputs(time.c_str(), file_.get());
         std::vfprintf(file_.get(), format, arguments);
@@ -34,7 +34,7 @@ class InfoLog final : public rocksdb::Logger {
     }
 
   private:
-    static constexpr long kMostBytes = 10 << 20;
+    static constexpr long kMaxBytes = 10 << 20;
 
     void rotate() {
         file_.reset();

@@ -30,7 +30,7 @@ class RocksIoListener final : public rocksdb::EventListener {
   private:
     static void count(IoOperation operation, const rocksdb::FileOperationInfo& call,
                       std::size_t bytes) {
-        count_io(upkeep_ ? IoSource::kUpkeep : IoSource::kRows, operation, bytes,
+        count_io(upkeep_ ? IoSource::kMaintenance : IoSource::kRows, operation, bytes,
                  call.duration.count());
     }
 

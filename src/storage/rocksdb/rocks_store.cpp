@@ -23,7 +23,7 @@ namespace {
 class RocksStore final : public OrderedStore {
   public:
     explicit RocksStore(RocksStoreOptions options)
-        : watcher_(std::make_shared<Watcher>()), options_(options) {
+        : watcher_(std::make_shared<RocksEventListener>()), options_(options) {
         for (std::size_t i = 0; i < kFamilyCount; ++i) {
             filters_[i] = std::make_unique<GarbageFilter>(static_cast<Family>(i), watcher_->hooks,
                                                           watcher_->stamps);
@@ -120,7 +120,7 @@ class RocksStore final : public OrderedStore {
                                                  std::uint64_t stamp) override {
         return std::make_unique<RocksIterator>(
             *db_, families_[number(Family::kRows)], &watcher_->stamps, lower, upper,
-            Caching::kSpare, [this, stamp](const rocksdb::TableProperties& file) {
+            Caching::kNoFill, [this, stamp](const rocksdb::TableProperties& file) {
                 return may_have_newer(file, stamp, watcher_->stamps);
             });
     }
@@ -266,7 +266,7 @@ class RocksStore final : public OrderedStore {
     }
 
     std::unique_ptr<StoreHooks> hooks_;
-    std::shared_ptr<Watcher> watcher_;
+    std::shared_ptr<RocksEventListener> watcher_;
     RocksStoreOptions options_;
     std::shared_ptr<rocksdb::Cache> cache_;
     std::array<std::unique_ptr<GarbageFilter>, kFamilyCount> filters_;

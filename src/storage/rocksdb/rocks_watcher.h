@@ -9,7 +9,7 @@
 #include <mutex>
 
 #include "runtime/background_work.h"
-#include "storage/met_damage.h"
+#include "storage/local_corruption.h"
 #include "storage/ordered_store.h"
 #include "storage/rocksdb/memtable_sample.h"
 #include "storage/rocksdb/rocks_stamps.h"
@@ -29,14 +29,14 @@ inline std::size_t number(Family family) {
     return static_cast<std::size_t>(family);
 }
 
-/// Converts a RocksDB status to kDiskFull, kDataCorrupted or kIoError. Also records corruption in MetDamage.
+/// Converts a RocksDB status to kDiskFull, kDataCorrupted or kIoError. Also records corruption in LocalCorruption.
 inline Status from_rocks(const rocksdb::Status& status) {
     if (status.ok()) return {};
     SqlState state = SqlState::kIoError;
     if (status.IsNoSpace()) state = SqlState::kDiskFull;
     if (status.IsCorruption()) state = SqlState::kDataCorrupted;
     Error failure = error(state, "storage engine: {}", status.ToString());
-    if (status.IsCorruption()) MetDamage::note(failure);
+    if (status.IsCorruption()) LocalCorruption::note(failure);
     return failure;
 }
 
@@ -48,7 +48,7 @@ class GarbageFilter final : public rocksdb::CompactionFilter {
         : family_(family), hooks_(hooks), stamps_(stamps) {}
     bool Filter(int, const rocksdb::Slice& key, const rocksdb::Slice& stored,
                 std::string* new_value, bool* value_changed) const override {
-        BackgroundWork::give_way();
+        BackgroundWork::maybe_yield();
         const StoreHooks* hooks = hooks_.load(std::memory_order_acquire);
         std::string_view value = view(stored);
         if (StagedStamps::has_placeholder(value)) {
@@ -68,7 +68,7 @@ class GarbageFilter final : public rocksdb::CompactionFilter {
 
 /// A RocksDB event listener that runs the StoreHooks and tracks background errors. It lives as long as RocksDB may call
 /// it.
-class Watcher final : public rocksdb::EventListener {
+class RocksEventListener final : public rocksdb::EventListener {
   public:
     void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override {
         const StoreHooks* set = hooks.load(std::memory_order_acquire);

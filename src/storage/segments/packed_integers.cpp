@@ -13,7 +13,7 @@ using Head = PackedIntegers::Head;
 
 constexpr std::size_t kRunBytes = sizeof(std::uint32_t) + sizeof(std::int64_t);
 /// A 64-bit load at the byte where a value begins covers this many bits: one value, or two of half the width.
-constexpr std::uint32_t kMostLooseBits = 56;
+constexpr std::uint32_t kMaxLooseBits = 56;
 
 std::uint32_t bits_for(std::uint64_t greatest) {
     const auto exact = static_cast<std::uint32_t>(std::bit_width(greatest));
@@ -54,7 +54,7 @@ struct Unpacker {
         typedef T Narrow __attribute__((vector_size(4 * sizeof(T))));
         const std::uint64_t mask = (std::uint64_t{1} << bits) - 1;
         const std::size_t together =
-            rows.picked || 2 * bits > kMostLooseBits ? 0 : rows.count / 4 * 4;
+            rows.picked || 2 * bits > kMaxLooseBits ? 0 : rows.count / 4 * 4;
         for (std::size_t i = 0, bit = rows.from * bits; i < together; i += 4, bit += 4 * bits) {
             const std::uint64_t first = word_at(bytes, bit),
                                 second = word_at(bytes, bit + 2 * bits);

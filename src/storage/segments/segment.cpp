@@ -19,7 +19,7 @@ struct SegmentRows {
 /// Reads the rows of the segment's span, and shortens the span if the segment fills up.
 Status read_rows(OrderedStore& store, SegmentSizes sizes, Segment& segment, SegmentRows& rows) {
     auto stored =
-        store.iterate(Family::kRows, segment.span.start, segment.span.end, Caching::kSpare);
+        store.iterate(Family::kRows, segment.span.start, segment.span.end, Caching::kNoFill);
     std::size_t bytes = 0, deletions = 0;
     for (stored->seek(segment.span.start); stored->valid(); stored->next()) {
         if (std::max(rows.keys.size(), deletions) >= sizes.rows || bytes >= sizes.bytes) {
@@ -33,7 +33,8 @@ Status read_rows(OrderedStore& store, SegmentSizes sizes, Segment& segment, Segm
         const std::string_view row = stored->value().substr(VersionHead::kBytes);
         TRY(segment.shape->check(row));
         if (row.size() > sizes.bytes)
-            return Error(SqlState::kProgramLimitExceeded, "row is too large for a columnar segment");
+            return Error(SqlState::kProgramLimitExceeded,
+                         "row is too large for a columnar segment");
         rows.keys.push_back(rows.arena.copy(stored->key()));
         rows.values.push_back(rows.arena.copy(row));
         segment.digest = XXH3_64bits_withSeed(row.data(), row.size(), segment.digest);
@@ -55,7 +56,7 @@ std::vector<std::uint32_t> block_ends(std::span<const std::string_view> rows, Se
 }
 
 SegmentColumnPtr make_column(const Segment& segment, std::size_t column,
-                             std::span<const RowValue> values, Texts texts) {
+                             std::span<const RowValue> values, StringCompression texts) {
     const RowShape::Column& of = segment.shape->column(column);
     return std::make_shared<const SegmentColumn>(
         of, SegmentColumn::write(of, values, segment.keys->ends(), texts));
@@ -63,7 +64,7 @@ SegmentColumnPtr make_column(const Segment& segment, std::size_t column,
 
 SegmentColumnPtr updated_column(const Segment& segment, std::size_t column,
                                 std::span<const PlacedChange> changes) {
-    std::vector<SegmentColumn::Room> rooms(segment.rows());
+    std::vector<SegmentColumn::ScratchSpace> rooms(segment.rows());
     std::vector<RowValue> values(segment.rows());
     for (std::size_t number = 0; const SegmentKeys::Block& block : segment.keys->blocks()) {
         for (std::uint32_t row = 0, at = block.first; row < block.rows; ++row, ++at)
@@ -73,13 +74,15 @@ SegmentColumnPtr updated_column(const Segment& segment, std::size_t column,
     for (const PlacedChange& change : changes)
         values[change.place.row] = segment.shape->value(change.row, column);
     const bool is_compressed = segment.columns[column]->form() == SegmentColumn::Form::kSymbols;
-    return make_column(segment, column, values, is_compressed ? Texts::kCompressed : Texts::kPlain);
+    return make_column(segment, column, values,
+                       is_compressed ? StringCompression::kCompressed : StringCompression::kPlain);
 }
 
 }  // namespace
 
 Result<SegmentPtr> Segment::build(OrderedStore& store, KeySpan span, RowShapePtr shape,
-                                  SegmentSizes sizes, Texts texts, SegmentCheckpoint* checkpoint) {
+                                  SegmentSizes sizes, StringCompression texts,
+                                  SegmentCheckpoint* checkpoint) {
     auto segment = std::make_shared<Segment>(Segment{std::move(span), std::move(shape)});
     FieldWriter form;
     form(segment->shape->columns(), sizes.block_rows, sizes.block_bytes);
@@ -108,7 +111,7 @@ PlacedChange Segment::place(const RowChange& change) const {
     placed.differs = {};
     const std::size_t block = keys->block_of(placed.place.row);
     const std::uint32_t row = placed.place.row - keys->blocks()[block].first;
-    SegmentColumn::Room room;
+    SegmentColumn::ScratchSpace room;
     auto is_alike = [&](std::size_t column) {
         const RowValue had = columns[column]->value(block, row, room),
                        has = shape->value(change.row, column);

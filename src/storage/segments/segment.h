@@ -33,7 +33,8 @@ struct Segment {
     /// Builds a segment from the first rows of `span`, up to `sizes`. Reuses columns from `checkpoint` if it has them.
     /// Fails with XX001 if a row does not match `shape`, and with 54000 if a row is larger than a segment.
     static Result<SegmentPtr> build(OrderedStore& store, KeySpan span, RowShapePtr shape,
-                                    SegmentSizes sizes, Texts texts = Texts::kPlain,
+                                    SegmentSizes sizes,
+                                    StringCompression texts = StringCompression::kPlain,
                                     SegmentCheckpoint* checkpoint = nullptr);
 
     /// Returns `change` with its position in this segment and the columns in which it differs.

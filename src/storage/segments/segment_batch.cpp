@@ -18,7 +18,7 @@ void clear_null(Vector& values, std::size_t row) {
 [[gnu::flatten]] std::size_t pick_run(const SegmentKeys::Block& block,
                                       std::span<const std::string_view> keys, Selection& out) {
     const std::size_t size = block.first_key.size(), rows = block.rows;
-    if (block.key_width == 0 || block.greatest_key - block.least_key != rows - 1 || size < 8)
+    if (block.key_width == 0 || block.greatest_key - block.min_key != rows - 1 || size < 8)
         return 0;
     // The block's keys differ only in their last eight bytes.
     const std::string_view head(block.first_key.data(), size - 8);

@@ -104,15 +104,15 @@ std::int64_t signed_integer(std::string_view bytes) {
 }
 
 std::string SegmentColumn::write(const RowShape::Column& column, std::span<const RowValue> values,
-                                 std::span<const std::uint32_t> ends, Texts wanted) {
+                                 std::span<const std::uint32_t> ends, StringCompression wanted) {
     std::string out, codes;
     std::vector<std::int64_t> integers;
     Form form = write_column_head(column, values, integers, out);
     std::vector<std::string_view> texts =
         form == Form::kBytes ? bytes_of(values) : std::vector<std::string_view>();
     const bool has_texts = form == Form::kBytes;
-    if (has_texts && wanted == Texts::kCompressed && column.kind == PhysicalKind::kVariable &&
-        compress(texts, codes, out))
+    if (has_texts && wanted == StringCompression::kCompressed &&
+        column.kind == PhysicalKind::kVariable && compress(texts, codes, out))
         form = Form::kSymbols;
     out[0] = static_cast<char>(form);
     if (has_texts) {
@@ -216,7 +216,7 @@ void SegmentColumn::decode(std::span<std::string_view> texts, Arena& heap) const
     for (std::string_view& text : texts) text = {kept + (text.data() - room.get()), text.size()};
 }
 
-RowValue SegmentColumn::value(std::size_t block, std::uint32_t row, Room& room) const {
+RowValue SegmentColumn::value(std::size_t block, std::uint32_t row, ScratchSpace& room) const {
     const Block& of = blocks_[block];
     if (of.is_null(row)) return {true};
     if (form_ == Form::kBytes) return {false, of.texts.at(row)};

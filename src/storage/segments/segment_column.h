@@ -13,7 +13,7 @@ std::int64_t signed_integer(std::string_view bytes);
 
 /// Whether a segment compresses strings. Compressed strings take about half the memory, but every scan must decode
 /// them.
-enum class Texts : std::uint8_t { kPlain, kCompressed };
+enum class StringCompression : std::uint8_t { kPlain, kCompressed };
 
 /// One column of a segment, encoded block by block in a single byte string. The format is private to one server binary.
 /// Immutable.
@@ -22,14 +22,14 @@ class SegmentColumn {
     enum class Form : char {
         kIntegers,  ///< any fixed-size type of up to eight bytes
         kDecimals,  ///< small numerics of one scale, as integers
-        kCodes,  ///< dictionary codes
+        kCodes,     ///< dictionary codes
         kBytes,
         kSymbols,  ///< strings compressed with a SymbolTable
     };
 
     /// Returns the encoding of `values`. `ends` contains the end row of each block.
     static std::string write(const RowShape::Column& column, std::span<const RowValue> values,
-                             std::span<const std::uint32_t> ends, Texts texts);
+                             std::span<const std::uint32_t> ends, StringCompression texts);
     /// `bytes` must be the output of write().
     SegmentColumn(const RowShape::Column& column, std::string bytes);
     SegmentColumn(const SegmentColumn&) = delete;
@@ -63,12 +63,12 @@ class SegmentColumn {
     void unpack(std::size_t block, BlockRows rows, Vector& out) const;
 
     /// Scratch space for a value that value() has to decode.
-    struct Room {
+    struct ScratchSpace {
         std::array<char, 16> number;
         std::string text;
     };
     /// Returns one value in its row format. The result may point into `room`.
-    RowValue value(std::size_t block, std::uint32_t row, Room& room) const;
+    RowValue value(std::size_t block, std::uint32_t row, ScratchSpace& room) const;
 
   private:
     struct Block {

@@ -28,7 +28,7 @@ SegmentJob::SegmentJob(Job job, Plan plan, const SegmentOptions& options, Wake w
       disk_(options.disk_bytes > 0 ? options.disk : nullptr),
       path_(fmt::format("{}/{}{}", options.directory, kBuildPrefix, job_.record().number)),
       program_(options.program) {
-    job_.steer_by(
+    job_.set_state_listener(
         [disk = disk_, mark = path_ + kPausedSuffix, wake = std::move(wake)](JobState state) {
             if (disk && state == JobState::kPaused) (void)disk->open(mark, OpenMode::kCreate);
             if (disk && state == JobState::kRunning) (void)disk->remove(mark);
@@ -61,7 +61,9 @@ Result<std::unique_ptr<SegmentJob>> SegmentJob::resume(const std::string& path,
     reader(stored);
     if (!reader.finish().ok() || stored.program != options.program ||
         jobs().is_running(stored.record.number))
-        return Error(SqlState::kObjectNotInPrerequisiteState, "cannot resume segment build: its checkpoint is invalid, in use or from a different server binary");
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot resume segment build: its checkpoint is invalid, in use or from a "
+                     "different server binary");
     const bool is_paused = TRY(options.disk->exists(path + kPausedSuffix));
     stored.record.state = is_paused ? JobState::kPaused : JobState::kRunning;
     Plan plan{{.table = stored.table,

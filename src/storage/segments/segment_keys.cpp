@@ -23,7 +23,7 @@ SegmentKeys::SegmentKeys(std::span<const std::string_view> keys, std::vector<std
             std::ranges::any_of(rests, [&](auto key) { return key.size() != rests[0].size(); }))
             continue;
         block.key_width = rests[0].size();
-        block.least_key = number_of_bytes(rests[0]);
+        block.min_key = number_of_bytes(rests[0]);
         block.greatest_key = number_of_bytes(rests.back());
     }
     bytes_.shrink_to_fit();
@@ -43,7 +43,7 @@ std::size_t SegmentKeys::block_of(std::uint32_t row) const {
     if (key_width == 0 || key.size() != key_width) return keys.find(key, from);
     const std::uint64_t number = number_of_bytes(key);
     if (number > greatest_key) return {rows, false};
-    const std::uint64_t gaps = greatest_key - least_key - (rows - 1), latest = number - least_key;
+    const std::uint64_t gaps = greatest_key - min_key - (rows - 1), latest = number - min_key;
     if (gaps == 0) return {static_cast<std::uint32_t>(latest), true};
     const auto earliest = static_cast<std::uint32_t>(latest - std::min(latest, gaps));
     return keys.find(key, std::max(from, earliest));

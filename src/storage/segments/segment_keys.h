@@ -11,11 +11,11 @@ class SegmentKeys {
         std::uint32_t first = 0, rows = 0;
         std::string first_key;
         std::size_t prefix_size = 0;  // length of the keys' common prefix
-        PackedBytes keys;  // the keys without that prefix
+        PackedBytes keys;             // the keys without that prefix
         /// If all key suffixes have the same length of at most 8 bytes: that length, and the first and last suffix as
         /// big-endian numbers. Otherwise all are 0.
         std::size_t key_width = 0;
-        std::uint64_t least_key = 0, greatest_key = 0;
+        std::uint64_t min_key = 0, greatest_key = 0;
 
         /// Like PackedBytes::find(), for a full key that is not less than `first_key`. If the keys are consecutive, as
         /// those from a sequence are, the position is computed without a search.
@@ -36,7 +36,7 @@ class SegmentKeys {
 
     struct Place {
         std::uint32_t row;  // first row whose key is not less
-        bool is_taken;  // whether that row has exactly this key
+        bool is_taken;      // whether that row has exactly this key
     };
     Place find(std::string_view key) const;
 

@@ -7,15 +7,15 @@ namespace {
 
 /// Fewer rows than this are read about as fast from the row store.
 constexpr std::size_t kRowsWorthMissing = 256;
-/// A scan requests a rebuild when the delta exceeds one change per kRowsPerChangeWorn rows. Writers drop the segment at
+/// A scan requests a rebuild when the delta exceeds one change per kRowsPerChangeRebuilt rows. Writers drop the segment at
 /// one change per kRowsPerChangeDropped rows. A small segment counts as a quarter of the maximum size.
-constexpr std::size_t kRowsPerChangeWorn = 16, kRowsPerChangeDropped = 4;
+constexpr std::size_t kRowsPerChangeRebuilt = 16, kRowsPerChangeDropped = 4;
 /// A segment read within this time is not evicted. Otherwise a scan of more data than fits would evict the segments
 /// that it needs next.
 constexpr std::int64_t kIdleNanos = 60'000'000'000;
 /// Files are read in whole columns, so a scan that needs a smaller fraction of a segment uses the row store.
 constexpr std::size_t kLoadedRowsPerWanted = 16;
-constexpr std::size_t kMostWishes = 1024;
+constexpr std::size_t kMaxWishes = 1024;
 
 bool overlap(const KeySpan& left, const KeySpan& right) {
     return (right.end.empty() || left.start < right.end) && right.start < left.end;
@@ -35,7 +35,7 @@ void SegmentStore::enable(SegmentOptions options, Clock& clock, std::function<vo
     wake_ = std::move(wake);
 }
 
-SegmentStore::Entries::iterator SegmentStore::first_behind(std::string_view key) {
+SegmentStore::Entries::iterator SegmentStore::first_ending_after(std::string_view key) {
     const auto next = entries_.upper_bound(key);
     if (next == entries_.begin()) return next;
     return key < std::prev(next)->second.segment->span.end ? std::prev(next) : next;
@@ -48,7 +48,7 @@ SegmentStore::Entries::iterator SegmentStore::drop(Entries::iterator entry) {
 }
 
 void SegmentStore::drop_overlapping(const KeySpan& span) {
-    auto entry = first_behind(span.start);
+    auto entry = first_ending_after(span.start);
     while (entry != entries_.end() && overlap(entry->second.segment->span, span))
         entry = drop(entry);
 }
@@ -66,7 +66,7 @@ void SegmentStore::note(std::span<const RowChange> changes) {
                 !takes(*build.delta, options_.sizes.rows))
                 build.delta = nullptr;
         }
-        const auto found = first_behind(change.key);
+        const auto found = first_ending_after(change.key);
         if (found != entries_.end() && found->first <= change.key &&
             !takes(*found->second.delta, found->second.segment->rows()))
             drop(found);
@@ -75,24 +75,25 @@ void SegmentStore::note(std::span<const RowChange> changes) {
 
 bool SegmentStore::watches(const KeySpan& span) {
     const std::lock_guard lock(mutex_);
-    const auto first = first_behind(span.start);
+    const auto first = first_ending_after(span.start);
     return (first != entries_.end() && overlap(first->second.segment->span, span)) ||
            std::ranges::any_of(builds_,
                                [&](const Build& build) { return overlap(build.span, span); });
 }
 
-void SegmentStore::forget(const KeySpan& span) {
+void SegmentStore::invalidate_rows(const KeySpan& span) {
     std::lock_guard lock(mutex_);
     drop_overlapping(span);
     for (Build& build : builds_)
         if (overlap(build.span, span)) build.delta = nullptr;
-    const auto gone =
-        std::erase_if(wishes_, [&](const auto& wish) { return overlap(wish.second.span, span); });
+    const auto gone = std::erase_if(
+        build_requests_, [&](const auto& wish) { return overlap(wish.second.span, span); });
     if (gone > 0 && !jobs_.empty()) wake_();
 }
 
-bool SegmentStore::is_worn(const Entry& entry) const {
-    return outgrows(entry.delta->size(), entry.segment->rows(), kRowsPerChangeWorn, options_.sizes);
+bool SegmentStore::needs_rebuild(const Entry& entry) const {
+    return outgrows(entry.delta->size(), entry.segment->rows(), kRowsPerChangeRebuilt,
+                    options_.sizes);
 }
 
 SegmentPiece SegmentStore::first_piece(const SegmentRequest& request, const KeySpan& span,
@@ -100,25 +101,26 @@ SegmentPiece SegmentStore::first_piece(const SegmentRequest& request, const KeyS
     if (options_.memory_bytes == 0) return {span};
     const SegmentUse use = request.use == SegmentUse::kAuto ? options_.automatic : request.use;
     if (use == SegmentUse::kOff) {
-        forget(request.table);
+        invalidate_rows(request.table);
         return {span};
     }
     std::unique_lock lock(mutex_);
-    auto found = first_behind(span.start);
+    auto found = first_ending_after(span.start);
     auto is_found = [&] { return found != entries_.end() && found->first <= span.start; };
     if (is_found() && *found->second.segment->shape != *request.shape) found = drop(found);
     if (!is_found()) {
         KeySpan gap = span;
         if (found != entries_.end()) gap.end = std::min(gap.end, found->first);
         if (use != SegmentUse::kOn || !build(lock, gap, request.shape)) return {std::move(gap)};
-        found = first_behind(span.start);
+        found = first_ending_after(span.start);
     }
     Entry& entry = found->second;
     SegmentPiece piece{{span.start, std::min(span.end, entry.segment->span.end)}};
     if (at < entry.segment->newest) return piece;
     entry.used_at = clock_->monotonic_nanos();
     ++entry.scans;
-    if (is_worn(entry) && add_wish(request, entry.segment->span, kRowsWorthBuilding)) wake_();
+    if (needs_rebuild(entry) && add_build_request(request, entry.segment->span, kRowsWorthBuilding))
+        wake_();
     Entry read = entry;
     lock.unlock();
     if (read.file) read.segment = load(read, request, piece.span);
@@ -139,7 +141,7 @@ SegmentPtr SegmentStore::load(const Entry& entry, const SegmentRequest& request,
     const std::lock_guard lock(mutex_);
     const auto found = entries_.find(entry.segment->span.start);
     if (found != entries_.end() && found->second.file == entry.file) drop(found);
-    if (add_wish(request, entry.segment->span, kRowsWorthBuilding)) wake_();
+    if (add_build_request(request, entry.segment->span, kRowsWorthBuilding)) wake_();
     return nullptr;
 }
 
@@ -147,21 +149,23 @@ void SegmentStore::missed(const SegmentRequest& request, const KeySpan& span, st
     if (options_.memory_bytes == 0 || request.use == SegmentUse::kOff || rows < kRowsWorthMissing)
         return;
     std::lock_guard lock(mutex_);
-    if (add_wish(request, span, rows)) wake_();
+    if (add_build_request(request, span, rows)) wake_();
 }
 
-bool SegmentStore::add_wish(const SegmentRequest& request, const KeySpan& span, std::size_t rows) {
-    if (wishes_.size() >= kMostWishes && !wishes_.contains(request.table.start))
-        wishes_.erase(wishes_.begin());
-    Wish& wish = wishes_.try_emplace(request.table.start, Wish{request, span}).first->second;
+bool SegmentStore::add_build_request(const SegmentRequest& request, const KeySpan& span,
+                                     std::size_t rows) {
+    if (build_requests_.size() >= kMaxWishes && !build_requests_.contains(request.table.start))
+        build_requests_.erase(build_requests_.begin());
+    BuildRequest& wish =
+        build_requests_.try_emplace(request.table.start, BuildRequest{request, span}).first->second;
     wish.request = request;
     wish.span = {std::min(wish.span.start, span.start), std::max(wish.span.end, span.end)};
     wish.rows += rows;
     return wish.rows >= kRowsWorthBuilding;
 }
 
-SegmentStore::Home SegmentStore::make_room(const Entry* replaced) {
-    if (process_memory::is_short()) return Home::kNone;
+SegmentStore::Residence SegmentStore::make_room(const Entry* replaced) {
+    if (process_memory::is_short()) return Residence::kNone;
     const std::size_t needed = (builds_.size() + 1) * options_.sizes.bytes;
     auto drop_idle = [&](bool with_file) {
         auto oldest = entries_.end();
@@ -185,24 +189,26 @@ SegmentStore::Home SegmentStore::make_room(const Entry* replaced) {
     }
     const bool compresses = options_.files_every > 0 && begun_ % options_.files_every == 1;
     if (!is_forced && fits(for_columns))
-        return compresses || !fits(for_columns / 2) ? Home::kShortMemory : Home::kMemory;
+        return compresses || !fits(for_columns / 2) ? Residence::kShortMemory : Residence::kMemory;
     while (disk_bytes_ + checkpoint_bytes_ + needed > options_.disk_bytes)
-        if (!drop_idle(true)) return Home::kNone;
-    return fits(options_.memory_bytes) ? Home::kFile : Home::kNone;
+        if (!drop_idle(true)) return Residence::kNone;
+    return fits(options_.memory_bytes) ? Residence::kFile : Residence::kNone;
 }
 
 Result<SegmentStore::Entry> SegmentStore::make_entry(const Entry& old, const KeySpan& span,
-                                                     RowShapePtr shape, Home home,
+                                                     RowShapePtr shape, Residence home,
                                                      SegmentCheckpoint* checkpoint) {
     Entry entry;
     if (old.segment && *old.segment->shape == *shape)
         entry.segment = old.segment->updated(old.delta->changes(*old.segment)->all);
     if (!entry.segment)
-        entry.segment = TRY(Segment::build(
-            rows_, span, std::move(shape), options_.sizes,
-            home == Home::kShortMemory ? Texts::kCompressed : Texts::kPlain, checkpoint));
+        entry.segment =
+            TRY(Segment::build(rows_, span, std::move(shape), options_.sizes,
+                               home == Residence::kShortMemory ? StringCompression::kCompressed
+                                                               : StringCompression::kPlain,
+                               checkpoint));
     if (checkpoint && !old.segment && has_checkpoint_room()) (void)checkpoint->add(*entry.segment);
-    if (home != Home::kFile) return entry;
+    if (home != Residence::kFile) return entry;
     entry.file = TRY(SegmentFile::write(*entry.segment, *options_.disk,
                                         fmt::format("{}/{}", options_.directory, ++files_)));
     auto keys_only = std::make_shared<Segment>(*entry.segment);
@@ -214,8 +220,8 @@ Result<SegmentStore::Entry> SegmentStore::make_entry(const Entry& old, const Key
 SegmentPtr SegmentStore::build(std::unique_lock<std::mutex>& lock, const KeySpan& span,
                                RowShapePtr shape, SegmentCheckpoint* checkpoint) {
     const auto found = entries_.find(span.start);
-    const Home home = make_room(found == entries_.end() ? nullptr : &found->second);
-    if (home == Home::kNone) return nullptr;
+    const Residence home = make_room(found == entries_.end() ? nullptr : &found->second);
+    if (home == Residence::kNone) return nullptr;
     const Entry old = found == entries_.end() ? Entry() : found->second;
     const auto build = builds_.insert(builds_.end(), {span, std::make_shared<Delta>()});
     lock.unlock();
@@ -245,7 +251,7 @@ std::vector<SegmentStore::Line> SegmentStore::list() const {
     return lines;
 }
 
-void SegmentStore::give_back(std::size_t bytes) {
+void SegmentStore::evict_lru(std::size_t bytes) {
     const std::lock_guard lock(mutex_);
     for (const std::size_t kept = bytes_ - std::min(bytes, bytes_); bytes_ > kept;)
         drop(std::ranges::min_element(entries_, {},

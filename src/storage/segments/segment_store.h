@@ -36,7 +36,7 @@ class SegmentStore {
     /// Returns whether a segment or build overlaps `span`. If not, writes already stored there need not be reported.
     bool watches(const KeySpan& span);
     /// Drops the segments that overlap `span`, after its rows have changed in a way not reported to note().
-    void forget(const KeySpan& span);
+    void invalidate_rows(const KeySpan& span);
 
     // --- For scans
     /// Returns the first piece of `span`, with a cursor if a segment can serve it at snapshot `at`.
@@ -58,11 +58,11 @@ class SegmentStore {
     /// Returns the memory used by all segments.
     std::size_t bytes() const;
     /// Returns the combined memory and disk budget, or 0 if segments are disabled.
-    std::size_t most_bytes() const {
+    std::size_t max_bytes() const {
         return options_.memory_bytes == 0 ? 0 : options_.memory_bytes + options_.disk_bytes;
     }
     /// Evicts the least recently used segments until `bytes` of memory have been freed or none are left.
-    void give_back(std::size_t bytes);
+    void evict_lru(std::size_t bytes);
 
   private:
     /// Number of rows that scans of a table must miss before a build starts.
@@ -81,35 +81,35 @@ class SegmentStore {
         std::shared_ptr<Delta> delta;  // null if the build has been invalidated
     };
     /// A pending build request: the span and the number of rows that scans of a table have missed.
-    struct Wish {
+    struct BuildRequest {
         SegmentRequest request;
         KeySpan span;
         std::size_t rows = 0;
     };
     /// Where a new segment is stored. kShortMemory is in memory with compressed strings.
-    enum class Home : std::uint8_t { kNone, kMemory, kShortMemory, kFile };
+    enum class Residence : std::uint8_t { kNone, kMemory, kShortMemory, kFile };
 
     /// Returns the first segment that ends after `key`.
-    Entries::iterator first_behind(std::string_view key);
+    Entries::iterator first_ending_after(std::string_view key);
     Entries::iterator drop(Entries::iterator entry);
     void drop_overlapping(const KeySpan& span);
-    bool is_worn(const Entry& entry) const;
+    bool needs_rebuild(const Entry& entry) const;
     /// Adds missed rows to the table's build request. Returns whether they now justify a build.
-    bool add_wish(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
+    bool add_build_request(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
     /// Loads the requested columns from the entry's file. Returns nullptr if the scan should use the row store instead.
     /// Called without the lock.
     SegmentPtr load(const Entry& entry, const SegmentRequest& request, const KeySpan& span);
     /// Evicts idle segments as needed and returns where a new segment fits, or kNone if it fits nowhere.
-    Home make_room(const Entry* replaced);
+    Residence make_room(const Entry* replaced);
     /// Builds and installs one segment, releasing `lock` meanwhile. Returns nullptr if none was installed.
     SegmentPtr build(std::unique_lock<std::mutex>& lock, const KeySpan& span, RowShapePtr shape,
                      SegmentCheckpoint* checkpoint = nullptr);
     /// Builds an entry, except for its delta. Updates the segment of `old` instead of rebuilding it if possible. Called
     /// without the lock.
-    Result<Entry> make_entry(const Entry& old, const KeySpan& span, RowShapePtr shape, Home home,
-                             SegmentCheckpoint* checkpoint);
+    Result<Entry> make_entry(const Entry& old, const KeySpan& span, RowShapePtr shape,
+                             Residence home, SegmentCheckpoint* checkpoint);
     /// Returns the span for the next build of `wish`. Sets `replaces` to whether a segment already exists there.
-    KeySpan next_span(const Wish& wish, bool& replaces);
+    KeySpan next_span(const BuildRequest& wish, bool& replaces);
     /// Removes and returns a job that is cancelled or has no work left, or nullptr if there is none.
     std::unique_ptr<SegmentJob> take_ended_job();
     /// Returns whether checkpoints may grow; they must leave half of the disk budget to segments. Called without the
@@ -127,8 +127,8 @@ class SegmentStore {
     std::size_t checkpoint_bytes_ = 0;
     std::atomic<std::size_t> files_{0};
     std::list<Build> builds_;
-    std::map<std::string, Wish> wishes_;  // keyed by the table's start key
-    std::map<std::string, std::unique_ptr<SegmentJob>> jobs_;  // keyed like wishes_
+    std::map<std::string, BuildRequest> build_requests_;       // keyed by the table's start key
+    std::map<std::string, std::unique_ptr<SegmentJob>> jobs_;  // keyed like build_requests_
 };
 
 }  // namespace aerolith

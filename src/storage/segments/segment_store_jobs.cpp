@@ -7,7 +7,7 @@ Status SegmentStore::resume_builds() {
     for (std::unique_ptr<SegmentJob>& job : TRY(SegmentJob::resume_all(options_, wake_))) {
         const std::lock_guard lock(mutex_);
         const SegmentJob::Plan& plan = job->plan();
-        add_wish(plan.request, plan.span, kRowsWorthBuilding);
+        add_build_request(plan.request, plan.span, kRowsWorthBuilding);
         if (!jobs_.try_emplace(plan.request.table.start, std::move(job)).second) job->finish();
         wake_();
     }
@@ -16,9 +16,9 @@ Status SegmentStore::resume_builds() {
 
 std::unique_ptr<SegmentJob> SegmentStore::take_ended_job() {
     for (const auto& [table, job] : jobs_) {
-        if (job->state() == JobState::kCancelling) wishes_.erase(table);
-        const auto wish = wishes_.find(table);
-        if (wish == wishes_.end() || wish->second.rows < kRowsWorthBuilding)
+        if (job->state() == JobState::kCancelling) build_requests_.erase(table);
+        const auto wish = build_requests_.find(table);
+        if (wish == build_requests_.end() || wish->second.rows < kRowsWorthBuilding)
             return std::move(jobs_.extract(table).mapped());
     }
     return nullptr;
@@ -29,12 +29,12 @@ bool SegmentStore::has_checkpoint_room() const {
     return disk_bytes_ + checkpoint_bytes_ + options_.sizes.bytes <= options_.disk_bytes / 2;
 }
 
-KeySpan SegmentStore::next_span(const Wish& wish, bool& replaces) {
+KeySpan SegmentStore::next_span(const BuildRequest& wish, bool& replaces) {
     KeySpan span{wish.span.start, wish.request.table.end};
     auto is_good = [&](const Entry& entry) {
-        return *entry.segment->shape == *wish.request.shape && !is_worn(entry);
+        return *entry.segment->shape == *wish.request.shape && !needs_rebuild(entry);
     };
-    auto next = first_behind(span.start);
+    auto next = first_ending_after(span.start);
     for (; next != entries_.end() && next->first <= span.start && is_good(next->second); ++next)
         span.start = next->second.segment->span.end;
     replaces = next != entries_.end() && next->first <= span.start;
@@ -56,24 +56,25 @@ bool SegmentStore::build_next() {
     const auto job_of = [&](const std::string& table) {
         return jobs_.contains(table) ? jobs_.at(table).get() : nullptr;
     };
-    const auto found = std::ranges::find_if(wishes_, [&](const auto& wish) {
+    const auto found = std::ranges::find_if(build_requests_, [&](const auto& wish) {
         const SegmentJob* job = job_of(wish.first);
         return wish.second.rows >= kRowsWorthBuilding &&
                !(job && job->state() == JobState::kPaused);
     });
-    if (found == wishes_.end()) return false;
+    if (found == build_requests_.end()) return false;
     SegmentJob* job = job_of(found->first);
-    const Wish wish = std::move(wishes_.extract(found).mapped());
+    const BuildRequest wish = std::move(build_requests_.extract(found).mapped());
     bool replaces = false;
     const KeySpan span = next_span(wish, replaces);
     if (span.start >= wish.span.end) return true;
     const SegmentPtr built =
         build(lock, span, wish.request.shape, job && !replaces ? job->checkpoint() : nullptr);
     if (built && built->span.end < wish.span.end)
-        add_wish(wish.request, {built->span.end, wish.span.end}, wish.rows);
+        add_build_request(wish.request, {built->span.end, wish.span.end}, wish.rows);
     if (!built || replaces) return true;
     const std::string& table = wish.request.table.start;
-    const KeySpan wanted = wishes_.contains(table) ? wishes_.at(table).span : wish.span;
+    const KeySpan wanted =
+        build_requests_.contains(table) ? build_requests_.at(table).span : wish.span;
     lock.unlock();
     if (!job) {
         auto begun = SegmentJob::begin({wish.request, wish.span}, options_, wake_);

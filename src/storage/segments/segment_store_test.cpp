@@ -279,7 +279,7 @@ TEST_CASE("a build goes on after a restart, with the columns of the rows that ar
         CHECK(table->check(table->request.table, {table->visible}, random) == 0);
         build(10);
         const std::uint64_t job = jobs().list().back().number;
-        REQUIRE(jobs().steer(job, JobState::kPaused));
+        REQUIRE(jobs().request_state(job, JobState::kPaused));
         table.reset();
 
         const std::string path = fmt::format("{}/build-{}", directory, job);
@@ -291,7 +291,7 @@ TEST_CASE("a build goes on after a restart, with the columns of the rows that ar
         table = start();
         if (seed % 4 == 3) table->commit(random, 2000, 5);
         CHECK(!table->store.segments().build_next());
-        REQUIRE(jobs().steer(job, JobState::kRunning));
+        REQUIRE(jobs().request_state(job, JobState::kRunning));
         build(10);
         if (seed % 4 == 0) CHECK(disk.read_file(path).value().size() < bytes.size() * 3 / 2);
         build(100);

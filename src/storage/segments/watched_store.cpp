@@ -17,8 +17,8 @@ class WrittenSpan {
     void add(Family family, std::string_view key) {
         if (family == Family::kRows) add(family, key, KeySpan::of_key(key).end);
     }
-    void tell(const ForgetRows& forget) const {
-        if (span_) forget(*span_);
+    void tell(const InvalidateRows& invalidate_rows) const {
+        if (span_) invalidate_rows(*span_);
     }
 
   private:
@@ -51,8 +51,8 @@ struct WatchedBatch final : StoreBatch {
 
 class WatchedLoad final : public StoreLoad {
   public:
-    WatchedLoad(std::unique_ptr<StoreLoad> load, const ForgetRows& forget)
-        : load_(std::move(load)), forget_(forget) {}
+    WatchedLoad(std::unique_ptr<StoreLoad> load, const InvalidateRows& invalidate_rows)
+        : load_(std::move(load)), invalidate_rows_(invalidate_rows) {}
     Status put(Family family, std::string_view key, std::string_view value,
                std::string_view more) override {
         if (family == Family::kRows) {
@@ -64,21 +64,21 @@ class WatchedLoad final : public StoreLoad {
     Status finish() override {
         Status status = load_->finish();
         if (last_row_) written_.add(Family::kRows, *last_row_);
-        written_.tell(forget_);
+        written_.tell(invalidate_rows_);
         return status;
     }
 
   private:
     std::unique_ptr<StoreLoad> load_;
-    const ForgetRows& forget_;
+    const InvalidateRows& invalidate_rows_;
     WrittenSpan written_;
     std::optional<std::string> last_row_;
 };
 
 class WatchedStore final : public OrderedStore {
   public:
-    WatchedStore(OrderedStore& store, ForgetRows forget)
-        : store_(store), forget_(std::move(forget)) {}
+    WatchedStore(OrderedStore& store, InvalidateRows invalidate_rows)
+        : store_(store), invalidate_rows_(std::move(invalidate_rows)) {}
 
     std::unique_ptr<StoreBatch> new_batch() override {
         return std::make_unique<WatchedBatch>(store_.new_batch());
@@ -86,11 +86,11 @@ class WatchedStore final : public OrderedStore {
     Status write(StoreBatch& batch) override {
         auto& watched = static_cast<WatchedBatch&>(batch);
         Status status = store_.write(*watched.batch);
-        watched.written.tell(forget_);
+        watched.written.tell(invalidate_rows_);
         return status;
     }
     std::unique_ptr<StoreLoad> new_load() override {
-        return std::make_unique<WatchedLoad>(store_.new_load(), forget_);
+        return std::make_unique<WatchedLoad>(store_.new_load(), invalidate_rows_);
     }
 
     /// ApplyBatch::ingest() does this, and invalidates exactly the spans that were written.
@@ -131,13 +131,13 @@ class WatchedStore final : public OrderedStore {
 
   private:
     OrderedStore& store_;
-    const ForgetRows forget_;
+    const InvalidateRows invalidate_rows_;
 };
 
 }  // namespace
 
-std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, ForgetRows forget) {
-    return std::make_unique<WatchedStore>(store, std::move(forget));
+std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, InvalidateRows invalidate_rows) {
+    return std::make_unique<WatchedStore>(store, std::move(invalidate_rows));
 }
 
 }  // namespace aerolith

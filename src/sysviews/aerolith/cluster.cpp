@@ -34,7 +34,7 @@ Result<std::map<RaftNode, std::string_view>> roles_of(const ClusterMembership& m
 }
 
 std::string_view state_word(const ClusterMembership& membership, RaftNode node, bool lied) {
-    const NodeStanding standing = membership.standing(node);
+    const NodeAdminState standing = membership.standing(node);
     if (lied) return "convicted";
     if (standing.quarantined) return "quarantined";
     return standing.draining ? "draining" : "active";
@@ -118,7 +118,7 @@ Status produce_certificates(SystemViewContext& context, const VirtualTable::Emit
     if (!cluster) return {};
     const RaftReplica& replica = cluster->replica();
     RowBuilder row("aerolith", "certificates", emit);
-    row.set("consensus_group", kLocalGroup).set("replication", name_of(replica.replication()));
+    row.set("consensus_group", kSystemGroup).set("replication", name_of(replica.replication()));
     if (replica.replication() == ReplicationMode::kUnsigned) return row.emit();
     const CertificateStatus certificate = replica.certificate();
     std::string signers;
@@ -142,7 +142,7 @@ Status produce_evidence(SystemViewContext& context, const VirtualTable::Emit& em
         const auto offence = contradiction(replica.gate().context(), evidence);
         if (context.backend.roles().is_superuser())  // the proof may quote log entries
             row.set("proof", to_hex(encode_evidence(evidence)));
-        TRY(row.set("consensus_group", kLocalGroup)
+        TRY(row.set("consensus_group", kSystemGroup)
                 .set("node", node)
                 .set("offence", offence.value_or("unknown"))
                 .set("term", evidence.first.statement.term)

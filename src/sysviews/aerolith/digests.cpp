@@ -45,7 +45,7 @@ void set_digest(RowBuilder& row, SystemViewContext& context, const Digest& diges
 Status produce_digests(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "digests", emit);
     NodeStorage& storage = context.session.storage();
-    const DigestJury jury = storage.digests().jury();
+    const DigestQuorum jury = storage.digests().jury();
     for (const DigestRound& round : TRY(stored_rounds(storage.store()))) {
         const std::vector<ShardId> shards = shards_of(round.plan);
         for (std::size_t at = 0; at < shards.size(); ++at) {
@@ -65,7 +65,7 @@ Status produce_digests(SystemViewContext& context, const VirtualTable::Emit& emi
 Status produce_digest_buckets(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "digest_buckets", emit);
     NodeStorage& storage = context.session.storage();
-    const DigestJury jury = storage.digests().jury();
+    const DigestQuorum jury = storage.digests().jury();
     const ShownKeys keys(context.session);
     for (const DigestRound& round : TRY(stored_rounds(storage.store()))) {
         int bucket = 0;

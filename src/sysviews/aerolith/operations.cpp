@@ -11,7 +11,7 @@ namespace aerolith {
 /// hidden like the setting aerolith.backup_to.
 Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) {
     CatalogView& session = context.session;
-    const Authority authority(session.catalog(), session.database());
+    const AccessChecker authority(session.catalog(), session.database());
     const bool all = authority.is_superuser(session.current_role());
     const bool sees_targets = authority.acts_as(session.current_role(), kReadAllSettingsRole);
     RowBuilder row("aerolith", "jobs", emit);

@@ -28,7 +28,7 @@ class ShownKeys {
     bool may_show(const std::string& key) const;
 
     const Catalog& catalog_;
-    const Authority authority_;
+    const AccessChecker authority_;
     const Oid role_;
     const std::map<std::string, Oid> relations_;
 };

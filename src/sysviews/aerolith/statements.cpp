@@ -1,14 +1,14 @@
 #include "session/backend/backend.h"
 #include "sysviews/sampled_session.h"
 #include "sysviews/sources.h"
-#include "sysviews/statistics_rights.h"
+#include "sysviews/statistics_privileges.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
 
 Status produce_statements(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "statements", emit);
-    const StatisticsRights rights(context.session);
+    const StatisticsPrivileges rights(context.session);
     const auto millis = [](std::int64_t nanos) { return static_cast<double>(nanos) / 1e6; };
     // These numbers distinguish statements whose queryid is hidden, without revealing anything about them.
     std::map<std::uint64_t, std::size_t> numbers;
@@ -21,7 +21,7 @@ Status produce_statements(SystemViewContext& context, const VirtualTable::Emit& 
             if (rights.sees(role))
                 row.set("queryid", fingerprint).set("query", record.text);
             else
-                row.set("query", StatisticsRights::kHidden);
+                row.set("query", StatisticsPrivileges::kHidden);
             row.set("calls", record.calls).set("rows", record.rows);
             row.set("total_time", millis(record.total_nanos));
             row.set("min_time", millis(record.min_nanos)).set("max_time", millis(record.max_nanos));
@@ -33,7 +33,7 @@ Status produce_statements(SystemViewContext& context, const VirtualTable::Emit& 
 
 Status produce_session_history(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "session_history", emit);
-    const StatisticsRights rights(context.session);
+    const StatisticsPrivileges rights(context.session);
     for (const auto& [node, samples] :
          context.backend.parts().cluster_sessions.all_history(context.session.cancel_token())) {
         for (const SessionSample& sample : samples) {

@@ -3,7 +3,7 @@
 #include "session/catalog_functions/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/facts.h"
-#include "sysviews/information_schema/shown_to.h"
+#include "sysviews/information_schema/visibility_filter.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/type_info.h"
@@ -98,7 +98,7 @@ Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emi
     RowBuilder row("information_schema", "columns", emit);
     const Catalog& catalog = context.session.catalog();
     std::string database = context.session.database_name();
-    const ShownTo role(context.session);
+    const VisibilityFilter role(context.session);
     for (const auto& [oid, relation] : catalog.relations()) {
         if (relation->sequence || relation->kind == RelationKind::kMaterializedView) continue;
         Owner owner{catalog, database, catalog.schema(relation->schema)->name, relation->name,
@@ -126,10 +126,10 @@ Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emi
             TRY(row.emit());
         }
     }
-    for (const TableFact& fact : table_facts()) {
+    for (const SystemTableDef& fact : system_table_defs()) {
         if (!role.has(fact)) continue;
         std::int64_t number = 0;
-        for (const ColumnFact& column : fact.columns) {
+        for (const SystemColumnDef& column : fact.columns) {
             set_column(row, {catalog, database, fact.schema, fact.name, fact.kind == 'r'}, ++number,
                        column.name, declared_type(fact, column), column.not_null);
             TRY(row.emit());
@@ -141,7 +141,7 @@ Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emi
 Status produce_sequences(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("information_schema", "sequences", emit);
     const Catalog& catalog = context.session.catalog();
-    const ShownTo role(context.session);
+    const VisibilityFilter role(context.session);
     for (const auto& [oid, relation] : catalog.relations()) {
         if (!relation->sequence || relation->sequence->is_identity || !role.has(*relation))
             continue;

@@ -1,6 +1,6 @@
 #include "session/catalog_functions/stored_text.h"
 #include "session/system_view_context.h"
-#include "sysviews/information_schema/shown_to.h"
+#include "sysviews/information_schema/visibility_filter.h"
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -60,7 +60,7 @@ Status produce_table_constraints(SystemViewContext& context, const VirtualTable:
     RowBuilder row("information_schema", "table_constraints", emit);
     const Catalog& catalog = context.session.catalog();
     std::string database = context.session.database_name();
-    const ShownTo role(context.session);
+    const VisibilityFilter role(context.session);
     auto emit_one = [&](const RelationDescriptor& table, const std::string& schema,
                         const ConstraintDescriptor& constraint) -> Status {
         // The SQL standard has no exclusion constraints.
@@ -100,7 +100,7 @@ Status produce_check_constraints(SystemViewContext& context, const VirtualTable:
             .set("constraint_name", name);
         return row.set("check_clause", clause).emit();
     };
-    const ShownTo role(context.session);
+    const VisibilityFilter role(context.session);
     for (const auto& [oid, relation] : catalog.relations()) {
         if (!role.owns(*relation)) continue;
         const std::string& schema = catalog.schema(relation->schema)->name;
@@ -124,7 +124,7 @@ Status produce_key_column_usage(SystemViewContext& context, const VirtualTable::
     RowBuilder row("information_schema", "key_column_usage", emit);
     const Catalog& catalog = context.session.catalog();
     std::string database = context.session.database_name();
-    const ShownTo role(context.session);
+    const VisibilityFilter role(context.session);
     auto emit_columns = [&](const RelationDescriptor& table, const std::string& schema,
                             const ConstraintDescriptor& constraint) -> Status {
         if (constraint.kind == 'c' || constraint.kind == 'x') return {};
@@ -148,7 +148,7 @@ Status produce_key_column_usage(SystemViewContext& context, const VirtualTable::
 Status produce_constraint_column_usage(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("information_schema", "constraint_column_usage", emit);
     std::string database = context.session.database_name();
-    const ShownTo role(context.session);
+    const VisibilityFilter role(context.session);
     const Catalog& catalog = context.session.catalog();
     auto emit_columns = [&](const RelationDescriptor& own, const std::string& schema,
                             const ConstraintDescriptor& constraint) -> Status {

@@ -2,7 +2,7 @@
 #include "session/catalog_functions/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/facts.h"
-#include "sysviews/information_schema/shown_to.h"
+#include "sysviews/information_schema/visibility_filter.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -28,7 +28,7 @@ Status emit_table(RowBuilder& row, const std::string& database, std::string_view
 Status produce_schemata(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("information_schema", "schemata", emit);
     const Catalog& catalog = context.session.catalog();
-    const ShownTo role(context.session);
+    const VisibilityFilter role(context.session);
     for (const auto& [oid, schema] : catalog.schemas()) {
         if (!role.has(*schema)) continue;
         const RoleDescriptor* owner = catalog.role(schema->owner);
@@ -42,7 +42,7 @@ Status produce_schemata(SystemViewContext& context, const VirtualTable::Emit& em
 Status produce_tables(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("information_schema", "tables", emit);
     const Catalog& catalog = context.session.catalog();
-    const ShownTo role(context.session);
+    const VisibilityFilter role(context.session);
     for (const auto& [oid, relation] : catalog.relations()) {
         if (relation->sequence || relation->kind == RelationKind::kMaterializedView) continue;
         if (!role.has(*relation)) continue;
@@ -50,7 +50,7 @@ Status produce_tables(SystemViewContext& context, const VirtualTable::Emit& emit
                        relation->name, static_cast<char>(relation->kind),
                        is_updatable(*relation, 0, context.session.bind_environment())));
     }
-    for (const TableFact& fact : table_facts()) {
+    for (const SystemTableDef& fact : system_table_defs()) {
         if (!role.has(fact)) continue;
         TRY(emit_table(row, context.session.database_name(), fact.schema, fact.name, fact.kind,
                        fact.kind == 'r'));
@@ -61,7 +61,7 @@ Status produce_tables(SystemViewContext& context, const VirtualTable::Emit& emit
 Status produce_views(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("information_schema", "views", emit);
     const Catalog& catalog = context.session.catalog();
-    const ShownTo role(context.session);
+    const VisibilityFilter role(context.session);
     for (const auto& [oid, relation] : catalog.relations()) {
         if (relation->kind != RelationKind::kView || !role.has(*relation)) continue;
         row.set("table_catalog", context.session.database_name())

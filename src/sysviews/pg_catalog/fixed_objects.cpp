@@ -1,6 +1,6 @@
+#include "catalog/aerolith_schema.h"
 #include "catalog/authority.h"
 #include "catalog/built_in_access.h"
-#include "catalog/own_schema.h"
 #include "catalog/plpgsql_oids.h"
 #include "ddl/objects/extension.h"
 #include "session/system_view_context.h"
@@ -16,7 +16,7 @@ Status produce_pg_namespace(SystemViewContext& context, const VirtualTable::Emit
     RowBuilder row("pg_catalog", "pg_namespace", emit);
     for (const auto& [oid, schema] : context.session.catalog().schemas()) {
         if (schema->acl) row.set("nspacl", acl_array(context.session, *schema->acl));
-        const std::string_view name = oid == kAerolithSchema ? kListedOwnSchema : schema->name;
+        const std::string_view name = oid == kAerolithSchema ? kListedAerolithSchema : schema->name;
         TRY(row.set("oid", oid).set("nspname", name).set("nspowner", schema->owner).emit());
     }
     return {};
@@ -28,7 +28,7 @@ Status produce_pg_init_privs(SystemViewContext& context, const VirtualTable::Emi
     for (Oid oid : {kPgCatalogSchema, kPublicSchema, kInformationSchema, kAerolithSchema}) {
         SchemaDescriptor schema;
         schema.oid = oid;
-        give_initial_rights(schema);
+        set_initial_privileges(schema);
         row.set("objoid", oid).set("classoid", kClassOfSchemas).set("objsubid", 0);
         TRY(row.set("privtype", 'i')
                 .set("initprivs", acl_array(context.session, *schema.acl))

@@ -118,10 +118,10 @@ Status produce_pg_attribute(SystemViewContext& context, const VirtualTable::Emit
         for (const IndexDescriptor& index : table->indexes)
             TRY(emit_index_columns(row, *table, index));
     }
-    for (const TableFact& fact : table_facts()) {
+    for (const SystemTableDef& fact : system_table_defs()) {
         if (fact.kind == 'r') TRY(emit_system_columns(row, fact.oid));
         std::int16_t number = 0;
-        for (const ColumnFact& column : fact.columns) {
+        for (const SystemColumnDef& column : fact.columns) {
             if (const Acl* acl = changed_built_in_acl(context.session.catalog(), AclKind::kColumn,
                                                       fact.oid, ++number))
                 row.set("attacl", acl_array(context.session, *acl));

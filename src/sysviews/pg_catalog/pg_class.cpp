@@ -126,7 +126,7 @@ Status produce_pg_class(SystemViewContext& context, const VirtualTable::Emit& em
                 .set("reltuples", 0.0F)
                 .emit());
     }
-    for (const TableFact& fact : table_facts()) {
+    for (const SystemTableDef& fact : system_table_defs()) {
         const SchemaDescriptor* schema = catalog.find_schema(fact.schema);
         if (!schema) continue;
         common_part(row, fact.oid, fact.name, schema->oid, kBootstrapRole, fact.kind);

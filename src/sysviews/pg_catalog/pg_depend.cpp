@@ -74,7 +74,7 @@ Status add_dependencies(DependencyRows& rows, const ExtensionDescriptor& extensi
 Status add_own_schema(DependencyRows& rows) {
     const DependencyRows::End extension{kClassOfExtensions, extension_of_server(rows.session)};
     TRY(rows.add({kClassOfSchemas, kAerolithSchema}, extension, 'e'));
-    for (const TableFact& fact : table_facts())
+    for (const SystemTableDef& fact : system_table_defs())
         if (fact.schema == "aerolith") TRY(rows.add({kClassOfRelations, fact.oid}, extension, 'e'));
     for (const ScalarFunction& function : Registry::instance().all_scalars())
         if (function.signature.schema == "aerolith")

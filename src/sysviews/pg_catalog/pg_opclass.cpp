@@ -6,7 +6,7 @@
 #include "sysviews/fixed_rows.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

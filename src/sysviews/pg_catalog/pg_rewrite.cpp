@@ -57,7 +57,7 @@ Status produce_pg_rewrite(SystemViewContext& context, const VirtualTable::Emit& 
             TRY(row.set("ev_action", kNoTargets).emit());
         }
     }
-    for (const TableFact& fact : table_facts()) {
+    for (const SystemTableDef& fact : system_table_defs()) {
         if (fact.kind == 'v') TRY(emit_rule(row, fact.oid, kNoTargets));
     }
     for (const SettingsRule& rule : kSettingsRules) {

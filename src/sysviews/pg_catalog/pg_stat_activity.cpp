@@ -2,7 +2,7 @@
 #include "sysviews/row_builder.h"
 #include "sysviews/sampled_session.h"
 #include "sysviews/sources.h"
-#include "sysviews/statistics_rights.h"
+#include "sysviews/statistics_privileges.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
@@ -20,7 +20,7 @@ void set_session(RowBuilder& row, const ActivityRecord& session, bool is_shown) 
     row.set("usesysid", session.role).set("usename", session.role_name);
     row.set("application_name", session.application_name);
     if (!is_shown) {
-        row.set("query", StatisticsRights::kHidden);
+        row.set("query", StatisticsPrivileges::kHidden);
         return;
     }
     if (session.client_port >= 0) {
@@ -46,7 +46,7 @@ void set_session(RowBuilder& row, const ActivityRecord& session, bool is_shown) 
 Status produce_pg_stat_activity(SystemViewContext& context, const VirtualTable::Emit& emit) {
     CatalogView& session = context.session;
     RowBuilder row("pg_catalog", "pg_stat_activity", emit);
-    const StatisticsRights rights(session);
+    const StatisticsPrivileges rights(session);
     ClusterSessions& sessions = context.backend.parts().cluster_sessions;
     std::map<std::int32_t, SessionSample> active;
     for (const auto& [node, samples] : sessions.all_samples(session.cancel_token()))

@@ -2,7 +2,7 @@
 #include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "sysviews/statistics_rights.h"
+#include "sysviews/statistics_privileges.h"
 #include "txn/locks/lock_manager.h"
 
 namespace aerolith {
@@ -22,7 +22,7 @@ Status produce_command_progress(ProgressView view, std::string_view name,
                                 SystemViewContext& context, const VirtualTable::Emit& emit) {
     CatalogView& session = context.session;
     RowBuilder row("pg_catalog", name, emit);
-    const StatisticsRights rights(session);
+    const StatisticsPrivileges rights(session);
     for (const auto& [node, records] :
          context.backend.parts().cluster_sessions.all_progress(session.cancel_token())) {
         for (const ProgressRecord& record : records) {

@@ -1,7 +1,7 @@
 #include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "sysviews/statistics_rights.h"
+#include "sysviews/statistics_privileges.h"
 
 namespace aerolith {
 
@@ -13,7 +13,7 @@ Status produce_pg_stat_ssl(SystemViewContext& context, const VirtualTable::Emit&
     for (auto& [node, records] : sessions.all_encrypted(cancel))
         for (EncryptedSession& record : records)
             encrypted.emplace(record.process_id, std::move(record));
-    const StatisticsRights rights(context.session);
+    const StatisticsPrivileges rights(context.session);
     RowBuilder row("pg_catalog", "pg_stat_ssl", emit);
     for (const ActivityRecord& session : sessions.list(cancel)) {
         if (!rights.sees(session.role)) continue;

@@ -23,7 +23,7 @@ std::string values_text(const std::vector<Value>& values, const FormatSettings& 
 Status produce_pg_stats(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_stats", emit);
     CatalogView& session = context.session;
-    Authority authority(session.catalog(), session.database());
+    AccessChecker authority(session.catalog(), session.database());
     for (const auto& [oid, relation] : session.catalog().relations()) {
         TableStatisticsPtr statistics = session.catalog().statistics(oid);
         if (!statistics || has_row_security(*relation, session.current_role(), authority)) continue;

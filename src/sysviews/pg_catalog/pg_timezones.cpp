@@ -16,11 +16,11 @@ std::string interval_of(std::int32_t seconds) {
 Status produce_pg_timezone_names(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_timezone_names", emit);
     const std::int64_t now = context.session.eval().transaction_time();
-    for (const ZoneAtMoment& zone : zones_at(now)) {
+    for (const ZoneOffsetInfo& zone : zones_at(now)) {
         row.set("name", zone.name)
             .set("abbrev", zone.abbreviation)
             .set("utc_offset", interval_of(zone.seconds));
-        TRY(row.set("is_dst", zone.is_summer_time).emit());
+        TRY(row.set("is_dst", zone.is_daylight_saving).emit());
     }
     return {};
 }
@@ -28,9 +28,9 @@ Status produce_pg_timezone_names(SystemViewContext& context, const VirtualTable:
 Status produce_pg_timezone_abbrevs(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_timezone_abbrevs", emit);
     const std::int64_t now = context.session.eval().transaction_time();
-    for (const ZoneAtMoment& zone : abbreviations_at(now)) {
+    for (const ZoneOffsetInfo& zone : abbreviations_at(now)) {
         row.set("abbrev", zone.abbreviation).set("utc_offset", interval_of(zone.seconds));
-        TRY(row.set("is_dst", zone.is_summer_time).emit());
+        TRY(row.set("is_dst", zone.is_daylight_saving).emit());
     }
     return {};
 }

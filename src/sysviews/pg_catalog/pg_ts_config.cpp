@@ -65,7 +65,7 @@ Status produce_pg_ts_dict(SystemViewContext& context, const VirtualTable::Emit& 
     for (const fts::Language& language : fts::languages())
         TRY(emit_dictionary(row, built_in_head(language.dictionary, language.dictionary_name()),
                             fts::source_of(language)));
-    for (const auto& [oid, own] : context.session.catalog().objects<OwnDictionary>())
+    for (const auto& [oid, own] : context.session.catalog().objects<UserDictionary>())
         TRY(emit_dictionary(row, own->descriptor, own->descriptor.source));
     return {};
 }

@@ -8,7 +8,7 @@
 #include "sysviews/sources.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -48,7 +48,7 @@ Status emit_type(RowBuilder& row, CatalogView& session, const TypeInfo& type) {
     return row.set("typcollation", type.collation).emit();
 }
 
-struct OwnTypeFacts {
+struct UserTypeFields {
     Oid oid;
     std::string name;
     char kind, category;
@@ -57,7 +57,7 @@ struct OwnTypeFacts {
     char alignment;
 };
 
-RowBuilder& own_part(RowBuilder& row, const ObjectHead& type, const OwnTypeFacts& facts) {
+RowBuilder& own_part(RowBuilder& row, const ObjectHead& type, const UserTypeFields& facts) {
     row.set("oid", facts.oid)
         .set("typname", facts.name)
         .set("typnamespace", type.schema)
@@ -97,7 +97,7 @@ Status emit_domain(RowBuilder& row, CatalogView& session, const TypeDescriptor& 
     return row.emit();
 }
 
-Status emit_own_array(RowBuilder& row, const ObjectHead& of, Oid array, Oid element) {
+Status emit_user_array_type(RowBuilder& row, const ObjectHead& of, Oid array, Oid element) {
     const TypeInfo& type = type_info(array);
     return own_part(row, of,
                     {array, std::string(type.name), 'b', 'A', kArrayIo, -1, type.alignment})
@@ -109,11 +109,11 @@ Status emit_own_array(RowBuilder& row, const ObjectHead& of, Oid array, Oid elem
 Status emit_row_type(RowBuilder& row, const RelationDescriptor& relation) {
     own_part(row, relation, {relation.row_type, relation.name, 'c', 'C', kRowIo, -1, 'd'});
     TRY(row.set("typrelid", relation.oid).set("typarray", relation.row_array).emit());
-    return emit_own_array(row, relation, relation.row_array, relation.row_type);
+    return emit_user_array_type(row, relation, relation.row_array, relation.row_type);
 }
 
 /// Emits a user-defined type and its array type.
-Status emit_own_type(RowBuilder& row, CatalogView& session, const TypeDescriptor& type) {
+Status emit_user_type(RowBuilder& row, CatalogView& session, const TypeDescriptor& type) {
     if (type.kind == 'd') {
         TRY(emit_domain(row, session, type));
     } else if (type.kind == 'b') {
@@ -130,7 +130,7 @@ Status emit_own_type(RowBuilder& row, CatalogView& session, const TypeDescriptor
         if (type.acl) row.set("typacl", acl_array(session, *type.acl));
         TRY(row.set("typrelid", type.relation).set("typarray", type.array).emit());
     }
-    return emit_own_array(row, type, type.array, type.oid);
+    return emit_user_array_type(row, type, type.array, type.oid);
 }
 
 }  // namespace
@@ -142,9 +142,9 @@ Status produce_pg_type(SystemViewContext& context, const VirtualTable::Emit& emi
         if (relation->row_type != kInvalidOid) TRY(emit_row_type(row, *relation));
     }
     for (const auto& [oid, type] : context.session.catalog().types())
-        TRY(emit_own_type(row, context.session, *type));
+        TRY(emit_user_type(row, context.session, *type));
     // The row types of system tables are only listed, under the OIDs of their tables. No value has such a type.
-    for (const TableFact& fact : table_facts()) {
+    for (const SystemTableDef& fact : system_table_defs()) {
         const SchemaDescriptor* schema = context.session.catalog().find_schema(fact.schema);
         if (!schema) continue;
         const ObjectHead head{.schema = schema->oid, .owner = kBootstrapRole};

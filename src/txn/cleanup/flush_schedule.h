@@ -20,13 +20,13 @@ class FlushSchedule {
     /// Returns whether a flush is due, because the log has grown enough since the last one or has too many segments.
     bool is_due(const LogStatistics& log) const {
         const std::uint64_t grown = log.appended_bytes - flushed_at_;
-        const std::uint64_t most_segments =
+        const std::uint64_t max_segments =
             (limits_.flush_after_log_bytes + limits_.kept_log_bytes) / limits_.log_segment_bytes +
             2;
         // A flush cannot free segments that are still needed, so do not repeat it until the log has grown by a segment.
         const std::uint64_t worth_it = flushed_at_ == 0 ? 1 : limits_.log_segment_bytes;
         return grown >= limits_.flush_after_log_bytes ||
-               (log.segments > most_segments && grown >= worth_it);
+               (log.segments > max_segments && grown >= worth_it);
     }
     /// Records a completed flush. `appended` is LogStatistics::appended_bytes from before the flush.
     void flushed(std::uint64_t appended) { flushed_at_ = appended; }

@@ -33,8 +33,8 @@ struct CommitRequest {
     /// An alternative to `effects` that lists only the written keys.
     std::shared_ptr<const WrittenKeys> written;
     bool sync = true;
-    bool quiet = false;                     ///< as in ProposeOptions
-    bool lends_thread = false;              ///< as in ProposeOptions
+    bool quiet = false;         ///< as in ProposeOptions
+    bool lends_thread = false;  ///< as in ProposeOptions
     /// The read set of a serializable transaction, after settle(); otherwise nullptr.
     const ReadSpans* read_spans = nullptr;
     Timestamp snapshot;
@@ -54,7 +54,7 @@ struct CommitRequest {
 /// Tracks the read sets of all serializable transactions, including read-only ones, for serializable snapshot isolation
 /// (SSI). This lets a transaction commit even if its reads were overwritten, provided that a serial order exists
 /// (recent_commits.h). Thread-safe. REQUIRES: settle() has been called on every ReadSpans argument.
-class ReadJudge {
+class SsiConflictTracker {
   public:
     /// Like CommitManager::begin_serializable(), but returns a safe snapshot for a READ ONLY DEFERRABLE transaction,
     /// which is never aborted. `outwait_writers` must block until the currently running read-write serializable
@@ -64,11 +64,11 @@ class ReadJudge {
     virtual Status commit_reads(Timestamp snapshot, const ReadSpans& reads) = 0;
     /// Checks a running transaction early, if that is cheap. Returns 40001 if its commit is certain to fail; otherwise
     /// returns whether its reads are known to have been overwritten. `writes` is nullptr if it has written nothing.
-    virtual Result<bool> foresee(Timestamp snapshot, const ReadSpans& reads,
-                                 const WrittenKeys* writes) = 0;
+    virtual Result<bool> precheck(Timestamp snapshot, const ReadSpans& reads,
+                                  const WrittenKeys* writes) = 0;
 
   protected:
-    ~ReadJudge() = default;
+    ~SsiConflictTracker() = default;
 };
 
 /// The interface through which transactions get snapshots and commit. It is implemented locally in single-node mode,
@@ -103,7 +103,7 @@ class CommitManager {
     virtual void end_serializable(LockOwner& session, Timestamp snapshot) = 0;
     /// Returns the SSI conflict tracker, or nullptr in a cluster, where read-only transactions do not report their
     /// reads.
-    virtual ReadJudge* read_judge() { return nullptr; }
+    virtual SsiConflictTracker* ssi_tracker() { return nullptr; }
 
     /// Returns whether the replicas check commits, as in byzantine mode. A transaction then has to
     /// keep a CommitBasis, name versions in its writes, and pass conditions to commit().

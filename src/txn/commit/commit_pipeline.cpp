@@ -52,7 +52,8 @@ std::shared_ptr<const WrittenKeys> written_by(const CommitRequest& request, std:
 }  // namespace
 
 Status CommitPipeline::commit(LockOwner& owner, CommitRequest request) {
-    if (request.large_writes) return commit_through_files(owner, std::move(request), *store_, *this);
+    if (request.large_writes)
+        return commit_through_files(owner, std::move(request), *store_, *this);
     TRY(commit_entry(owner, std::move(request)));
     return {};
 }
@@ -62,7 +63,7 @@ Result<Timestamp> CommitPipeline::commit_entry(LockOwner& owner, CommitRequest r
     if (request.prepares) prepares = request.prepares->id;
     if (!request.ends_prepared.empty()) ends = request.ends_prepared;
     if (prepares) TRY(prepared_.keep(*request.prepares));
-    Result<Proposed> proposed = put_in_order(request);
+    Result<Proposed> proposed = order_and_propose(request);
     if (proposed.ok() && request.lends_thread) replica_.lend_thread();
     std::optional<Status> outcome =
         proposed.ok()
@@ -88,7 +89,7 @@ void CommitPipeline::finish_commit(const Status& outcome,
     if (outcome.ok()) commits_.fetch_add(1, std::memory_order_relaxed);
 }
 
-Result<CommitPipeline::Proposed> CommitPipeline::put_in_order(CommitRequest& request) {
+Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(CommitRequest& request) {
     const std::size_t inner = TRY(inner_at(request.entry));
     std::lock_guard lock(mutex_);
     const bool records = recording();
@@ -101,7 +102,7 @@ Result<CommitPipeline::Proposed> CommitPipeline::put_in_order(CommitRequest& req
         // A prepared transaction's read set is discarded with its locks, so assume that it read everything.
         if (!request.ends_prepared.empty())
             ended.reads = RecentCommits::all_keys();
-        else if (judges_reads_ && request.read_spans)
+        else if (tracks_reads_ && request.read_spans)
             ended.reads = copy_of(*request.read_spans);
         recent_.add(std::move(ended));
         forget_old();
@@ -129,14 +130,14 @@ void CommitPipeline::forget_old() {
 Result<std::optional<Timestamp>> CommitPipeline::check_serializable(
     const CommitRequest& request, const WrittenKeys& writes) const {
     const std::optional<Timestamp> overwritten_at = TRY(recent_.check(
-        {request.snapshot, *request.read_spans, &writes, judges_reads_ && prepared_.empty()}));
+        {request.snapshot, *request.read_spans, &writes, tracks_reads_ && prepared_.empty()}));
     if (prepared_.empty()) return overwritten_at;
     WrittenKeys to_come;
     if (request.prepares) {
         for (const std::string& key : request.prepares->writes) to_come.add(key);
     }
-    if (prepared_.comes_too_late(*request.read_spans, request.prepares ? to_come : writes,
-                                 request.prepares))
+    if (prepared_.conflicts_with_prepared(*request.read_spans, request.prepares ? to_come : writes,
+                                          request.prepares))
         return no_serial_order();
     return overwritten_at;
 }
@@ -163,11 +164,11 @@ Result<Timestamp> CommitPipeline::begin_deferrable(const std::function<Status()>
     }
 }
 
-Result<bool> CommitPipeline::foresee(Timestamp snapshot, const ReadSpans& reads,
-                                     const WrittenKeys* writes) {
-    constexpr std::size_t kMostCommits = 64;
+Result<bool> CommitPipeline::precheck(Timestamp snapshot, const ReadSpans& reads,
+                                      const WrittenKeys* writes) {
+    constexpr std::size_t kMaxCommits = 64;
     std::lock_guard lock(mutex_);
-    if (recent_.count_after(snapshot) > kMostCommits) return false;
+    if (recent_.count_after(snapshot) > kMaxCommits) return false;
     return TRY(recent_.check({snapshot, reads, writes, true})).has_value();
 }
 

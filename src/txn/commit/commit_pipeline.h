@@ -18,7 +18,7 @@ namespace aerolith {
 
 /// Orders commits. Assigning the timestamp, checking serializability and proposing the log entry form one atomic step.
 /// Thread-safe.
-class CommitPipeline final : public CommitManager, ReadJudge {
+class CommitPipeline final : public CommitManager, SsiConflictTracker {
   public:
     /// `recovered` is the highest timestamp used before this pipeline was created. `prepared` holds the locks of
     /// previously prepared transactions.
@@ -60,17 +60,17 @@ class CommitPipeline final : public CommitManager, ReadJudge {
     void end_serializable(LockOwner&, Timestamp snapshot) override { end_serializable(snapshot); }
     void end_serializable(Timestamp snapshot);
 
-    /// Enables tracking of read sets; see ReadJudge. REQUIRES: single-node mode, and no transaction has started yet.
-    void judge_reads() { judges_reads_ = true; }
-    ReadJudge* read_judge() override { return judges_reads_ ? this : nullptr; }
+    /// Enables tracking of read sets; see SsiConflictTracker. REQUIRES: single-node mode, and no transaction has started yet.
+    void enable_ssi_tracking() { tracks_reads_ = true; }
+    SsiConflictTracker* ssi_tracker() override { return tracks_reads_ ? this : nullptr; }
 
     std::uint64_t commits() const override { return commits_.load(std::memory_order_relaxed); }
 
   private:
     Result<Timestamp> begin_deferrable(const std::function<Status()>& outwait_writers) override;
     Status commit_reads(Timestamp snapshot, const ReadSpans& reads) override;
-    Result<bool> foresee(Timestamp snapshot, const ReadSpans& reads,
-                         const WrittenKeys* writes) override;
+    Result<bool> precheck(Timestamp snapshot, const ReadSpans& reads,
+                          const WrittenKeys* writes) override;
 
     /// How long written keys are still recorded after the last serializable transaction has ended, so that the next one
     /// need not wait for in-flight commits to be applied.
@@ -80,7 +80,7 @@ class CommitPipeline final : public CommitManager, ReadJudge {
         Timestamp commit;
         PendingProposal proposal;
     };
-    Result<Proposed> put_in_order(CommitRequest& request);
+    Result<Proposed> order_and_propose(CommitRequest& request);
     /// Releases the locks of a prepared transaction if `outcome` requires it, and counts the commit. `prepares` and
     /// `ends` are ids of prepared transactions, or `nullopt`.
     void finish_commit(const Status& outcome, const std::optional<std::string>& prepares,
@@ -100,7 +100,7 @@ class CommitPipeline final : public CommitManager, ReadJudge {
     std::int64_t record_until_ = 0;
     Timestamp recorded_from_;  // commits up to this timestamp were not recorded
     RecentCommits recent_;
-    bool judges_reads_ = false;
+    bool tracks_reads_ = false;
     MvccStore* store_ = nullptr;
     std::size_t large_commit_bytes_ = SIZE_MAX;
     std::atomic<std::uint64_t> commits_{0};

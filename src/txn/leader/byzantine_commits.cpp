@@ -168,7 +168,7 @@ bool ByzantineCommits::verify_done(Pending& commit, const Reply& reply) {
     replica_.depose(reply.term, "it reported a commit that is not in the log");
     if (const Result<AttestedAnswer> answer = reply.as<AttestedAnswer>(); answer.ok()) {
         ByteReader reader(answer->attestation);
-        const Result<SignedStatement> attestation = decode_statement(reader);
+        const Result<SignedAttestation> attestation = decode_attestation(reader);
         if (attestation.ok()) replica_.dispute_commit(*attestation);
     }
     return false;
@@ -218,7 +218,7 @@ Result<Timestamp> ByzantineCommits::begin_serializable(LockOwner& owner, CancelT
     std::unique_lock lock(session.mutex);
     const RaftTerm term = session.answered_in;
     lock.unlock();
-    return client_.caught_lying(term, "it gave a snapshot that a quorum contradicts");
+    return client_.depose_for_false_reply(term, "it gave a snapshot that a quorum contradicts");
 }
 
 Status ByzantineCommits::close(Timestamp timestamp, CancelToken& cancel) {
@@ -227,7 +227,8 @@ Status ByzantineCommits::close(Timestamp timestamp, CancelToken& cancel) {
     if (!guards(SigningGuards::kClosedPast)) return client_.await_reply(reply, cancel);
     TRY(quorum_.catch_up(client_.next_leader_deadline(), cancel));
     if (timestamp <= visible() || timestamp <= TRY(closed_timestamp(store_))) return {};
-    return client_.caught_lying(reply.term, "it reported a timestamp as closed that is not");
+    return client_.depose_for_false_reply(reply.term,
+                                          "it reported a timestamp as closed that is not");
 }
 
 }  // namespace aerolith

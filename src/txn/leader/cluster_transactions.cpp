@@ -41,7 +41,7 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
       sequences_(client_) {
     if (options.byzantine) {
         quorum_ = std::make_unique<ReadQuorum>(*options.byzantine, network, runtime.random.next());
-        client_.distrust_leader(*options.byzantine, *quorum_);
+        client_.enable_byzantine_mode(*options.byzantine, *quorum_);
         byzantine_ = std::make_unique<ByzantineCommits>(commits_, client_, locks_, origins_,
                                                         *options.byzantine, store, *quorum_);
     }
@@ -92,7 +92,7 @@ Status ClusterTransactions::place_shards(std::span<const ShardStart> starts, Can
     return client_.await_reply(reply, cancel);
 }
 
-Status ClusterTransactions::place_rows(const PlacementOrder& order, CancelToken& cancel) {
+Status ClusterTransactions::place_rows(const PlacementChange& order, CancelToken& cancel) {
     Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
         return encode_request(PlaceRowsRequest{client_.head(leader), order});
     }));

@@ -15,15 +15,15 @@ namespace aerolith {
 struct ClusterTransactionsOptions {
     /// Returns the nodes that must register their locks with a new leader. The list may include this node.
     std::function<std::vector<RaftNode>()> members;
-    LeaderTimes times;
-    LeaderPatience patience;
+    LeaderServiceTimeouts times;
+    LeaderTimeout patience;
     /// This node's applied copy of the shard map. Must outlive the ClusterTransactions.
     const ShardMap* map = nullptr;
     /// The logs of the shard groups; nullptr if there will only ever be one Raft group. Must outlive the
     /// ClusterTransactions.
     PartLogs* parts = nullptr;
     PartSizes part_sizes;
-    std::uint64_t shard_bytes = 0;  ///< size at which a shard is split; 0 means never
+    std::uint64_t shard_bytes = 0;   ///< size at which a shard is split; 0 means never
     std::uint64_t shard_writes = 0;  ///< writes per second at which a shard is split; 0 means never
     /// The row placement; nullptr if every node always stores all rows. Must outlive the ClusterTransactions.
     const Placement* placement = nullptr;
@@ -72,7 +72,7 @@ class ClusterTransactions {
     /// aerolith::place_shards() does.
     Status place_shards(std::span<const ShardStart> starts, CancelToken& cancel);
     /// Changes which nodes store which rows, and waits until this node has applied the change.
-    Status place_rows(const PlacementOrder& order, CancelToken& cancel);
+    Status place_rows(const PlacementChange& order, CancelToken& cancel);
 
   private:
     static constexpr std::chrono::milliseconds kUpkeepEvery{50};

@@ -72,7 +72,7 @@ Result<GatewayCommits::Staged> GatewayCommits::stage(GatewaySession& session,
     for (;;) {
         Staged staged{TRY(client_.leader(client_.next_leader_deadline(), *request.cancel)).term, 0};
         bool starts_again = false;
-        const auto send = [&](const WritePiece& piece) -> Status {
+        const auto send = [&](const WriteChunk& piece) -> Status {
             TRY(request.cancel->check());
             if (piece.offset >= 4 * piece_bytes_)
                 TRY(failpoint("commit.partly_staged", *request.cancel));

@@ -268,20 +268,20 @@ Result<std::vector<LockName>> GatewayLocks::held(LockOwner& owner) {
 void GatewayLocks::release_after(LockOwner& owner, std::size_t position) {
     GatewaySession& session = session_of(owner);
     if (position == 0) return end_transaction(session);
-    bool is_felt = false;
+    bool needs_confirmation = false;
     {
         std::lock_guard lock(session.mutex);
-        is_felt = session.keeps_others_out();
+        needs_confirmation = session.may_block_others();
         if (!session.forget_after(position)) return;
     }
-    send_release(session, false, is_felt);
+    send_release(session, false, needs_confirmation);
 }
 
 void GatewayLocks::end_transaction(GatewaySession& session) {
-    bool is_felt = false;
+    bool needs_confirmation = false;
     {
         std::lock_guard lock(session.mutex);
-        is_felt = session.keeps_others_out();
+        needs_confirmation = session.may_block_others();
         const bool tell = session.forget_after(0) || session.has_begun || session.release_from != 0;
         session.has_begun = false;
         if (session.lost) {  // session-level advisory locks are lost too
@@ -294,12 +294,13 @@ void GatewayLocks::end_transaction(GatewaySession& session) {
         session.end_unconfirmed = true;
         session.release_until = session.next_number;
     }
-    send_release(session, true, is_felt);
+    send_release(session, true, needs_confirmation);
 }
 
 // Once a client sees the transaction end, it may lock the same rows with NOWAIT on any node. So a release that matters
 // to others must be confirmed first.
-void GatewayLocks::send_release(GatewaySession& session, bool transaction_ended, bool is_felt) {
+void GatewayLocks::send_release(GatewaySession& session, bool transaction_ended,
+                                bool needs_confirmation) {
     const Leadership leader = client_.current();
     const RequestHead head = client_.head(leader);
     Release release;
@@ -308,7 +309,7 @@ void GatewayLocks::send_release(GatewaySession& session, bool transaction_ended,
         if (leader.leader == 0 || session.term != leader.term) return;  // upkeep() does it
         release = {session.counts(), session.release_until, transaction_ended};
     }
-    if (!is_felt || client_.leads(leader))
+    if (!needs_confirmation || client_.leads(leader))
         return client_.send(leader, encode_request(ReleaseRequest{head, release}));
     CancelToken never;
     Result<Reply> reply = client_.call(leader, encode_request(SettleRequest{head, {release}, {}}),

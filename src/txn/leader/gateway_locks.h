@@ -76,9 +76,9 @@ class GatewayLocks final : public LockManager {
     Status ask_for_many(GatewaySession& session, const std::vector<LockName>& names,
                         CancelToken& cancel,
                         const std::function<Result<std::size_t>(const Reply&)>& count_held);
-    /// Sends a release to the leader. If `is_felt`, the locks may block others, and the call waits for the leader's
+    /// Sends a release to the leader. If `needs_confirmation`, the locks may block others, and the call waits for the leader's
     /// confirmation.
-    void send_release(GatewaySession& session, bool transaction_ended, bool is_felt);
+    void send_release(GatewaySession& session, bool transaction_ended, bool needs_confirmation);
     bool register_sessions(const Leadership& leadership);
     std::string gather(const Leadership& leadership);
     bool settle(const Leadership& leader);

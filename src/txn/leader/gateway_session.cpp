@@ -44,7 +44,7 @@ bool GatewaySession::covers(const LockTag& tag, std::uint8_t mode) const {
            (tag.lock_class != LockClass::kAdvisory && (wanted & ~guarded) == 0);
 }
 
-bool GatewaySession::keeps_others_out() const {
+bool GatewaySession::may_block_others() const {
     DEBUG_ASSERT(is_held(mutex));
     return !knows_all_locks() || std::ranges::any_of(masks, [](const auto& held) {
         return held.first.lock_class != LockClass::kRelation || (held.second & ~kWeakModes) != 0;

@@ -64,7 +64,7 @@ struct GatewaySession {
     bool covers(const LockTag& tag, std::uint8_t mode) const;
     /// Returns whether the transaction may hold a lock other than a weak table lock, which could make another
     /// transaction's NOWAIT request fail.
-    bool keeps_others_out() const;
+    bool may_block_others() const;
     void record(const LockTag& tag, std::uint8_t mode, std::uint64_t number);
     void record_claims(std::uint32_t index, std::span<const std::uint64_t> rows,
                        std::uint64_t number);

@@ -37,7 +37,7 @@ std::string GatewayLocks::gather(const Leadership& leadership) {
         if (session->has_committed()) session->forget_all();
         if (session->lost || session->holds_nothing()) continue;
         if (!session->knows_all_locks() || session->drops_before != origins_.drops() ||
-            origins_.had_others(session->known_in, leadership.term)) {
+            origins_.had_commits_between(session->known_in, leadership.term)) {
             lose(*session);
             continue;
         }

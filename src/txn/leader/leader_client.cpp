@@ -85,7 +85,7 @@ void LeaderClient::pause() {
         std::lock_guard lock(mutex_);
         waiting_.push_back(changed);
     }
-    (void)wait(*changed, Deadline::after(patience_.retry));
+    (void)wait(*changed, Deadline::after(timeout_.retry));
     std::lock_guard lock(mutex_);
     std::erase(waiting_, changed);
 }
@@ -108,7 +108,7 @@ Result<Reply> LeaderClient::call(const Leadership& leader, std::string request, 
 
 Result<Reply> LeaderClient::call_long(const Leadership& leader, std::string request,
                                       CancelToken& cancel, Deadline& next_leader) {
-    const Deadline soon = Deadline::after(patience_.retry * 10);
+    const Deadline soon = Deadline::after(timeout_.retry * 10);
     Result<Reply> reply = call(leader, std::move(request), Deadline::never(), cancel);
     if (soon.passed()) next_leader = next_leader_deadline();
     return reply;
@@ -127,7 +127,7 @@ Result<Reply> LeaderClient::ask(CancelToken& cancel,
     const Deadline deadline = next_leader_deadline();
     for (;;) {
         Leadership leader = TRY(this->leader(deadline, cancel));
-        Reply reply = TRY(call(leader, make(leader), Deadline::after(patience_.answer), cancel));
+        Reply reply = TRY(call(leader, make(leader), Deadline::after(timeout_.answer), cancel));
         if (reply.verdict == Verdict::kFailed) return std::move(*reply.error);
         if (reply.verdict == Verdict::kLost) return locks_lost_error();
         if (reply.verdict == Verdict::kDone) return reply;
@@ -141,7 +141,7 @@ bool LeaderClient::trusts_snapshots() const {
     return !byzantine_ || !byzantine_->guards().on(SigningGuards::kReadQuorum);
 }
 
-Error LeaderClient::caught_lying(RaftTerm term, const std::string& offence) {
+Error LeaderClient::depose_for_false_reply(RaftTerm term, const std::string& offence) {
     byzantine_->depose(term, offence);
     return Error(SqlState::kSerializationFailure,
                  "could not serialize access due to a false reply from the cluster's leader")
@@ -156,7 +156,7 @@ Status LeaderClient::await_reply(const Reply& reply, CancelToken& cancel) {
     if (wait(*reached, Deadline::after(kCommitIsLate), &cancel) == WaitResult::kReady) return {};
     TRY(quorum_->catch_up(next_leader_deadline(), cancel));
     if (reached->is_set()) return {};
-    return caught_lying(reply.term, "it reported a commit that is not in the log");
+    return depose_for_false_reply(reply.term, "it reported a commit that is not in the log");
 }
 
 Status LeaderClient::await_visible(Timestamp timestamp, CancelToken& cancel, bool needs_leader) {

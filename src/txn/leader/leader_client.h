@@ -17,7 +17,7 @@ class RaftReplica;
 class ReadQuorum;
 
 /// Timeouts for requests to the leader.
-struct LeaderPatience {
+struct LeaderTimeout {
     /// How long a statement waits for a leader, counted from the last contact with one.
     std::chrono::milliseconds next_leader{10'000};
     std::chrono::milliseconds answer{5'000};  ///< for the reply to a request that does not block
@@ -30,16 +30,16 @@ struct LeaderPatience {
 class LeaderClient {
   public:
     LeaderClient(LeadershipSource& source, PeerNetwork& network, PeerHandler& own, Replica& replica,
-                 LeaderPatience patience, std::uint64_t incarnation)
+                 LeaderTimeout patience, std::uint64_t incarnation)
         : source_(source),
           network_(network),
           own_(own),
           replica_(replica),
-          patience_(patience),
+          timeout_(patience),
           incarnation_(incarnation) {}
 
     /// Enables byzantine mode. REQUIRES: no request has been sent yet, and both arguments outlive this object.
-    void distrust_leader(RaftReplica& replica, ReadQuorum& quorum) {
+    void enable_byzantine_mode(RaftReplica& replica, ReadQuorum& quorum) {
         byzantine_ = &replica;
         quorum_ = &quorum;
     }
@@ -47,7 +47,7 @@ class LeaderClient {
     bool trusts_snapshots() const;
     /// Deposes the leader of `term`, and returns the error (40001) for the statement that detected the false reply.
     /// REQUIRES: byzantine mode.
-    Error caught_lying(RaftTerm term, const std::string& offence);
+    Error depose_for_false_reply(RaftTerm term, const std::string& offence);
 
     /// Records that this node has registered with the leader, which allows requests to be sent to it.
     void registered(const Leadership& leadership);
@@ -61,7 +61,7 @@ class LeaderClient {
     /// Waits until this node has registered with a leader, and returns that leader. Returns 57P03 after `deadline` or
     /// stop().
     Result<Leadership> leader(Deadline deadline, CancelToken& cancel);
-    Deadline next_leader_deadline() const { return Deadline::after(patience_.next_leader); }
+    Deadline next_leader_deadline() const { return Deadline::after(timeout_.next_leader); }
     /// Returns the leader with which this node is registered, without waiting. Its `leader` field is 0 if there is
     /// none.
     Leadership current();
@@ -95,10 +95,10 @@ class LeaderClient {
     /// `needs_leader`, it also fails with 57P03 if there has been no leader for the `next_leader` timeout.
     Status await_visible(Timestamp timestamp, CancelToken& cancel, bool needs_leader = false);
     /// Waits until this node has applied everything that the leader had applied when it replied. In byzantine mode it
-    /// fails as caught_lying() does if a quorum knows of no such commit.
+    /// fails as depose_for_false_reply() does if a quorum knows of no such commit.
     Status await_reply(const Reply& reply, CancelToken& cancel);
 
-    const LeaderPatience& patience() const { return patience_; }
+    const LeaderTimeout& patience() const { return timeout_; }
 
   private:
     void wake_all();
@@ -107,7 +107,7 @@ class LeaderClient {
     PeerNetwork& network_;
     PeerHandler& own_;
     Replica& replica_;
-    const LeaderPatience patience_;
+    const LeaderTimeout timeout_;
     const std::uint64_t incarnation_;
     RaftReplica* byzantine_ = nullptr;
     ReadQuorum* quorum_ = nullptr;

@@ -38,7 +38,7 @@ inline Error no_leader_error() {
 
 /// Returns whether an error from a replica, a lock table or the network only means that the leader has changed, is
 /// changing, or is unreachable.
-inline bool leadership_has_gone(const Error& error) {
+inline bool is_leadership_error(const Error& error) {
     return error.state() == SqlState::kConnectionFailure ||
            error.state() == SqlState::kCannotConnectNow ||
            error.state() == SqlState::kAdminShutdown;

@@ -78,7 +78,7 @@ void LeaderService::drop_absent_nodes(const std::shared_ptr<LeaderTerm>& term) {
         if (std::chrono::nanoseconds(now - since) < times_.disconnection)
             absent_since_[node] = since;
         else
-            LeaderTerm::let_go_of(term, node);
+            LeaderTerm::propose_drop_locks(term, node);
     }
 }
 

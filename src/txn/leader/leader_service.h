@@ -14,7 +14,7 @@
 namespace aerolith {
 
 /// The leader's timeouts for other nodes.
-struct LeaderTimes {
+struct LeaderServiceTimeouts {
     /// How long a new leader waits for connected members to register their locks.
     std::chrono::milliseconds registration{1000};
     /// How long the leader keeps the locks of a disconnected node.
@@ -24,8 +24,8 @@ struct LeaderTimes {
 /// Serves the transaction requests of all nodes, including this one, while this node is the leader. Thread-safe.
 class LeaderService final : public PeerHandler {
   public:
-    LeaderService(LeaderParts parts, PeerNetwork& network,
-                  std::function<std::vector<RaftNode>()> members, LeaderTimes times)
+    LeaderService(LeaderComponents parts, PeerNetwork& network,
+                  std::function<std::vector<RaftNode>()> members, LeaderServiceTimeouts times)
         : parts_(std::move(parts)),
           network_(network),
           members_(std::move(members)),
@@ -55,10 +55,10 @@ class LeaderService final : public PeerHandler {
     void drop_absent_nodes(const std::shared_ptr<LeaderTerm>& term);
     bool is_present(RaftNode node);
 
-    LeaderParts parts_;
+    LeaderComponents parts_;
     PeerNetwork& network_;
     const std::function<std::vector<RaftNode>()> members_;
-    const LeaderTimes times_;
+    const LeaderServiceTimeouts times_;
     std::mutex change_mutex_;  ///< held while a term begins
     RaftTerm newest_ = 0;
     bool stopped_ = false;

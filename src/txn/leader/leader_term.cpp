@@ -14,7 +14,8 @@ constexpr std::int64_t kLookAtShards = 1'000'000'000;
 
 }  // namespace
 
-Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term, const LeaderParts& parts) {
+Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term,
+                                                      const LeaderComponents& parts) {
     std::string value;
     Timestamp recovered = parts.replica.visible();
     if (TRY(parts.store.get_state(state_names::kTimestampHighWater, value))) {
@@ -26,7 +27,7 @@ Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term, const Leade
     return begun;
 }
 
-LeaderTerm::LeaderTerm(RaftTerm term, const LeaderParts& parts, Timestamp recovered)
+LeaderTerm::LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp recovered)
     : term_(term),
       parts_(parts),
       replica_(parts.replica, term),
@@ -34,7 +35,8 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderParts& parts, Timestamp recove
       prepared_(locks_),
       commits_(replica_, parts.clock, recovered, locks_, prepared_),
       sequences_(parts.store, replica_),
-      stager_(term, parts.map, parts.parts, parts.part_sizes, [this] { return names_keys(); }),
+      stager_(term, parts.map, parts.parts, parts.part_sizes,
+              [this] { return lists_key_ranges(); }),
       load_(parts.shard_writes),
       sessions_(locks_, commits_) {}
 
@@ -49,7 +51,7 @@ std::string LeaderTerm::stale() {
 }
 
 std::string LeaderTerm::failure(const Error& error) {
-    if (leadership_has_gone(error)) return stale();
+    if (is_leadership_error(error)) return stale();
     return encode_failure(error, parts_.replica.visible());
 }
 
@@ -158,10 +160,10 @@ bool LeaderTerm::drop_idle_sessions(RaftNode node) {
     return all;
 }
 
-void LeaderTerm::let_go_of(const std::shared_ptr<LeaderTerm>& self, RaftNode node) {
+void LeaderTerm::propose_drop_locks(const std::shared_ptr<LeaderTerm>& self, RaftNode node) {
     self->replica_.propose(encode_entry(DropLocks{node}), {}, [self, node](const Status& written) {
         std::lock_guard lock(self->mutex_);
-        if (written.ok()) self->let_go_of_.push_back(node);
+        if (written.ok()) self->nodes_to_drop_.push_back(node);
     });
 }
 
@@ -169,12 +171,12 @@ void LeaderTerm::upkeep() {
     std::vector<RaftNode> nodes;
     {
         std::lock_guard lock(mutex_);
-        nodes.swap(let_go_of_);
+        nodes.swap(nodes_to_drop_);
     }
     for (RaftNode node : nodes) {
         if (drop_idle_sessions(node)) continue;
         std::lock_guard lock(mutex_);
-        let_go_of_.push_back(node);
+        nodes_to_drop_.push_back(node);
     }
     const std::int64_t now = parts_.clock.monotonic_nanos();
     if (!parts_.parts || now < shards_looked_at_ + kLookAtShards) return;
@@ -182,7 +184,7 @@ void LeaderTerm::upkeep() {
     drop_dead_parts();
     merge_dropped_shards();
     split_large_shards();
-    settle_places();
+    rebalance_placement();
     if (!load_.advance(now)) return;
     split_busy_shard();
     merge_small_shards(now);

@@ -9,10 +9,10 @@
 #include "cluster/placement/placement_plan.h"
 #include "cluster/replica/leadership.h"
 #include "txn/leader/leader_sessions.h"
+#include "txn/leader/merge_candidate_finder.h"
 #include "txn/leader/part_stager.h"
 #include "txn/leader/registration_gate.h"
 #include "txn/leader/reply.h"
-#include "txn/leader/small_neighbours.h"
 #include "txn/leader/term_replica.h"
 #include "txn/leader/write_load.h"
 #include "txn/rows/committed_rows.h"
@@ -23,7 +23,7 @@ namespace aerolith {
 class RaftReplica;
 
 /// The node's components and settings that a LeaderTerm uses.
-struct LeaderParts {
+struct LeaderComponents {
     LeadershipSource& source;
     Replica& replica;
     MvccStore& store;
@@ -31,12 +31,12 @@ struct LeaderParts {
     const ShardMap& map;
     PartLogs* parts;  ///< nullptr if there will only ever be one Raft group
     PartSizes part_sizes;
-    std::uint64_t shard_bytes;  ///< size at which a shard is split; 0 means never
+    std::uint64_t shard_bytes;       ///< size at which a shard is split; 0 means never
     std::uint64_t shard_writes = 0;  ///< writes per second at which a shard is split; 0 means never
     /// The row placement; nullptr if every node always stores all rows.
     const Placement* placement = nullptr;
     std::function<PlacementMembers()> placement_members;
-    const RowSources* rows = nullptr;  ///< locates rows stored on other nodes
+    const RowSources* rows = nullptr;        ///< locates rows stored on other nodes
     const RaftReplica* byzantine = nullptr;  ///< same as `replica` in byzantine mode, else nullptr
     /// Temporary disk space for row locks; if nullptr, they stay in memory.
     SpillSpace* spill = nullptr;
@@ -48,7 +48,7 @@ class LeaderTerm {
   public:
     /// Creates the term and restores the locks of prepared transactions.
     /// REQUIRES: everything committed before the term has been applied.
-    static Result<std::shared_ptr<LeaderTerm>> begin(RaftTerm term, const LeaderParts& parts);
+    static Result<std::shared_ptr<LeaderTerm>> begin(RaftTerm term, const LeaderComponents& parts);
 
     RaftTerm term() const { return term_; }
     /// Executes a request and returns the encoded reply. `reader` is positioned after the request's kind, and the
@@ -69,7 +69,7 @@ class LeaderTerm {
     bool drop_idle_sessions(RaftNode node);
     /// Proposes a DropLocks entry for an unreachable node, so that the node cannot register its locks with a later
     /// leader. Once the entry is applied, upkeep() releases the locks.
-    static void let_go_of(const std::shared_ptr<LeaderTerm>& self, RaftNode node);
+    static void propose_drop_locks(const std::shared_ptr<LeaderTerm>& self, RaftNode node);
     /// Runs periodic work: releases the locks of dropped nodes, removes orphaned parts, splits and merges shards, and
     /// adjusts row placement. May block.
     void upkeep();
@@ -79,7 +79,7 @@ class LeaderTerm {
     std::uint64_t commits() const { return commits_.commits(); }
 
   private:
-    LeaderTerm(RaftTerm term, const LeaderParts& parts, Timestamp recovered);
+    LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp recovered);
 
     template <class Request>
     std::string run(RaftNode from, FieldReader& reader, CancelToken& cancel);
@@ -144,12 +144,12 @@ class LeaderTerm {
     void split_large_shards();
     /// Changes the row placement and waits until the change has been applied on this node.
     Status change_places(const std::function<Status(PlacementPlan&)>& change);
-    Status check_order(const PlacementOrder& order) const;
-    void settle_places();
+    Status check_order(const PlacementChange& order) const;
+    void rebalance_placement();
     /// Refreshes the size estimates of the placed ranges, at most once a minute.
-    void weigh_places();
+    void refresh_placement_sizes();
     /// Returns whether commit records must list the key ranges of their parts, for nodes that do not store those rows.
-    bool names_keys() const;
+    bool lists_key_ranges() const;
     /// Splits at most one shard because of its write load. The load of the others is then measured again.
     void split_busy_shard();
     void merge_dropped_shards();
@@ -167,7 +167,7 @@ class LeaderTerm {
     };
 
     const RaftTerm term_;
-    LeaderParts parts_;
+    LeaderComponents parts_;
     TermReplica replica_;
     LockTable locks_;
     PreparedLocks prepared_;
@@ -181,12 +181,12 @@ class LeaderTerm {
     FiberMutex registering_;
     std::mutex mutex_;
     std::map<RaftNode, Registered> registered_;
-    std::vector<RaftNode> let_go_of_;
+    std::vector<RaftNode> nodes_to_drop_;
     // Used only by upkeep()
     std::int64_t shards_looked_at_ = 0;
     std::int64_t suspicious_until_ = 0;
     std::int64_t look_for_parts_at_ = 0;
-    SmallNeighbours small_;
+    MergeCandidateFinder small_;
     FiberMutex changing_map_;
     std::optional<PendingProposal> last_change_;         // under changing_map_
     std::map<std::string, std::uint64_t> placed_bytes_;  // under changing_map_

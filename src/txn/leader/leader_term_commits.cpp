@@ -56,15 +56,15 @@ std::string LeaderTerm::take(RaftNode from, const StageRequest& request, CancelT
         PartStager::Staged& staged = *session.staged;
         if (request.piece.offset == staged.bytes()) {
             const auto go_on = [&] { return !ended_.load() && !cancel.is_cancelled(); };
-            WritePiece piece = request.piece;
+            WriteChunk piece = request.piece;
             // Replicas check every write when the commit is applied, so files cannot be written earlier.
-            if (parts_.byzantine) piece.order = WritePiece::Order::kAny;
+            if (parts_.byzantine) piece.order = WriteChunk::Order::kAny;
             const std::size_t sorted_before = staged.sorted_parts();
             Status added = stager_.add(staged, piece, request.sync, go_on,
                                        [this](std::string_view key) { load_.note(key); });
             if (added.ok() && staged.sorted_parts() > sorted_before)
                 prepare_replicas(staged, sorted_before,
-                                 piece.order == WritePiece::Order::kLastSorted, go_on);
+                                 piece.order == WriteChunk::Order::kLastSorted, go_on);
             if (ended_.load()) return stale();
             Status cancelled = cancel.check();
             if (!cancelled.ok()) return failure(cancelled.error());
@@ -136,7 +136,7 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     // The gateway learns the outcome from the log, if it waits that long.
     if (!committed.ok() && committed.error().state() == SqlState::kStatementCompletionUnknown)
         return stale();
-    if (!committed.ok() && leadership_has_gone(committed.error())) {
+    if (!committed.ok() && is_leadership_error(committed.error())) {
         // The entry was rejected during a leadership transfer that may still fail, so allow a retry.
         if (committed.error().state() == SqlState::kCannotConnectNow) session.commit_number = 0;
         return stale();
@@ -154,7 +154,7 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
 
 std::string LeaderTerm::attested(RaftIndex index, const Origin& origin) {
     AttestedAnswer answer;
-    encode_statement(answer.attestation, parts_.byzantine->attest_commit(term_, index, origin));
+    encode_attestation(answer.attestation, parts_.byzantine->attest_commit(term_, index, origin));
     return done(answer);
 }
 

@@ -10,8 +10,8 @@ namespace {
 
 constexpr std::int64_t kWeighPlaces = 60'000'000'000;
 
-Status carry_out(const PlacementOrder& order, PlacementPlan& plan) {
-    using Kind = PlacementOrder::Kind;
+Status carry_out(const PlacementChange& order, PlacementPlan& plan) {
+    using Kind = PlacementChange::Kind;
     const NodeLabels labels = TRY(parse_labels(order.labels));
     if (order.kind == Kind::kWriteOff && !plan.write_off(order.node))
         return error(SqlState::kObjectNotInPrerequisiteState,
@@ -20,9 +20,16 @@ Status carry_out(const PlacementOrder& order, PlacementPlan& plan) {
         const KeySpan span{std::string(start), std::string(end)};
         if (order.kind == Kind::kPlace && !plan.place(span, order.replicas, labels))
             return error(SqlState::kObjectNotInPrerequisiteState,
-                         "cannot place rows: no node with the labels \"{}\" is accepting rows", order.labels).hint("Check the labels and states of the nodes in aerolith.nodes.");
+                         "cannot place rows: no node with the labels \"{}\" is accepting rows",
+                         order.labels)
+                .hint("Check the labels and states of the nodes in aerolith.nodes.");
         if (order.kind == Kind::kMove && plan.move(span, order.node, order.to) == 0)
-            return error(SqlState::kObjectNotInPrerequisiteState, "cannot move these rows to node {}", order.to).detail("The node is not accepting rows, or lacks the labels that their placement requires.").hint("Check aerolith.nodes and aerolith.row_places.");
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "cannot move these rows to node {}", order.to)
+                .detail(
+                    "The node is not accepting rows, or lacks the labels that their placement "
+                    "requires.")
+                .hint("Check aerolith.nodes and aerolith.row_places.");
         if (order.kind == Kind::kFilled) plan.filled(order.node, span, order.index);
         if (order.kind == Kind::kRefill) plan.refill(order.node, span, order.index);
         if (order.kind == Kind::kLost) plan.lost(order.node, span, order.index);
@@ -45,22 +52,22 @@ Status LeaderTerm::change_places(const std::function<Status(PlacementPlan&)>& ch
     return propose_change(encode_entry(PlaceRows{std::move(changes)}));
 }
 
-Status LeaderTerm::check_order(const PlacementOrder& order) const {
+Status LeaderTerm::check_order(const PlacementChange& order) const {
     if (!parts_.placement)
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot change row placement in single-node mode");
     std::string first_user_key;
     append_big(first_user_key, kFirstUserIndexId);
-    for (const PlacementOrder::Span& span : order.spans) {
+    for (const PlacementChange::Span& span : order.spans) {
         const bool is_user_data =
-            order.kind != PlacementOrder::Kind::kPlace || span.start >= first_user_key;
+            order.kind != PlacementChange::Kind::kPlace || span.start >= first_user_key;
         if (span.start >= span.end || !is_user_data) return FieldReader::damaged();
     }
     return {};
 }
 
 std::string LeaderTerm::take(RaftNode, const PlaceRowsRequest& request, CancelToken&) {
-    const PlacementOrder& order = request.order;
+    const PlacementChange& order = request.order;
     Status sound = check_order(order);
     if (!sound.ok()) return failure(sound.error());
     const Status changed =
@@ -69,11 +76,11 @@ std::string LeaderTerm::take(RaftNode, const PlaceRowsRequest& request, CancelTo
     return changed.ok() ? done() : failure(changed.error());
 }
 
-bool LeaderTerm::names_keys() const {
+bool LeaderTerm::lists_key_ranges() const {
     return parts_.placement && !parts_.placement->is_everywhere();
 }
 
-void LeaderTerm::weigh_places() {
+void LeaderTerm::refresh_placement_sizes() {
     const std::int64_t now = parts_.clock.monotonic_nanos();
     if (now < weigh_places_at_) return;
     weigh_places_at_ = now + kWeighPlaces;
@@ -87,9 +94,9 @@ void LeaderTerm::weigh_places() {
 }
 
 /// Cuts the placed ranges at shard boundaries, so that shards can be stored on different nodes, and rebalances them.
-void LeaderTerm::settle_places() {
+void LeaderTerm::rebalance_placement() {
     if (!parts_.placement || parts_.placement->is_everywhere()) return;
-    weigh_places();
+    refresh_placement_sizes();
     (void)change_places([this](PlacementPlan& plan) -> Status {
         const auto shards = parts_.map.shards();
         for (const Shard& shard : *shards) plan.cut(shard.start);

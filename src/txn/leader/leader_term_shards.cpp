@@ -60,7 +60,7 @@ void LeaderTerm::drop_dead_parts() {
     const std::int64_t now = parts_.clock.monotonic_nanos();
     if (stager_.suspects_dead_parts()) suspicious_until_ = now + kStrayNanos;
     if (now >= suspicious_until_ || now < look_for_parts_at_) return;
-    Result<std::vector<PartName>> dead = stager_.dead_parts(parts_.store);
+    Result<std::vector<PartRef>> dead = stager_.dead_parts(parts_.store);
     look_for_parts_at_ = now + kRarely * (parts_.clock.monotonic_nanos() - now);
     if (!dead.ok() || dead->empty()) return;
     replica_.propose(encode_entry(DropParts{std::move(*dead)}), {}, [](const Status&) {});
@@ -107,7 +107,7 @@ Status LeaderTerm::split_shard(const Shard& shard, const std::string& middle,
         dropped_indexes(parts_.store).contains(load_big<std::uint32_t>(middle.data())))
         return {};
     auto split = [&](const std::vector<Shard>& before) {
-        const std::vector<std::string> alike = boundaries_alike(before, middle);
+        const std::vector<std::string> alike = colocated_split_keys(before, middle);
         std::vector<ShardStart> starts{{group, middle, {}}};
         for (const std::string& key : alike)
             starts.push_back({ShardStart::Group::kLike, key, middle});
@@ -183,7 +183,7 @@ void LeaderTerm::merge_small_shards(std::int64_t now) {
         const KeySpan span = rows_of(both);
         // The size of rows on other nodes may be unavailable right now.
         const bool is_here = !parts_.placement || parts_.placement->serves(span, {UINT64_MAX});
-        return (*shards)[at].by_itself && is_here &&
+        return (*shards)[at].is_automatic && is_here &&
                parts_.store.engine().approximate_bytes(Family::kRows, span.start, span.end) <
                    parts_.shard_bytes / kSmallPart &&
                load_.per_second(both) <= parts_.shard_writes / kSmallPart;
@@ -191,12 +191,12 @@ void LeaderTerm::merge_small_shards(std::int64_t now) {
     const std::optional<std::string> joint = small_.find(
         *shards,
         [&](const std::string& key) {
-            return std::ranges::all_of(joints_alike(*shards, key), is_small);
+            return std::ranges::all_of(colocated_boundaries(*shards, key), is_small);
         },
         now);
     if (!joint) return;
     auto merge = [&](const std::vector<Shard>& before) {
-        const std::vector<std::string> joints = joints_alike(before, *joint);
+        const std::vector<std::string> joints = colocated_boundaries(before, *joint);
         std::vector<ShardStart> starts;
         starts.reserve(joints.size());
         for (const std::string& key : joints) starts.push_back({ShardStart::Group::kNone, key, {}});

@@ -18,8 +18,9 @@ MergePlan plan_merge(const std::vector<Shard>& shards, std::string_view prefix, 
         rest.start = boundary;
     }
     weights.push_back(weigh(rest));
-    for (std::size_t i : join_lightest(std::move(weights), count))
-        std::ranges::move(joints_alike(shards, boundaries[i - 1]), std::back_inserter(plan.ended));
+    for (std::size_t i : choose_merges(std::move(weights), count))
+        std::ranges::move(colocated_boundaries(shards, boundaries[i - 1]),
+                          std::back_inserter(plan.ended));
     return plan;
 }
 

@@ -7,7 +7,7 @@
 #include "cluster/raft/raft_types.h"
 #include "cluster/shards/shard_layout.h"
 #include "storage/encoding/fields.h"
-#include "txn/leader/placement_order.h"
+#include "txn/leader/placement_change.h"
 #include "txn/leader/write_stream.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/locks/lock_name.h"
@@ -55,7 +55,7 @@ struct SessionHead {
     std::int32_t process_id = 0;
     std::uint32_t transaction_id = 0;
     Oid database = kInvalidOid;
-    std::uint32_t lock_timeout = 0;  ///< milliseconds
+    std::uint32_t lock_timeout = 0;      ///< milliseconds
     std::uint32_t deadlock_timeout = 0;  ///< milliseconds
     /// Before the request, release the acquisitions from this number onward; 0 releases none.
     std::uint64_t release_from = 0;
@@ -160,7 +160,7 @@ struct ClaimRequest {
 };
 struct ClaimAnswer {
     bool all = false;
-    bool recorded = false;  ///< whether it counts as an acquisition
+    bool recorded = false;               ///< whether it counts as an acquisition
     std::vector<std::uint64_t> claimed;  ///< the rows held, if `all` is false
     void fields(auto& archive) { archive(all, recorded, claimed); }
 };
@@ -259,7 +259,7 @@ struct StageRequest {
     std::uint64_t number = 0;  ///< from the same sequence as acquisition numbers
     std::uint64_t commit = 0;  ///< the number in the commit's Origin
     bool sync = true;
-    WritePiece piece;
+    WriteChunk piece;
     void fields(auto& archive) {
         archive(head, session, number, commit, sync, piece.offset, piece.order, piece.bytes);
     }
@@ -278,7 +278,7 @@ struct CommitMessage {
     Timestamp snapshot;
     std::vector<ReadSpan> reads;
     std::uint64_t staged = 0;  ///< bytes of writes already sent with StageRequest
-    std::string_view entry;  ///< a WriteTransaction or a Notify with the remaining writes
+    std::string_view entry;    ///< a WriteTransaction or a Notify with the remaining writes
     // See CommitRequest
     std::optional<PreparedHold> prepares;
     std::string_view ends_prepared;
@@ -386,7 +386,7 @@ struct PlaceShardsRequest {
 struct PlaceRowsRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kPlaceRows;
     RequestHead head;
-    PlacementOrder order;
+    PlacementChange order;
     void fields(auto& archive) { archive(head, order); }
 };
 

@@ -25,7 +25,7 @@ PartStager::Staged::~Staged() {
 
 /// Key ranges are tracked from the first part or not at all, because an incomplete list would be wrong.
 void PartStager::begin(Staged& staged) {
-    if (staged.parts_.empty() && !staged.spans_ && names_keys_()) staged.spans_.emplace();
+    if (staged.parts_.empty() && !staged.spans_ && lists_key_ranges_()) staged.spans_.emplace();
 }
 
 void PartStager::Staged::note(std::string_view key, const Shard& shard) {
@@ -41,7 +41,7 @@ std::vector<PartKeys> PartStager::Staged::keys_of_parts() const {
     if (!spans_) return keys;
     for (const auto& [shard, span] : *spans_) {
         const std::uint64_t group = shard.first;
-        if (std::ranges::find(parts_, group, &PartName::group) == parts_.end()) continue;
+        if (std::ranges::find(parts_, group, &PartRef::group) == parts_.end()) continue;
         if (keys.empty() || keys.back().group != group) keys.push_back({group, {}});
         keys.back().spans.push_back(span);
     }
@@ -67,10 +67,10 @@ void PartStager::end(const std::set<std::uint64_t>& numbers) {
     for (std::uint64_t number : numbers) live_.erase(number);
 }
 
-Status PartStager::place(Staged& staged, const std::vector<PartCutter::Part>& cut, bool sync,
+Status PartStager::place(Staged& staged, const std::vector<PartSplitter::Part>& cut, bool sync,
                          const GoOn& go_on) {
     std::vector<PartLogs::Part> parts;
-    std::vector<PartName> names;
+    std::vector<PartRef> names;
     for (const auto& [group, writes] : cut) {
         let_others_run();
         parts.push_back({group, writes.size(), [this, &staged, &writes = writes] {
@@ -84,14 +84,16 @@ Status PartStager::place(Staged& staged, const std::vector<PartCutter::Part>& cu
     return {};
 }
 
-Status PartStager::add(Staged& staged, const WritePiece& piece, bool sync, const GoOn& go_on,
+Status PartStager::add(Staged& staged, const WriteChunk& piece, bool sync, const GoOn& go_on,
                        const OnKey& on_key) {
-    if (!parts_) return Error(SqlState::kFeatureNotSupported, "cannot stage the writes of a large transaction: this node has no shard logs");
+    if (!parts_)
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot stage the writes of a large transaction: this node has no shard logs");
     if (!staged.keys_) staged.keys_ = std::make_shared<WrittenKeys>();
     begin(staged);
-    PartCutter cutter = staged.cutter_;
+    PartSplitter cutter = staged.cutter_;
     const bool is_sorted =
-        piece.order != WritePiece::Order::kAny && staged.sorted_parts_ == staged.parts_.size();
+        piece.order != WriteChunk::Order::kAny && staged.sorted_parts_ == staged.parts_.size();
     TRY(place(staged,
               TRY(cutter.cut(
                   piece.bytes, *map_.shards(),
@@ -109,27 +111,28 @@ Status PartStager::add(Staged& staged, const WritePiece& piece, bool sync, const
     return {};
 }
 
-std::size_t PartStager::most_in_record() const {
+std::size_t PartStager::max_in_record() const {
     if (map_.has_one_group()) return sizes_.part;
-    return names_keys_() ? std::min(sizes_.record, sizes_.record_to_all) : sizes_.record;
+    return lists_key_ranges_() ? std::min(sizes_.record, sizes_.record_to_all) : sizes_.record;
 }
 
 Result<std::string> PartStager::finish(Staged& staged, std::string_view entry, bool sync,
                                        const GoOn& go_on) {
-    if (staged.bytes_ == 0 && (!parts_ || entry.size() <= most_in_record()))
+    if (staged.bytes_ == 0 && (!parts_ || entry.size() <= max_in_record()))
         return std::string(entry);
     if (!staged.cutter_.is_at_end())
-        return Error(SqlState::kDataCorrupted, "could not commit: the staged writes of the transaction are truncated");
+        return Error(SqlState::kDataCorrupted,
+                     "could not commit: the staged writes of the transaction are truncated");
     begin(staged);
     const std::string_view writes = TRY(writes_of(entry));
-    std::vector<PartCutter::Part> parts =
-        TRY(PartCutter(sizes_.part)
+    std::vector<PartSplitter::Part> parts =
+        TRY(PartSplitter(sizes_.part)
                 .cut(writes, *map_.shards(), [&](std::string_view key, const Shard& shard) {
                     if (staged.keys_) staged.keys_->add(key);
                     staged.note(key, shard);
                 }));
     std::string inner(entry.substr(0, entry.size() - writes.size()));
-    const auto own = std::ranges::find(parts, kLocalGroup, &PartCutter::Part::group);
+    const auto own = std::ranges::find(parts, kSystemGroup, &PartSplitter::Part::group);
     if (entry.size() <= sizes_.part && own != parts.end()) {
         inner += own->writes;
         parts.erase(own);
@@ -141,18 +144,18 @@ Result<std::string> PartStager::finish(Staged& staged, std::string_view entry, b
 }
 
 // Commits of earlier leaders were applied here before this term began, and have already consumed their parts.
-Result<std::vector<PartName>> PartStager::dead_parts(MvccStore& store) {
-    std::vector<KeptPart> kept = TRY(kept_parts(store));
+Result<std::vector<PartRef>> PartStager::dead_parts(MvccStore& store) {
+    std::vector<PendingPart> kept = TRY(pending_parts(store));
     std::set<std::uint64_t> groups;
     const auto shards = map_.shards();
     for (const Shard& shard : *shards) groups.insert(shard.group);
     for (const std::uint64_t group : groups) {
-        const std::vector<KeptPart> elsewhere = parts_->kept_elsewhere(group);
+        const std::vector<PendingPart> elsewhere = parts_->remote_pending_parts(group);
         kept.insert(kept.end(), elsewhere.begin(), elsewhere.end());
     }
-    std::vector<PartName> dead;
+    std::vector<PartRef> dead;
     std::lock_guard lock(mutex_);
-    for (const KeptPart& part : kept) {
+    for (const PendingPart& part : kept) {
         if (part.epoch < term_ || (part.epoch == term_ && !live_.contains(part.number)))
             dead.push_back({part.group, part.index});
     }

@@ -10,7 +10,7 @@
 #include "cluster/groups/part_service.h"
 #include "cluster/shards/shard_map.h"
 #include "txn/commit/written_keys.h"
-#include "txn/leader/part_cutter.h"
+#include "txn/leader/part_splitter.h"
 #include "txn/leader/write_stream.h"
 
 namespace aerolith {
@@ -32,15 +32,15 @@ struct PartSizes {
 /// Thread-safe.
 class PartStager {
   public:
-    /// `parts` is nullptr if there will only ever be one Raft group. `names_keys` returns whether commit records must
+    /// `parts` is nullptr if there will only ever be one Raft group. `lists_key_ranges` returns whether commit records must
     /// list the key ranges of their parts.
     PartStager(RaftTerm term, const ShardMap& map, PartLogs* parts, const PartSizes& sizes,
-               std::function<bool()> names_keys)
+               std::function<bool()> lists_key_ranges)
         : term_(term),
           map_(map),
           parts_(parts),
           sizes_(sizes),
-          names_keys_(std::move(names_keys)) {}
+          lists_key_ranges_(std::move(lists_key_ranges)) {}
 
     /// The staged parts of one transaction. Unless they were committed, they are removed some time after this object is
     /// destroyed. Not thread-safe.
@@ -73,11 +73,11 @@ class PartStager {
 
         const std::uint64_t number_;
         PartStager& stager_;
-        PartCutter cutter_;
+        PartSplitter cutter_;
         std::uint64_t bytes_ = 0;
         std::shared_ptr<WrittenKeys> keys_;
         std::set<std::uint64_t> numbers_;
-        std::vector<PartName> parts_;
+        std::vector<PartRef> parts_;
         std::size_t sorted_parts_ = 0;
         /// The range of written keys for each group and shard. Set only if the commit record lists key ranges.
         std::optional<std::map<std::pair<std::uint64_t, ShardId>, KeySpan>> spans_;
@@ -88,7 +88,7 @@ class PartStager {
     using OnKey = std::function<void(std::string_view key)>;
     /// Stages the next chunk of a large transaction's writes, which may be cut at any byte. Fails with 57P03 if a group
     /// has no leader or `go_on` returns false; the chunk then counts as not added.
-    Status add(Staged& staged, const WritePiece& piece, bool sync, const GoOn& go_on,
+    Status add(Staged& staged, const WriteChunk& piece, bool sync, const GoOn& go_on,
                const OnKey& on_key);
     /// Stages those writes of `entry` (a WriteTransaction or a Notify) that do not belong in the commit record, and
     /// returns the entry to commit, which refers to all staged parts. Fails as add() does.
@@ -97,12 +97,12 @@ class PartStager {
     /// Returns whether parts may have been orphaned since the last call.
     bool suspects_dead_parts() { return suspects_.exchange(false); }
     /// Returns the orphaned parts, which no transaction will commit. Blocks on requests to other nodes.
-    Result<std::vector<PartName>> dead_parts(MvccStore& store);
+    Result<std::vector<PartRef>> dead_parts(MvccStore& store);
 
   private:
-    std::size_t most_in_record() const;
+    std::size_t max_in_record() const;
     void begin(Staged& staged);
-    Status place(Staged& staged, const std::vector<PartCutter::Part>& parts, bool sync,
+    Status place(Staged& staged, const std::vector<PartSplitter::Part>& parts, bool sync,
                  const GoOn& go_on);
     std::uint64_t next_number(Staged& staged);
     void end(const std::set<std::uint64_t>& numbers);
@@ -111,7 +111,7 @@ class PartStager {
     const ShardMap& map_;
     PartLogs* const parts_;
     const PartSizes sizes_;
-    const std::function<bool()> names_keys_;
+    const std::function<bool()> lists_key_ranges_;
     std::mutex mutex_;
     std::uint64_t last_number_ = 0;
     std::set<std::uint64_t> live_;

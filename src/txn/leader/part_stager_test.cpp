@@ -14,7 +14,7 @@ struct GroupsAsked final : PartLogs {
         for (const Part& part : parts) groups.push_back(part.group);
         return std::vector<std::uint64_t>(parts.size(), 1);
     }
-    std::vector<KeptPart> kept_elsewhere(std::uint64_t) override { return {}; }
+    std::vector<PendingPart> remote_pending_parts(std::uint64_t) override { return {}; }
     std::vector<std::uint64_t> groups;
 };
 
@@ -53,12 +53,12 @@ TEST_CASE("parts: a small transaction is in its commit record, whatever groups i
     CHECK(finish(small) == small);
     CHECK(finish(medium) == medium);
     CHECK(logs.groups.empty());
-    CHECK(named_parts(finish(large)).value().size() == 2);
+    CHECK(referenced_parts(finish(large)).value().size() == 2);
     CHECK(logs.groups == both);
 
     nodes_lack_rows = true;
     CHECK(finish(small) == small);
-    CHECK(named_parts(finish(medium)).value().size() == 2);
+    CHECK(referenced_parts(finish(medium)).value().size() == 2);
     CHECK(logs.groups == both);
 }
 

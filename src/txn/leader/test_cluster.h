@@ -192,7 +192,7 @@ class FakeParts final : public PartLogs {
         return places;
     }
 
-    std::vector<KeptPart> kept_elsewhere(std::uint64_t) override { return {}; }
+    std::vector<PendingPart> remote_pending_parts(std::uint64_t) override { return {}; }
 
     std::atomic<std::size_t> staged{0};
     std::atomic<std::size_t> most{SIZE_MAX};  ///< staging stalls after this many parts

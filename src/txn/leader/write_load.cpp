@@ -21,7 +21,7 @@ void WriteLoad::note(std::string_view key) {
     if ((scatter(number) & skipped_.load(std::memory_order_relaxed)) != 0) return;
     std::lock_guard lock(mutex_);
     samples_.push_back({number, std::string(key)});
-    if (samples_.size() < kMostSamples) return;
+    if (samples_.size() < kMaxSamples) return;
     const std::uint64_t skipped = 2 * skipped_.load() + 1;
     skipped_.store(skipped);
     std::erase_if(samples_,

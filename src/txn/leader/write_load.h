@@ -34,7 +34,7 @@ class WriteLoad {
     /// Samples in the order of the writes.
     using Samples = std::vector<Sample>;
 
-    static constexpr std::size_t kMostSamples = 4096;
+    static constexpr std::size_t kMaxSamples = 4096;
     /// The minimum number of samples needed to choose a split key for a shard.
     static constexpr std::size_t kFewestSamples = 64;
 
@@ -46,7 +46,7 @@ class WriteLoad {
     mutable std::mutex mutex_;
     Samples samples_;             // under mutex_
     std::int64_t begun_ = 0;      // under mutex_
-    Samples last_;  // of the last completed window; under mutex_
+    Samples last_;                // of the last completed window; under mutex_
     double each_per_second_ = 0;  // writes per second per sample in last_; under mutex_
 };
 

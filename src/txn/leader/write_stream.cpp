@@ -10,11 +10,11 @@ Result<std::string_view> entry_writes_ahead(const CommitRequest& request, std::s
 }
 
 Status for_each_piece(const CommitRequest& request, std::size_t piece_bytes,
-                      const std::function<Status(const WritePiece&)>& send) {
+                      const std::function<Status(const WriteChunk&)>& send) {
     std::uint64_t offset = 0;
     // Sends all but the last piece, and returns that.
     const auto send_full = [&](std::string_view bytes,
-                               WritePiece::Order order) -> Result<std::string_view> {
+                               WriteChunk::Order order) -> Result<std::string_view> {
         for (; bytes.size() > piece_bytes; bytes.remove_prefix(piece_bytes), offset += piece_bytes)
             TRY(send({offset, bytes.substr(0, piece_bytes), order}));
         return bytes;
@@ -25,15 +25,15 @@ Status for_each_piece(const CommitRequest& request, std::size_t piece_bytes,
             append_write(unsent, write);
             if (unsent.size() <= piece_bytes) return {};
             unsent.erase(0,
-                         unsent.size() - TRY(send_full(unsent, WritePiece::Order::kSorted)).size());
+                         unsent.size() - TRY(send_full(unsent, WriteChunk::Order::kSorted)).size());
             return {};
         }));
     }
-    if (!unsent.empty()) TRY(send({offset, unsent, WritePiece::Order::kLastSorted}));
+    if (!unsent.empty()) TRY(send({offset, unsent, WriteChunk::Order::kLastSorted}));
     offset += unsent.size();
     const std::string_view last =
-        TRY(send_full(TRY(entry_writes_ahead(request, piece_bytes)), WritePiece::Order::kAny));
-    return last.empty() ? Status() : send({offset, last, WritePiece::Order::kAny});
+        TRY(send_full(TRY(entry_writes_ahead(request, piece_bytes)), WriteChunk::Order::kAny));
+    return last.empty() ? Status() : send({offset, last, WriteChunk::Order::kAny});
 }
 
 }  // namespace aerolith

@@ -5,16 +5,16 @@
 namespace aerolith {
 
 /// One chunk of the writes that a gateway streams to the leader before a commit.
-struct WritePiece {
+struct WriteChunk {
     /// The ordering guarantee for the writes in a chunk.
     enum class Order : std::uint8_t {
         kAny,
-        kSorted,  ///< continues the ascending writes of CommitRequest::large_writes
+        kSorted,      ///< continues the ascending writes of CommitRequest::large_writes
         kLastSorted,  ///< like kSorted, and is the last such chunk
     };
 
     std::uint64_t offset = 0;  ///< total size of all earlier chunks
-    std::string_view bytes;  ///< encoded as in a WriteTransaction; cut at any byte
+    std::string_view bytes;    ///< encoded as in a WriteTransaction; cut at any byte
     Order order = Order::kAny;
 };
 
@@ -25,6 +25,6 @@ Result<std::string_view> entry_writes_ahead(const CommitRequest& request, std::s
 /// Encodes the request's large writes followed by entry_writes_ahead(), and passes them to `send` in chunks of at most
 /// `piece_bytes`. Stops at the first error. Holds about one chunk in memory. Repeating the call yields the same chunks.
 Status for_each_piece(const CommitRequest& request, std::size_t piece_bytes,
-                      const std::function<Status(const WritePiece&)>& send);
+                      const std::function<Status(const WriteChunk&)>& send);
 
 }  // namespace aerolith

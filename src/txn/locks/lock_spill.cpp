@@ -70,7 +70,7 @@ bool LockTable::is_spilled_by_another(const LockOwner& owner, const LockTag& row
 }
 
 void LockTable::inherit(LockOwner& heir, LockOwner& owner) {
-    grant_beside(heir, held_locks(owner));
+    grant_unchecked(heir, held_locks(owner));
     if (owner.spilled_below_ == 0) return;
     // The remaining row locks of `owner` in the table are then exactly the promoted ones.
     release_after(owner, owner.spilled_below_);

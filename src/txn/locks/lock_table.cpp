@@ -108,7 +108,7 @@ void LockTable::move_claim_here(Partition& partition, const LockTag& row) {
     if (claimant) partition.entries[row].grants.push_back({claimant, RowClaims::kMask});
 }
 
-void LockTable::grant_beside(LockOwner& heir, std::span<const LockName> locks) {
+void LockTable::grant_unchecked(LockOwner& heir, std::span<const LockName> locks) {
     for (const LockName& lock : locks) {
         const LockTag tag = lock.tag();
         const LockMask mask = lock_bit(lock.mode);

@@ -39,7 +39,7 @@ struct LockOutwaiter {
     LockTag tag;
     LockMask conflicts;
     std::vector<const LockOwner*> holders{};  ///< the holders still awaited
-    bool refused = false;  ///< set if the table was closed during the wait
+    bool refused = false;                     ///< set if the table was closed during the wait
     Event event{};
 };
 
@@ -80,7 +80,7 @@ class LockTable final : public LockManager {
 
     /// Grants `locks` to `heir` without checking for conflicts. Call it before the current holder releases them, to
     /// hand locks over without a gap.
-    void grant_beside(LockOwner& heir, std::span<const LockName> locks);
+    void grant_unchecked(LockOwner& heir, std::span<const LockName> locks);
     /// Gives `heir` all locks of the transaction of `owner`, including those on disk. The caller must then
     /// release the locks of `owner`. REQUIRES: `heir` has no locks.
     void inherit(LockOwner& heir, LockOwner& owner);

@@ -5,16 +5,16 @@
 #include "cluster/rpc/tls_peer_network.h"
 #include "cluster/shards/shard_map.h"
 #include "runtime/timeout_scale.h"
-#include "storage/mvcc/change_watch.h"
+#include "storage/mvcc/change_tracker.h"
 #include "txn/node/data_directory.h"
-#include "txn/node/removal_note.h"
+#include "txn/node/removal_marker.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
 
 /// Returns whether `node` is the only node that can serve some range at the oldest snapshot still in use (such as the
 /// archiver's), because the other replicas received the range later.
-static bool alone_has_past(RaftNode node, NodeRows& rows) {
+static bool is_sole_history_holder(RaftNode node, NodeRows& rows) {
     const auto serves = [at = rows.needed_elsewhere()](const RowHolder& holder) {
         return !holder.fills && holder.since <= at;
     };
@@ -59,7 +59,8 @@ class ClusterNode::RaftFrames final : public PeerHandler {
     }
     void heard(RaftNode from) override { groups_.heard_of(from); }
     Result<std::string> called(RaftNode, std::string_view, CancelToken&) override {
-        return Error(SqlState::kProtocolViolation, "the Raft service accepts only one-way messages, not requests");
+        return Error(SqlState::kProtocolViolation,
+                     "the Raft service accepts only one-way messages, not requests");
     }
     void disconnected(RaftNode node) override { groups_.disconnected(node); }
 
@@ -139,7 +140,7 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
     replica.raft.self = configuration_.node;
     replica.raft.election_timeout = kElectionTimeout * failure_timeout_scale;
     replica.raft.heartbeat = kHeartbeat;
-    replica.rest_after = kRestAfter;
+    replica.quiesce_after = kRestAfter;
     replica.founder = configuration_.founder;
     replica.log_poll = options_.log_poll;
     replica.signing = {configuration_.replication, configuration_.cluster, signatures_, {}};
@@ -150,17 +151,18 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
                                     deposition.leader, group, deposition.term, deposition.reason));
     };
     groups.before_install = [this] {
-        digests_->state_is_replaced();
+        digests_->on_snapshot_install();
         if (options_.before_install) options_.before_install();
     };
-    groups.needed_behind = [this](std::uint64_t group) { return rows_->log_needed_behind(group); };
+    groups.retain_after = [this](std::uint64_t group) { return rows_->log_needed_behind(group); };
     groups.placement = &rows_->placement();
     groups.may_lose_rows = [this](RaftNode node, RaftIndex applied) {
         return rows_->may_lose_rows(node, applied);
     };
     groups.has_only_copy = [this](RaftNode node) {
         const bool answers = node == configuration_.node || network_->connected(node);
-        return rows_->placement().has_only_copy(node) || (answers && alone_has_past(node, *rows_));
+        return rows_->placement().has_only_copy(node) ||
+               (answers && is_sole_history_holder(node, *rows_));
     };
     groups.others = [this] { return connected_peers(); };
     groups.on_map = [this](const std::vector<Shard>& map) { options_.map->replace(map); };
@@ -168,7 +170,7 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
         replica.set_catalog_hooks(options_.catalog);
         replica.set_notified(options_.notified);
         replica.set_on_shard_map([this] { follow_shard_map(); });
-        if (replica.group() != kLocalGroup) return;
+        if (replica.group() != kSystemGroup) return;
         replica.set_digest_hooks(digests_->hooks());
         replica.set_placement(&rows_->placement());
     };
@@ -194,14 +196,15 @@ DigestOptions ClusterNode::digest_options() {
     };
     digests.leadership = [this] { return replica().leadership(); };
     digests.jury = [this] {
-        return DigestJury{configuration_.replication.mode, replica().status().configuration};
+        return DigestQuorum{configuration_.replication.mode, replica().status().configuration};
     };
     digests.network = network_.get();
     digests.on_differs = [this](const Error& damage) {
         if (rows_->placement().has_only_copy(configuration_.node))
-            stop_node(damage.clone().hint(
-                "This node stores the only copy of some rows, so it cannot repair itself from another node."));
-        if (!options_.give_up_store || !options_.give_up_store().ok()) stop_node(damage);
+            stop_node(
+                damage.clone().hint("This node stores the only copy of some rows, so it cannot "
+                                    "repair itself from another node."));
+        if (!options_.mark_store_corrupt || !options_.mark_store_corrupt().ok()) stop_node(damage);
         options_.restart(fmt::format("{}. {}", damage.message(), damage.diagnostic().detail));
     };
     return digests;
@@ -229,13 +232,13 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         // The new key may match evidence against the node
         network_->refuse(membership_->refusals());
     };
-    peers.replicates_otherwise = [this](const Replication& others) {
+    peers.on_replication_mismatch = [this](const Replication& others) {
         membership_->heard_of(others);
     };
-    peers.told_of_removal = [note = RemovalNote(runtime.disk, options_.data_directory)] {
+    peers.on_removed = [note = RemovalMarker(runtime.disk, options_.data_directory)] {
         note.write();
     };
-    peers.before_words = [this] { replica().tell_commits(); };
+    peers.before_send = [this] { replica().announce_commits(); };
     network_ = std::make_unique<TlsPeerNetwork>(std::move(peers));
     fetches_ = std::make_unique<Fetches>(runtime.scheduler);
     rows_ = std::make_unique<NodeRows>(configuration_.node, *options_.map, runtime.clock);
@@ -286,7 +289,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         network_->serve(PeerService::kReadQuorum, *quorum);
     if (options_.sessions) network_->serve(PeerService::kSessions, *options_.sessions);
     if (options_.fragments) network_->serve(PeerService::kFragments, *options_.fragments);
-    balance_ = std::make_unique<LeaderBalance>(
+    balance_ = std::make_unique<LeaderBalancer>(
         *groups_, [this](RaftNode node) { return connected(node); },
         [this](RaftNode node) { return membership_->may_lead(node); }, runtime.clock);
     network_->refuse(membership_->refusals());
@@ -328,8 +331,7 @@ Status ClusterNode::change_replication(const Replication& next, Disk& disk) {
     NodeConfiguration changed = configuration_;
     changed.replication = next;
     TRY(identity.write(disk, changed));
-    options_.restart(
-        fmt::format("the replication mode has changed to \"{}\"", name_of(next.mode)));
+    options_.restart(fmt::format("the replication mode has changed to \"{}\"", name_of(next.mode)));
     return {};
 }
 
@@ -352,14 +354,14 @@ PlacementMembers ClusterNode::placement_members() const {
     std::erase_if(able, [this](RaftNode node) { return !membership_->may_lead(node); });
     PlacementMembers members = rows_->members(std::move(all), std::move(able));
     // During a failover, no snapshot protects the versions that the archiver has yet to read.
-    members.oldest_snapshot = std::min(members.oldest_snapshot, store_.watch().wanted_from());
+    members.oldest_snapshot = std::min(members.oldest_snapshot, store_.watch().archive_horizon());
     if (Result<LabelsOfNodes> labels = membership_->labels(); labels.ok())
         members.labels = std::move(*labels);
     return members;
 }
 
 void ClusterNode::start_rows(TransactionManager& transactions, Runtime& runtime) {
-    RowUpkeepHost host{*rows_->sources(), store_, rows_->board(), runtime.clock};
+    RowReplicatorHost host{*rows_->sources(), store_, rows_->board(), runtime.clock};
     host.hold = [this] { return replica().hold_to_write(); };
     host.durable = [this] { return groups_->durable(); };
     host.applied = [this] { return replica().applied_index(); };
@@ -369,7 +371,7 @@ void ClusterNode::start_rows(TransactionManager& transactions, Runtime& runtime)
     };
     host.oldest_snapshot = [&transactions] { return transactions.oldest_snapshot(); };
     host.members = [this] { return connected_members(); };
-    host.order = [this](const PlacementOrder& order, CancelToken& cancel) {
+    host.order = [this](const PlacementChange& order, CancelToken& cancel) {
         return transactions_->place_rows(order, cancel);
     };
     rows_->start(runtime.scheduler, std::move(host));

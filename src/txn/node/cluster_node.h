@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "cluster/digests/digest_service.h"
-#include "cluster/groups/leader_balance.h"
+#include "cluster/groups/leader_balancer.h"
 #include "cluster/groups/part_service.h"
 #include "cluster/membership/cluster_administration.h"
 #include "cluster/rpc/peer_traffic.h"
@@ -44,7 +44,7 @@ struct ClusterNodeOptions {
     std::function<void(const std::string& why)> restart = [](const std::string&) {};
     /// Marks the local store as corrupt, so that the node discards it at the next start. If this is empty, the node
     /// stops when it detects corruption.
-    std::function<Status()> give_up_store;
+    std::function<Status()> mark_store_corrupt;
     /// The digest options of single-node mode; the node adds the cluster-specific ones.
     DigestOptions digests;
 };
@@ -109,7 +109,7 @@ class ClusterNode {
     Status change_replication(const Replication& next, Disk& disk);
     Status open_groups(MvccStore& store, LogStore& log, Runtime& runtime);
     Status start(MvccStore& store, LogStore& log, Runtime& runtime);
-    Result<std::string> writes_of_part(RaftReplica& group, const PartName& part,
+    Result<std::string> writes_of_part(RaftReplica& group, const PartRef& part,
                                        CancelToken& cancel);
     /// Adds to `proof` the staged parts of the entry's transaction, up to the part that contains the row.
     Status add_parts(RowProof& proof, std::string_view entry, CancelToken& cancel);
@@ -128,7 +128,7 @@ class ClusterNode {
     std::unique_ptr<RaftFrames> frames_;
     std::unique_ptr<ClusterMembership> membership_;
     std::unique_ptr<PartService> parts_;
-    std::unique_ptr<LeaderBalance> balance_;
+    std::unique_ptr<LeaderBalancer> balance_;
     std::unique_ptr<ClusterTransactions> transactions_;
     std::unique_ptr<Service> upkeep_;
 };

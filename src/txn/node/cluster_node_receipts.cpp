@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::chrono::seconds kReceiptLimit{5};
 constexpr std::chrono::milliseconds kAskAgain{20};
-constexpr std::size_t kMostParts = 16u << 20;  // bytes; twice as many as JSON
+constexpr std::size_t kMaxParts = 16u << 20;  // bytes; twice as many as JSON
 
 /// Makes a request to a replica and waits for the callback, which runs on the replica's thread.
 template <class T>
@@ -27,7 +27,10 @@ Result<T> await_answer(const std::function<void(std::function<void(Result<T>)>)>
         answer->arrived.set();
     });
     if (wait(answer->arrived, deadline, &cancel) == WaitResult::kCancelled) return cancel.error();
-    if (!answer->arrived.is_set()) return Error(SqlState::kAdminShutdown, "could not build the receipt: the node is shutting down or did not respond in time");
+    if (!answer->arrived.is_set())
+        return Error(
+            SqlState::kAdminShutdown,
+            "could not build the receipt: the node is shutting down or did not respond in time");
     return std::move(*answer->result);
 }
 
@@ -53,15 +56,16 @@ Result<Receipt> ClusterNode::receipt(RaftIndex index, CancelToken& cancel) {
     }
 }
 
-Result<std::string> ClusterNode::writes_of_part(RaftReplica& group, const PartName& part,
+Result<std::string> ClusterNode::writes_of_part(RaftReplica& group, const PartRef& part,
                                                 CancelToken& cancel) {
-    if (group.is_outside()) {
+    if (group.is_spare()) {
         const std::string bytes = TRY(membership_->fetch_state(
             group.status().leader, PartsRequest{part.group, part.index, part.index, 0}.encode()));
-        const PartsAnswer answer = TRY(PartsAnswer::decode(bytes));
+        const PartsResponse answer = TRY(PartsResponse::decode(bytes));
         if (answer.parts.empty())
             return Error(SqlState::kObjectNotInPrerequisiteState,
-                         "could not build the receipt: some writes of the transaction are no longer in the in-memory log")
+                         "could not build the receipt: some writes of the transaction are no "
+                         "longer in the in-memory log")
                 .hint("Request the receipt soon after the commit.");
         ByteReader reader(answer.parts[0].body);
         return std::string(TRY(StagePart::decode(reader)).writes);
@@ -71,19 +75,22 @@ Result<std::string> ClusterNode::writes_of_part(RaftReplica& group, const PartNa
                                 Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
     ByteReader reader(*bytes);
     if (TRY(reader.get<CommandKind>()) != CommandKind::kStagePart)
-        return Error(SqlState::kDataCorrupted, "could not build the receipt: a log entry that should hold writes of the transaction has a different type");
+        return Error(SqlState::kDataCorrupted,
+                     "could not build the receipt: a log entry that should hold writes of the "
+                     "transaction has a different type");
     return std::string(TRY(StagePart::decode(reader)).writes);
 }
 
 Status ClusterNode::add_parts(RowProof& proof, std::string_view entry, CancelToken& cancel) {
     std::map<std::uint64_t, std::string> begun;  // by group, the writes read so far
-    for (const PartName& part : TRY(named_parts(entry))) {
+    for (const PartRef& part : TRY(referenced_parts(entry))) {
         const std::shared_ptr<RaftReplica> group = groups_->find(part.group);
         if (!group)
             return error(SqlState::kObjectNotInPrerequisiteState,
-                         "could not build the receipt: Raft group {} no longer exists on this node", part.group);
+                         "could not build the receipt: Raft group {} no longer exists on this node",
+                         part.group);
         begun[part.group].append(TRY(writes_of_part(*group, part, cancel)));
-        if (begun[part.group].size() > kMostParts) return too_large("its staged writes", kMostParts);
+        if (begun[part.group].size() > kMaxParts) return too_large("its staged writes", kMaxParts);
         proof.group = part.group;
         proof.writes = begun[part.group];
         if (proven_write(entry, proof).ok()) return {};
@@ -106,7 +113,9 @@ Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table
         TRY(add_parts(*receipt.row, receipt.data, cancel));
     const Result<RowWrite> written = row_of_receipt(receipt);
     if (!written.ok() || written->deleted != version.deleted || written->row != row.view())
-        return Error(SqlState::kDataCorrupted, "could not build the receipt: the stored row differs from the write in the log");
+        return Error(
+            SqlState::kDataCorrupted,
+            "could not build the receipt: the stored row differs from the write in the log");
     return receipt;
 }
 

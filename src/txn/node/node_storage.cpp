@@ -6,7 +6,7 @@
 #include "cluster/digests/scrub.h"
 #include "cluster/membership/cluster_version.h"
 #include "cluster/shards/shard_map.h"
-#include "cluster/state/damaged_store.h"
+#include "cluster/state/corrupt_store.h"
 #include "cluster/state/state_names.h"
 #include "storage/cache/row_cache.h"
 #include "storage/mvcc/deleted_ranges.h"
@@ -19,7 +19,7 @@
 #include "txn/node/cluster_node.h"
 #include "txn/node/data_directory.h"
 #include "txn/node/disk_space_guard.h"
-#include "txn/node/lone_node.h"
+#include "txn/node/standalone_node.h"
 #include "txn/sequences/sequence_manager.h"
 
 namespace aerolith {
@@ -27,8 +27,8 @@ namespace aerolith {
 namespace {
 
 std::size_t row_cache_bytes(const NodeStorageOptions& options) {
-    constexpr std::size_t kMost = 1u << 30;
-    return std::min(kMost, block_cache_bytes(options.block_cache_bytes) / 8);
+    constexpr std::size_t kMax = 1u << 30;
+    return std::min(kMax, block_cache_bytes(options.block_cache_bytes) / 8);
 }
 
 std::size_t large_commit_bytes(const NodeStorageOptions& options) {
@@ -66,7 +66,7 @@ struct NodeStorage::Parts {
     std::unique_ptr<Service> segment_builder, row_reader;
     std::unique_ptr<ShardMap> shard_map;
     // Exactly one of these two is set.
-    std::unique_ptr<LoneNode> alone;
+    std::unique_ptr<StandaloneNode> alone;
     std::unique_ptr<ClusterNode> cluster;
     std::unique_ptr<TransactionManager> transactions;
     std::unique_ptr<SequenceManager> sequences;
@@ -91,14 +91,15 @@ Result<std::map<std::uint64_t, std::uint64_t>> NodeStorage::Parts::droppable(
     std::uint64_t appended) {
     if (cluster) return cluster->groups().droppable(appended);
     return std::map<std::uint64_t, std::uint64_t>{
-        {kLocalGroup, TRY(alone->replica().droppable_index())}};
+        {kSystemGroup, TRY(alone->replica().droppable_index())}};
 }
 
 Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
                                 const std::string& data_directory,
                                 const NodeStorageOptions& options) {
-    spill = std::make_unique<SpillSpace>(runtime.disk, directory->spill_path(),
-                                         options.write_memory_bytes, [this](std::uint64_t bytes) { return disk_space->check_room(bytes); });
+    spill = std::make_unique<SpillSpace>(
+        runtime.disk, directory->spill_path(), options.write_memory_bytes,
+        [this](std::uint64_t bytes) { return disk_space->check_room(bytes); });
     TRY(spill->prepare());
     log = TRY(open_segment_log(directory->log_path(), {options.log_segment_bytes, {}}, runtime));
     store = std::make_unique<MvccStore>(
@@ -113,9 +114,9 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
         TRY(join_cluster(data_directory, options));
     } else {
         TRY(DataDirectory::raise_format(runtime.disk, data_directory, newest_cluster_version()));
-        alone = TRY(LoneNode::open(*store, *log, runtime, options.log_poll, *spill,
-                                   large_commit_bytes(options), options.notified, options.catalog,
-                                   digest_options(options)));
+        alone = TRY(StandaloneNode::open(*store, *log, runtime, options.log_poll, *spill,
+                                         large_commit_bytes(options), options.notified,
+                                         options.catalog, digest_options(options)));
     }
     TRY(store->segments().resume_builds());
     make_transactions(options);
@@ -144,7 +145,7 @@ Status NodeStorage::Parts::join_cluster(const std::string& data_directory,
     ClusterNodeOptions node;
     node.spill = spill.get();
     node.data_directory = data_directory;
-    node.give_up_store = [this] {
+    node.mark_store_corrupt = [this] {
         return mark_store_unsound(runtime.disk, directory->store_path());
     };
     node.map = shard_map.get();
@@ -205,7 +206,8 @@ Status NodeStorage::Parts::start_segments(const NodeStorageOptions& options) {
         4 * options.segment_bytes, std::filesystem::space(files, unknown).available / 10));
     if (options.report)
         segments.report = [report = options.report](const Error& failure) {
-            report(Severity::kWarning, failure.message() + "; the column segment will be rebuilt from the rows");
+            report(Severity::kWarning,
+                   failure.message() + "; the column segment will be rebuilt from the rows");
         };
     if (options.tiny_segments) {
         segments.sizes.rows = 100;
@@ -244,12 +246,11 @@ Result<std::unique_ptr<NodeStorage>> NodeStorage::open(const std::string& direct
         options.report);
     const std::string store = parts.directory->store_path();
     if (TRY(NodeIdentity(directory).exists(runtime.disk)) &&
-        TRY(put_unsound_store_aside(runtime.disk, store)) && options.report)
-        options.report(
-            Severity::kWarning,
-            fmt::format(
-                "this node's store was corrupt and will be restored from another node; remove {}.damaged once the node has recovered",
-                store));
+        TRY(replace_corrupt_store(runtime.disk, store)) && options.report)
+        options.report(Severity::kWarning,
+                       fmt::format("this node's store was corrupt and will be restored from "
+                                   "another node; remove {}.damaged once the node has recovered",
+                                   store));
     std::unique_ptr<OrderedStore> engine = TRY(open_rocks_store(
         store, {options.memtable_bytes, options.write_buffer_bytes, options.block_cache_bytes}));
     TRY(parts.wire(std::move(engine), directory, options));
@@ -305,7 +306,8 @@ Status NodeStorage::await_leader(const std::function<bool()>& keep_waiting) {
     if (!parts_->cluster) return {};
     while (parts_->cluster->replica().leadership().leader == 0) {
         if (!keep_waiting())
-            return Error(SqlState::kCannotConnectNow, "the server was stopped while waiting for a cluster leader");
+            return Error(SqlState::kCannotConnectNow,
+                         "the server was stopped while waiting for a cluster leader");
         std::this_thread::sleep_for(std::chrono::milliseconds(20));
     }
     CancelToken never;

@@ -20,9 +20,11 @@ Status PreparedLocks::recover(MvccStore& store) {
 Status PreparedLocks::keep(const PreparedHold& prepared) {
     {
         std::lock_guard lock(mutex_);
-        if (kept_.size() >= kMost)
+        if (kept_.size() >= kMax)
             return Error(SqlState::kOutOfMemory, "maximum number of prepared transactions reached")
-                .hint("Use COMMIT PREPARED or ROLLBACK PREPARED to end transactions listed in pg_prepared_xacts.");
+                .hint(
+                    "Use COMMIT PREPARED or ROLLBACK PREPARED to end transactions listed in "
+                    "pg_prepared_xacts.");
     }
     take_up(prepared);
     return {};
@@ -37,7 +39,7 @@ void PreparedLocks::take_up(const PreparedHold& prepared) {
     kept->reads.settle();
     for (const std::string& key : prepared.writes) kept->written.add(key);
     table_.attach(kept->owner);
-    table_.grant_beside(kept->owner, prepared.locks);
+    table_.grant_unchecked(kept->owner, prepared.locks);
     std::lock_guard lock(mutex_);
     kept_[prepared.id] = std::move(kept);
 }
@@ -64,8 +66,8 @@ bool PreparedLocks::empty() {
     return kept_.empty();
 }
 
-bool PreparedLocks::comes_too_late(const ReadSpans& reads, const WrittenKeys& written,
-                                   const PreparedHold* prepares) {
+bool PreparedLocks::conflicts_with_prepared(const ReadSpans& reads, const WrittenKeys& written,
+                                            const PreparedHold* prepares) {
     std::lock_guard lock(mutex_);
     return std::ranges::any_of(kept_, [&](const auto& entry) {
         const auto& [id, kept] = entry;

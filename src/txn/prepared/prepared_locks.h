@@ -16,7 +16,7 @@ namespace aerolith {
 class PreparedLocks {
   public:
     /// The maximum number of prepared transactions, as shown by max_prepared_transactions.
-    static constexpr std::size_t kMost = 1000;
+    static constexpr std::size_t kMax = 1000;
 
     explicit PreparedLocks(LockTable& table) : table_(table) {}
     ~PreparedLocks();
@@ -34,8 +34,8 @@ class PreparedLocks {
     /// Returns whether a serializable transaction must abort because it writes a key that a prepared transaction has
     /// read. If it is being prepared itself (`prepares`), either may commit first, so it also must not have read a key
     /// that the other writes.
-    bool comes_too_late(const ReadSpans& reads, const WrittenKeys& written,
-                        const PreparedHold* prepares);
+    bool conflicts_with_prepared(const ReadSpans& reads, const WrittenKeys& written,
+                                 const PreparedHold* prepares);
 
   private:
     struct Kept {

@@ -108,7 +108,8 @@ Status Transaction::end_prepared(const PreparedTransaction& prepared, bool commi
     for (std::uint32_t number = 0; number < prepared.pieces; ++number) {
         const std::string key = prepared.piece_key(number);
         if (!TRY(latest(key, piece)).exists())
-            return Error(SqlState::kDataCorrupted, "stored record of a prepared transaction is corrupt");
+            return Error(SqlState::kDataCorrupted,
+                         "stored record of a prepared transaction is corrupt");
         if (commits) entry.append(piece.view());
         write_set_->add(key, {}, WriteKind::kErase, command_);
     }
@@ -123,12 +124,12 @@ Status Transaction::end_prepared(const PreparedTransaction& prepared, bool commi
     fields(table_locks);
     TRY(fields.finish());
     if (basis_) basis_->note_prepared(table_locks, prepared_at);
-    return repeat_effects(stored.rest());
+    return replay_writes(stored.rest());
 }
 
 /// Replays the stored writes. The locks of the prepared transaction have kept their rows unchanged. The writes do not
 /// spill: PREPARE has limited their size, and this must succeed on a full disk.
-Status Transaction::repeat_effects(std::string_view entry) {
+Status Transaction::replay_writes(std::string_view entry) {
     ByteReader reader(entry.substr(sizeof(CommandKind)));
     const WriteTransaction written = TRY(WriteTransaction::decode(reader));
     for (std::size_t at = 0; at < written.dropped_indexes.size(); at += 4)

@@ -3,7 +3,7 @@
 #include "runtime/statement_cancel.h"
 #include "storage/segments/segment_store.h"
 #include "txn/cleanup/dropped_indexes.h"
-#include "txn/rows/answer_question.h"
+#include "txn/rows/execute_row_read.h"
 
 namespace aerolith {
 
@@ -33,7 +33,8 @@ class DroppedRows {
         if (failure.state() != SqlState::kCannotConnectNow || !were_dropped_by(span, kNewest))
             return failure;
         return Error(SqlState::kSnapshotTooOld,
-                     "could not read the history of a dropped table: the nodes that store it are unreachable");
+                     "could not read the history of a dropped table: the nodes that store it are "
+                     "unreachable");
     }
 
   private:
@@ -44,35 +45,35 @@ class DroppedRows {
 
 /// The placement is checked again after the read, because rows that left this node meanwhile may have been missing from
 /// the result.
-Result<std::optional<RowAnswer>> CommittedRows::try_to_ask(const RowQuestion& question,
-                                                           CancelToken& cancel) {
+Result<std::optional<RowReadResponse>> CommittedRows::try_to_ask(const RowReadRequest& question,
+                                                                 CancelToken& cancel) {
     const auto is_served = [&] {
         return !sources_ || sources_->placement.serves(question.span, question.at);
     };
     for (;;) {
         if (is_served()) {
-            std::optional<RowAnswer> answer = TRY(answer_from(store_, question));
+            std::optional<RowReadResponse> answer = TRY(execute_row_read(store_, question));
             if (is_served()) return answer;
         }
-        std::optional<RowAnswer> answer = TRY(ask_for_rows(*sources_, question, cancel));
+        std::optional<RowReadResponse> answer = TRY(read_remote_rows(*sources_, question, cancel));
         if (answer || !is_served()) return answer;
     }
 }
 
-Result<RowAnswer> CommittedRows::ask(const RowQuestion& question, CancelToken& cancel) {
-    return TRY(try_to_ask(question, cancel)).value_or(RowAnswer());
+Result<RowReadResponse> CommittedRows::ask(const RowReadRequest& question, CancelToken& cancel) {
+    return TRY(try_to_ask(question, cancel)).value_or(RowReadResponse());
 }
 
 Result<bool> CommittedRows::get_placed(std::string_view key, Timestamp at, RowBuffer& out,
                                        CancelToken& cancel) {
-    const RowQuestion question{RowRequest::kRow, at, {}, KeySpan::of_key(key)};
-    RowAnswer answer = TRY(ask(question, cancel));
+    const RowReadRequest question{RowReadKind::kRow, at, {}, KeySpan::of_key(key)};
+    RowReadResponse answer = TRY(ask(question, cancel));
     if (answer.found) out.assign(answer.row);
     return answer.found;
 }
 
-Status CommittedRows::get_ahead(std::vector<std::string> keys, Timestamp at, RowsAhead& rows,
-                                CancelToken& cancel) {
+Status CommittedRows::prefetch_remote_rows(std::vector<std::string> keys, Timestamp at,
+                                           PrefetchedRows& rows, CancelToken& cancel) {
     if (all_here()) return {};
     std::ranges::sort(keys);
     keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
@@ -84,9 +85,10 @@ Status CommittedRows::get_ahead(std::vector<std::string> keys, Timestamp at, Row
             next = end;
             continue;
         }
-        RowQuestion question{RowRequest::kRows, at, {}, {*next, *(end - 1) + '\0'}};
+        RowReadRequest question{RowReadKind::kRows, at, {}, {*next, *(end - 1) + '\0'}};
         question.keys.assign(next, end);
-        const Result<std::optional<RowAnswer>> answer = ask_for_rows(*sources_, question, cancel);
+        const Result<std::optional<RowReadResponse>> answer =
+            read_remote_rows(*sources_, question, cancel);
         TRY(cancel.check());
         if (!answer.ok() || !*answer || (*answer)->size == 0) return {};
         auto line = (*answer)->lines.begin();
@@ -105,16 +107,16 @@ Result<MvccStore::Version> CommittedRows::latest(std::string_view key, Timestamp
         Result<MvccStore::Version> version = store_.latest(key, out);
         if (is_here(key, since)) return version;
     }
-    const RowQuestion question{RowRequest::kNewest, since, {}, KeySpan::of_key(key)};
-    RowAnswer answer = TRY(ask(question, cancel));
+    const RowReadRequest question{RowReadKind::kNewest, since, {}, KeySpan::of_key(key)};
+    RowReadResponse answer = TRY(ask(question, cancel));
     out.assign(answer.row);
     return MvccStore::Version{answer.found, answer.deleted, answer.commit};
 }
 
 Result<bool> CommittedRows::keys_kept_since(std::string_view key, Timestamp at,
                                             CancelToken& cancel) {
-    const RowQuestion question{RowRequest::kKeysKept, at, {}, KeySpan::of_key(key)};
-    const RowAnswer answer = TRY(ask(question, cancel));
+    const RowReadRequest question{RowReadKind::kKeysKept, at, {}, KeySpan::of_key(key)};
+    const RowReadResponse answer = TRY(ask(question, cancel));
     return answer.found;
 }
 
@@ -143,8 +145,8 @@ void CommittedRows::missed_segments(const SegmentRequest& request, const KeySpan
 Result<bool> CommittedRows::untouched(const KeySpan& span, CancelToken& cancel) {
     for (KeySpan rest = span; rest.start < rest.end;) {
         const KeySpan piece = first_piece(rest);
-        const RowQuestion question{RowRequest::kUntouched, kNewest, {}, piece};
-        const RowAnswer answer = TRY(ask(question, cancel));
+        const RowReadRequest question{RowReadKind::kUntouched, kNewest, {}, piece};
+        const RowReadResponse answer = TRY(ask(question, cancel));
         if (!answer.found) return false;
         rest.start = piece.end;
     }
@@ -157,11 +159,11 @@ Result<std::vector<KeySpan>> CommittedRows::divide(const KeySpan& span, std::siz
     std::vector<KeySpan> spans;
     for (KeySpan rest = span; rest.start < rest.end;) {
         const KeySpan piece = first_piece(rest);
-        RowQuestion question{RowRequest::kDivide, kNewest, {}, piece};
+        RowReadRequest question{RowReadKind::kDivide, kNewest, {}, piece};
         question.count = static_cast<std::uint32_t>(parts);
-        const RowAnswer answer = TRY(ask(question, cancel));
+        const RowReadResponse answer = TRY(ask(question, cancel));
         spans.push_back(piece);
-        for (const RowLine& line : answer.lines) {
+        for (const RowReadEntry& line : answer.lines) {
             if (line.key <= spans.back().start || line.key >= piece.end) continue;
             spans.back().end = line.key;
             spans.push_back({line.key, piece.end});
@@ -182,16 +184,16 @@ Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVi
     const DroppedRows dropped(TRY(read_dropped_indexes(store_)));
     for (KeySpan rest{{}, kEndOfKeys}; rest.start < rest.end;) {
         TRY(cancel.check());
-        const RowQuestion question{RowRequest::kChanges, from, to, first_piece(rest)};
+        const RowReadRequest question{RowReadKind::kChanges, from, to, first_piece(rest)};
         if (dropped.were_dropped_by(question.span, from)) {
             rest.start = question.span.end;
             continue;
         }
-        Result<std::optional<RowAnswer>> asked = try_to_ask(question, cancel);
+        Result<std::optional<RowReadResponse>> asked = try_to_ask(question, cancel);
         if (!asked.ok()) return dropped.judge(asked.take_error(), question.span);
-        const std::optional<RowAnswer>& answer = *asked;
+        const std::optional<RowReadResponse>& answer = *asked;
         if (!answer) continue;
-        for (const RowLine& line : answer->lines) {
+        for (const RowReadEntry& line : answer->lines) {
             ByteReader row(line.row);
             const Timestamp end{TRY(row.get<std::uint64_t>())};
             TRY(each({line.key, row.rest(), line.commit, end}));
@@ -233,8 +235,8 @@ std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {
     std::uint64_t bytes = 0;
     for (KeySpan rest = span; rest.start < rest.end;) {
         const KeySpan piece = first_piece(rest);
-        const RowQuestion question{RowRequest::kSize, kNewest, {}, piece};
-        const Result<RowAnswer> answer = ask(question, statement_cancel_token());
+        const RowReadRequest question{RowReadKind::kSize, kNewest, {}, piece};
+        const Result<RowReadResponse> answer = ask(question, statement_cancel_token());
         if (answer.ok()) bytes += answer->size;
         rest.start = piece.end;
     }
@@ -305,13 +307,13 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
     }
 
     Status read_there(const KeySpan& piece, KeyValueBatch& batch, std::size_t max_rows) {
-        RowQuestion question{RowRequest::kScan, at_, {}, piece, !forward_};
+        RowReadRequest question{RowReadKind::kScan, at_, {}, piece, !forward_};
         question.count = static_cast<std::uint32_t>(std::min<std::size_t>(max_rows, UINT32_MAX));
-        const std::optional<RowAnswer> answer =
-            TRY(ask_for_rows(*reader_.sources_, question, cancel_));
+        const std::optional<RowReadResponse> answer =
+            TRY(read_remote_rows(*reader_.sources_, question, cancel_));
         if (!answer) return {};
         batch.clear();
-        for (const RowLine& line : answer->lines) batch.add(line.key, line.row);
+        for (const RowReadEntry& line : answer->lines) batch.add(line.key, line.row);
         batch.finish();
         if (answer->more && !batch.empty())
             pass(batch.key(batch.size() - 1));

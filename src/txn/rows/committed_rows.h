@@ -3,8 +3,8 @@
 #include "cluster/placement/placement.h"
 #include "runtime/wait.h"
 #include "storage/mvcc/version_scan.h"
+#include "txn/rows/prefetched_rows.h"
 #include "txn/rows/row_messages.h"
-#include "txn/rows/rows_ahead.h"
 
 namespace aerolith {
 
@@ -39,8 +39,8 @@ class CommittedRows {
     }
     /// Prefetches into `rows` those of `keys` that are stored on other nodes, in batched requests. Best effort: the
     /// caller must fall back to get() for keys that were not fetched.
-    Status get_ahead(std::vector<std::string> keys, Timestamp at, RowsAhead& rows,
-                     CancelToken& cancel);
+    Status prefetch_remote_rows(std::vector<std::string> keys, Timestamp at, PrefetchedRows& rows,
+                                CancelToken& cancel);
     /// Returns the newest version of `key` and copies its row to `out`. The read goes to a node that has the row's
     /// history back to `since`.
     Result<MvccStore::Version> latest(std::string_view key, Timestamp since, RowBuffer& out,
@@ -89,9 +89,10 @@ class CommittedRows {
                             CancelToken& cancel);
     /// Answers from the local store if it serves the span both before and after the read, and otherwise from another
     /// node. Returns nullopt if the span has just been split between different nodes.
-    Result<std::optional<RowAnswer>> try_to_ask(const RowQuestion& question, CancelToken& cancel);
+    Result<std::optional<RowReadResponse>> try_to_ask(const RowReadRequest& question,
+                                                      CancelToken& cancel);
     /// Like try_to_ask(), but returns an empty answer instead of nullopt.
-    Result<RowAnswer> ask(const RowQuestion& question, CancelToken& cancel);
+    Result<RowReadResponse> ask(const RowReadRequest& question, CancelToken& cancel);
     /// Returns the longest prefix of `span` that is stored on one set of nodes.
     KeySpan first_piece(const KeySpan& span) const;
 
@@ -101,7 +102,8 @@ class CommittedRows {
 
 /// Sends the request to the nodes that store the span, in turn, until one answers. Returns nullopt if this node now
 /// serves the span itself. Fails with 57P03 or 72000, as described for CommittedRows.
-Result<std::optional<RowAnswer>> ask_for_rows(const RowSources& sources,
-                                              const RowQuestion& question, CancelToken& cancel);
+Result<std::optional<RowReadResponse>> read_remote_rows(const RowSources& sources,
+                                                        const RowReadRequest& question,
+                                                        CancelToken& cancel);
 
 }  // namespace aerolith

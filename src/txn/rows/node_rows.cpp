@@ -11,16 +11,16 @@ void NodeRows::connect(MvccStore& store, PeerNetwork& network, Replica& replica)
     service_ = std::make_unique<RowService>(store, placement_, replica, board_);
 }
 
-void NodeRows::start(Scheduler& scheduler, RowUpkeepHost host) {
+void NodeRows::start(Scheduler& scheduler, RowReplicatorHost host) {
     host.oldest_snapshot = [this, sessions = std::move(host.oldest_snapshot)] {
         const Timestamp read = sessions();
-        return std::min(read, placement_.oldest_fill().value_or(read));
+        return std::min(read, placement_.oldest_backfill_snapshot().value_or(read));
     };
     host.to_write_off = [this] {
         std::lock_guard lock(mutex_);
         return std::exchange(to_write_off_, {});
     };
-    upkeep_ = std::make_unique<RowUpkeep>(std::move(host));
+    upkeep_ = std::make_unique<RowReplicator>(std::move(host));
     service_thread_ =
         scheduler.start_service({"rows", {}, kUpkeepEvery}, [this] { return upkeep_->step(); });
 }
@@ -39,13 +39,16 @@ Status NodeRows::may_lose_rows(RaftNode node, RaftIndex applied) {
         std::lock_guard lock(mutex_);
         to_write_off_.insert(node);
     }
-    return error(SqlState::kCannotConnectNow, "node {} cannot discard its rows yet because it still counts as one of their replicas", node);
+    return error(
+        SqlState::kCannotConnectNow,
+        "node {} cannot discard its rows yet because it still counts as one of their replicas",
+        node);
 }
 
 Timestamp NodeRows::needed_elsewhere() const {
     if (placement_.is_everywhere()) return {UINT64_MAX};
     const Timestamp read = board_.oldest_snapshot();
-    return std::min(read, placement_.oldest_fill().value_or(read));
+    return std::min(read, placement_.oldest_backfill_snapshot().value_or(read));
 }
 
 PlacementMembers NodeRows::members(std::set<RaftNode> all, std::set<RaftNode> able) const {

@@ -6,8 +6,8 @@
 
 #include "cluster/placement/placement_plan.h"
 #include "runtime/scheduler.h"
+#include "txn/rows/row_replicator.h"
 #include "txn/rows/row_service.h"
-#include "txn/rows/row_upkeep.h"
 
 namespace aerolith {
 
@@ -27,30 +27,30 @@ class NodeRows {
     void connect(MvccStore& store, PeerNetwork& network, Replica& replica);
     const RowSources* sources() const { return sources_ ? &*sources_ : nullptr; }
     PeerHandler& handler() { return *service_; }
-    void start(Scheduler& scheduler, RowUpkeepHost host);
+    void start(Scheduler& scheduler, RowReplicatorHost host);
     /// Stops the background work. Call it after all sessions have ended, and before the network and the LeaderClient
     /// stop.
     void stop();
 
-    RowNewsBoard& board() { return board_; }
+    NodeRowStatusTable& board() { return board_; }
     /// Returns the oldest timestamp at which other nodes may still read from this node. Versions visible at or after it
     /// must be kept.
     Timestamp needed_elsewhere() const;
     /// Returns OK if `node` may discard its rows to install a snapshot; see ReplicaGroupsOptions. Returns 55000 if it
     /// has the only copy of some rows, and 57P03 until the placement has stopped relying on it.
     Status may_lose_rows(RaftNode node, RaftIndex applied);
-    /// See ReplicaGroupsOptions::needed_behind.
-    RaftIndex log_needed_behind(std::uint64_t group) const { return board_.needed_behind(group); }
+    /// See ReplicaGroupsOptions::retain_after.
+    RaftIndex log_needed_behind(std::uint64_t group) const { return board_.retain_after(group); }
     /// Returns the membership input for placement planning. `all` lists the members known to the leader, and `able`
     /// those that are eligible for leadership.
     PlacementMembers members(std::set<RaftNode> all, std::set<RaftNode> able) const;
 
   private:
     Placement placement_;
-    RowNewsBoard board_;
+    NodeRowStatusTable board_;
     std::optional<RowSources> sources_;
     std::unique_ptr<RowService> service_;
-    std::unique_ptr<RowUpkeep> upkeep_;
+    std::unique_ptr<RowReplicator> upkeep_;
     std::unique_ptr<Service> service_thread_;
     std::mutex mutex_;
     std::set<RaftNode> to_write_off_;  // under mutex_

@@ -9,66 +9,66 @@ namespace aerolith {
 // The messages with which a node reads rows that are stored on another node. A request is version(u8) kind(u8) followed
 // by the fields in order. Never change or reuse a kind; changing fields requires a new version.
 
-enum class RowRequest : std::uint8_t {
-    kRow = 1,  ///< the key's row in the snapshot
-    kNewest = 2,  ///< the key's newest committed version
+enum class RowReadKind : std::uint8_t {
+    kRow = 1,        ///< the key's row in the snapshot
+    kNewest = 2,     ///< the key's newest committed version
     kKeysKept = 3,   ///< see MvccStore::keys_kept_since
     kUntouched = 4,  ///< whether the span has no versions at all
     kScan = 5,
-    kDivide = 6,  ///< see MvccStore::divide; returns the start keys
-    kSize = 7,  ///< the estimated size in bytes
-    kRows = 9,  ///< the keys' rows in the snapshot, as many as fit in one answer
+    kDivide = 6,   ///< see MvccStore::divide; returns the start keys
+    kSize = 7,     ///< the estimated size in bytes
+    kRows = 9,     ///< the keys' rows in the snapshot, as many as fit in one answer
     kStored = 10,  ///< a scan of raw stored versions, including the VersionHead
     /// The changes from `at` to `seen`; see scan_changes(). Each row is prefixed with the version's end timestamp (u64
-    /// LE). RowAnswer::row is the key at which to continue.
+    /// LE). RowReadResponse::row is the key at which to continue.
     kChanges = 11,
 };
 
 inline constexpr std::uint8_t kRowsVersion = 1;
 
 /// A request to read rows from a node that stores them.
-struct RowQuestion {
-    RowRequest kind = RowRequest::kRow;
+struct RowReadRequest {
+    RowReadKind kind = RowReadKind::kRow;
     Timestamp at;    ///< the snapshot
     Timestamp seen;  ///< the node must apply up to here before answering
-    KeySpan span;  ///< for a single key, KeySpan::of_key()
+    KeySpan span;    ///< for a single key, KeySpan::of_key()
     bool reverse = false;
-    std::uint32_t count = 0;  ///< maximum number of rows or ranges
+    std::uint32_t count = 0;          ///< maximum number of rows or ranges
     std::vector<std::string> keys{};  ///< kRows: ascending, all in the span
 
     void fields(auto& archive) {
         archive(kind, at, seen, span.start, span.end, reverse, count);
-        if (kind == RowRequest::kRows) archive(keys);
+        if (kind == RowReadKind::kRows) archive(keys);
     }
 };
 
-struct RowLine {
+struct RowReadEntry {
     std::string key;
     std::string row;
     Timestamp commit;  ///< set for kStored and kChanges
     void fields(auto& archive) { archive(key, row, commit); }
 };
 
-/// The reply to a RowQuestion. Fields that the request's kind does not use stay empty.
-struct RowAnswer {
-    bool found = false;  ///< the row exists, or the predicate is true
+/// The reply to a RowReadRequest. Fields that the request's kind does not use stay empty.
+struct RowReadResponse {
+    bool found = false;    ///< the row exists, or the predicate is true
     bool deleted = false;  ///< the newest version is a deletion; `row` is the key it moved to
-    bool more = false;  ///< the span has more rows after these
+    bool more = false;     ///< the span has more rows after these
     Timestamp commit;
     std::uint64_t size = 0;  ///< kSize: bytes; kRows: number of keys covered
     std::string row;
-    std::vector<RowLine> lines;
+    std::vector<RowReadEntry> lines;
     void fields(auto& archive) { archive(found, deleted, more, commit, size, row, lines); }
 };
 
-/// A special index in RowNews::Durable: the node does not need the group's log.
+/// A special index in NodeRowStatus::Durable: the node does not need the group's log.
 inline constexpr RaftIndex kNeedsNone = UINT64_MAX;
-/// A special group in RowNews::Durable: the index is the applied index of the system group.
+/// A special group in NodeRowStatus::Durable: the index is the applied index of the system group.
 inline constexpr std::uint64_t kAppliedOfFirst = 0;
 
 /// The status that each node periodically broadcasts. Durable indexes are included only while some rows are not on all
 /// nodes.
-struct RowNews {
+struct NodeRowStatus {
     struct Durable {
         std::uint64_t group = 0;
         RaftIndex index = 0;  ///< the group's log is flushed to the node's store up to here

@@ -1,7 +1,7 @@
 #include "txn/rows/row_service.h"
 
 #include "cluster/replica/replica.h"
-#include "txn/rows/answer_question.h"
+#include "txn/rows/execute_row_read.h"
 
 namespace aerolith {
 
@@ -10,15 +10,16 @@ namespace {
 /// How long to wait for this node to catch up. It may be partitioned; the requester then tries another node.
 constexpr std::chrono::seconds kCatchUp{2};
 
-bool reads_at_snapshot(RowRequest kind) {
-    return kind == RowRequest::kRow || kind == RowRequest::kKeysKept || kind == RowRequest::kScan ||
-           kind == RowRequest::kStored || kind == RowRequest::kRows || kind == RowRequest::kChanges;
+bool reads_at_snapshot(RowReadKind kind) {
+    return kind == RowReadKind::kRow || kind == RowReadKind::kKeysKept ||
+           kind == RowReadKind::kScan || kind == RowReadKind::kStored ||
+           kind == RowReadKind::kRows || kind == RowReadKind::kChanges;
 }
 
 }  // namespace
 
 void RowService::received(RaftNode from, std::string_view message) {
-    const Result<RowNews> news = decode_rows_message<RowNews>(message);
+    const Result<NodeRowStatus> news = decode_rows_message<NodeRowStatus>(message);
     if (news.ok()) board_.put(from, *news);
 }
 
@@ -33,20 +34,23 @@ Status RowService::await(Timestamp seen, CancelToken& cancel) {
         case WaitResult::kTimeout:
             break;
     }
-    return Error(SqlState::kCannotConnectNow, "could not serve a remote read: the node has not yet applied the requested snapshot");
+    return Error(
+        SqlState::kCannotConnectNow,
+        "could not serve a remote read: the node has not yet applied the requested snapshot");
 }
 
 /// A remote read does not hold back the horizon. Instead, garbage collection, placement changes and snapshot
 /// installations are checked for after the read.
 Result<std::string> RowService::called(RaftNode, std::string_view request, CancelToken& cancel) {
-    const RowQuestion question = TRY(decode_rows_message<RowQuestion>(request));
+    const RowReadRequest question = TRY(decode_rows_message<RowReadRequest>(request));
     const std::uint64_t replacements = store_.replacements();
     TRY(await(question.seen, cancel));
     const bool served = placement_.serves(question.span, question.at);
-    RowAnswer answer = served ? TRY(answer_from(store_, question)) : RowAnswer();
+    RowReadResponse answer = served ? TRY(execute_row_read(store_, question)) : RowReadResponse();
     if (!served || !placement_.serves(question.span, question.at) ||
         store_.replacements() != replacements)
-        return Error(SqlState::kCannotConnectNow, "could not serve a remote read: the node does not store the requested rows");
+        return Error(SqlState::kCannotConnectNow,
+                     "could not serve a remote read: the node does not store the requested rows");
     if (reads_at_snapshot(question.kind) && store_.horizon_of(question.span.start) > question.at)
         return Error(SqlState::kSnapshotTooOld, "snapshot too old");
     return encode_rows_message(answer);

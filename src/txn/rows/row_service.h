@@ -2,19 +2,20 @@
 
 #include "cluster/rpc/peer_network.h"
 #include "txn/rows/committed_rows.h"
-#include "txn/rows/row_news.h"
+#include "txn/rows/node_row_status.h"
 
 namespace aerolith {
 
 /// Serves other nodes' row reads from this node's store. Thread-safe.
 class RowService final : public PeerHandler {
   public:
-    RowService(MvccStore& store, const Placement& placement, Replica& replica, RowNewsBoard& board)
+    RowService(MvccStore& store, const Placement& placement, Replica& replica,
+               NodeRowStatusTable& board)
         : store_(store), placement_(placement), replica_(replica), board_(board) {}
 
-    /// Records a RowNews message from another node.
+    /// Records a NodeRowStatus message from another node.
     void received(RaftNode from, std::string_view message) override;
-    /// Answers a RowQuestion. Fails with 57P03 if the caller should try another node, and with 72000 if the snapshot is
+    /// Answers a RowReadRequest. Fails with 57P03 if the caller should try another node, and with 72000 if the snapshot is
     /// too old.
     Result<std::string> called(RaftNode from, std::string_view request,
                                CancelToken& cancel) override;
@@ -26,7 +27,7 @@ class RowService final : public PeerHandler {
     MvccStore& store_;
     const Placement& placement_;
     Replica& replica_;
-    RowNewsBoard& board_;
+    NodeRowStatusTable& board_;
 };
 
 }  // namespace aerolith

@@ -15,7 +15,7 @@ namespace {
 /// PostgreSQL's SEQ_LOG_VALS: values logged ahead of use.
 constexpr std::int64_t kLogAhead = 32;
 /// All callers wait while a window is logged, so the window grows in proportion to the values used.
-constexpr std::int64_t kMostLogAhead = 4096, kUsedPerLogAhead = 32;
+constexpr std::int64_t kMaxLogAhead = 4096, kUsedPerLogAhead = 32;
 
 /// Returns the value after `last`, or nullopt if the sequence is exhausted.
 std::optional<std::int64_t> value_after(std::int64_t last, const SequenceOptions& options) {
@@ -90,7 +90,7 @@ Result<std::optional<SequenceValues>> SequenceTable::take(SequenceId id,
     live->used += values.count;
     if (next.log_count < 0)
         TRY(log_window(id, options,
-                       std::clamp(live->used / kUsedPerLogAhead, kLogAhead, kMostLogAhead), next));
+                       std::clamp(live->used / kUsedPerLogAhead, kLogAhead, kMaxLogAhead), next));
     live->state = next;
     return std::optional<SequenceValues>(values);
 }
@@ -134,7 +134,7 @@ Status SequenceTable::forget(SequenceId id) {
         std::lock_guard lock(mutex_);
         live_.erase(id);
     }
-    SequenceForget command;
+    SequenceDrop command;
     command.oid = id.oid;
     command.generation = id.generation;
     return replica_.propose_and_wait(encode_entry(command));

@@ -20,7 +20,7 @@ Status UnloggedLoad::finish() {
     TRY(load_->finish());
     // Digests that were taken up to now lack these rows: a scrub must not compare with them.
     std::string applied, next_entry;
-    if (!TRY(store_.get_state(state_names::applied(kLocalGroup), applied))) return {};
+    if (!TRY(store_.get_state(state_names::applied(kSystemGroup), applied))) return {};
     append_little(next_entry, TRY(decode_applied(applied)).index + 1);
     const auto batch = store_.engine().new_batch();
     batch->put(Family::kState, state_names::kPlacesChanged, next_entry);

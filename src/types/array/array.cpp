@@ -71,7 +71,7 @@ bool ArrayView::Cursor::next() {
     std::uint32_t size = load_little<std::uint32_t>(rest_.data());
     rest_.remove_prefix(4);
     null_ = size == kNullSize;
-    pass_bytes(rest_.size() + 4, rest_.size() - (null_ ? 0 : size));
+    stop_point_for_bytes(rest_.size() + 4, rest_.size() - (null_ ? 0 : size));
     if (null_) return true;
     std::string_view bytes = rest_.substr(0, size);
     rest_.remove_prefix(size);
@@ -95,7 +95,7 @@ void ArrayBuilder::add(Datum value) {
     ++count_;
     const std::size_t before = elements_.size();
     append_stored_element(physical_, value, elements_);
-    pass_bytes(before, elements_.size());
+    stop_point_for_bytes(before, elements_.size());
 }
 
 void ArrayBuilder::add_null() {
@@ -151,7 +151,7 @@ static Value element_at(const ArrayView& array, std::string_view bytes, std::siz
     return Value::from(type, array.element_info().physical, cursor.datum());
 }
 
-Value array_element_of_list(std::string_view bytes, std::int32_t subscript) {
+Value array_element_1d(std::string_view bytes, std::int32_t subscript) {
     const ArrayView array(bytes);
     const std::int64_t place =
         array.dimension_count() == 1 ? std::int64_t{subscript} - array.dimension(0).lower : -1;

@@ -12,6 +12,6 @@ namespace aerolith {
 bool array_assign_in_place(Value& array, std::int32_t subscript, const Value& value);
 
 /// Like array_element() with a single subscript, but avoids allocating temporary vectors.
-Value array_element_of_list(std::string_view array, std::int32_t subscript);
+Value array_element_1d(std::string_view array, std::int32_t subscript);
 
 }  // namespace aerolith

@@ -48,7 +48,7 @@ void for_each_place(const std::vector<ArrayDimension>& dimensions,
 
 Status array_assign_slice(std::string_view bytes, const std::vector<ArrayBounds>& wanted,
                           std::string_view source_bytes, std::string& out) {
-    constexpr std::int64_t kMost = 10'000'000;
+    constexpr std::int64_t kMax = 10'000'000;
     const ArrayView array(bytes), source(source_bytes);
     std::vector<ArrayDimension> dimensions = array.dimensions();
     std::vector<ArrayBounds> bounds = wanted;
@@ -70,7 +70,7 @@ Status array_assign_slice(std::string_view bytes, const std::vector<ArrayBounds>
         if (bound.lower > bound.upper)
             return subscript_error("upper bound cannot be less than lower bound");
         const std::int64_t size = std::int64_t{bound.upper} - bound.lower + 1;
-        if (size > kMost || (count *= size) > kMost) return array_too_large();
+        if (size > kMax || (count *= size) > kMax) return array_too_large();
         if (is_empty) dimensions.push_back({static_cast<std::int32_t>(size), bound.lower});
     }
     Elements elements = elements_of(array);
@@ -80,7 +80,7 @@ Status array_assign_slice(std::string_view bytes, const std::vector<ArrayBounds>
         const std::int64_t first = std::min(bounds[0].lower, only.lower);
         const std::int64_t last =
             std::max<std::int64_t>(bounds[0].upper, std::int64_t{only.lower} + only.size - 1);
-        if (last - first >= kMost) return array_too_large();
+        if (last - first >= kMax) return array_too_large();
         elements.insert(elements.begin(), static_cast<std::size_t>(only.lower - first),
                         std::nullopt);
         elements.resize(static_cast<std::size_t>(last - first + 1));

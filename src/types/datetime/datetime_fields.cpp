@@ -192,7 +192,7 @@ bool DateTimeFields::split(std::string_view text) {
     count_ = 0;
     while (!reader.at_end()) {
         if (reader.ignores_punctuation()) continue;
-        if (count_ == kMost) return false;
+        if (count_ == kMax) return false;
         fields_[count_] = {};
         if (!reader.read(fields_[count_])) return false;
         ++count_;

@@ -17,7 +17,7 @@ inline bool is_letter(char c) {
 /// The lexical class of a field in date/time or interval input, before the field is interpreted.
 enum class FieldKind : std::uint8_t {
     kNumber,   // "2004", "20040102", "04.5"
-    kDate,  // digits or a word followed by - / or . as in "2004-01-02", "jan-8-99", "gmt+3"
+    kDate,     // digits or a word followed by - / or . as in "2004-01-02", "jan-8-99", "gmt+3"
     kTime,     // "04:05:06.7"
     kOffset,   // a sign and digits: "+02:30"
     kWord,     // "january"
@@ -26,7 +26,7 @@ enum class FieldKind : std::uint8_t {
 
 struct DateTimeField {
     FieldKind kind = FieldKind::kNumber;
-    char sign = '\0';  // set for kOffset and kSpecial; whitespace after it is skipped
+    char sign = '\0';       // set for kOffset and kSpecial; whitespace after it is skipped
     std::string_view text;  // the field as written, without the sign
 };
 
@@ -38,8 +38,8 @@ class DateTimeFields {
     std::span<const DateTimeField> all() const { return {fields_.data(), count_}; }
 
   private:
-    static constexpr std::size_t kMost = 25;
-    std::array<DateTimeField, kMost> fields_;
+    static constexpr std::size_t kMax = 25;
+    std::array<DateTimeField, kMax> fields_;
     std::size_t count_ = 0;
 };
 
@@ -50,7 +50,7 @@ enum class DateTimeWordKind : std::uint8_t {
     kWeekday,
     kHalfDay,   // am, pm
     kEra,       // ad, bc
-    kUnit,  // a unit label before a number; `value` is a DateTimeUnit
+    kUnit,      // a unit label before a number; `value` is a DateTimeUnit
     kTimeMark,  // t
     kDaylight,  // dst
     kNow,

@@ -37,41 +37,41 @@ Status DateTimeReader::fraction(std::string_view text) {
 
 Status DateTimeReader::number(std::string_view text) {
     std::size_t dot = text.find('.');
-    if (dot != text.npos && !(said_ & kDateParts)) return read_date(text);
-    if (dot != text.npos && dot > 2) return run_together(text, said_);
-    if (dot == text.npos && text.size() >= 6 && (!(said_ & kDateParts) || !(said_ & kTimeParts)))
-        return run_together(text, said_);
-    return date_number(text, text_month_, said_);
+    if (dot != text.npos && !(seen_ & kDateParts)) return read_date(text);
+    if (dot != text.npos && dot > 2) return read_undelimited(text, seen_);
+    if (dot == text.npos && text.size() >= 6 && (!(seen_ & kDateParts) || !(seen_ & kTimeParts)))
+        return read_undelimited(text, seen_);
+    return date_number(text, text_month_, seen_);
 }
 
 Status DateTimeReader::time_number(std::string_view text) {
     std::size_t dot = text.find('.');
-    unsigned known = said_ | kDateParts;
+    unsigned known = seen_ | kDateParts;
     if (dot != text.npos) {
         if (place_ == 0 && fields_.size() >= 2 && fields_.back().kind == FieldKind::kDate)
             return read_date(text);
-        return dot > 2 ? run_together(text, known) : syntax_error();
+        return dot > 2 ? read_undelimited(text, known) : syntax_error();
     }
-    return text.size() > 4 ? run_together(text, known) : date_number(text, false, known);
+    return text.size() > 4 ? read_undelimited(text, known) : date_number(text, false, known);
 }
 
-Status DateTimeReader::date_number(std::string_view text, bool text_month, unsigned said) {
+Status DateTimeReader::date_number(std::string_view text, bool text_month, unsigned seen_parts) {
     std::string_view rest = text;
     int value = TRY(whole(rest));
     std::size_t size = text.size();
     if (rest.starts_with('.')) {
-        if (size - rest.size() > 2) return run_together(text, said | kDateParts);
+        if (size - rest.size() > 2) return read_undelimited(text, seen_parts | kDateParts);
         TRY(fraction(rest));
     } else if (!rest.empty()) {
         return syntax_error();
     }
-    if (size == 3 && (said & kDateParts) == kYearPart && value >= 1 && value <= 366) {
-        fresh_ = kDayOfYearPart | kMonthPart | kDayPart;
+    if (size == 3 && (seen_parts & kDateParts) == kYearPart && value >= 1 && value <= 366) {
+        current_flags_ = kDayOfYearPart | kMonthPart | kDayPart;
         day_of_year_ = value;
         return {};
     }
     bool year_first = size >= 3 || settings_.date_order == DateOrder::kYmd;
-    switch (said & kDateParts) {
+    switch (seen_parts & kDateParts) {
         case 0:
             if (year_first) return set_year(value, size);
             return settings_.date_order == DateOrder::kDmy ? set_day(value) : set_month(value);
@@ -83,7 +83,7 @@ Status DateTimeReader::date_number(std::string_view text, bool text_month, unsig
         case kYearPart | kMonthPart:
             // The first number was the day: DD-MON-YYYY
             if (text_month && size >= 3 && short_year_) {
-                fresh_ = kDayPart;
+                current_flags_ = kDayPart;
                 day_ = std::exchange(year_, value);
                 short_year_ = false;
                 return {};
@@ -92,58 +92,58 @@ Status DateTimeReader::date_number(std::string_view text, bool text_month, unsig
         case kMonthPart | kDayPart:
             return set_year(value, size);
         case kDateParts:
-            return run_together(text, said);
+            return read_undelimited(text, seen_parts);
         default:
             return syntax_error();
     }
 }
 
 Status DateTimeReader::set_year(int value, std::size_t digits) {
-    fresh_ = kYearPart;
+    current_flags_ = kYearPart;
     year_ = value;
     short_year_ = digits <= 2;
     return {};
 }
 
 Status DateTimeReader::set_month(int value) {
-    fresh_ = kMonthPart;
+    current_flags_ = kMonthPart;
     month_ = value;
     return {};
 }
 
 Status DateTimeReader::set_day(int value) {
-    fresh_ = kDayPart;
+    current_flags_ = kDayPart;
     day_ = value;
     return {};
 }
 
-Status DateTimeReader::run_together(std::string_view text, unsigned said) {
+Status DateTimeReader::read_undelimited(std::string_view text, unsigned seen_parts) {
     std::size_t dot = text.find('.');
     if (dot != text.npos) {
         TRY(fraction(text.substr(dot)));
         text = text.substr(0, dot);
-    } else if ((said & kDateParts) != kDateParts && text.size() >= 6) {
+    } else if ((seen_parts & kDateParts) != kDateParts && text.size() >= 6) {
         std::size_t size = text.size();
         day_ = leading_number(text.substr(size - 2));
         month_ = leading_number(text.substr(size - 4, 2));
         std::string_view year = text.substr(0, size - 4);
         year_ = TRY(whole(year));
         short_year_ = short_year_ || size == 6;
-        fresh_ = kDateParts;
+        current_flags_ = kDateParts;
         return {};
     }
     bool with_seconds = text.size() == 6;
-    if ((said & kTimeParts) == kTimeParts || (!with_seconds && text.size() != 4))
+    if ((seen_parts & kTimeParts) == kTimeParts || (!with_seconds && text.size() != 4))
         return syntax_error();
     hour_ = leading_number(text.substr(0, 2));
     minute_ = leading_number(text.substr(2, 2));
     second_ = with_seconds ? leading_number(text.substr(4)) : 0;
-    fresh_ = kTimeParts;
+    current_flags_ = kTimeParts;
     return {};
 }
 
 Status DateTimeReader::clock(std::string_view text) {
-    fresh_ = kTimeParts;
+    current_flags_ = kTimeParts;
     hour_ = TRY(whole(text));
     text.remove_prefix(1);
     minute_ = TRY(whole(text));
@@ -185,33 +185,33 @@ Status DateTimeReader::labelled(std::string_view text) {
     if (decimal ? !may_be_decimal : !rest.empty()) return syntax_error();
     switch (unit) {
         case DateTimeUnit::kYear:
-            fresh_ = kYearPart;
+            current_flags_ = kYearPart;
             year_ = value;
             return {};
         case DateTimeUnit::kMonth:
             if (!has(kMonthPart | kHourPart)) return set_month(value);
             [[fallthrough]];
         case DateTimeUnit::kMinute:
-            fresh_ = kMinutePart;
+            current_flags_ = kMinutePart;
             minute_ = value;
             return {};
         case DateTimeUnit::kDay:
             return set_day(value);
         case DateTimeUnit::kHour:
-            fresh_ = kHourPart;
+            current_flags_ = kHourPart;
             hour_ = value;
             return {};
         case DateTimeUnit::kSecond:
-            fresh_ = kSecondPart;
+            current_flags_ = kSecondPart;
             second_ = value;
             if (!decimal) return {};
-            fresh_ |= kFractionPart;
+            current_flags_ |= kFractionPart;
             return fraction(rest);
         case DateTimeUnit::kJulian:
             return julian_with_fraction(value, rest);
         case DateTimeUnit::kTime:
-            TRY(run_together(text, said_ | kDateParts));
-            return fresh_ == kTimeParts ? Status() : Status(syntax_error());
+            TRY(read_undelimited(text, seen_ | kDateParts));
+            return current_flags_ == kTimeParts ? Status() : Status(syntax_error());
     }
     UNREACHABLE();
 }
@@ -222,7 +222,7 @@ Status DateTimeReader::julian_day(int value) {
     month_ = date.month;
     day_ = date.day;
     julian_ = true;
-    fresh_ = kDateParts;
+    current_flags_ = kDateParts;
     return {};
 }
 
@@ -236,7 +236,7 @@ Status DateTimeReader::julian_with_fraction(int value, std::string_view rest) {
     minute_ = static_cast<int>(micros / kMicrosPerMinute % 60);
     second_ = static_cast<int>(micros / kMicrosPerSecond % 60);
     fraction_ = micros % kMicrosPerSecond;
-    fresh_ |= kTimeParts;
+    current_flags_ |= kTimeParts;
     return {};
 }
 

@@ -19,10 +19,10 @@ Result<ParsedDateTime> DateTimeReader::read() {
     if (!fields.split(text_)) return syntax_error();
     fields_ = fields.all();
     for (place_ = 0; place_ < fields_.size(); ++place_) {
-        fresh_ = 0;
+        current_flags_ = 0;
         TRY(read_field(fields_[place_]));
-        if (fresh_ & said_) return syntax_error();
-        said_ |= fresh_;
+        if (current_flags_ & seen_) return syntax_error();
+        seen_ |= current_flags_;
     }
     return finish();
 }
@@ -41,7 +41,7 @@ Status DateTimeReader::read_field(const DateTimeField& field) {
             label_.reset();
             return clock(field.text);
         case FieldKind::kOffset:
-            fresh_ = kZonePart;
+            current_flags_ = kZonePart;
             return read_offset(field.sign, field.text);
         case FieldKind::kNumber:
             if (label_) return labelled(field.text);
@@ -58,7 +58,7 @@ Status DateTimeReader::read_field(const DateTimeField& field) {
 
 Status DateTimeReader::everything(bool& what) {
     what = true;
-    fresh_ = kDateParts | kTimeParts | kZonePart;
+    current_flags_ = kDateParts | kTimeParts | kZonePart;
     return {};
 }
 
@@ -68,14 +68,14 @@ Status DateTimeReader::date_or_zone(const DateTimeField& field) {
         label_.reset();
         TRY(julian_day(TRY(whole(text))));
         if (text.empty() || (text[0] != '-' && text[0] != '+')) return syntax_error();
-        fresh_ = kDateParts | kTimeParts | kZonePart;
+        current_flags_ = kDateParts | kTimeParts | kZonePart;
         return read_offset(text[0], text.substr(1));
     }
     if (!label_ && !has(kMonthPart | kDayPart)) return read_date(text);
     if (!label_ && !is_digit(text[0])) return named_zone(text);
     if (label_ && *label_ != DateTimeUnit::kTime) return syntax_error();
     label_.reset();
-    return time_with_offset(text, said_);
+    return time_with_offset(text, seen_);
 }
 
 Status DateTimeReader::date_beside_time(const DateTimeField& field) {
@@ -84,15 +84,15 @@ Status DateTimeReader::date_beside_time(const DateTimeField& field) {
         (fields_.back().kind == FieldKind::kDate || fields_[1].kind == FieldKind::kTime);
     if (date_may_stand) return read_date(field.text);
     if (!is_digit(field.text[0])) return named_zone(field.text);
-    return time_with_offset(field.text, said_ | kDateParts);
+    return time_with_offset(field.text, seen_ | kDateParts);
 }
 
 Status DateTimeReader::time_with_offset(std::string_view text, unsigned known) {
     std::size_t minus = text.find('-');
     if (has(kTimeParts) || minus == text.npos) return syntax_error();
     TRY(read_offset('-', text.substr(minus + 1)));
-    TRY(run_together(text.substr(0, minus), known));
-    fresh_ |= kZonePart;
+    TRY(read_undelimited(text.substr(0, minus), known));
+    current_flags_ |= kZonePart;
     return {};
 }
 
@@ -104,44 +104,44 @@ Status DateTimeReader::named_zone(std::string_view name) {
             if (c >= 'A' && c <= 'Z') c = static_cast<char>(c | 0x20);
         return unknown_zone(lower);
     }
-    fresh_ = kZonePart;
+    current_flags_ = kZonePart;
     return {};
 }
 
 Status DateTimeReader::read_date(std::string_view text) {
-    std::string_view parts[kMostParts];
+    std::string_view parts[kMaxParts];
     std::size_t count = 0;
     for (std::size_t at = 0; at < text.size();) {
         while (at < text.size() && !is_alphanumeric(text[at])) ++at;
-        if (at == text.size() || count == kMostParts) return syntax_error();
+        if (at == text.size() || count == kMaxParts) return syntax_error();
         std::size_t start = at;
         bool digits = is_digit(text[at]);
         while (at < text.size() && is_alphanumeric(text[at]) && is_digit(text[at]) == digits) ++at;
         parts[count++] = text.substr(start, at - start);
         if (at < text.size() && !is_alphanumeric(text[at])) ++at;
     }
-    unsigned said = said_, all = 0;
+    unsigned seen_parts = seen_, all = 0;
     bool text_month = false;
     for (std::string_view& part : std::span(parts, count)) {
         if (is_digit(part[0])) continue;
         DateTimeWord word = find_datetime_word(part);
         part = {};
         if (word.kind == DateTimeWordKind::kIgnored) continue;
-        if (word.kind != DateTimeWordKind::kMonth || said & kMonthPart) return syntax_error();
+        if (word.kind != DateTimeWordKind::kMonth || seen_parts & kMonthPart) return syntax_error();
         month_ = word.value;
         text_month = true;
-        said |= kMonthPart;
+        seen_parts |= kMonthPart;
         all |= kMonthPart;
     }
     for (std::string_view part : std::span(parts, count)) {
         if (part.empty()) continue;
-        TRY(date_number(part, text_month, said));
-        if (fresh_ & said) return syntax_error();
-        said |= fresh_;
-        all |= fresh_;
+        TRY(date_number(part, text_month, seen_parts));
+        if (current_flags_ & seen_parts) return syntax_error();
+        seen_parts |= current_flags_;
+        all |= current_flags_;
     }
-    fresh_ = all;
-    if ((said & ~(kDayOfYearPart | kZonePart)) != kDateParts) return syntax_error();
+    current_flags_ = all;
+    if ((seen_parts & ~(kDayOfYearPart | kZonePart)) != kDateParts) return syntax_error();
     return {};
 }
 
@@ -178,7 +178,7 @@ Error DateTimeReader::displacement_error() const {
 
 Status DateTimeReader::read_word(std::string_view letters) {
     if (is_abbreviation(letters)) {
-        fresh_ = kZonePart;
+        current_flags_ = kZonePart;
         return {};
     }
     DateTimeWord word = find_datetime_word(letters);
@@ -188,14 +188,14 @@ Status DateTimeReader::read_word(std::string_view letters) {
         case DateTimeWordKind::kMonth:
             return month_name(word.value);
         case DateTimeWordKind::kWeekday:
-            fresh_ = kWeekdaySaid;
+            current_flags_ = kWeekdayPart;
             return time_only_ ? Status(syntax_error()) : Status();
         case DateTimeWordKind::kHalfDay:
-            fresh_ = kHalfPart;
+            current_flags_ = kHalfPart;
             half_ = word.value ? Half::kAfternoon : Half::kMorning;
             return {};
         case DateTimeWordKind::kEra:
-            fresh_ = kEraSaid;
+            current_flags_ = kEraPart;
             before_christ_ = word.value;
             return {};
         case DateTimeWordKind::kUnit:
@@ -204,15 +204,15 @@ Status DateTimeReader::read_word(std::string_view letters) {
         case DateTimeWordKind::kTimeMark:
             return time_mark();
         case DateTimeWordKind::kDaylight:
-            fresh_ = kDaylightSaid;
+            current_flags_ = kDaylightPart;
             daylight_ = 3600;
             return {};
         case DateTimeWordKind::kNone:
             zone_ = find_zone(letters);
-            fresh_ = kZonePart;
+            current_flags_ = kZonePart;
             return zone_ ? Status() : Status(syntax_error());
         default:
-            return moment_word(word);
+            return read_special_value(word);
     }
 }
 
@@ -229,11 +229,11 @@ bool DateTimeReader::is_abbreviation(std::string_view letters) {
 
 Status DateTimeReader::month_name(int month) {
     if (time_only_) return syntax_error();
-    fresh_ = kMonthPart;
+    current_flags_ = kMonthPart;
     // An earlier number was read as the month before the month name appeared, so it must have been the day.
     if (has(kMonthPart) && !text_month_ && !has(kDayPart) && month_ >= 1 && month_ <= 31) {
         day_ = month_;
-        fresh_ = kDayPart;
+        current_flags_ = kDayPart;
     }
     text_month_ = true;
     month_ = month;
@@ -250,27 +250,28 @@ Status DateTimeReader::time_mark() {
     return {};
 }
 
-Status DateTimeReader::moment_word(const DateTimeWord& word) {
-    fresh_ = kDateParts | kTimeParts | kZonePart;
+Status DateTimeReader::read_special_value(const DateTimeWord& word) {
+    current_flags_ = kDateParts | kTimeParts | kZonePart;
     switch (word.kind) {
         case DateTimeWordKind::kNow:
-            if (time_only_) fresh_ = kTimeParts;
-            set_moment(session_zone(settings_).to_local(settings_.now), true);
+            if (time_only_) current_flags_ = kTimeParts;
+            set_from_timestamp(session_zone(settings_).to_local(settings_.now), true);
             return {};
         case DateTimeWordKind::kAllballs:
-            fresh_ = kTimeParts | kZonePart;
+            current_flags_ = kTimeParts | kZonePart;
             hour_ = minute_ = second_ = 0;
             offset_ = 0;
             return {};
         case DateTimeWordKind::kDay:
             if (time_only_) return syntax_error();
-            fresh_ = kDateParts;
-            set_moment(session_zone(settings_).to_local(settings_.now) + word.value * kMicrosPerDay,
-                       false);
+            current_flags_ = kDateParts;
+            set_from_timestamp(
+                session_zone(settings_).to_local(settings_.now) + word.value * kMicrosPerDay,
+                false);
             return {};
         case DateTimeWordKind::kEpoch:
             if (time_only_) return syntax_error();
-            set_moment(-kUnixEpochMicros, true);
+            set_from_timestamp(-kUnixEpochMicros, true);
             offset_ = 0;
             return {};
         default:
@@ -278,7 +279,7 @@ Status DateTimeReader::moment_word(const DateTimeWord& word) {
     }
 }
 
-void DateTimeReader::set_moment(std::int64_t local, bool with_time) {
+void DateTimeReader::set_from_timestamp(std::int64_t local, bool with_time) {
     TimestampFields fields = split_timestamp(local);
     year_ = static_cast<int>(fields.date.year);
     month_ = fields.date.month;
@@ -292,7 +293,7 @@ void DateTimeReader::set_moment(std::int64_t local, bool with_time) {
 }
 
 Status DateTimeReader::check_date() {
-    if (said_ & kYearPart && !julian_) {
+    if (seen_ & kYearPart && !julian_) {
         if (before_christ_) {
             if (year_ <= 0) return overflow();
             year_ = 1 - year_;
@@ -302,14 +303,14 @@ Status DateTimeReader::check_date() {
             return overflow();
         }
     }
-    if (said_ & kDayOfYearPart) {
+    if (seen_ & kDayOfYearPart) {
         CivilDate date = civil_from_days(days_from_civil(year_, 1, 1) + day_of_year_ - 1);
         year_ = static_cast<int>(date.year);
         month_ = date.month;
         day_ = date.day;
     }
-    if (said_ & kMonthPart && (month_ < 1 || month_ > 12)) return month_day_overflow();
-    if (said_ & kDayPart && (day_ < 1 || day_ > 31)) return month_day_overflow();
+    if (seen_ & kMonthPart && (month_ < 1 || month_ > 12)) return month_day_overflow();
+    if (seen_ & kDayPart && (day_ < 1 || day_ > 31)) return month_day_overflow();
     if (has(kDateParts) && day_ > days_in_month(year_, month_)) return overflow();
     return {};
 }

@@ -12,8 +12,8 @@ namespace aerolith {
 // Bit flags for the fields that the input has specified so far. Specifying a field twice is an error.
 inline constexpr unsigned kYearPart = 1, kMonthPart = 2, kDayPart = 4, kHourPart = 8,
                           kMinutePart = 16, kSecondPart = 32, kFractionPart = 64, kZonePart = 128,
-                          kDayOfYearPart = 256, kHalfPart = 512, kEraSaid = 1024,
-                          kWeekdaySaid = 2048, kDaylightSaid = 4096;
+                          kDayOfYearPart = 256, kHalfPart = 512, kEraPart = 1024,
+                          kWeekdayPart = 2048, kDaylightPart = 4096;
 inline constexpr unsigned kDateParts = kYearPart | kMonthPart | kDayPart;
 inline constexpr unsigned kTimeParts = kHourPart | kMinutePart | kSecondPart | kFractionPart;
 inline constexpr std::int64_t kJulianOf2000 = 2451545;
@@ -34,7 +34,7 @@ class DateTimeReader {
     Error syntax_error() const;
     Error overflow() const { return datetime_out_of_range(text_); }
     Error month_day_overflow() const;
-    bool has(unsigned parts) const { return (said_ & parts) == parts; }
+    bool has(unsigned parts) const { return (seen_ & parts) == parts; }
 
     /// Parses the leading integer of `digits` and removes it from the string.
     Result<int> whole(std::string_view& digits) const;
@@ -50,17 +50,17 @@ class DateTimeReader {
     Status named_zone(std::string_view name);
     /// Parses a date whose components are separated by delimiters. One component may be a month name.
     Status read_date(std::string_view text);
-    static constexpr std::size_t kMostParts = 25;
+    static constexpr std::size_t kMaxParts = 25;
 
     Status number(std::string_view text);
     Status time_number(std::string_view text);
     /// Interprets a number without a unit label. Its meaning depends on the fields already seen (`said`).
-    Status date_number(std::string_view text, bool text_month, unsigned said);
+    Status date_number(std::string_view text, bool text_month, unsigned seen_parts);
     Status set_year(int value, std::size_t digits);
     Status set_month(int value);
     Status set_day(int value);
     /// Parses a date or time without delimiters, such as "20040102" or "040506".
-    Status run_together(std::string_view text, unsigned said);
+    Status read_undelimited(std::string_view text, unsigned seen_parts);
     /// Parses hh:mm[:ss[.fraction]].
     Status clock(std::string_view text);
     Status check_time() const;
@@ -76,8 +76,8 @@ class DateTimeReader {
     Status month_name(int month);
     Status time_mark();
     /// Handles the special values now, today, tomorrow, yesterday, epoch, allballs and infinity.
-    Status moment_word(const DateTimeWord& word);
-    void set_moment(std::int64_t local, bool with_time);
+    Status read_special_value(const DateTimeWord& word);
+    void set_from_timestamp(std::int64_t local, bool with_time);
     Status check_date();
     Status apply_half_day();
     Result<ParsedDateTime> finish();
@@ -90,7 +90,7 @@ class DateTimeReader {
     std::span<const DateTimeField> fields_;
     std::size_t place_ = 0;
     /// Field flags: those seen in earlier fields, and those set by the current field.
-    unsigned said_ = 0, fresh_ = 0;
+    unsigned seen_ = 0, current_flags_ = 0;
     std::optional<DateTimeUnit> label_;
     int year_ = 0, month_ = 0, day_ = 0, day_of_year_ = 0, hour_ = 0, minute_ = 0, second_ = 0;
     std::int64_t fraction_ = 0;

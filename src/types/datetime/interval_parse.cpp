@@ -12,109 +12,109 @@ namespace aerolith {
 namespace {
 
 // One bit per unit, because each unit may appear only once in the input.
-enum Said : unsigned {
-    kSaidMicros = 1,
-    kSaidMillis = 2,
-    kSaidSeconds = 4,
-    kSaidMinutes = 8,
-    kSaidHours = 16,
-    kSaidDays = 32,
-    kSaidWeeks = 64,
-    kSaidMonths = 128,
-    kSaidYears = 256,
-    kSaidDecades = 512,
-    kSaidCenturies = 1024,
-    kSaidMillennia = 2048,
+enum UnitFlag : unsigned {
+    kUnitMicros = 1,
+    kUnitMillis = 2,
+    kUnitSeconds = 4,
+    kUnitMinutes = 8,
+    kUnitHours = 16,
+    kUnitDays = 32,
+    kUnitWeeks = 64,
+    kUnitMonths = 128,
+    kUnitYears = 256,
+    kUnitDecades = 512,
+    kUnitCenturies = 1024,
+    kUnitMillennia = 2048,
 };
-constexpr unsigned kSaidTime = kSaidMicros | kSaidMillis | kSaidSeconds | kSaidMinutes | kSaidHours;
+constexpr unsigned kUnitTime = kUnitMicros | kUnitMillis | kUnitSeconds | kUnitMinutes | kUnitHours;
 
 struct Unit {
     std::string_view name;
-    Said said;
+    UnitFlag flag;
 };
 constexpr Unit kUnits[] = {
-    {"c", kSaidCenturies},
-    {"cent", kSaidCenturies},
-    {"centuries", kSaidCenturies},
-    {"century", kSaidCenturies},
-    {"d", kSaidDays},
-    {"day", kSaidDays},
-    {"days", kSaidDays},
-    {"dec", kSaidDecades},
-    {"decade", kSaidDecades},
-    {"decades", kSaidDecades},
-    {"decs", kSaidDecades},
-    {"h", kSaidHours},
-    {"hour", kSaidHours},
-    {"hours", kSaidHours},
-    {"hr", kSaidHours},
-    {"hrs", kSaidHours},
-    {"m", kSaidMinutes},
-    {"microsecon", kSaidMicros},
-    {"mil", kSaidMillennia},
-    {"millennia", kSaidMillennia},
-    {"millennium", kSaidMillennia},
-    {"millisecon", kSaidMillis},
-    {"mils", kSaidMillennia},
-    {"min", kSaidMinutes},
-    {"mins", kSaidMinutes},
-    {"minute", kSaidMinutes},
-    {"minutes", kSaidMinutes},
-    {"mon", kSaidMonths},
-    {"mons", kSaidMonths},
-    {"month", kSaidMonths},
-    {"months", kSaidMonths},
-    {"ms", kSaidMillis},
-    {"msec", kSaidMillis},
-    {"msecond", kSaidMillis},
-    {"mseconds", kSaidMillis},
-    {"msecs", kSaidMillis},
-    {"s", kSaidSeconds},
-    {"sec", kSaidSeconds},
-    {"second", kSaidSeconds},
-    {"seconds", kSaidSeconds},
-    {"secs", kSaidSeconds},
-    {"us", kSaidMicros},
-    {"usec", kSaidMicros},
-    {"usecond", kSaidMicros},
-    {"useconds", kSaidMicros},
-    {"usecs", kSaidMicros},
-    {"w", kSaidWeeks},
-    {"week", kSaidWeeks},
-    {"weeks", kSaidWeeks},
-    {"y", kSaidYears},
-    {"year", kSaidYears},
-    {"years", kSaidYears},
-    {"yr", kSaidYears},
-    {"yrs", kSaidYears},
+    {"c", kUnitCenturies},
+    {"cent", kUnitCenturies},
+    {"centuries", kUnitCenturies},
+    {"century", kUnitCenturies},
+    {"d", kUnitDays},
+    {"day", kUnitDays},
+    {"days", kUnitDays},
+    {"dec", kUnitDecades},
+    {"decade", kUnitDecades},
+    {"decades", kUnitDecades},
+    {"decs", kUnitDecades},
+    {"h", kUnitHours},
+    {"hour", kUnitHours},
+    {"hours", kUnitHours},
+    {"hr", kUnitHours},
+    {"hrs", kUnitHours},
+    {"m", kUnitMinutes},
+    {"microsecon", kUnitMicros},
+    {"mil", kUnitMillennia},
+    {"millennia", kUnitMillennia},
+    {"millennium", kUnitMillennia},
+    {"millisecon", kUnitMillis},
+    {"mils", kUnitMillennia},
+    {"min", kUnitMinutes},
+    {"mins", kUnitMinutes},
+    {"minute", kUnitMinutes},
+    {"minutes", kUnitMinutes},
+    {"mon", kUnitMonths},
+    {"mons", kUnitMonths},
+    {"month", kUnitMonths},
+    {"months", kUnitMonths},
+    {"ms", kUnitMillis},
+    {"msec", kUnitMillis},
+    {"msecond", kUnitMillis},
+    {"mseconds", kUnitMillis},
+    {"msecs", kUnitMillis},
+    {"s", kUnitSeconds},
+    {"sec", kUnitSeconds},
+    {"second", kUnitSeconds},
+    {"seconds", kUnitSeconds},
+    {"secs", kUnitSeconds},
+    {"us", kUnitMicros},
+    {"usec", kUnitMicros},
+    {"usecond", kUnitMicros},
+    {"useconds", kUnitMicros},
+    {"usecs", kUnitMicros},
+    {"w", kUnitWeeks},
+    {"week", kUnitWeeks},
+    {"weeks", kUnitWeeks},
+    {"y", kUnitYears},
+    {"year", kUnitYears},
+    {"years", kUnitYears},
+    {"yr", kUnitYears},
+    {"yrs", kUnitYears},
 };
 
 /// Adds `value` + `fraction` of `unit` to `sum`. Returns false on overflow.
-bool add_value(IntervalSum& sum, Said unit, std::int64_t value, double fraction) {
+bool add_value(IntervalSum& sum, UnitFlag unit, std::int64_t value, double fraction) {
     switch (unit) {
-        case kSaidMicros:
+        case kUnitMicros:
             return sum.add_micros(value, fraction, 1);
-        case kSaidMillis:
+        case kUnitMillis:
             return sum.add_micros(value, fraction, 1000);
-        case kSaidSeconds:
+        case kUnitSeconds:
             return sum.add_micros(value, fraction, kMicrosPerSecond);
-        case kSaidMinutes:
+        case kUnitMinutes:
             return sum.add_micros(value, fraction, kMicrosPerMinute);
-        case kSaidHours:
+        case kUnitHours:
             return sum.add_micros(value, fraction, kMicrosPerHour);
-        case kSaidDays:
+        case kUnitDays:
             return sum.add_days(value, fraction, 1);
-        case kSaidWeeks:
+        case kUnitWeeks:
             return sum.add_days(value, fraction, 7);
-        case kSaidMonths:
+        case kUnitMonths:
             return sum.add_months(value, fraction);
-        case kSaidYears:
+        case kUnitYears:
             return sum.add_years(value, fraction, 1);
-        case kSaidDecades:
+        case kUnitDecades:
             return sum.add_years(value, fraction, 10);
-        case kSaidCenturies:
+        case kUnitCenturies:
             return sum.add_years(value, fraction, 100);
-        case kSaidMillennia:
+        case kUnitMillennia:
             return sum.add_years(value, fraction, 1000);
     }
     UNREACHABLE();
@@ -133,12 +133,12 @@ class IntervalReader {
         fields_ = split.all();
         find_common_sign();
         for (place_ = fields_.size(); place_-- > 0;) {
-            fresh_ = 0;
-            if (!TRY(read_field(fields_[place_])) || fresh_ & said_)
+            current_flags_ = 0;
+            if (!TRY(read_field(fields_[place_])) || current_flags_ & seen_)
                 return std::optional<Interval>();
-            said_ |= fresh_;
+            seen_ |= current_flags_;
         }
-        if (said_ == 0) return std::optional<Interval>();
+        if (seen_ == 0) return std::optional<Interval>();
         if (ago_ && !sum_.negate()) return overflow();
         return std::optional<Interval>(TRY(sum_.total()));
     }
@@ -178,7 +178,7 @@ class IntervalReader {
     bool read_word(std::string_view word) {
         for (const Unit& unit : kUnits) {
             if (!same_datetime_word(unit.name, word)) continue;
-            unit_ = unit.said;
+            unit_ = unit.flag;
             unit_missing_ = false;
             return true;
         }
@@ -190,17 +190,17 @@ class IntervalReader {
         return true;
     }
 
-    Said default_unit() const {
+    UnitFlag default_unit() const {
         using namespace interval_field;
-        if (range_ == kAll || range_ & kSecond) return kSaidSeconds;
-        if (range_ & kMinute) return kSaidMinutes;
-        if (range_ & kHour) return kSaidHours;
-        if (range_ & kDay) return kSaidDays;
-        return range_ & kMonth ? kSaidMonths : kSaidYears;
+        if (range_ == kAll || range_ & kSecond) return kUnitSeconds;
+        if (range_ & kMinute) return kUnitMinutes;
+        if (range_ & kHour) return kUnitHours;
+        if (range_ & kDay) return kUnitDays;
+        return range_ & kMonth ? kUnitMonths : kUnitYears;
     }
     Result<bool> read_number(const DateTimeField& field) {
         if (unit_missing_) return false;
-        Said unit = unit_ ? *unit_ : default_unit();
+        UnitFlag unit = unit_ ? *unit_ : default_unit();
         unit_ = unit;
         bool negative = field.sign == '-';
         std::string_view rest = field.text;
@@ -213,7 +213,7 @@ class IntervalReader {
             if (!TRY(take_number(rest, false, months))) return false;
             if (months >= 12) return overflow();
             if (!rest.empty()) return false;
-            unit = kSaidMonths;
+            unit = kUnitMonths;
             unit_ = unit;
             if (__builtin_mul_overflow(value, std::int64_t{12}, &value) ||
                 __builtin_add_overflow(value, negative ? -months : months, &value))
@@ -227,9 +227,9 @@ class IntervalReader {
         if (all_negative_ && value > 0) value = -value;
         if (all_negative_ && fraction > 0) fraction = -fraction;
         if (!add_value(sum_, unit, value, fraction)) return overflow();
-        fresh_ = unit;
-        if (unit == kSaidSeconds && fraction != 0) fresh_ |= kSaidMillis | kSaidMicros;
-        if (unit == kSaidHours) unit_ = kSaidDays;
+        current_flags_ = unit;
+        if (unit == kUnitSeconds && fraction != 0) current_flags_ |= kUnitMillis | kUnitMicros;
+        if (unit == kUnitHours) unit_ = kUnitDays;
         return true;
     }
     /// Parses the sign together with the digits, so that INT64_MIN does not overflow.
@@ -283,8 +283,8 @@ class IntervalReader {
             return overflow();
         if ((negative || all_negative_) && !time.negate()) return overflow();
         if (!sum_.add(time)) return overflow();
-        fresh_ = kSaidTime;
-        unit_ = kSaidDays;
+        current_flags_ = kUnitTime;
+        unit_ = kUnitDays;
         unit_missing_ = false;
         return true;
     }
@@ -294,8 +294,8 @@ class IntervalReader {
     IntervalStyle style_;
     std::span<const DateTimeField> fields_;
     std::size_t place_ = 0;
-    unsigned said_ = 0, fresh_ = 0;
-    std::optional<Said> unit_;
+    unsigned seen_ = 0, current_flags_ = 0;
+    std::optional<UnitFlag> unit_;
     bool ago_ = false, unit_missing_ = false, all_negative_ = false;
     IntervalSum sum_;
 };
@@ -357,7 +357,7 @@ class IsoIntervalReader {
         fraction_ = value - static_cast<double>(value_);
         return {};
     }
-    Status add(Said unit) {
+    Status add(UnitFlag unit) {
         return add_value(sum_, unit, value_, fraction_) ? Status() : Status(overflow());
     }
     Status read_unit(bool in_time) {
@@ -365,17 +365,17 @@ class IsoIntervalReader {
         rest_.remove_prefix(1);
         switch (letter) {
             case 'Y':
-                return in_time ? Status(syntax_error()) : add(kSaidYears);
+                return in_time ? Status(syntax_error()) : add(kUnitYears);
             case 'W':
-                return in_time ? Status(syntax_error()) : add(kSaidWeeks);
+                return in_time ? Status(syntax_error()) : add(kUnitWeeks);
             case 'D':
-                return in_time ? Status(syntax_error()) : add(kSaidDays);
+                return in_time ? Status(syntax_error()) : add(kUnitDays);
             case 'M':
-                return add(in_time ? kSaidMinutes : kSaidMonths);
+                return add(in_time ? kUnitMinutes : kUnitMonths);
             case 'H':
-                return in_time ? add(kSaidHours) : Status(syntax_error());
+                return in_time ? add(kUnitHours) : Status(syntax_error());
             case 'S':
-                return in_time ? add(kSaidSeconds) : Status(syntax_error());
+                return in_time ? add(kUnitSeconds) : Status(syntax_error());
             default:
                 return syntax_error();
         }
@@ -390,8 +390,8 @@ class IsoIntervalReader {
             return fits ? Status() : Status(overflow());
         }
         if (rest_.starts_with(':')) return syntax_error();
-        TRY(add(kSaidYears));
-        for (Said unit : {kSaidMonths, kSaidDays}) {
+        TRY(add(kUnitYears));
+        for (UnitFlag unit : {kUnitMonths, kUnitDays}) {
             if (!take('-')) break;
             TRY(take_number());
             TRY(add(unit));
@@ -408,8 +408,8 @@ class IsoIntervalReader {
                         sum_.add_micros(0, fraction_, 1);
             return fits ? Status() : Status(overflow());
         }
-        TRY(add(kSaidHours));
-        for (Said unit : {kSaidMinutes, kSaidSeconds}) {
+        TRY(add(kUnitHours));
+        for (UnitFlag unit : {kUnitMinutes, kUnitSeconds}) {
             if (!take(':')) break;
             TRY(take_number());
             TRY(add(unit));

@@ -18,7 +18,7 @@ using date::hh_mm_ss;
 
 namespace aerolith {
 
-struct SummerTime {
+struct DstRules {
     Posix::time_zone rules;
     std::string abbreviation;
 };
@@ -41,7 +41,7 @@ constexpr Abbreviation kAbbreviations[] = {
 };
 
 /// The abbreviations that denote daylight saving time, sorted for binary search.
-constexpr std::string_view kSummerAbbreviations[] = {
+constexpr std::string_view kDstAbbreviations[] = {
     "acdt", "acsst", "adt",  "aedt", "aesst",  "akdt",   "almst",  "awsst",  "azost",
     "bdst", "brst",  "bst",  "cadt", "cdt",    "cest",   "cetdst", "chadt",  "clst",
     "clt",  "easst", "east", "edt",  "eest",   "eetdst", "egst",   "fjst",   "fnst",
@@ -139,7 +139,7 @@ std::optional<Zone> posix_zone(std::string_view text) {
         const Posix::time_zone rules(fmt::format("STD{}DST{}{}", offset_text(*west),
                                                  offset_text(*in_summer),
                                                  text.empty() ? ",M3.2.0,M11.1.0" : text));
-        zone.summer = std::make_shared<const SummerTime>(SummerTime{rules, abbreviation});
+        zone.summer = std::make_shared<const DstRules>(DstRules{rules, abbreviation});
     } catch (const std::runtime_error&) {
         return std::nullopt;
     }
@@ -297,8 +297,8 @@ std::string offset_zone_name(std::int32_t seconds_east) {
     return fmt::format("<{}{}>{}{}", is_west ? '-' : '+', size, is_west ? '+' : '-', size);
 }
 
-std::vector<ZoneAtMoment> zones_at(std::int64_t utc) {
-    std::vector<ZoneAtMoment> zones;
+std::vector<ZoneOffsetInfo> zones_at(std::int64_t utc) {
+    std::vector<ZoneOffsetInfo> zones;
     const std::int64_t seconds = utc_seconds(utc);
     const auto moment = date::sys_seconds(Seconds(seconds - beyond_files(seconds)));
     for (const date::time_zone& zone : date::get_tzdb().zones) {
@@ -309,14 +309,14 @@ std::vector<ZoneAtMoment> zones_at(std::int64_t utc) {
     return zones;
 }
 
-std::vector<ZoneAtMoment> abbreviations_at(std::int64_t utc) {
-    std::vector<ZoneAtMoment> all;
+std::vector<ZoneOffsetInfo> abbreviations_at(std::int64_t utc) {
+    std::vector<ZoneOffsetInfo> all;
     for (const Abbreviation& known : kAbbreviations) {
-        ZoneAtMoment& zone = all.emplace_back();
+        ZoneOffsetInfo& zone = all.emplace_back();
         for (char c : known.name)
             zone.abbreviation += c >= 'a' && c <= 'z' ? static_cast<char>(c & ~0x20) : c;
         zone.seconds = known.seconds;
-        zone.is_summer_time = std::ranges::binary_search(kSummerAbbreviations, known.name);
+        zone.is_daylight_saving = std::ranges::binary_search(kDstAbbreviations, known.name);
         if (known.zone.empty()) continue;
         if (const std::optional<Zone> named = abbreviated_zone(known.name))
             zone.seconds = named->offset_at(utc);

@@ -12,15 +12,15 @@
 
 namespace aerolith {
 
-struct SummerTime;
+struct DstRules;
 
 /// A time zone: an entry of the IANA time zone database, a POSIX rule specification, or a fixed offset from UTC. All
 /// timestamps are in microseconds since 2000-01-01.
 struct Zone {
     const date::time_zone* named = nullptr;
-    std::shared_ptr<const SummerTime> summer;  // daylight saving rules of a POSIX zone
-    std::int32_t fixed_seconds = 0;            // east of UTC
-    std::string abbreviation;  // the abbreviation as written, if any
+    std::shared_ptr<const DstRules> summer;  // daylight saving rules of a POSIX zone
+    std::int32_t fixed_seconds = 0;          // east of UTC
+    std::string abbreviation;                // the abbreviation as written, if any
 
     /// Returns the offset in seconds east of UTC at the UTC timestamp `utc`. Stores the abbreviation in effect in
     /// `abbreviation_out` unless that is nullptr.
@@ -51,15 +51,15 @@ std::optional<std::int32_t> abbreviation_offset(std::string_view lower);
 std::optional<Zone> abbreviated_zone(std::string_view lower);
 
 /// The UTC offset and abbreviation of a time zone at one point in time.
-struct ZoneAtMoment {
+struct ZoneOffsetInfo {
     std::string name, abbreviation;
     std::int32_t seconds = 0;  // east of UTC
-    bool is_summer_time = false;
+    bool is_daylight_saving = false;
 };
 /// Returns the name and offset at timestamp `utc` of every zone in the time zone database.
-std::vector<ZoneAtMoment> zones_at(std::int64_t utc);
+std::vector<ZoneOffsetInfo> zones_at(std::int64_t utc);
 /// Returns the offset at timestamp `utc` of every known abbreviation, in the order of the abbreviation table.
-std::vector<ZoneAtMoment> abbreviations_at(std::int64_t utc);
+std::vector<ZoneOffsetInfo> abbreviations_at(std::int64_t utc);
 /// Returns error 22023: `time zone "<name>" not recognized`.
 Error unknown_zone(std::string_view name);
 

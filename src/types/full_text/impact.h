@@ -35,7 +35,7 @@ class Impact {
     int heavy_positions() const { return heaviest() > 0 ? kSteps[byte_ >> 3 & 7] : 0; }
 
   private:
-    static constexpr std::array<int, 8> kSteps = {1, 2, 3, 4, 6, 10, 20, kLastPosition + 1};
+    static constexpr std::array<int, 8> kSteps = {1, 2, 3, 4, 6, 10, 20, kMaxPosition + 1};
     static int step_of(int count) {
         return static_cast<int>(std::lower_bound(kSteps.begin(), kSteps.end() - 1, count) -
                                 kSteps.begin());

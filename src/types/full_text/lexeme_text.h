@@ -6,7 +6,7 @@
 
 namespace aerolith::fts {
 
-inline constexpr std::size_t kLongestLexeme = 2046;
+inline constexpr std::size_t kMaxLexemeBytes = 2046;
 
 /// A scanner for the text format of tsvector and tsquery. `rest` is the unread input.
 struct TextReader {

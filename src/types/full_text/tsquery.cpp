@@ -7,7 +7,7 @@
 namespace aerolith::fts {
 namespace {
 
-constexpr int kMostParentheses = 500;
+constexpr int kMaxParentheses = 500;
 constexpr char kWireLexeme = 1, kWireOperator = 2;
 constexpr Op kLoosestFirst[] = {Op::kOr, Op::kAnd, Op::kPhrase, Op::kNot, Op::kLexeme};
 
@@ -30,7 +30,7 @@ struct QueryParser {
     }
     Result<int> distance() {
         const std::optional<int> apart = in.take('-') ? 1 : in.number();
-        if (apart > kLongestDistance) return invalid_distance();
+        if (apart > kMaxPhraseDistance) return invalid_distance();
         if (!apart || !in.take('>') || in.rest.empty()) return in.failure();
         return *apart;
     }
@@ -43,7 +43,7 @@ struct QueryParser {
         return query;
     }
     Result<TsQuery> in_parentheses() {
-        if (++open > kMostParentheses) return stack_depth_exceeded();
+        if (++open > kMaxParentheses) return stack_depth_exceeded();
         TsQuery query = TRY(chain());
         if (!in.take(')')) return in.failure();
         --open;
@@ -91,7 +91,7 @@ void print_query(const QueryNode& node, const Op* least, std::string& out) {
 void append_query_key(const QueryNode& node, std::string& out) {
     out += static_cast<char>(~static_cast<int>(node.op));
     if (node.op == Op::kLexeme) {
-        append_signed_key(order_of_lexeme(node.text), out);
+        append_signed_key(lexeme_checksum(node.text), out);
         return append_escaped_key(node.text, out);
     }
     append_query_key(node.right(), out);
@@ -116,7 +116,7 @@ Result<QueryNode> read_query_node(WireReader& in) {
 }  // namespace
 
 /// PostgreSQL's legacy CRC-32, which uses the standard table but shifts in the opposite direction.
-std::int32_t order_of_lexeme(std::string_view text) {
+std::int32_t lexeme_checksum(std::string_view text) {
     std::uint32_t sum = UINT32_MAX;
     for (unsigned char byte : text) {
         std::uint32_t entry = sum >> 24 ^ byte;
@@ -130,7 +130,7 @@ Error invalid_distance() {
     return error(
         SqlState::kInvalidParameterValue,
         "distance in phrase operator must be an integer value between zero and {} inclusive",
-        kLongestDistance);
+        kMaxPhraseDistance);
 }
 
 Result<TsQuery> TsQuery::parse(std::string_view text, const Operand& operand) {
@@ -163,9 +163,9 @@ Result<TsQuery> TsQuery::decode(std::string_view bytes) {
 Status TsQuery::encode(std::string& out) const {
     append_big(out, static_cast<std::uint32_t>(nodes.size()));
     for (auto node = nodes.rbegin(); node != nodes.rend(); ++node) {
-        if (node->depth > kMostQueryLevels) return stack_depth_exceeded();
-        if (node->distance > kLongestDistance) return invalid_distance();
-        if (node->text.size() > kLongestLexeme)
+        if (node->depth > kMaxQueryLevels) return stack_depth_exceeded();
+        if (node->distance > kMaxPhraseDistance) return invalid_distance();
+        if (node->text.size() > kMaxLexemeBytes)
             return error(SqlState::kProgramLimitExceeded, "word is too long in tsquery: \"{}\"",
                          node->text);
         if (node->op == Op::kLexeme)
@@ -193,15 +193,15 @@ void TsQuery::encode_key(std::string& out) const {
 void TsQuery::join(Op op, TsQuery right, int distance) {
     stop_point();
     const bool has_left = !nodes.empty(), has_right = !right.nodes.empty();
-    const int between = std::min(gap_behind + distance + right.gap_before, kLongestDistance);
+    const int between = std::min(gap_after + distance + right.gap_before, kMaxPhraseDistance);
     if (op == Op::kPhrase) {
         if (!has_left) gap_before = between;
-        gap_behind = has_right ? right.gap_behind : between;
+        gap_after = has_right ? right.gap_after : between;
     } else if (has_left ? has_right : !has_right && gap_before != right.gap_before) {
-        gap_before = gap_behind = 0;
+        gap_before = gap_after = 0;
     } else if (has_right) {
         gap_before = right.gap_before;
-        gap_behind = right.gap_behind;
+        gap_after = right.gap_after;
     }
     std::ranges::move(right.nodes, std::back_inserter(nodes));
     if (has_left && has_right) add_operator(op, between, nodes);

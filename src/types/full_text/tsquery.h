@@ -11,7 +11,7 @@ namespace aerolith::fts {
 /// The kind of a tsquery node. The operators' values are their codes in the binary format.
 enum class Op : std::uint8_t { kLexeme, kNot, kAnd, kOr, kPhrase };
 
-inline constexpr int kLongestDistance = 16384;
+inline constexpr int kMaxPhraseDistance = 16384;
 Error invalid_distance();
 
 /// A node of a tsquery. It must be stored in TsQuery::nodes, directly after its operands, because left() and right()
@@ -36,15 +36,15 @@ struct QueryNode {
 };
 
 /// Returns the checksum that PostgreSQL compares before the text when ordering the lexemes of tsquery values.
-std::int32_t order_of_lexeme(std::string_view text);
+std::int32_t lexeme_checksum(std::string_view text);
 
-inline constexpr int kMostQueryLevels = 5000;
+inline constexpr int kMaxQueryLevels = 5000;
 
 /// A decoded tsquery. Values are stored in PostgreSQL's binary wire format.
 struct TsQuery {
     std::vector<QueryNode> nodes;  // in postfix order; an empty query matches nothing
     /// Used while building a query: the phrase distance taken up by removed stop words at its start and end.
-    int gap_before = 0, gap_behind = 0;
+    int gap_before = 0, gap_after = 0;
 
     /// A callback for parse() that converts each operand into the subquery that replaces it.
     using Operand = std::function<Result<TsQuery>(QueryNode)>;

@@ -54,13 +54,13 @@ Result<TsVector> TsVector::decode(std::string_view bytes) {
     return vector;
 }
 
-void TsVector::normalise(std::size_t most_positions) {
+void TsVector::normalise(std::size_t max_positions) {
     std::map<std::string, std::map<int, int>> weights;
     for (Lexeme& lexeme : lexemes) {
         stop_point();
         std::map<int, int>& known = weights[std::move(lexeme.text)];
         for (const Position& position : lexeme.positions) {
-            int& weight = known[std::clamp(position.at, 1, kLastPosition)];
+            int& weight = known[std::clamp(position.at, 1, kMaxPosition)];
             weight = std::max(weight, position.weight);
         }
     }
@@ -68,23 +68,23 @@ void TsVector::normalise(std::size_t most_positions) {
     for (const auto& [text, positions] : weights) {
         lexemes.push_back({text});
         for (auto [at, weight] : positions)
-            if (lexemes.back().positions.size() < most_positions)
+            if (lexemes.back().positions.size() < max_positions)
                 lexemes.back().positions.push_back({at, weight});
     }
 }
 
 Status TsVector::encode(std::string& out) {
-    constexpr std::size_t kMostBytes = (1 << 20) - 1;
+    constexpr std::size_t kMaxBytes = (1 << 20) - 1;
     normalise();
-    if (const std::size_t bytes = postgres_bytes(*this); bytes > kMostBytes)
+    if (const std::size_t bytes = postgres_bytes(*this); bytes > kMaxBytes)
         return error(SqlState::kProgramLimitExceeded,
-                     "string is too long for tsvector ({} bytes, max {} bytes)", bytes, kMostBytes);
+                     "string is too long for tsvector ({} bytes, max {} bytes)", bytes, kMaxBytes);
     append_big(out, static_cast<std::uint32_t>(lexemes.size()));
     for (const Lexeme& lexeme : lexemes) {
-        if (lexeme.text.size() > kLongestLexeme)
+        if (lexeme.text.size() > kMaxLexemeBytes)
             return error(SqlState::kProgramLimitExceeded,
                          "word is too long ({} bytes, max {} bytes)", lexeme.text.size(),
-                         kLongestLexeme);
+                         kMaxLexemeBytes);
         (out += lexeme.text) += '\0';
         append_big(out, static_cast<std::uint16_t>(lexeme.positions.size()));
         for (auto [at, weight] : lexeme.positions)

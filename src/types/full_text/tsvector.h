@@ -9,15 +9,15 @@
 
 namespace aerolith::fts {
 
-inline constexpr int kLastPosition = 16383;
+inline constexpr int kMaxPosition = 16383;
 
 struct Position {
-    int at = 0;  // word position, starting at 1
+    int at = 0;      // word position, starting at 1
     int weight = 0;  // 3 for A to 0 for D
 
     static constexpr int kWeightShift = 14;
     /// Decodes the stored 16-bit form, which has the weight in its top two bits.
-    static Position of(int both) { return {both & kLastPosition, both >> kWeightShift}; }
+    static Position of(int both) { return {both & kMaxPosition, both >> kWeightShift}; }
 };
 
 struct Lexeme {
@@ -32,8 +32,8 @@ struct TsVector {
 
     static Result<TsVector> parse(std::string_view text);
     static Result<TsVector> decode(std::string_view bytes);
-    /// Sorts the lexemes and positions and merges duplicates, keeping at most `most_positions` positions per lexeme.
-    void normalise(std::size_t most_positions = 256);
+    /// Sorts the lexemes and positions and merges duplicates, keeping at most `max_positions` positions per lexeme.
+    void normalise(std::size_t max_positions = 256);
     /// Normalizes the vector and appends its storage format to `out`. Fails with 54000 if the vector or a lexeme is too
     /// long.
     Status encode(std::string& out);

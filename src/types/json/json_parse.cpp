@@ -55,7 +55,7 @@ class JsonReader {
         }
     }
     bool open(char bracket) {
-        if (open_.size() == kMostJsonLevels) return fail(stack_depth_exceeded());
+        if (open_.size() == kMaxJsonLevels) return fail(stack_depth_exceeded());
         open_.push_back({nodes_, 0, bracket == '{' ? '}' : ']'});
         // NOLINTNEXTLINE(bugprone-string-constructor): an empty view marks the position
         add(bracket == '{' ? JsonKind::kObject : JsonKind::kArray, {at_++, 0});

@@ -102,8 +102,8 @@ Result<JsonTree> parse_json(std::string_view text) {
 Status parse_jsonb(std::string_view text, std::string& out) {
     JsonTape tape;
     TRY(read_json_tape(text, JsonNumbers::kAsNumeric, tape));
-    constexpr std::size_t kMostPerNode = 9;  // end offset, kind and count
-    const std::size_t start = out.size(), most = tape.text_bytes + tape.nodes.size() * kMostPerNode;
+    constexpr std::size_t kMaxPerNode = 9;  // end offset, kind and count
+    const std::size_t start = out.size(), most = tape.text_bytes + tape.nodes.size() * kMaxPerNode;
     if (most > INT32_MAX) return Error(SqlState::kProgramLimitExceeded, "jsonb value is too large");
     out.resize(start + most);
     out.resize(static_cast<std::size_t>(TapeEncoder(tape).value(0, &out[start]) - out.data()));

@@ -12,7 +12,7 @@ namespace aerolith {
 enum class JsonKind : std::uint8_t { kNull, kFalse, kTrue, kNumber, kString, kArray, kObject };
 
 /// The maximum nesting depth of a JSON value. Functions that process JSON are recursive and run on 4 MB stacks.
-inline constexpr int kMostJsonLevels = 8000;
+inline constexpr int kMaxJsonLevels = 8000;
 
 struct JsonMember;
 

@@ -16,6 +16,6 @@ struct JsonPathLanguage {
 };
 /// Registers the jsonpath implementation. Must be called before any jsonpath value is parsed or printed. Keeps the
 /// pointer.
-void bring_json_path_language(const JsonPathLanguage* language);
+void register_json_path_language(const JsonPathLanguage* language);
 
 }  // namespace aerolith

@@ -42,7 +42,7 @@ void send_path(Datum value, std::string& out) {
 
 }  // namespace
 
-void bring_json_path_language(const JsonPathLanguage* brought) {
+void register_json_path_language(const JsonPathLanguage* brought) {
     language = brought;
 }
 

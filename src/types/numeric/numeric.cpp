@@ -202,8 +202,8 @@ UInt128 power_of_ten(int exponent) {
 
 [[gnu::noinline]] const BigInteger& big_power_of_ten(int exponent) {
     // Twice the number of digits that a numeric can have. A larger exponent indicates a bug in a precision calculation.
-    constexpr int kMost = 2 * (kNumericMaxWeightDigits + kNumericMaxScale);
-    ASSERT(exponent >= 0 && exponent <= kMost);
+    constexpr int kMax = 2 * (kNumericMaxWeightDigits + kNumericMaxScale);
+    ASSERT(exponent >= 0 && exponent <= kMax);
     struct Power {
         int exponent = -1;
         BigInteger value;

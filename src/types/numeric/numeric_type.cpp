@@ -10,10 +10,10 @@ namespace {
 /// Fast path for input of the form [-]digits[.digits]. Returns nullopt unless the value fits in 64 bits and satisfies
 /// `typmod` without rounding.
 std::optional<SmallNumeric> parse_small_numeric(std::string_view text, std::int32_t typmod) {
-    constexpr int kMostDigits = 18;
+    constexpr int kMaxDigits = 18;
     const bool is_negative = text.starts_with('-');
     text.remove_prefix(is_negative);
-    if (text.size() > kMostDigits) return std::nullopt;
+    if (text.size() > kMaxDigits) return std::nullopt;
     SmallNumeric number;
     int digits = 0, whole_digits = -1;
     for (const char c : text) {
@@ -30,7 +30,7 @@ std::optional<SmallNumeric> parse_small_numeric(std::string_view text, std::int3
     const auto [precision, scale] = NumericModifier(typmod);
     SmallNumeric zero{0, scale};
     if (number.scale > scale || whole_digits > precision - scale ||
-        whole_digits + scale > kMostDigits || !align_scales(number, zero))
+        whole_digits + scale > kMaxDigits || !align_scales(number, zero))
         return std::nullopt;
     return number;
 }
@@ -41,7 +41,7 @@ struct NumericType {
     static Result<Datum> parse(std::string_view text, std::int32_t typmod, const FormatSettings&,
                                std::string& bytes) {
         if (const std::optional<SmallNumeric> small = parse_small_numeric(text, typmod)) {
-            char room[SmallNumeric::kMostBytes];
+            char room[SmallNumeric::kMaxBytes];
             bytes += small->encode(room);
             return Datum();
         }
@@ -50,9 +50,9 @@ struct NumericType {
         return Datum();
     }
     static void print(Datum value, const FormatSettings&, std::string& out) {
-        char room[SmallNumeric::kMostTextBytes];
+        char room[SmallNumeric::kMaxTextBytes];
         const auto small = SmallNumeric::decode(value.as<std::string_view>());
-        if (small && small->scale <= SmallNumeric::kMostPrintedScale)
+        if (small && small->scale <= SmallNumeric::kMaxPrintedScale)
             out += small->print(room);
         else
             print_numeric(of(value), out);

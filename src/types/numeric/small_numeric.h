@@ -23,8 +23,8 @@ inline constexpr int kNumericMaxWeightDigits = 131072;
 /// A finite numeric, value / 10^scale, whose digits fit in a 64-bit integer. This is the fast path for most values.
 /// Operations return nullopt if a value does not fit, and the caller then falls back to Numeric.
 struct SmallNumeric {
-    static constexpr std::size_t kHeadBytes = 3, kMostBytes = kHeadBytes + sizeof(std::int64_t);
-    static constexpr int kMostPrintedScale = 20, kMostTextBytes = kMostPrintedScale + 3;
+    static constexpr std::size_t kHeadBytes = 3, kMaxBytes = kHeadBytes + sizeof(std::int64_t);
+    static constexpr int kMaxPrintedScale = 20, kMaxTextBytes = kMaxPrintedScale + 3;
 
     std::int64_t value = 0;
     int scale = 0;
@@ -32,17 +32,17 @@ struct SmallNumeric {
     static std::optional<SmallNumeric> decode(std::string_view bytes) {
         const std::size_t size = bytes.size();
         const auto flags = static_cast<std::uint8_t>(bytes[0]);
-        if (size >= kMostBytes || flags > numeric_flags::kNegative) return std::nullopt;
+        if (size >= kMaxBytes || flags > numeric_flags::kNegative) return std::nullopt;
         // Load the last word of the value and shift out the header bytes.
         std::uint64_t magnitude = 0;
         if (size >= 8)
-            magnitude = load_little<std::uint64_t>(bytes.end() - 8) >> (kMostBytes - size) * 8;
+            magnitude = load_little<std::uint64_t>(bytes.end() - 8) >> (kMaxBytes - size) * 8;
         else if (size >= 4)
             magnitude = load_little<std::uint32_t>(bytes.end() - 4) >> (kHeadBytes + 4 - size) * 8;
         const auto whole = static_cast<std::int64_t>(magnitude);
         return SmallNumeric{flags ? -whole : whole, load_little<std::uint16_t>(bytes.data() + 1)};
     }
-    /// Writes the storage format to `out`, which must have space for kMostBytes bytes, and returns the encoded bytes.
+    /// Writes the storage format to `out`, which must have space for kMaxBytes bytes, and returns the encoded bytes.
     std::string_view encode(char* out) const {
         const auto bits = static_cast<std::uint64_t>(value),
                    magnitude = value < 0 ? 0 - bits : bits;
@@ -51,10 +51,10 @@ struct SmallNumeric {
         store_little(out + kHeadBytes, magnitude);
         return {out, kHeadBytes + (static_cast<std::size_t>(std::bit_width(magnitude)) + 7) / 8};
     }
-    /// Formats the value in `room`, which must have space for kMostTextBytes bytes, and returns the text.
-    /// REQUIRES: scale <= kMostPrintedScale.
+    /// Formats the value in `room`, which must have space for kMaxTextBytes bytes, and returns the text.
+    /// REQUIRES: scale <= kMaxPrintedScale.
     std::string_view print(char* room) const {
-        char *const end = room + kMostTextBytes, *at = end;
+        char *const end = room + kMaxTextBytes, *at = end;
         auto rest = static_cast<std::uint64_t>(value < 0 ? -value : value);
         for (int digits = 0; rest > 0 || digits <= scale; ++digits, rest /= 10) {
             if (digits == scale && scale > 0) *--at = '.';

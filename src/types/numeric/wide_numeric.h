@@ -8,28 +8,28 @@ namespace aerolith {
 struct WideNumeric {
     using Magnitude = unsigned __int128;
     static constexpr std::size_t kHeadBytes = SmallNumeric::kHeadBytes,
-                                 kMostBytes = kHeadBytes + sizeof(Magnitude);
+                                 kMaxBytes = kHeadBytes + sizeof(Magnitude);
 
     __int128 value = 0;
     int scale = 0;
 
     static std::optional<WideNumeric> decode(std::string_view bytes) {
         const std::size_t size = bytes.size();
-        if (size < SmallNumeric::kMostBytes) {
+        if (size < SmallNumeric::kMaxBytes) {
             const std::optional<SmallNumeric> small = SmallNumeric::decode(bytes);
             return small ? std::optional(WideNumeric{small->value, small->scale}) : std::nullopt;
         }
         const auto flags = static_cast<std::uint8_t>(bytes[0]);
-        if (size > kMostBytes || flags > numeric_flags::kNegative) return std::nullopt;
+        if (size > kMaxBytes || flags > numeric_flags::kNegative) return std::nullopt;
         // The two 8-byte loads may overlap; the overlapping bits are identical.
         const Magnitude last = load_little<std::uint64_t>(bytes.end() - 8);
         const auto whole =
-            static_cast<__int128>(last << (size - SmallNumeric::kMostBytes) * 8 |
+            static_cast<__int128>(last << (size - SmallNumeric::kMaxBytes) * 8 |
                                   load_little<std::uint64_t>(bytes.data() + kHeadBytes));
         if (whole < 0) return std::nullopt;
         return WideNumeric{flags ? -whole : whole, load_little<std::uint16_t>(bytes.data() + 1)};
     }
-    /// Writes the storage format to `out`, which must have space for kMostBytes bytes, and returns the encoded bytes.
+    /// Writes the storage format to `out`, which must have space for kMaxBytes bytes, and returns the encoded bytes.
     std::string_view encode(char* out) const {
         const Magnitude bits = magnitude();
         out[0] = value < 0 ? numeric_flags::kNegative : 0;

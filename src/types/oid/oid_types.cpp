@@ -133,7 +133,7 @@ void print_lsn(Datum value, const FormatSettings&, std::string& out) {
 }
 
 /// Parses the line number of an extended tid (see row_place.h). Returns false, appending nothing, if it is not one.
-bool parse_far_place(std::string_view line, std::string& bytes) {
+bool parse_extended_tid(std::string_view line, std::string& bytes) {
     if (line.size() < 4 || line.size() % 3 != 1 || line[0] != '1') return false;
     std::string far;
     for (line.remove_prefix(1); !line.empty(); line.remove_prefix(3)) {
@@ -142,7 +142,7 @@ bool parse_far_place(std::string_view line, std::string& bytes) {
         if (failure != std::errc() || end != line.data() + 3) return false;
         far += static_cast<char>(byte);
     }
-    append_far_place(far, bytes);
+    append_extended_tid(far, bytes);
     return true;
 }
 
@@ -160,28 +160,28 @@ Result<Datum> parse_tid(std::string_view text, std::int32_t, const FormatSetting
     auto [comma, block_failure] = std::from_chars(skip_spaces(inner.data() + 1), last, block);
     if (block_failure != std::errc() || comma == last || *comma != ',')
         return invalid_text("tid", text);
-    if (block == UINT32_MAX && parse_far_place({comma + 1, last}, bytes)) return Datum();
+    if (block == UINT32_MAX && parse_extended_tid({comma + 1, last}, bytes)) return Datum();
     auto [end, line_failure] = std::from_chars(skip_spaces(comma + 1), last, line);
     if (line_failure != std::errc() || end != last) return invalid_text("tid", text);
-    append_near_place(std::uint64_t{block} << 16 | line, bytes);
+    append_standard_tid(std::uint64_t{block} << 16 | line, bytes);
     return Datum();
 }
 
 void print_tid(Datum value, const FormatSettings&, std::string& out) {
     const std::string_view place = value.as<std::string_view>();
-    if (!is_far_place(place)) {
-        const std::uint64_t tid = near_place(place);
+    if (!is_extended_tid(place)) {
+        const std::uint64_t tid = standard_tid_value(place);
         fmt::format_to(std::back_inserter(out), "({},{})", tid >> 16, tid & 0xFFFF);
         return;
     }
     fmt::format_to(std::back_inserter(out), "({},1", UINT32_MAX);
-    for (char byte : far_place(place))
+    for (char byte : extended_tid_bytes(place))
         fmt::format_to(std::back_inserter(out), "{:03}", static_cast<unsigned char>(byte));
     out += ')';
 }
 
 Result<Datum> receive_tid(std::string_view wire, std::int32_t, std::string& bytes) {
-    if (!is_far_place(wire)) TRY(check_binary_size(wire, 6));
+    if (!is_extended_tid(wire)) TRY(check_binary_size(wire, 6));
     bytes.append(wire);
     return Datum();
 }
@@ -214,7 +214,7 @@ static void describe_registered_as(TypeInfo& type) {
     (describe.template operator()<types>(), ...);
 }
 
-void describe_registered(TypeInfo& type) {
+void describe_oid_alias(TypeInfo& type) {
     constexpr Oid kRegcollation = 4191;
     describe_oid(type);
     describe_registered_as<type_oid::kRegproc, type_oid::kRegprocedure, type_oid::kRegoper,

@@ -8,7 +8,7 @@
 namespace aerolith {
 
 Multirange load_multirange(std::string_view stored) {
-    Multirange loaded{find_range_facts(load_little<Oid>(stored.data())), {}};
+    Multirange loaded{find_range_type(load_little<Oid>(stored.data())), {}};
     ASSERT(loaded.facts);
     stored.remove_prefix(sizeof(Oid));
     while (!stored.empty()) {
@@ -20,7 +20,7 @@ Multirange load_multirange(std::string_view stored) {
 }
 
 Multirange ranges_of(std::string_view stored) {
-    const RangeFacts* facts = find_range_facts(load_little<Oid>(stored.data()));
+    const RangeTypeInfo* facts = find_range_type(load_little<Oid>(stored.data()));
     if (load_little<Oid>(stored.data()) == facts->multirange) return load_multirange(stored);
     return make_multirange(*facts, {load_range(stored)});
 }
@@ -35,7 +35,7 @@ void store_multirange(const Multirange& ranges, std::string& out) {
     }
 }
 
-Multirange make_multirange(const RangeFacts& facts, std::vector<Range> ranges) {
+Multirange make_multirange(const RangeTypeInfo& facts, std::vector<Range> ranges) {
     std::erase_if(ranges, [](const Range& range) { return range.is_empty; });
     std::ranges::stable_sort(
         ranges, [](const Range& a, const Range& b) { return compare_ranges(a, b) < 0; });
@@ -44,18 +44,18 @@ Multirange make_multirange(const RangeFacts& facts, std::vector<Range> ranges) {
         const bool joins = !made.ranges.empty() && (do_ranges_overlap(made.ranges.back(), range) ||
                                                     are_ranges_adjacent(made.ranges.back(), range));
         if (joins)
-            made.ranges.back() = range_around(made.ranges.back(), range);
+            made.ranges.back() = enclosing_range(made.ranges.back(), range);
         else
             made.ranges.push_back(range);
     }
     return made;
 }
 
-Multirange common_ranges(const Multirange& a, const Multirange& b) {
+Multirange multirange_intersection(const Multirange& a, const Multirange& b) {
     Multirange common{a.facts, {}};
     auto left = a.ranges.begin(), right = b.ranges.begin();
     while (left != a.ranges.end() && right != b.ranges.end()) {
-        const Range both = common_range(*left, *right);
+        const Range both = range_intersection(*left, *right);
         if (!both.is_empty) common.ranges.push_back(both);
         ++(compare_bounds(left->element(), left->upper, right->upper) < 0 ? left : right);
     }
@@ -80,7 +80,7 @@ Multirange subtract_ranges(const Multirange& from, const Multirange& what) {
     }
     gap.upper = {.is_lower = false};
     if (is_open) outside.push_back(gap);
-    return common_ranges(from, {from.facts, std::move(outside)});
+    return multirange_intersection(from, {from.facts, std::move(outside)});
 }
 
 }  // namespace aerolith

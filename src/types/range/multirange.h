@@ -7,7 +7,7 @@ namespace aerolith {
 /// A decoded multirange: a sorted list of non-empty ranges that neither overlap nor are adjacent. The storage format is
 /// `type (u32) | for each range: size (u32) and the range`.
 struct Multirange {
-    const RangeFacts* facts = nullptr;
+    const RangeTypeInfo* facts = nullptr;
     std::vector<Range> ranges;
 };
 
@@ -17,10 +17,10 @@ Multirange ranges_of(std::string_view stored);
 void store_multirange(const Multirange& ranges, std::string& out);
 
 /// Builds a multirange by dropping empty ranges, sorting the rest and merging those that overlap or are adjacent.
-Multirange make_multirange(const RangeFacts& facts, std::vector<Range> ranges);
+Multirange make_multirange(const RangeTypeInfo& facts, std::vector<Range> ranges);
 /// Returns the set difference `from` - `what`.
 Multirange subtract_ranges(const Multirange& from, const Multirange& what);
 /// Returns the intersection of `a` and `b`.
-Multirange common_ranges(const Multirange& a, const Multirange& b);
+Multirange multirange_intersection(const Multirange& a, const Multirange& b);
 
 }  // namespace aerolith

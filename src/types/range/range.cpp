@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-constexpr RangeFacts kRanges[] = {
+constexpr RangeTypeInfo kRanges[] = {
     {3904, type_oid::kInt4, 4451},      {3906, type_oid::kNumeric, 4532},
     {3908, type_oid::kTimestamp, 4533}, {3910, type_oid::kTimestamptz, 4534},
     {3912, type_oid::kDate, 4535},      {3926, type_oid::kInt8, 4536},
@@ -60,14 +60,14 @@ bool is_whole(const TypeInfo& element, const RangeBound& bound) {
            day != std::numeric_limits<std::int32_t>::max();
 }
 
-Range empty_range(const RangeFacts& facts) {
+Range empty_range(const RangeTypeInfo& facts) {
     return {.facts = &facts};
 }
 
 }  // namespace
 
-const RangeFacts* find_range_facts(Oid type) {
-    for (const RangeFacts& facts : kRanges)
+const RangeTypeInfo* find_range_type(Oid type) {
+    for (const RangeTypeInfo& facts : kRanges)
         if (facts.range == type || facts.multirange == type) return &facts;
     return nullptr;
 }
@@ -83,7 +83,7 @@ std::uint8_t flags_of(const Range& range) {
     return static_cast<std::uint8_t>(flags);
 }
 
-Range range_of_flags(const RangeFacts& facts, std::uint8_t flags) {
+Range range_of_flags(const RangeTypeInfo& facts, std::uint8_t flags) {
     using namespace range_flags;
     Range range{.facts = &facts, .is_empty = (flags & kEmpty) != 0};
     if (range.is_empty) return range;
@@ -95,7 +95,7 @@ Range range_of_flags(const RangeFacts& facts, std::uint8_t flags) {
 }
 
 Range load_range(std::string_view stored) {
-    const RangeFacts* facts = find_range_facts(load_little<Oid>(stored.data()));
+    const RangeTypeInfo* facts = find_range_type(load_little<Oid>(stored.data()));
     ASSERT(facts);
     stored.remove_prefix(sizeof(Oid));
     Range range = range_of_flags(*facts, static_cast<std::uint8_t>(stored[0]));
@@ -134,7 +134,7 @@ int compare_ranges(const Range& a, const Range& b) {
     return order ? order : compare_bounds(a.element(), a.upper, b.upper);
 }
 
-Result<Range> make_range(const RangeFacts& facts, RangeBound lower, RangeBound upper) {
+Result<Range> make_range(const RangeTypeInfo& facts, RangeBound lower, RangeBound upper) {
     const TypeInfo& element = type_info(facts.element);
     if (!lower.is_infinite && !upper.is_infinite) {
         const int order = element.compare(lower.value, upper.value);
@@ -170,7 +170,7 @@ bool do_ranges_overlap(const Range& a, const Range& b) {
            compare_bounds(a.element(), b.lower, a.upper) <= 0;
 }
 
-bool do_bounds_touch(const Range& of, RangeBound upper, RangeBound lower) {
+bool are_bounds_adjacent(const Range& of, RangeBound upper, RangeBound lower) {
     if (upper.is_infinite || lower.is_infinite) return false;
     const int order = of.element().compare(upper.value, lower.value);
     if (order == 0) return upper.is_inclusive != lower.is_inclusive;
@@ -190,10 +190,10 @@ bool do_bounds_touch(const Range& of, RangeBound upper, RangeBound lower) {
 
 bool are_ranges_adjacent(const Range& a, const Range& b) {
     if (a.is_empty || b.is_empty) return false;
-    return do_bounds_touch(a, a.upper, b.lower) || do_bounds_touch(a, b.upper, a.lower);
+    return are_bounds_adjacent(a, a.upper, b.lower) || are_bounds_adjacent(a, b.upper, a.lower);
 }
 
-Range range_around(const Range& a, const Range& b) {
+Range enclosing_range(const Range& a, const Range& b) {
     if (a.is_empty) return b;
     if (b.is_empty) return a;
     Range around = a;
@@ -202,7 +202,7 @@ Range range_around(const Range& a, const Range& b) {
     return around;
 }
 
-Range common_range(const Range& a, const Range& b) {
+Range range_intersection(const Range& a, const Range& b) {
     if (!do_ranges_overlap(a, b)) return empty_range(*a.facts);
     Range common = a;
     if (compare_bounds(a.element(), b.lower, a.lower) > 0) common.lower = b.lower;

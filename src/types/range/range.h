@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "common/result.h"
-#include "types/range/range_facts.h"
+#include "types/range/range_type_info.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -21,7 +21,7 @@ struct RangeBound {
 /// A decoded range. The storage format is `type (u32) | flags (u8) | for each finite bound: size (u32) and value`. The
 /// flags are those of the wire format. Fixed-width values use their in-memory representation.
 struct Range {
-    const RangeFacts* facts = nullptr;
+    const RangeTypeInfo* facts = nullptr;
     bool is_empty = true;
     RangeBound lower{.is_lower = true}, upper{.is_lower = false};
 
@@ -34,7 +34,7 @@ inline constexpr std::uint8_t kEmpty = 1, kLowerInclusive = 2, kUpperInclusive =
 }
 std::uint8_t flags_of(const Range& range);
 /// Returns a range that is empty, inclusive and infinite as specified by `flags`. The bound values are not set.
-Range range_of_flags(const RangeFacts& facts, std::uint8_t flags);
+Range range_of_flags(const RangeTypeInfo& facts, std::uint8_t flags);
 
 Range load_range(std::string_view stored);
 void store_range(const Range& range, std::string& out);
@@ -46,24 +46,24 @@ int compare_ranges(const Range& a, const Range& b);
 
 /// Builds a range in canonical form, which is [lower, upper) for integers and dates. Fails with 22000 if `lower` is
 /// greater than `upper`.
-Result<Range> make_range(const RangeFacts& facts, RangeBound lower, RangeBound upper);
+Result<Range> make_range(const RangeTypeInfo& facts, RangeBound lower, RangeBound upper);
 
 bool contains_range(const Range& outer, const Range& inner);
 bool do_ranges_overlap(const Range& a, const Range& b);
 /// Returns true if the bounds `upper` and `lower` are adjacent: they do not overlap and no value lies between them.
 /// `of` supplies the range type.
-bool do_bounds_touch(const Range& of, RangeBound upper, RangeBound lower);
+bool are_bounds_adjacent(const Range& of, RangeBound upper, RangeBound lower);
 bool are_ranges_adjacent(const Range& a, const Range& b);
 /// Returns the smallest range that contains both `a` and `b`.
-Range range_around(const Range& a, const Range& b);
+Range enclosing_range(const Range& a, const Range& b);
 /// Returns the intersection of `a` and `b`.
-Range common_range(const Range& a, const Range& b);
+Range range_intersection(const Range& a, const Range& b);
 
 /// Parses a range literal. Variable-length bound values are stored in `memory`, which must outlive the result.
-Result<Range> parse_range(std::string_view text, const RangeFacts& facts,
+Result<Range> parse_range(std::string_view text, const RangeTypeInfo& facts,
                           const FormatSettings& settings, std::string& memory);
 void print_range(const Range& range, const FormatSettings& settings, std::string& out);
-Result<Range> receive_range(std::string_view wire, const RangeFacts& facts, std::string& memory);
+Result<Range> receive_range(std::string_view wire, const RangeTypeInfo& facts, std::string& memory);
 void send_range(const Range& range, std::string& out);
 
 }  // namespace aerolith

@@ -117,7 +117,7 @@ Result<Range> make_of_values(Range range, std::array<std::string, 2>& values, st
 
 }  // namespace
 
-Result<Range> parse_range(std::string_view text, const RangeFacts& facts,
+Result<Range> parse_range(std::string_view text, const RangeTypeInfo& facts,
                           const FormatSettings& settings, std::string& memory) {
     RangeReader::Ends ends = TRY(RangeReader(text).read());
     Range range = range_of_flags(facts, ends.flags);
@@ -149,7 +149,8 @@ void print_range(const Range& range, const FormatSettings& settings, std::string
     out += range.upper.is_inclusive ? ']' : ')';
 }
 
-Result<Range> receive_range(std::string_view wire, const RangeFacts& facts, std::string& memory) {
+Result<Range> receive_range(std::string_view wire, const RangeTypeInfo& facts,
+                            std::string& memory) {
     if (wire.empty()) return truncated_binary();
     Range range = range_of_flags(facts, static_cast<std::uint8_t>(wire[0]));
     wire.remove_prefix(1);

@@ -43,7 +43,7 @@ void encode_range_key(const Range& range, std::string& out) {
 
 template <Oid oid>
 struct RangeType {
-    static const RangeFacts& facts() { return *find_range_facts(oid); }
+    static const RangeTypeInfo& facts() { return *find_range_type(oid); }
 
     static Result<Datum> parse(std::string_view text, std::int32_t, const FormatSettings& settings,
                                std::string& bytes) {
@@ -122,7 +122,7 @@ Result<std::vector<std::string_view>> split_ranges(std::string_view text) {
 
 template <Oid oid>
 struct MultirangeType {
-    static const RangeFacts& facts() { return *find_range_facts(oid); }
+    static const RangeTypeInfo& facts() { return *find_range_type(oid); }
 
     /// Stores the multirange made of the encoded ranges in `stored`. The decoded ranges point into those strings.
     static void store(const std::vector<std::string>& stored, std::string& bytes) {

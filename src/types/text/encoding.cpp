@@ -141,7 +141,7 @@ Status encode_text(const Encoding& encoding, std::string_view text, std::string&
     return {};
 }
 
-std::size_t incomplete_at_end(const Encoding& encoding, std::string_view bytes) {
+std::size_t incomplete_suffix_length(const Encoding& encoding, std::string_view bytes) {
     if (encoding.is_utf8()) {
         const std::size_t most = std::min<std::size_t>(bytes.size(), 3);
         for (std::size_t begun = 1; begun <= most; ++begun) {

@@ -46,6 +46,6 @@ Status decode_text(const Encoding& encoding, std::string_view bytes, std::string
 /// character. REQUIRES: encoding.is_convertible().
 Status encode_text(const Encoding& encoding, std::string_view text, std::string& out);
 /// Returns the number of bytes at the end of `bytes` that form an incomplete character.
-std::size_t incomplete_at_end(const Encoding& encoding, std::string_view bytes);
+std::size_t incomplete_suffix_length(const Encoding& encoding, std::string_view bytes);
 
 }  // namespace aerolith

@@ -87,11 +87,11 @@ bool EncodingTable::encode(char32_t code, std::string& out) const {
 }
 
 const EncodingTable& encoding_table(const Encoding& encoding) {
-    constexpr std::size_t kMost = 64;
-    static std::array<std::once_flag, kMost> made;
-    static std::array<std::unique_ptr<const EncodingTable>, kMost> tables;
+    constexpr std::size_t kMax = 64;
+    static std::array<std::once_flag, kMax> made;
+    static std::array<std::unique_ptr<const EncodingTable>, kMax> tables;
     const auto at = static_cast<std::size_t>(encoding.number);
-    ASSERT(at < kMost);
+    ASSERT(at < kMax);
     std::call_once(made[at], [&] { tables[at] = std::make_unique<EncodingTable>(encoding); });
     return *tables[at];
 }

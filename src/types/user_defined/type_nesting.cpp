@@ -2,11 +2,11 @@
 
 #include <set>
 
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 
-bool is_made_of(Oid type, Oid part) {
+bool type_contains(Oid type, Oid part) {
     if (type < kFirstCatalogType) return type == part;
     // Visit each type only once, because two concurrent transactions may together have created a cycle.
     std::set<Oid> seen;

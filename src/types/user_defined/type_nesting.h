@@ -5,6 +5,6 @@
 namespace aerolith {
 
 /// Returns true if `type` is `part` or contains it at any depth, as a field, array element or domain base type.
-bool is_made_of(Oid type, Oid part);
+bool type_contains(Oid type, Oid part);
 
 }  // namespace aerolith

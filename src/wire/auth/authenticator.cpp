@@ -32,7 +32,7 @@ std::string system_user_name(std::uint32_t user_id) {
 }
 
 /// The owner of the data directory may log in as postgres. Any user may log in as the role with the same name.
-Status prove_peer(const Peer& peer, const WireShared& shared, std::string_view user) {
+Status authenticate_peer(const Peer& peer, const WireShared& shared, std::string_view user) {
     std::uint32_t user_id = peer.address().user_id;
     if (user_id == shared.options.owner_user_id && user == "postgres") return {};
     if (system_user_name(user_id) == user) return {};
@@ -52,8 +52,8 @@ Result<std::string> ask_for_password(Peer& peer, std::string_view user) {
     return std::string(TRY(body.text()));
 }
 
-Status prove_to_directory(Peer& peer, const WireShared& shared, const LdapOptions& options,
-                          const std::string& user) {
+Status authenticate_ldap(Peer& peer, const WireShared& shared, const LdapOptions& options,
+                         const std::string& user) {
     const std::string password = TRY(ask_for_password(peer, user));
     Status checked;
     run_blocking(nullptr, [&](std::atomic<bool>&) {
@@ -65,8 +65,8 @@ Status prove_to_directory(Peer& peer, const WireShared& shared, const LdapOption
     return refused(fmt::format("LDAP authentication failed for user \"{}\"", user));
 }
 
-Status prove_certificate(Peer& peer, const WireShared& shared, ClientCertificate wanted,
-                         std::string_view user) {
+Status authenticate_certificate(Peer& peer, const WireShared& shared, ClientCertificate wanted,
+                                std::string_view user) {
     if (shared.options.client_authority_file.empty())
         return Error(SqlState::kConfigFileError,
                      "client certificates can only be checked if a root certificate store is "
@@ -78,14 +78,14 @@ Status prove_certificate(Peer& peer, const WireShared& shared, ClientCertificate
     return refused(fmt::format("certificate authentication failed for user \"{}\"", user));
 }
 
-Status prove_password(Peer& peer, const std::optional<RoleCredentials>& role,
-                      std::string_view user) {
+Status authenticate_password(Peer& peer, const std::optional<RoleCredentials>& role,
+                             std::string_view user) {
     const std::string password = TRY(ask_for_password(peer, user));
     if (matches_password(role ? role->password_verifier : "", user, password)) return {};
     return password_failed(user);
 }
 
-Status prove_md5(Peer& peer, std::string_view stored, std::string_view user) {
+Status authenticate_md5(Peer& peer, std::string_view stored, std::string_view user) {
     const std::string salt = secure_random_bytes(4);
     MessageWriter(peer.channel().output(), 'R').int32(kMd5Password).bytes(salt);
     auto frame = TRY(peer.channel().wait_frame(nullptr));
@@ -114,15 +114,15 @@ Status authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked)
                                        .user = user});
     if (!rule || rule->method == HbaMethod::kReject)
         return no_rule(peer, user, database, rule != nullptr);
-    if (rule->method == HbaMethod::kPeer) TRY(prove_peer(peer, shared, user));
+    if (rule->method == HbaMethod::kPeer) TRY(authenticate_peer(peer, shared, user));
     if (rule->certificate != ClientCertificate::kNone)
-        TRY(prove_certificate(peer, shared, rule->certificate, user));
-    if (rule->method == HbaMethod::kLdap) TRY(prove_to_directory(peer, shared, rule->ldap, user));
+        TRY(authenticate_certificate(peer, shared, rule->certificate, user));
+    if (rule->method == HbaMethod::kLdap) TRY(authenticate_ldap(peer, shared, rule->ldap, user));
     std::optional<RoleCredentials> role = TRY(shared.backend.credentials(asked));
     peer.channel().return_to_io_thread();
-    if (rule->method == HbaMethod::kPassword) TRY(prove_password(peer, role, user));
+    if (rule->method == HbaMethod::kPassword) TRY(authenticate_password(peer, role, user));
     if (rule->method == HbaMethod::kMd5 && role && is_md5_password(role->password_verifier)) {
-        TRY(prove_md5(peer, role->password_verifier, user));
+        TRY(authenticate_md5(peer, role->password_verifier, user));
     } else if (rule->method == HbaMethod::kScram || rule->method == HbaMethod::kMd5) {
         std::string verifier = role ? role->password_verifier : "";
         if (!TRY(exchange_scram(peer, user, verifier, shared.mock_secret)))

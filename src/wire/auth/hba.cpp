@@ -21,7 +21,7 @@ bool names_user(const std::vector<HbaRule::Word>& words, std::string_view user) 
     return false;
 }
 
-bool lies_in(std::string_view address, std::string_view network, std::string_view mask) {
+bool is_in_network(std::string_view address, std::string_view network, std::string_view mask) {
     if (address.size() != network.size()) return false;
     for (std::size_t i = 0; i < address.size(); ++i) {
         if ((address[i] & mask[i]) != (network[i] & mask[i])) return false;
@@ -35,7 +35,7 @@ bool HbaRule::matches(const HbaRequest& request) const {
     if (request.is_local != (kind == Kind::kLocal)) return false;
     if (kind == Kind::kHostSsl && !request.is_encrypted) return false;
     if (kind == Kind::kHostNoSsl && request.is_encrypted) return false;
-    if (kind != Kind::kLocal && !any_address && !lies_in(request.address, network, mask))
+    if (kind != Kind::kLocal && !any_address && !is_in_network(request.address, network, mask))
         return false;
     return names_database(databases, request) && names_user(users, request.user);
 }
@@ -48,7 +48,26 @@ const HbaRule* HbaRules::find(const HbaRequest& request) const {
 }
 
 std::string_view HbaRules::default_text() {
-    return "# Client authentication rules. The first line that matches a connection decides its method.\n" "# A connection that matches no line is rejected. The file is reloaded on SIGHUP.\n" "#\n" "# TYPE     local (Unix socket), host (TCP), hostssl (TLS only), hostnossl (no TLS)\n" "# METHOD   peer           the client's OS user name (data directory owner: also postgres)\n" "#          scram-sha-256  a password, verified without being sent\n" "#          password       a cleartext password; use only with hostssl\n" "#          cert           a certificate from --client-ca with the role as CN; hostssl only\n" "#          ldap           a cleartext password, checked by LDAP (docs/operations/access.md)\n" "#          trust          no authentication\n" "#          reject         reject the connection\n" "#\n" "# TYPE  DATABASE  USER  ADDRESS        METHOD\n" "local   all       all                  peer\n" "host    all       all   127.0.0.1/32   scram-sha-256\n" "host    all       all   ::1/128        scram-sha-256\n";
+    return "# Client authentication rules. The first line that matches a connection decides its "
+           "method.\n"
+           "# A connection that matches no line is rejected. The file is reloaded on SIGHUP.\n"
+           "#\n"
+           "# TYPE     local (Unix socket), host (TCP), hostssl (TLS only), hostnossl (no TLS)\n"
+           "# METHOD   peer           the client's OS user name (data directory owner: also "
+           "postgres)\n"
+           "#          scram-sha-256  a password, verified without being sent\n"
+           "#          password       a cleartext password; use only with hostssl\n"
+           "#          cert           a certificate from --client-ca with the role as CN; hostssl "
+           "only\n"
+           "#          ldap           a cleartext password, checked by LDAP "
+           "(docs/operations/access.md)\n"
+           "#          trust          no authentication\n"
+           "#          reject         reject the connection\n"
+           "#\n"
+           "# TYPE  DATABASE  USER  ADDRESS        METHOD\n"
+           "local   all       all                  peer\n"
+           "host    all       all   127.0.0.1/32   scram-sha-256\n"
+           "host    all       all   ::1/128        scram-sha-256\n";
 }
 
 }  // namespace aerolith

@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-constexpr timeval kLdapPatience{10, 0};
+constexpr timeval kLdapTimeout{10, 0};
 
 struct Unbind {
     void operator()(LDAP* directory) const { ldap_unbind_ext(directory, nullptr, nullptr); }
@@ -32,8 +32,8 @@ Result<Directory> connect_to(const LdapOptions& options) {
     Directory directory(opened);
     const int version = LDAP_VERSION3;
     ldap_set_option(opened, LDAP_OPT_PROTOCOL_VERSION, &version);
-    ldap_set_option(opened, LDAP_OPT_NETWORK_TIMEOUT, &kLdapPatience);
-    ldap_set_option(opened, LDAP_OPT_TIMEOUT, &kLdapPatience);
+    ldap_set_option(opened, LDAP_OPT_NETWORK_TIMEOUT, &kLdapTimeout);
+    ldap_set_option(opened, LDAP_OPT_TIMEOUT, &kLdapTimeout);
     ldap_set_option(opened, LDAP_OPT_REFERRALS, LDAP_OPT_OFF);
     if (options.tls == "1")
         TRY(checked(ldap_start_tls_s(opened, nullptr, nullptr),

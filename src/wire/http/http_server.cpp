@@ -17,8 +17,8 @@ namespace {
 namespace http = boost::beast::http;
 using Tcp = boost::asio::ip::tcp;
 
-constexpr std::chrono::seconds kHttpPatience{10};
-constexpr long kMostHttpConnections = 64;
+constexpr std::chrono::seconds kHttpTimeout{10};
+constexpr long kMaxHttpConnections = 64;
 
 /// Accepts Host values such as "localhost:9433", "127.0.0.1" and "[::1]:9433". HTTP/1.0 requests may have none.
 bool names_this_machine(std::string_view host) {
@@ -83,14 +83,14 @@ class BeastServer final : public HttpServer {
                 pause_.expires_after(std::chrono::milliseconds(100));
                 return pause_.async_wait([this](boost::system::error_code) { accept(); });
             }
-            if (places_.use_count() <= kMostHttpConnections)
+            if (places_.use_count() <= kMaxHttpConnections)
                 read(std::make_shared<Exchange>(std::move(socket), places_));
             accept();
         });
     }
 
     void read(const ExchangePtr& exchange) {
-        exchange->stream.expires_after(kHttpPatience);
+        exchange->stream.expires_after(kHttpTimeout);
         http::async_read(exchange->stream, exchange->buffer, exchange->request,
                          [this, exchange](boost::system::error_code failure, std::size_t) {
                              if (!failure) route(exchange);
@@ -100,7 +100,9 @@ class BeastServer final : public HttpServer {
     void route(const ExchangePtr& exchange) {
         const auto& request = exchange->request;
         if (is_local_ && !names_this_machine(request[http::field::host]))
-            return write(exchange, {403, "forbidden: the Host header must be localhost or a loopback address\n"});
+            return write(
+                exchange,
+                {403, "forbidden: the Host header must be localhost or a loopback address\n"});
         if (request.method() != http::verb::get && request.method() != http::verb::head)
             return write(exchange, {405, "method not allowed: only GET and HEAD are supported\n"});
         const std::string_view target = request.target();
@@ -109,22 +111,23 @@ class BeastServer final : public HttpServer {
         if (found == routes_.end()) return write(exchange, {404, "not found\n"});
         if (!found->waits) return write(exchange, answer_of(*found, *exchange));
         boost::asio::post(waiting_routes_, [this, exchange = exchange, found]() mutable {
-            HttpAnswer made = answer_of(*found, *exchange);
+            HttpResponse made = answer_of(*found, *exchange);
             boost::asio::post(loop_, [exchange = std::move(exchange), answer = std::move(made)] {
                 write(exchange, answer);
             });
         });
     }
 
-    static HttpAnswer answer_of(const HttpRoute& route, const Exchange& exchange) {
+    static HttpResponse answer_of(const HttpRoute& route, const Exchange& exchange) {
         bool threw = false;
-        Result<HttpAnswer> answer = guarded(threw, [&]() -> Result<HttpAnswer> {
+        Result<HttpResponse> answer = guarded(threw, [&]() -> Result<HttpResponse> {
             return route.answer(login_of(exchange.request[http::field::authorization]));
         });
-        return answer.ok() ? std::move(*answer) : HttpAnswer{500, answer.error().message() + "\n"};
+        return answer.ok() ? std::move(*answer)
+                           : HttpResponse{500, answer.error().message() + "\n"};
     }
 
-    static void write(const ExchangePtr& exchange, HttpAnswer answer) {
+    static void write(const ExchangePtr& exchange, HttpResponse answer) {
         auto& response = exchange->response;
         response.result(answer.status);
         response.keep_alive(false);
@@ -137,7 +140,7 @@ class BeastServer final : public HttpServer {
         response.content_length(answer.body.size());
         if (exchange->request.method() != http::verb::head)
             response.body() = std::move(answer.body);
-        exchange->stream.expires_after(kHttpPatience);
+        exchange->stream.expires_after(kHttpTimeout);
         http::async_write(exchange->stream, response,
                           [exchange](boost::system::error_code, std::size_t) {});
     }

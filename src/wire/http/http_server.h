@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-struct HttpAnswer {
+struct HttpResponse {
     unsigned status = 200;
     std::string body;
     std::string_view content_type = "text/plain; charset=utf-8";
@@ -23,7 +23,7 @@ struct HttpLogin {
 struct HttpRoute {
     std::string_view path;
     /// The request handler. Returning status 401 asks the client for Basic authentication.
-    std::function<HttpAnswer(const HttpLogin&)> answer;
+    std::function<HttpResponse(const HttpLogin&)> answer;
     /// Set if the handler may block for seconds. Such handlers run one at a time on a separate thread.
     bool waits = false;
 };

@@ -103,7 +103,7 @@ class Connection final : public Channel,
     const std::int64_t accepted_nanos_;
 
     std::vector<char> incoming_;  // received, not yet passed to the fiber
-    std::string sending_;  // queued, not yet fully written to the socket
+    std::string sending_;         // queued, not yet fully written to the socket
     std::size_t sent_ = 0;
     bool reading_ = false;
     bool read_paused_ = false;
@@ -111,7 +111,7 @@ class Connection final : public Channel,
     bool send_scheduled_ = false;
     bool closed_ = false;  // no more input will arrive
     bool finished_ = false;
-    bool said_goodbye_ = false;
+    bool sent_terminate_ = false;
     bool idle_expired_ = false;
     bool login_expired_ = false;
     Event* input_event_ = nullptr;

@@ -1,10 +1,10 @@
 #include <boost/asio/post.hpp>
 
+#include "common/fast_paths.h"
 #include "common/statement_boundary.h"
 #include "common/wait_event.h"
 #include "runtime/fiber.h"
 #include "wire/net/connection.h"
-#include "common/fast_paths.h"
 
 namespace aerolith {
 
@@ -13,7 +13,7 @@ namespace {
 /// Buffers larger than this are freed when the connection becomes idle.
 constexpr std::size_t kIdleBuffer = 2048;
 /// The Terminate message. A stream that ends after it was closed deliberately.
-constexpr std::string_view kGoodbye("X\0\0\0\4", 5);
+constexpr std::string_view kTerminateBytes("X\0\0\0\4", 5);
 
 }  // namespace
 
@@ -44,8 +44,8 @@ void Connection::take_input() {
 /// A client that has the thread to itself will probably send more soon, and polling its socket has lower latency than
 /// the event loop.
 void Connection::await_input() {
-    const bool is_expected =
-        is_enabled(FastPath::kDirectRead) && thread_.has_one_client() && !fiber_running_ && !reading_ && !closed_ && incoming_.empty();
+    const bool is_expected = is_enabled(FastPath::kDirectRead) && thread_.has_one_client() &&
+                             !fiber_running_ && !reading_ && !closed_ && incoming_.empty();
     const auto has_come = [this] {
         read_paused_ = read_available();
         return !incoming_.empty() || closed_;
@@ -70,7 +70,7 @@ bool Connection::read_available() {
         if (result.status == IoStatus::kWantWrite) arm_write();
         if (result.status != IoStatus::kDone) return false;
         incoming_.insert(incoming_.end(), scratch.data(), scratch.data() + result.bytes);
-        said_goodbye_ = std::string_view(scratch.data(), result.bytes).ends_with(kGoodbye);
+        sent_terminate_ = std::string_view(scratch.data(), result.bytes).ends_with(kTerminateBytes);
         if (!transport_.tls() && result.bytes < scratch.size()) return false;
     }
     return true;
@@ -94,7 +94,7 @@ void Connection::dispatch_input() {
 
 /// Cancels the running statement, because the client that would receive its result has disconnected.
 void Connection::notice_closed() {
-    if (session_ && !said_goodbye_) session_->cancel_token().cancel(CancelReason::kAdministrator);
+    if (session_ && !sent_terminate_) session_->cancel_token().cancel(CancelReason::kAdministrator);
     if (output_event_) output_event_->set();
 }
 

@@ -39,7 +39,7 @@ void Connection::lose_peer() {
     sent_ = 0;
     if (fiber_running_) {
         if (input_event_) input_event_->set();
-        said_goodbye_ = false;
+        sent_terminate_ = false;
         notice_closed();
     } else {
         thread_.post([self = shared_from_this()] { self->dispatch_input(); });

@@ -157,7 +157,7 @@ Status DocumentSession::search() {
     const auto members = std::span(kMembers).subspan(world_.random.below(std::size(kMembers)));
     TermQuery query = needs_all ? TermQuery::all_rows() : TermQuery::no_rows();
     for (const auto& [key, values] : members) {
-        TermQuery term = has_json_scalar(json_place_below(kJsonRoot, key), JsonKind::kNumber,
+        TermQuery term = has_json_scalar(json_child_path_hash(kJsonRoot, key), JsonKind::kNumber,
                                          std::to_string(like % values));
         needs_all ? query.require(std::move(term)) : query.allow(std::move(term));
     }

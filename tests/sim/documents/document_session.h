@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/inverted/pending_folder.h"
+#include "executor/inverted/pending_list_merger.h"
 #include "executor/parallel/restricted_eval.h"
 #include "runtime/random.h"
 
@@ -14,7 +14,7 @@ RelationPtr document_table(Oid key_type);
 struct DocumentWorld {
     RelationPtr table;
     TransactionManager& transactions;
-    PendingFolder& folder;
+    PendingListMerger& folder;
     RowIdSource& row_ids;
     TempSpace& temp;
     Random& random;

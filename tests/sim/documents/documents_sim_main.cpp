@@ -82,12 +82,13 @@ class DocumentStory final : RowIdSource {
         finish();
         TempDirectory directory(*disk_, "/tmp");
         TempSpace temp(directory);
-        auto folder = std::make_unique<PendingFolder>(
-            PendingFolder::Node{node->transactions(), *this, temp,
-                                [this](Oid) { return Result<CatalogPtr>(CatalogPtr(catalog_)); }},
-            PendingFolder::Pace{10, 20 + random_.below(60), std::chrono::milliseconds(40)},
+        auto folder = std::make_unique<PendingListMerger>(
+            PendingListMerger::Node{
+                node->transactions(), *this, temp,
+                [this](Oid) { return Result<CatalogPtr>(CatalogPtr(catalog_)); }},
+            PendingListMerger::Pace{10, 20 + random_.below(60), std::chrono::milliseconds(40)},
             runtime);
-        folder->close_left_lists(kInvalidOid, *catalog_);
+        folder->close_leftover_lists(kInvalidOid, *catalog_);
         DocumentWorld world{table_, node->transactions(), *folder, *this, temp, random_};
         has_crashed_ = false;
         std::vector<std::unique_ptr<SessionSlot>> slots;

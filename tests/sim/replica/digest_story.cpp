@@ -8,7 +8,7 @@ namespace aerolith::sim {
 namespace {
 
 constexpr std::uint64_t kDigestKeys = 40;
-constexpr std::uint64_t kMostShards = 8;
+constexpr std::uint64_t kMaxShards = 8;
 constexpr std::uint64_t kRoundMillis = 20'000;
 
 std::string row_key(std::uint64_t number) {
@@ -80,7 +80,7 @@ DigestOptions DigestStory::options_for(RaftNode id) {
     options.bucket_bytes = 100;
     options.leadership = [made] { return made->replica().leadership(); };
     options.jury = [made] {
-        return DigestJury{made->replica().replication(), made->replica().status().configuration};
+        return DigestQuorum{made->replica().replication(), made->replica().status().configuration};
     };
     options.shards = [made] { return stored_shards(made->store()); };
     options.report = [this](Severity, const std::string& text) {
@@ -100,11 +100,11 @@ std::unique_ptr<ReplicaNode> DigestStory::make_node(RaftNode id) {
         std::make_unique<Node>(id, id == 1, clock_, scheduler_, random_, network_, fetch_for(id));
     node->kept_bytes = plain->kept_bytes;
     node->replication = plain->replication;
-    node->rest_after = plain->rest_after;
+    node->quiesce_after = plain->quiesce_after;
     node->others = plain->others;
     auto peers = std::make_shared<Peers>(*this, id);
     node->configure = [this, id, peers, made = node.get()](RaftReplica& replica) {
-        if (replica.group() != kLocalGroup) return;
+        if (replica.group() != kSystemGroup) return;
         DigestOptions options = options_for(id);
         options.network = peers.get();
         made->make_service(std::move(options), {clock_, random_, made->disk(), scheduler_});
@@ -150,11 +150,11 @@ void DigestStory::write_rows(ReplicaNode& node) {
 
 void DigestStory::split(ReplicaNode& node) {
     std::vector<Shard> shards = stored_shards(node.store());
-    if (shards.size() >= kMostShards) return;
+    if (shards.size() >= kMaxShards) return;
     const std::string key = row_key(random_.below(kDigestKeys));
     const std::size_t at = shard_at(shards, key);
     if (shards[at].start == key) return;
-    Shard upper{{++last_shard_}, kLocalGroup, key, shards[at].end};
+    Shard upper{{++last_shard_}, kSystemGroup, key, shards[at].end};
     shards[at].end = key;
     shards.insert(shards.begin() + static_cast<std::ptrdiff_t>(at) + 1, std::move(upper));
     node.replica().propose(encode_entry(SetShardMap{ShardMap::encode(shards)}), {},
@@ -191,7 +191,8 @@ std::optional<DigestRound> DigestStory::next_round() {
     const RaftIndex before = newest().index;
     for (std::uint64_t waited = 0; waited < kRoundMillis; waited += 500) {
         ReplicaNode* lead = leader();
-        if (lead && newest().index == before) digest_node(lead->id()).service().ask_for_round();
+        if (lead && newest().index == before)
+            digest_node(lead->id()).service().request_round_async();
         run_for(500);
         DigestRound round = newest();
         if (round.index > before && round.answers.size() == count()) return round;
@@ -223,7 +224,7 @@ void DigestStory::expect_exposed(RaftNode victim, const std::string& key) {
     if (!round) return;
     run_for(1000);
     const RaftReplica& replica = node(victim).replica();
-    const DigestJury jury{replica.replication(), replica.status().configuration};
+    const DigestQuorum jury{replica.replication(), replica.status().configuration};
     for (RaftNode id = 1; id <= count(); ++id) {
         const std::vector<std::size_t> buckets = round->differing_buckets(jury, id);
         if (buckets.size() != (id == victim ? 1 : 0))

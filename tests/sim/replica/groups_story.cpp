@@ -23,7 +23,7 @@ std::vector<Shard> shards(std::uint64_t groups) {
 std::unique_ptr<ReplicaNode> GroupsStory::make_node(RaftNode id) {
     std::unique_ptr<ReplicaNode> node = ReplicaStory::make_node(id);
     node->configure = [this, made = node.get()](RaftReplica& replica) {
-        if (replica.group() != kLocalGroup) return;
+        if (replica.group() != kSystemGroup) return;
         replica.set_on_shard_map([this, made] {
             Status followed = made->groups().follow_stored_map();
             if (!followed.ok()) fail(followed.error().message());
@@ -35,7 +35,7 @@ std::unique_ptr<ReplicaNode> GroupsStory::make_node(RaftNode id) {
 std::uint64_t GroupsStory::last_group(ReplicaNode& node) {
     std::string value;
     const Result<bool> found = node.store().get_state(state_names::kShardMap, value);
-    return found.ok() && *found ? ShardMap::decode(value)->back().group : kLocalGroup;
+    return found.ok() && *found ? ShardMap::decode(value)->back().group : kSystemGroup;
 }
 
 void GroupsStory::propose() {
@@ -46,13 +46,13 @@ void GroupsStory::propose() {
 
 void GroupsStory::propose_group() {
     ReplicaNode* lead = leader();
-    if (!lead || last_group(*lead) >= kMostGroups) return;
+    if (!lead || last_group(*lead) >= kMaxGroups) return;
     const std::string map = ShardMap::encode(shards(last_group(*lead) + 1));
     lead->replica().propose(encode_entry(SetShardMap{map}), {}, [](const Status&) {});
 }
 
 void GroupsStory::propose_part() {
-    const std::uint64_t group = 2 + random_.below(kMostGroups - 1);
+    const std::uint64_t group = 2 + random_.below(kMaxGroups - 1);
     ReplicaNode* node = leader(group);
     if (!node) return;
     const std::uint64_t number = ++last_part_;

@@ -23,7 +23,7 @@ class GroupsStory final : public ReplicaStory {
   private:
     using Part = std::pair<std::uint64_t, std::uint64_t>;  // group, index
 
-    static constexpr std::uint64_t kMostGroups = 6;
+    static constexpr std::uint64_t kMaxGroups = 6;
 
     void propose_group();
     void propose_part();

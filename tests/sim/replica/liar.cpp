@@ -38,12 +38,12 @@ std::string Liar::twist(RaftNode to, std::string bytes, const RaftReplica& hones
     return encode_frame(frame);
 }
 
-void Liar::sign_again(RaftFrame& frame, Statement said) {
-    std::erase_if(frame.statements, [&](const SignedStatement& each) {
+void Liar::sign_again(RaftFrame& frame, Attestation said) {
+    std::erase_if(frame.statements, [&](const SignedAttestation& each) {
         return each.statement.kind == said.kind && each.statement.signer == said.signer &&
                each.statement.index == said.index;
     });
-    frame.statements.push_back(sign_statements(context_, signatures_, {std::move(said)}).front());
+    frame.statements.push_back(sign_attestations(context_, signatures_, {std::move(said)}).front());
     ++told_;
 }
 
@@ -71,8 +71,8 @@ void Liar::twist_message(RaftFrame& frame, RaftMessage& message, const RaftRepli
             if (!append) return;
             append->commit = append->prev_index + append->entries.size();
             for (RaftNode other = 1; other <= 5; ++other) {
-                Statement ack;
-                ack.kind = StatementKind::kAck;
+                Attestation ack;
+                ack.kind = AttestationKind::kAck;
                 ack.signer = other;
                 ack.term = message.term;
                 ack.index = append->commit;
@@ -82,9 +82,9 @@ void Liar::twist_message(RaftFrame& frame, RaftMessage& message, const RaftRepli
             return;
         case Lie::kWrongAck:
             if (!result || result->rejected != 0 || random_.below(2)) return;
-            for (const SignedStatement& each : std::vector(frame.statements)) {
-                Statement said = each.statement;
-                if (said.kind != StatementKind::kAck || said.signer != message.from) continue;
+            for (const SignedAttestation& each : std::vector(frame.statements)) {
+                Attestation said = each.statement;
+                if (said.kind != AttestationKind::kAck || said.signer != message.from) continue;
                 said.head[0] ^= 1;
                 sign_again(frame, std::move(said));
             }
@@ -94,8 +94,8 @@ void Liar::twist_message(RaftFrame& frame, RaftMessage& message, const RaftRepli
             vote->granted = true;
             if (vote->pre_vote) return;
             {
-                Statement said;
-                said.kind = StatementKind::kVote;
+                Attestation said;
+                said.kind = AttestationKind::kVote;
                 said.signer = message.from;
                 said.term = message.term;
                 said.candidate = message.to;
@@ -110,9 +110,9 @@ void Liar::twist_message(RaftFrame& frame, RaftMessage& message, const RaftRepli
             return;
         case Lie::kWithhold:
             if (!append) return;
-            told_ += std::erase_if(frame.statements, [](const SignedStatement& each) {
-                return each.statement.kind == StatementKind::kAck ||
-                       each.statement.kind == StatementKind::kCertAck;
+            told_ += std::erase_if(frame.statements, [](const SignedAttestation& each) {
+                return each.statement.kind == AttestationKind::kAck ||
+                       each.statement.kind == AttestationKind::kCertAck;
             });
             return;
         case Lie::kForgedSnapshot:
@@ -125,18 +125,18 @@ void Liar::twist_message(RaftFrame& frame, RaftMessage& message, const RaftRepli
             ++told_;
             return;
         case Lie::kHideCertificate:
-            for (const SignedStatement& each : std::vector(frame.statements)) {
-                Statement said = each.statement;
-                if (said.kind != StatementKind::kVote || said.signer != message.from) continue;
+            for (const SignedAttestation& each : std::vector(frame.statements)) {
+                Attestation said = each.statement;
+                if (said.kind != AttestationKind::kVote || said.signer != message.from) continue;
                 said.certified_term = said.certified_index = 0;
                 sign_again(frame, std::move(said));
             }
             return;
         case Lie::kEarlyConfirm:
-            for (const SignedStatement& each : std::vector(frame.statements)) {
-                Statement said = each.statement;
-                if (said.kind != StatementKind::kAck || said.signer != message.from) continue;
-                said.kind = StatementKind::kCertAck;
+            for (const SignedAttestation& each : std::vector(frame.statements)) {
+                Attestation said = each.statement;
+                if (said.kind != AttestationKind::kAck || said.signer != message.from) continue;
+                said.kind = AttestationKind::kCertAck;
                 sign_again(frame, std::move(said));
             }
             return;
@@ -173,7 +173,7 @@ void Liar::twist_backing(RaftFrame& frame) {
             for (Certificate& each : backing.certificates) {
                 if (random_.below(2)) continue;
                 each.head[0] ^= 1;
-                for (SignedStatement& said : each.statements) said.statement.head[0] ^= 1;
+                for (SignedAttestation& said : each.statements) said.statement.head[0] ^= 1;
                 ++told_;
             }
             if (backing.new_term && random_.below(2)) {
@@ -201,17 +201,17 @@ void Liar::forge_proof(RaftFrame& frame, Backing& backing) {
         proof.statements.clear();
         proof.links.clear();
         install->snapshot.configuration = {{message.from, RaftRole::kVoter}};
-        Statement said;
+        Attestation said;
         said.signer = message.from;
         said.index = proof.index;
         said.head = proof.head;
-        said.kind = StatementKind::kSegment;
+        said.kind = AttestationKind::kSegment;
         said.term = message.term;
         sign_again(frame, said);
-        said.kind = StatementKind::kCertAck;
+        said.kind = AttestationKind::kCertAck;
         said.term = proof.term;
         for (said.signer = 1; said.signer <= 5; ++said.signer)
-            proof.statements.push_back(sign_statements(context_, signatures_, {said}).front());
+            proof.statements.push_back(sign_attestations(context_, signatures_, {said}).front());
     }
 }
 
@@ -231,8 +231,8 @@ void Liar::rewrite(RaftFrame& frame, const RaftReplica& honest) {
     HashChain forged;
     forged.reset(append.prev_index, append.prev_term, *head);
     forged.append(append.prev_index + 1, append.entries);
-    Statement said;
-    said.kind = StatementKind::kSegment;
+    Attestation said;
+    said.kind = AttestationKind::kSegment;
     said.signer = again.from;
     said.term = again.term;
     said.index = forged.last_index();
@@ -260,18 +260,19 @@ void Liar::equivocate(RaftFrame& frame, RaftMessage& message, AppendEntries& app
         last.data = changed(last.data);
     }
     forged_.append(prev + 1, append.entries);
-    Statement said;
-    said.kind = StatementKind::kSegment;
+    Attestation said;
+    said.kind = AttestationKind::kSegment;
     said.signer = message.from;
     said.term = message.term;
     said.index = forged_.last_index();
     said.head = *forged_.head_at(said.index);
-    Statement ack = said;
-    ack.kind = StatementKind::kAck;
+    Attestation ack = said;
+    ack.kind = AttestationKind::kAck;
     sign_again(frame, std::move(said));
     // Together with the victim's own it is a certificate among three.
-    std::erase_if(frame.statements, [&](const SignedStatement& each) {
-        return each.statement.kind == StatementKind::kAck && each.statement.signer == message.from;
+    std::erase_if(frame.statements, [&](const SignedAttestation& each) {
+        return each.statement.kind == AttestationKind::kAck &&
+               each.statement.signer == message.from;
     });
     sign_again(frame, std::move(ack));
     append.commit = forged_.last_index();

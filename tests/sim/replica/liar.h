@@ -54,7 +54,7 @@ class Liar {
     void forge_proof(RaftFrame& frame, Backing& backing);
     /// What it sent before, with another last entry.
     void rewrite(RaftFrame& frame, const RaftReplica& honest);
-    void sign_again(RaftFrame& frame, Statement said);
+    void sign_again(RaftFrame& frame, Attestation said);
 
     Lie lie_;
     Random& random_;

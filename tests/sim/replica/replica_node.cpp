@@ -15,8 +15,9 @@ std::string ReplicaNode::start() {
     auto log = open_segment_log("/log", log_options, *runtime_);
     if (!log.ok()) return log.error().message();
     log_ = std::move(log).value();
-    store_ = std::make_unique<MvccStore>(std::make_unique<MemoryStore>(image_),
-                                         [this] { (void)log_->sync(); }, kRowCacheBytes[(id_ + life_) % std::size(kRowCacheBytes)]);
+    store_ = std::make_unique<MvccStore>(
+        std::make_unique<MemoryStore>(image_), [this] { (void)log_->sync(); },
+        kRowCacheBytes[(id_ + life_) % std::size(kRowCacheBytes)]);
     ReplicaGroupsOptions groups_options;
     RaftReplicaOptions& options = groups_options.replica;
     options.raft.self = id_;
@@ -25,7 +26,7 @@ std::string ReplicaNode::start() {
     options.founder = founder_;
     options.kept_bytes = kept_bytes;
     options.large_bytes = large_bytes;
-    if (needed_behind) groups_options.needed_behind = needed_behind;
+    if (retain_after) groups_options.retain_after = retain_after;
     groups_options.may_lose_rows = may_lose_rows;
     groups_options.placement = placement();
     groups_options.before_install = before_install;
@@ -38,8 +39,8 @@ std::string ReplicaNode::start() {
     groups_options.configure = configure;
     groups_options.on_map = on_map;
     if (on_map) on_map(ShardMap::initial());
-    options.rest_after = rest_after;
-    groups_options.system_rests = true;
+    options.quiesce_after = quiesce_after;
+    groups_options.system_quiesces = true;
     auto groups = std::make_unique<ReplicaGroups>(
         std::move(groups_options), *store_, *log_, *runtime_,
         [this](RaftNode to, std::string message) {
@@ -83,7 +84,7 @@ void ReplicaNode::flush() {
 std::string ReplicaNode::twisted(RaftNode to, std::string_view message) {
     std::string result;
     (void)for_each_group_frame(message, [&](std::uint64_t group, std::string_view frame) {
-        const bool lies = group == kLocalGroup;
+        const bool lies = group == kSystemGroup;
         append_group_frame(result, group,
                            lies ? twist(to, std::string(frame), replica()) : std::string(frame));
     });

@@ -47,13 +47,13 @@ class ReplicaNode {
     /// What a member that lies sends instead of a frame.
     std::function<std::string(RaftNode to, std::string frame, const RaftReplica& honest)> twist;
     /// See RaftReplicaOptions; the first group rests, too.
-    RaftMillis rest_after = 0;
+    RaftMillis quiesce_after = 0;
     /// Gives each replica what it needs before it begins.
     std::function<void(RaftReplica&)> configure;
     /// The other nodes.
     std::function<std::vector<RaftNode>()> others = [] { return std::vector<RaftNode>(); };
     /// See ReplicaGroupsOptions.
-    std::function<RaftIndex(std::uint64_t group)> needed_behind;
+    std::function<RaftIndex(std::uint64_t group)> retain_after;
     std::function<Status(RaftNode, RaftIndex)> may_lose_rows = [](RaftNode, RaftIndex) {
         return Status();
     };

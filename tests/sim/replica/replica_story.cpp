@@ -12,7 +12,7 @@ constexpr std::uint64_t kRecoveryMillis = 30'000;
 constexpr std::uint64_t kRestMillis = 3'000;
 constexpr std::uint64_t kKeys = 10;
 constexpr std::uint64_t kChangesOfMode = 100;  // one in so many steps
-constexpr std::int64_t kMostSetOffMicros = 3'600'000'000;
+constexpr std::int64_t kMaxSetOffMicros = 3'600'000'000;
 
 std::string key_of(std::uint64_t id) {
     std::string key = "k";
@@ -36,7 +36,7 @@ std::string describe(const RaftReplica& replica) {
         replica.group(), static_cast<int>(status.state), status.term, status.leader, status.commit,
         status.last_index, replica.applied_index(), members,
         replica.is_suspended() ? " suspended" : "", replica.needs_state() ? " needs state" : "",
-        replica.is_resting() ? " rests" : "");
+        replica.is_quiesced() ? " rests" : "");
 }
 
 std::string entry_of(std::uint64_t id, Timestamp commit) {
@@ -92,7 +92,7 @@ std::unique_ptr<ReplicaNode> ReplicaStory::make_node(RaftNode id) {
                                               fetch_for(id));
     node->kept_bytes = kept_bytes_;
     node->replication = replication_;
-    node->rest_after = rest_after_;
+    node->quiesce_after = rest_after_;
     return node;
 }
 
@@ -169,7 +169,7 @@ void ReplicaStory::judge() {
 void ReplicaStory::rest_and_wake() {
     run_for(rest_after_ + kRestMillis);
     for (auto& node : nodes_) {
-        if (!node->replica().is_resting())
+        if (!node->replica().is_quiesced())
             return fail(fmt::format("node {} never rests:{}", node->id(), where()));
     }
     run_for(kRestMillis);
@@ -228,8 +228,8 @@ void ReplicaStory::disturb() {
         if (ReplicaNode* from = leader())
             from->replica().transfer_leadership(node.id(), [](RaftOutcome) {});
     } else if (choice < 99) {
-        const auto micros = static_cast<std::int64_t>(random_.below(2 * kMostSetOffMicros));
-        clock_.set_wall_off(micros - kMostSetOffMicros);
+        const auto micros = static_cast<std::int64_t>(random_.below(2 * kMaxSetOffMicros));
+        clock_.set_wall_off(micros - kMaxSetOffMicros);
     } else {
         node.disk().set_capacity(random_.below(2) ? UINT64_MAX : node.disk().used());
     }
@@ -302,7 +302,7 @@ void ReplicaStory::grow() {
         if (!node->up()) continue;
         for (const auto& replica : node->groups().all()) {
             ReplicaNode* lead = leader(replica->group());
-            const bool is_about_to = !lead && replica->group() == kLocalGroup &&
+            const bool is_about_to = !lead && replica->group() == kSystemGroup &&
                                      replica->status().state == RaftState::kLeader;
             if (lead == node.get() || is_about_to) grow(*node, *replica);
         }

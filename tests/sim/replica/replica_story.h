@@ -65,7 +65,7 @@ class ReplicaStory {
     std::string where();
     ReplicaNode& node(RaftNode id) { return *nodes_[id - 1]; }
     /// Who has applied whatever was committed before it led.
-    ReplicaNode* leader(std::uint64_t group = kLocalGroup);
+    ReplicaNode* leader(std::uint64_t group = kSystemGroup);
     /// What was acknowledged is there, what was refused is not.
     void check_writes(ReplicaNode& node);
 

@@ -84,12 +84,12 @@ void ListSession::place() {
     const std::string start = ListWorld::key_of(first);
     const std::string end =
         ListWorld::key_of(first + 1 + static_cast<history::Key>(random_.below(ListWorld::kKeys)));
-    PlacementOrder order;
+    PlacementChange order;
     order.spans = {{start, end}};
     order.replicas = static_cast<std::uint32_t>(random_.below(4));
     if (random_.below(2) == 0) order.labels = kRegions[random_.below(3)];
     if (random_.below(3) == 0) {
-        order.kind = PlacementOrder::Kind::kMove;
+        order.kind = PlacementChange::Kind::kMove;
         order.node = 1 + random_.below(3);
         order.to = 1 + random_.below(3);
     }

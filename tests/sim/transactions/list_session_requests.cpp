@@ -147,7 +147,7 @@ void ListSession::ask_unchecked() {
     (void)cluster.sequences().state(kOtherSequence, {});
     (void)cluster.sequences().forget(kOtherSequence);
     const std::string start = numbered_key(kEmptyTable, 0), end = numbered_key(kEmptyTable, 1);
-    PlacementOrder order;
+    PlacementChange order;
     order.spans = {{start, end}};
     (void)node_.place(order, slot_->cancel());
 }

@@ -132,9 +132,9 @@ std::optional<std::string> LyingLeader::invent_reply(RaftNode from, LeaderReques
     if (kind == LeaderRequest::kCommit && tells(LeaderLie::kFalseSuccess)) {
         const auto commit = parse_request<CommitMessage>(request);
         AttestedAnswer answer;
-        encode_statement(answer.attestation,
-                         replica_->attest_commit(commit.head.term, replica_->applied_index(),
-                                                 {from, commit.number}));
+        encode_attestation(answer.attestation,
+                           replica_->attest_commit(commit.head.term, replica_->applied_index(),
+                                                   {from, commit.number}));
         return done_with(visible, answer);
     }
     if (kind == LeaderRequest::kAbandon && tells(LeaderLie::kLateCommit, 4))
@@ -283,7 +283,7 @@ void LyingLeader::propose(std::string entry, ProposeOptions options, Replica::On
         return replica_->propose(std::move(entry), options, std::move(done));
     const Timestamp timestamp = commit_of(entry).value();
     // The parts of a commit that has failed are dropped, and an entry that names them stops all nodes.
-    const bool has_parts = !named_parts(entry).value().empty();
+    const bool has_parts = !referenced_parts(entry).value().empty();
     if (!has_parts && tells(LeaderLie::kLateCommit)) {
         propose_later(std::move(entry), options);
         return done(locks_lost_error());
@@ -309,7 +309,7 @@ void LyingLeader::frame_leader() {
     // Two entries with falling timestamps would convict a leader that proposed them as parts.
     for (const std::uint64_t timestamp : {2u, 1u}) {
         ByteWriter message;
-        message.put(std::uint8_t{1}).put(random_.next()).put(kLocalGroup).put(true);
+        message.put(std::uint8_t{1}).put(random_.next()).put(kSystemGroup).put(true);
         message.bytes().append(
             CheckedCommit{{replica_->self(), 0}, {}, empty_transaction({timestamp})}.entry());
         network_->send(lead.leader, PeerService::kParts, message.take());

@@ -88,7 +88,7 @@ void LyingLeaderStory::give_liar_the_lead() {
     if (!system || clock_.monotonic_nanos() < liar_banned_until_) return;
     for (const std::uint64_t group : system->groups().list()) {
         // A part goes to another node only from a system leader that is honest.
-        if ((group == kLocalGroup) == (liar_.lie() == LeaderLie::kAlterPart)) continue;
+        if ((group == kSystemGroup) == (liar_.lie() == LeaderLie::kAlterPart)) continue;
         ReplicaNode* lead = leader(group);
         if (lead && lead->id() != liar_node_)
             lead->groups().find(group)->transfer_leadership(liar_node_, [](RaftOutcome) {});

@@ -110,7 +110,7 @@ void TransactionNode::stopping() {
 }
 
 void TransactionNode::start_rows() {
-    RowUpkeepHost host{*rows_->sources(), store(), rows_->board(), clock_};
+    RowReplicatorHost host{*rows_->sources(), store(), rows_->board(), clock_};
     host.hold = [this] { return replica().hold_to_write(); };
     host.durable = [this] { return groups().durable(); };
     host.applied = [this] { return replica().applied_index(); };
@@ -125,7 +125,7 @@ void TransactionNode::start_rows() {
             nodes.push_back(member.id);
         return nodes;
     };
-    host.order = [this](const PlacementOrder& order, CancelToken& cancel) {
+    host.order = [this](const PlacementChange& order, CancelToken& cancel) {
         return cluster_->place_rows(order, cancel);
     };
     rows_->start(scheduler_, std::move(host));

@@ -26,7 +26,7 @@ class TransactionNode final : public ReplicaNode {
           peers_(peers),
           start_clients_(std::move(clients)) {
         on_map = [this](const std::vector<Shard>& map) { map_.replace(map); };
-        needed_behind = [this](std::uint64_t group) { return rows_->log_needed_behind(group); };
+        retain_after = [this](std::uint64_t group) { return rows_->log_needed_behind(group); };
         may_lose_rows = [this](RaftNode node, RaftIndex applied) {
             return rows_->may_lose_rows(node, applied);
         };
@@ -40,7 +40,7 @@ class TransactionNode final : public ReplicaNode {
             return &rows_->placement();
         };
         configure = [this](RaftReplica& replica) {
-            if (replica.group() == kLocalGroup) replica.set_placement(&rows_->placement());
+            if (replica.group() == kSystemGroup) replica.set_placement(&rows_->placement());
             replica.set_on_shard_map([this] {
                 if (up()) (void)groups().follow_stored_map();
             });
@@ -64,7 +64,7 @@ class TransactionNode final : public ReplicaNode {
         return cluster_->place_shards({&start, 1}, cancel);
     }
     /// Has the leader change who has which rows.
-    Status place(const PlacementOrder& order, CancelToken& cancel) {
+    Status place(const PlacementChange& order, CancelToken& cancel) {
         return cluster_->place_rows(order, cancel);
     }
     /// One step nearer to a group, which this node leads, whose log is where it is needed.

@@ -53,7 +53,7 @@ void TransactionStory::grow(ReplicaNode& node, RaftReplica& replica) {
 /// Who has the log of a group has applied it; the first one's have all nodes.
 bool TransactionStory::is_together(RaftReplica& leader) {
     const RaftConfiguration members = leader.status().configuration;
-    if (leader.group() == kLocalGroup && count_voters(members) != count()) return false;
+    if (leader.group() == kSystemGroup && count_voters(members) != count()) return false;
     for (RaftNode id = 1; id <= count(); ++id) {
         if (!is_believed(id)) continue;
         const auto replica = node(id).groups().find(leader.group());

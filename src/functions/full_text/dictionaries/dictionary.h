@@ -13,9 +13,9 @@ namespace aerolith::fts {
 /// A lexeme that a dictionary produces for a word.
 struct Stem {
     std::string text;
-    int variant = 0;  ///< Stems with the same variant form one interpretation of the word.
+    int variant = 0;         ///< Stems with the same variant form one interpretation of the word.
     bool is_prefix = false;  ///< matches as a prefix in queries
-    bool follows = false;  ///< takes the next position
+    bool follows = false;    ///< takes the next position
 };
 /// The lexemes of a word. Empty for a stop word.
 using Stems = boost::container::small_vector<Stem, 1>;
@@ -26,9 +26,9 @@ void append_stems(const Stems& stems, std::string& out);
 /// Supplies the words that follow the current one to a dictionary that matches phrases.
 class FollowingWords {
   public:
-    enum class Next : std::uint8_t { kWord, kEnd, kOfAnotherDictionary };
+    enum class Next : std::uint8_t { kWord, kEnd, kOtherDictionary };
     virtual ~FollowingWords() = default;
-    /// Stores the next word in `word` and returns kWord. Returns kEnd at the end of the text, and kOfAnotherDictionary
+    /// Stores the next word in `word` and returns kWord. Returns kEnd at the end of the text, and kOtherDictionary
     /// if the next token is not mapped to this dictionary.
     virtual Next next(std::string_view& word) = 0;
 };

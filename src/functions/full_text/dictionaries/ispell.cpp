@@ -7,7 +7,7 @@
 namespace aerolith::fts {
 namespace {
 
-constexpr std::size_t kMostVariants = 1024;
+constexpr std::size_t kMaxVariants = 1024;
 
 /// Enumerates the ways to split a compound word. It must find the same splits as PostgreSQL in the same order, so that
 /// searches on restored dumps give the same results. Each branch takes the shortest fitting word as its next part, and
@@ -28,13 +28,13 @@ class CompoundSplitter {
   private:
     struct Way {
         Parts& parts;
-        std::size_t start;  // start of the current part
+        std::size_t start;         // start of the current part
         std::size_t shortest_end;  // minimum end offset of the current part
         std::vector<bool> has_joint_before;
     };
 
     Status follow(Parts parts, std::size_t start, std::size_t at, std::size_t shortest_end) {
-        if (ways_.size() >= kMostVariants) return {};
+        if (ways_.size() >= kMaxVariants) return {};
         Way way{ways_.emplace_back(std::move(parts)), start, shortest_end,
                 std::vector<bool>(word_.size() + 1)};
         for (bool may_be_word = true; at < word_.size(); ++at) {
@@ -58,7 +58,7 @@ class CompoundSplitter {
     /// If `is_here` is set, the linking affix must begin at `at`. Otherwise it may begin anywhere from `at` on.
     Status try_joints(Way& way, std::size_t at, bool is_here) {
         const std::string_view rest = word_.substr(at);
-        for (const Affix* joint : lexicon_.joints()) {
+        for (const Affix* joint : lexicon_.linking_affixes()) {
             const std::size_t found = rest.find(joint->add);
             if (rest.size() <= joint->add.size() || (is_here ? found != 0 : found == rest.npos))
                 continue;
@@ -105,7 +105,7 @@ struct IspellDictionary final : Dictionary {
             }
         }
         if (stems.empty()) return std::optional<Stems>();
-        if (stems.size() >= kMostVariants) stems.resize(kMostVariants - 1);
+        if (stems.size() >= kMaxVariants) stems.resize(kMaxVariants - 1);
         auto is_stop_word = [&](const Stem& stem) { return stop_words.contains(stem.text); };
         stems.erase(std::remove_if(stems.begin(), stems.end(), is_stop_word), stems.end());
         return std::optional(std::move(stems));

@@ -7,7 +7,7 @@
 namespace aerolith::fts {
 namespace {
 
-bool may_stand(const Affix& affix, unsigned place) {
+bool is_allowed_at(const Affix& affix, unsigned place) {
     if (place == 0) return !(affix.use & kOnlyInCompounds);
     if (affix.use & kForbiddenInCompounds) return false;
     const bool is_outside = place == (affix.is_suffix ? kAtEnd : kAtBeginning);
@@ -106,7 +106,7 @@ Status Lexicon::strip(std::string_view form, bool at_end, unsigned place, EvalCo
         const auto found = affixes.find(form.substr(at_end ? rest : 0, size));
         if (found == affixes.end()) continue;
         for (const Affix* affix : found->second) {
-            if (!may_stand(*affix, place)) continue;
+            if (!is_allowed_at(*affix, place)) continue;
             const std::string word = at_end ? std::string(form.substr(0, rest)) + affix->strip
                                             : affix->strip + std::string(form.substr(size));
             if (TRY(affix->fits(word, context))) TRY(each(*affix, word));

@@ -24,7 +24,7 @@ class Lexicon {
     /// Returns whether `text` is a proper prefix of a word in the lexicon.
     bool begins_longer_word(std::string_view text) const;
     /// Returns the linking affixes, which may appear between the parts of a compound word.
-    const std::vector<const Affix*>& joints() const { return joints_; }
+    const std::vector<const Affix*>& linking_affixes() const { return joints_; }
 
   private:
     struct Word {

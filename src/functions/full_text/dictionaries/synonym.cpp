@@ -8,7 +8,7 @@ namespace {
 
 struct SynonymDictionary final : Dictionary {
     std::string folded(std::string_view word) const {
-        return minds_case ? std::string(word) : in_lower_case(word);
+        return case_sensitive ? std::string(word) : in_lower_case(word);
     }
     Result<std::optional<Stems>> lexize(std::string_view word, EvalContext&) const override {
         const auto found = synonyms.find(folded(word));
@@ -16,13 +16,13 @@ struct SynonymDictionary final : Dictionary {
         return std::optional(Stems{found->second});
     }
 
-    bool minds_case = false;
+    bool case_sensitive = false;
     std::unordered_map<std::string, Stem> synonyms;
 };
 
 Result<DictionaryPtr> make_synonym(const DictionaryParts& parts) {
     auto dictionary = std::make_shared<SynonymDictionary>();
-    dictionary->minds_case = TRY(parts.truth("casesensitive", false));
+    dictionary->case_sensitive = TRY(parts.truth("casesensitive", false));
     for (std::string_view line : parts.lines("syn")) {
         const std::vector<std::string_view> words = fields_of(line);
         if (words.size() < 2) continue;

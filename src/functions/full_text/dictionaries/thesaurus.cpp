@@ -80,7 +80,7 @@ class Thesaurus final : public Dictionary {
             const auto next = open.empty() ? FollowingWords::Next::kEnd : following.next(word);
             if (next == FollowingWords::Next::kEnd) return best;
             // In this case PostgreSQL discards any shorter phrase that has already matched.
-            if (next == FollowingWords::Next::kOfAnotherDictionary) return std::optional<Stems>();
+            if (next == FollowingWords::Next::kOtherDictionary) return std::optional<Stems>();
         }
     }
 

@@ -51,14 +51,15 @@ PathOutcome PathEvaluator::binary(const PathStep& step, const PathItem& item, Pa
         return outcome;
     for (auto [items, side] : {std::pair(&left, "left"), std::pair(&right, "right")}) {
         if (is_one_number(*items)) continue;
-        return complain(error(SqlState::kSingletonSqlJsonItemRequired,
-                              "{} operand of jsonpath operator {} is not a single numeric value",
-                              side, sign_of(step.kind)));
+        return report_error(
+            error(SqlState::kSingletonSqlJsonItemRequired,
+                  "{} operand of jsonpath operator {} is not a single numeric value", side,
+                  sign_of(step.kind)));
     }
     Result<Numeric> result =
         calculate(step.kind, jsonb_number(left[0].json()), jsonb_number(right[0].json()));
-    if (!result.ok()) return complain(result.take_error());
-    return go_on_with_text(step, JsonKind::kNumber, numeric_text(*result), found);
+    if (!result.ok()) return report_error(result.take_error());
+    return continue_with_scalar(step, JsonKind::kNumber, numeric_text(*result), found);
 }
 
 PathOutcome PathEvaluator::unary(const PathStep& step, const PathItem& item, PathSequence* found) {
@@ -69,15 +70,17 @@ PathOutcome PathEvaluator::unary(const PathStep& step, const PathItem& item, Pat
     for (const PathItem& value : items) {
         if (!value.is(JsonKind::kNumber)) {
             if (!step.next && !found) continue;
-            return complain(error(SqlState::kSqlJsonNumberNotFound,
-                                  "operand of unary jsonpath operator {} is not a numeric value",
-                                  sign_of(step.kind)));
+            return report_error(
+                error(SqlState::kSqlJsonNumberNotFound,
+                      "operand of unary jsonpath operator {} is not a numeric value",
+                      sign_of(step.kind)));
         }
         PathOutcome outcome =
             step.kind == Kind::kPlus
-                ? go_on(step, value, found)
-                : go_on_with_text(step, JsonKind::kNumber,
-                                  numeric_text(negate_numeric(jsonb_number(value.json()))), found);
+                ? continue_after(step, value, found)
+                : continue_with_scalar(step, JsonKind::kNumber,
+                                       numeric_text(negate_numeric(jsonb_number(value.json()))),
+                                       found);
         if (is_bad(outcome)) return outcome;
         if (outcome == kFound) result = kFound;
         if (result == kFound && !found) return kFound;

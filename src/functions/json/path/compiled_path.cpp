@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kMostCached = 32;
+constexpr std::size_t kMaxCached = 32;
 
 std::string literal(JsonKind kind, std::string_view text = {}) {
     std::string bytes(1, static_cast<char>(kind));
@@ -89,7 +89,7 @@ struct Cached {
     for (PathStep& step : path->steps) step.is_plain = is_plain(step, path->steps);
     for (PathStep& step : path->steps) step.is_test = is_test(step, path->steps);
     cache.push_front({std::string(bytes), path});
-    if (cache.size() > kMostCached) cache.pop_back();
+    if (cache.size() > kMaxCached) cache.pop_back();
     return std::shared_ptr<const CompiledPath>(path);
 }
 

@@ -157,8 +157,8 @@ PathOutcome PathEvaluator::operand(std::uint32_t number, const PathItem& item, b
 }
 
 PathTruth PathEvaluator::compare(Kind kind, const PathItem& left, const PathItem& right) {
-    if (left.is_moment() && right.is_moment()) {
-        auto order = compare_moments(left.moment, right.moment, zones());
+    if (left.is_datetime() && right.is_datetime()) {
+        auto order = compare_path_datetimes(left.moment, right.moment, zones());
         if (!order.ok()) {
             fail(order.take_error());
             return kBroken;
@@ -169,7 +169,7 @@ PathTruth PathEvaluator::compare(Kind kind, const PathItem& left, const PathItem
         bool both = left.is(JsonKind::kNull) && right.is(JsonKind::kNull);
         return to_truth(both ? fits(kind, 0) : kind == Kind::kNotEqual);
     }
-    if (left.is_moment() || right.is_moment()) return kUnknown;
+    if (left.is_datetime() || right.is_datetime()) return kUnknown;
     JsonbView l = left.json(), r = right.json();
     auto is_boolean = [](JsonbView value) {
         return value.kind() == JsonKind::kTrue || value.kind() == JsonKind::kFalse;

@@ -54,7 +54,7 @@ PathOutcome PathEvaluator::fail(Error error) {
     error_ = std::move(error);
     return kFailed;
 }
-PathOutcome PathEvaluator::complain(Error error) {
+PathOutcome PathEvaluator::report_error(Error error) {
     return reports_errors_ ? fail(std::move(error)) : kError;
 }
 
@@ -65,13 +65,13 @@ bool PathEvaluator::check_limits() {
     return true;
 }
 
-PathOutcome PathEvaluator::go_on_with_text(const PathStep& step, JsonKind kind,
-                                           std::string_view text, PathSequence* found) {
+PathOutcome PathEvaluator::continue_with_scalar(const PathStep& step, JsonKind kind,
+                                                std::string_view text, PathSequence* found) {
     if (!step.next && !found) return kFound;
     char* bytes = static_cast<char*>(made_.allocate(text.size() + 1, 1));
     bytes[0] = static_cast<char>(kind);
     std::ranges::copy(text, bytes + 1);
-    return go_on(step, JsonbView({bytes, text.size() + 1}), found);
+    return continue_after(step, JsonbView({bytes, text.size() + 1}), found);
 }
 
 PathOutcome PathEvaluator::walk(std::uint32_t number, const PathItem& start, PathSequence* found,
@@ -81,7 +81,7 @@ PathOutcome PathEvaluator::walk(std::uint32_t number, const PathItem& start, Pat
         if (must_stop()) return kFailed;
         const PathStep& step = path_.steps[number];
         auto misfit = [&](SqlState state, std::string_view message) {
-            return ignores_structure_ ? kNothing : complain(Error(state, std::string(message)));
+            return ignores_structure_ ? kNothing : report_error(Error(state, std::string(message)));
         };
         bool is_array = item.is(JsonKind::kArray);
         switch (step.kind) {
@@ -94,8 +94,9 @@ PathOutcome PathEvaluator::walk(std::uint32_t number, const PathItem& start, Pat
                 std::optional<JsonbView> member = item.json().find(std::string_view(step.text));
                 if (!member) {
                     if (ignores_structure_) return kNothing;
-                    return complain(error(SqlState::kSqlJsonMemberNotFound,
-                                          "JSON object does not contain key \"{}\"", step.text));
+                    return report_error(error(SqlState::kSqlJsonMemberNotFound,
+                                              "JSON object does not contain key \"{}\"",
+                                              step.text));
                 }
                 item = *member;
                 break;
@@ -140,8 +141,8 @@ PathOutcome PathEvaluator::walk(std::uint32_t number, const PathItem& start, Pat
                     return walk_elements(number, item.json(), found, false);
                 return step.method->apply(*this, step, item, found);
             case Kind::kLast:
-                return go_on_with_text(step, JsonKind::kNumber, std::to_string(array_size_ - 1),
-                                       found);
+                return continue_with_scalar(step, JsonKind::kNumber,
+                                            std::to_string(array_size_ - 1), found);
             case Kind::kNull:
             case Kind::kTrue:
             case Kind::kFalse:
@@ -166,7 +167,7 @@ PathOutcome PathEvaluator::walk(std::uint32_t number, const PathItem& start, Pat
                 JsonKind kind = truth == kTrue    ? JsonKind::kTrue
                                 : truth == kFalse ? JsonKind::kFalse
                                                   : JsonKind::kNull;
-                return go_on_with_text(step, kind, {}, found);
+                return continue_with_scalar(step, kind, {}, found);
             }
         }
         number = step.next;
@@ -233,14 +234,14 @@ PathOutcome PathEvaluator::elements(const PathStep& step, const PathItem& item,
                 return outcome;
         }
         if (!ignores_structure_ && (from < 0 || from > to || to >= size)) {
-            return complain(Error(SqlState::kInvalidSqlJsonSubscript,
-                                  "jsonpath array subscript is out of bounds"));
+            return report_error(Error(SqlState::kInvalidSqlJsonSubscript,
+                                      "jsonpath array subscript is out of bounds"));
         }
         for (std::int64_t at = std::max<std::int64_t>(from, 0); at <= std::min(to, size - 1);
              ++at) {
             PathItem element =
                 is_array ? PathItem(item.json().item(static_cast<std::size_t>(at))) : item;
-            PathOutcome outcome = go_on(step, element, found);
+            PathOutcome outcome = continue_after(step, element, found);
             if (is_bad(outcome)) return outcome;
             if (outcome == kFound) result = kFound;
             if (result == kFound && !found) return kFound;
@@ -263,14 +264,14 @@ PathOutcome PathEvaluator::array_index(std::uint32_t number, const PathItem& ite
     if (PathOutcome outcome = walk(number, item, &found, path_.lax); is_bad(outcome))
         return outcome;
     if (found.size() != 1 || !found[0].is(JsonKind::kNumber)) {
-        return complain(Error(SqlState::kInvalidSqlJsonSubscript,
-                              "jsonpath array subscript is not a single numeric value"));
+        return report_error(Error(SqlState::kInvalidSqlJsonSubscript,
+                                  "jsonpath array subscript is not a single numeric value"));
     }
     auto whole = jsonb_integer(found[0].json());
     if (!whole) whole = numeric_to_int64(truncate_numeric(jsonb_number(found[0].json()), 0));
     if (!whole || *whole != static_cast<std::int32_t>(*whole)) {
-        return complain(Error(SqlState::kInvalidSqlJsonSubscript,
-                              "jsonpath array subscript is out of integer range"));
+        return report_error(Error(SqlState::kInvalidSqlJsonSubscript,
+                                  "jsonpath array subscript is out of integer range"));
     }
     index = *whole;
     return kFound;
@@ -279,8 +280,8 @@ PathOutcome PathEvaluator::array_index(std::uint32_t number, const PathItem& ite
 PathOutcome PathEvaluator::levels(const PathStep& step, const PathItem& item, PathSequence* found) {
     bool outer = std::exchange(ignores_structure_, true);
     PathOutcome result = kNothing;
-    if (step.left == 0) result = go_on(step, item, found);
-    bool is_container = !item.is_moment() && !item.json().is_scalar();
+    if (step.left == 0) result = continue_after(step, item, found);
+    bool is_container = !item.is_datetime() && !item.json().is_scalar();
     bool is_done = result == kFailed || (result == kFound && !found);
     if (is_container && !is_done) {
         PathOutcome below = levels_below(step, item.json(), found, 1);
@@ -303,7 +304,7 @@ PathOutcome PathEvaluator::levels_below(const PathStep& step, JsonbView containe
             return is_bad(outcome) || (outcome == kFound && !found);
         };
         if (level >= step.left || (only_leaves && item.is_scalar()))
-            if (take(go_on(step, item, found))) return result;
+            if (take(continue_after(step, item, found))) return result;
         if (level < step.right && !item.is_scalar())
             if (take(levels_below(step, item, found, level + 1))) return result;
     }
@@ -317,7 +318,7 @@ PathOutcome PathEvaluator::variable(const PathStep& step, PathSequence* found) {
     };
     if (options_.passed) {
         for (const PathVariable& passed : *options_.passed)
-            if (passed.name == step.text) return go_on(step, passed.item, found);
+            if (passed.name == step.text) return continue_after(step, passed.item, found);
         return unknown();
     }
     if (!options_.variables) return unknown();
@@ -325,7 +326,7 @@ PathOutcome PathEvaluator::variable(const PathStep& step, PathSequence* found) {
     std::optional<JsonbView> value = variables.find(std::string_view(step.text));
     if (!value) return unknown();
     Base base = std::exchange(base_, {variables, 1});
-    PathOutcome outcome = go_on(step, *value, found);
+    PathOutcome outcome = continue_after(step, *value, found);
     base_ = base;
     return outcome;
 }

@@ -5,7 +5,7 @@
 
 #include "common/arena.h"
 #include "functions/eval_context.h"
-#include "functions/json/key_place.h"
+#include "functions/json/key_index.h"
 #include "functions/json/path/compiled_path.h"
 #include "functions/json/path/item.h"
 #include "parser/stack_guard.h"
@@ -16,15 +16,15 @@ namespace aerolith {
 enum class PathOutcome : std::uint8_t {
     kFound,
     kNothing,
-    kError,  // the document does not match the path; error suppressed
+    kError,   // the document does not match the path; error suppressed
     kFailed,  // an error that must be reported to the client
 };
 /// The three-valued result of a predicate. kBroken means that an error must be reported.
 enum class PathTruth : std::uint8_t { kFalse, kTrue, kUnknown, kBroken };
 
 struct PathOptions {
-    bool silent = false;  ///< suppress errors caused by the document
-    bool with_zones = false;  ///< allow conversions that need a time zone
+    bool silent = false;                        ///< suppress errors caused by the document
+    bool with_zones = false;                    ///< allow conversions that need a time zone
     std::optional<std::string_view> variables;  // variables as a jsonb object
     std::optional<std::span<const PathVariable>> passed;  // variables from PASSING
 };
@@ -51,18 +51,18 @@ class PathEvaluator {
         return options_.with_zones ? &context_.format() : nullptr;
     }
     /// Records `error` and returns kFailed, or returns kError if errors are currently suppressed.
-    PathOutcome complain(Error error);
+    PathOutcome report_error(Error error);
     /// Returns true if structural errors, such as a missing key, currently yield no item instead of an error.
     bool ignores_structure() const { return ignores_structure_; }
     /// Records an error that cannot be suppressed and returns kFailed.
     PathOutcome fail(Error error);
     /// Evaluates the steps after `step` on `item`. If `found` is null, only tests whether there is a result.
-    PathOutcome go_on(const PathStep& step, const PathItem& item, PathSequence* found) {
+    PathOutcome continue_after(const PathStep& step, const PathItem& item, PathSequence* found) {
         return walk(step.next, item, found, path_.lax);
     }
-    /// Like go_on(), for a new JSON scalar of the given kind and text.
-    PathOutcome go_on_with_text(const PathStep& step, JsonKind kind, std::string_view text,
-                                PathSequence* found);
+    /// Like continue_after(), for a new JSON scalar of the given kind and text.
+    PathOutcome continue_with_scalar(const PathStep& step, JsonKind kind, std::string_view text,
+                                     PathSequence* found);
     const PathStep& step(std::uint32_t number) const { return path_.steps[number]; }
     PathOutcome key_values(const PathStep& step, const PathItem& item, PathSequence* found);
 
@@ -103,7 +103,7 @@ class PathEvaluator {
     /// Returns the member of `value` named by the step at index `key`, or an empty view if there is none.
     [[gnu::flatten]] std::string_view member(JsonbView value, std::uint32_t key) {
         std::uint32_t& place = last_places_[key % last_places_.size()];
-        if (!value.is_object() || !find_key_place(value, path_.steps[key].text, place)) return {};
+        if (!value.is_object() || !find_key_index(value, path_.steps[key].text, place)) return {};
         return value.member(place).bytes();
     }
     /// Like condition(), with `item` as the current item (@).

@@ -7,7 +7,7 @@ namespace aerolith {
 
 namespace {
 
-constexpr std::int64_t utc_of_day(const PathMoment& moment) {
+constexpr std::int64_t utc_of_day(const PathDateTime& moment) {
     return moment.value - moment.zone * kMicrosPerSecond;
 }
 
@@ -34,30 +34,31 @@ int order_of(T left, T right) {
 
 }  // namespace
 
-std::string_view moment_type_name(Oid type) {
+std::string_view datetime_type_name(Oid type) {
     return type_info(type).name;
 }
 
-Result<PathMoment> zoned(const PathMoment& moment, Oid type, const FormatSettings* zones) {
+Result<PathDateTime> zoned(const PathDateTime& moment, Oid type, const FormatSettings* zones) {
     if (!zones) {
         return error(SqlState::kFeatureNotSupported,
                      "cannot convert value from {} to {} without time zone usage",
-                     moment_type_name(moment.type), moment_type_name(type))
+                     datetime_type_name(moment.type), datetime_type_name(type))
             .hint("Use *_tz() function for time zone support.");
     }
     Zone zone = session_zone(*zones);
     if (moment.type == type_oid::kTime)
-        return PathMoment{type, moment.value, zone.offset_at(zones->now)};
+        return PathDateTime{type, moment.value, zone.offset_at(zones->now)};
     std::int64_t local =
         moment.type == type_oid::kDate ? moment.value * kMicrosPerDay : moment.value;
     std::int64_t utc = zone.to_utc(local);
-    return PathMoment{type, utc, zone.offset_at(utc)};
+    return PathDateTime{type, utc, zone.offset_at(utc)};
 }
 
-Result<std::optional<int>> compare_moments(const PathMoment& left, const PathMoment& right,
-                                           const FormatSettings* zones) {
+Result<std::optional<int>> compare_path_datetimes(const PathDateTime& left,
+                                                  const PathDateTime& right,
+                                                  const FormatSettings* zones) {
     if (rank(left.type) > rank(right.type)) {
-        auto order = TRY(compare_moments(right, left, zones));
+        auto order = TRY(compare_path_datetimes(right, left, zones));
         return order ? std::optional(-*order) : std::nullopt;
     }
     bool left_is_time = rank(left.type) >= rank(type_oid::kTime);
@@ -72,10 +73,10 @@ Result<std::optional<int>> compare_moments(const PathMoment& left, const PathMom
         return std::optional(1);
     if (right.type == type_oid::kTimestamp)
         return std::optional(order_of(left.value * kMicrosPerDay, right.value));
-    return compare_moments(TRY(zoned(left, right.type, zones)), right, zones);
+    return compare_path_datetimes(TRY(zoned(left, right.type, zones)), right, zones);
 }
 
-std::string moment_text(const PathMoment& moment) {
+std::string path_datetime_text(const PathDateTime& moment) {
     std::string text;
     FormatSettings iso;
     std::int64_t zone = moment.zone * kMicrosPerSecond;
@@ -101,26 +102,26 @@ std::string moment_text(const PathMoment& moment) {
 }
 
 std::string_view path_type_name(const PathItem& item) {
-    return item.is_moment() ? type_info(item.moment.type).sql_name
-                            : json_kind_name(item.json().kind());
+    return item.is_datetime() ? type_info(item.moment.type).sql_name
+                              : json_kind_name(item.json().kind());
 }
 
 void append_item(const PathItem& item, std::string& out) {
-    if (!item.is_moment()) {
+    if (!item.is_datetime()) {
         out += item.bytes;
         return;
     }
     out += static_cast<char>(JsonKind::kString);
-    out += moment_text(item.moment);
+    out += path_datetime_text(item.moment);
 }
 
 void append_items(const PathSequence& found, std::string& out) {
     std::vector<std::string> texts;
     boost::container::small_vector<JsonbView, 16> items;
-    texts.reserve(static_cast<std::size_t>(std::ranges::count_if(found, &PathItem::is_moment)));
+    texts.reserve(static_cast<std::size_t>(std::ranges::count_if(found, &PathItem::is_datetime)));
     for (const PathItem& item : found) {
-        if (item.is_moment()) append_item(item, texts.emplace_back());
-        items.push_back(item.is_moment() ? JsonbView(texts.back()) : item.json());
+        if (item.is_datetime()) append_item(item, texts.emplace_back());
+        items.push_back(item.is_datetime() ? JsonbView(texts.back()) : item.json());
     }
     encode_jsonb_array({items.data(), items.size()}, out);
 }

@@ -85,8 +85,9 @@ std::string number_bytes(std::int64_t number) {
 PathOutcome PathEvaluator::key_values(const PathStep& step, const PathItem& item,
                                       PathSequence* found) {
     if (!item.is(JsonKind::kObject)) {
-        return complain(Error(SqlState::kSqlJsonObjectNotFound,
-                              "jsonpath item method .keyvalue() can only be applied to an object"));
+        return report_error(
+            Error(SqlState::kSqlJsonObjectNotFound,
+                  "jsonpath item method .keyvalue() can only be applied to an object"));
     }
     constexpr std::int64_t kIdsOfOneBase = 10'000'000'000;
     JsonbView object = item.json();
@@ -105,7 +106,7 @@ PathOutcome PathEvaluator::key_values(const PathStep& step, const PathItem& item
         encode_jsonb_object(members, bytes);
         JsonbView pair(made_.copy(bytes));
         Base outer = std::exchange(base_, {pair, next_base_id_++});
-        PathOutcome outcome = go_on(step, pair, found);
+        PathOutcome outcome = continue_after(step, pair, found);
         base_ = outer;
         if (is_bad(outcome)) return outcome;
         if (outcome == kFound) result = kFound;

@@ -1,6 +1,6 @@
 #include "functions/families.h"
+#include "functions/json/path/equality_matcher.h"
 #include "functions/json/path/path_calls.h"
-#include "functions/json/path/sought_value.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 
@@ -22,20 +22,21 @@ Status follow_path(EvalContext& context, std::span<const Vector> arguments, std:
     PathSequence found;
     std::string bytes;
     std::shared_ptr<const CompiledPath> constant;
-    std::optional<SoughtValue> sought;
+    std::optional<PathEqualityMatcher> sought;
     // The fast path is only for the operators, because the functions must validate their variables.
     if (arguments.size() == 2 && arguments[1].is_constant() && !arguments[1].is_null(0)) {
-        using enum SoughtValue::Form;
+        using enum PathEqualityMatcher::Form;
         constant = TRY(CompiledPath::of(arguments[1].at(0).as<Bytes>()));
-        sought = SoughtValue::of(*constant, wanted == Wanted::kExists ? kFilter : kCondition);
+        sought =
+            PathEqualityMatcher::of(*constant, wanted == Wanted::kExists ? kFilter : kCondition);
     }
     for (std::size_t row = 0; row < count; ++row) {
         prefetch_document(documents, row, count);
         if (has_nulls && out.is_null(row)) continue;
         const JsonbView document(documents.get<Bytes>(row));
         if constexpr (wanted <= Wanted::kMatch) {
-            using enum SoughtValue::Answer;
-            const SoughtValue::Answer answer = sought ? sought->look_in(document) : kUnsure;
+            using enum PathEqualityMatcher::Answer;
+            const PathEqualityMatcher::Answer answer = sought ? sought->look_in(document) : kUnsure;
             results[row] = answer == kThere;
             if (answer != kUnsure) continue;
         }
@@ -75,31 +76,36 @@ constexpr FunctionSpec kJsonPathFunctions[] = {
     function(4005, "jsonb_path_exists(jsonb, jsonpath, jsonb = {}, boolean = false) -> boolean",
              follow_path<Wanted::kExists>, "Tests whether a JSON path returns any item.",
              {"SELECT jsonb_path_exists('{\"a\": [1, 5]}', '$.a[*] ? (@ > 4)')", "t"}),
-    by_format(function(
+    format_dependent(function(
         1177, "jsonb_path_exists_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> boolean",
         follow_path<Wanted::kExists, true>,
-        "Like jsonb_path_exists, but allows date/time comparisons that need the session's time zone.")),
+        "Like jsonb_path_exists, but allows date/time comparisons that need the session's time "
+        "zone.")),
     function(4009, "jsonb_path_match(jsonb, jsonpath, jsonb = {}, boolean = false) -> boolean",
              follow_path<Wanted::kMatch>, "Result of a JSON path predicate for a JSON value.",
              {"SELECT jsonb_path_match('{\"a\": [1, 5]}', 'exists($.a[*] ? (@ > 4))')", "t"}),
-    by_format(function(
+    format_dependent(function(
         2030, "jsonb_path_match_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> boolean",
         follow_path<Wanted::kMatch, true>,
-        "Like jsonb_path_match, but allows date/time comparisons that need the session's time zone.")),
+        "Like jsonb_path_match, but allows date/time comparisons that need the session's time "
+        "zone.")),
     function(4007, "jsonb_path_query_array(jsonb, jsonpath, jsonb = {}, boolean = false) -> jsonb",
              follow_path<Wanted::kArray>, "All items returned by a JSON path, as a JSON array.",
              {"SELECT jsonb_path_query_array('{\"a\": [1, 5, 7]}', '$.a[*] ? (@ > 4)')", "[5, 7]"}),
-    by_format(function(
+    format_dependent(function(
         1180, "jsonb_path_query_array_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> jsonb",
         follow_path<Wanted::kArray, true>,
-        "Like jsonb_path_query_array, but allows date/time comparisons that need the session's time zone.")),
+        "Like jsonb_path_query_array, but allows date/time comparisons that need the session's "
+        "time zone.")),
     function(4008, "jsonb_path_query_first(jsonb, jsonpath, jsonb = {}, boolean = false) -> jsonb",
-             follow_path<Wanted::kFirst>, "First item returned by a JSON path, or null if there is none.",
+             follow_path<Wanted::kFirst>,
+             "First item returned by a JSON path, or null if there is none.",
              {"SELECT jsonb_path_query_first('{\"a\": [1, 5, 7]}', '$.a[*] ? (@ > 4)')", "5"}),
-    by_format(function(
+    format_dependent(function(
         2023, "jsonb_path_query_first_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> jsonb",
         follow_path<Wanted::kFirst, true>,
-        "Like jsonb_path_query_first, but allows date/time comparisons that need the session's time zone.")),
+        "Like jsonb_path_query_first, but allows date/time comparisons that need the session's "
+        "time zone.")),
 };
 
 }  // namespace

@@ -7,6 +7,6 @@
 namespace aerolith {
 
 std::span<const PathMethod> path_text_methods();
-std::span<const PathMethod> path_moment_methods();
+std::span<const PathMethod> path_datetime_methods();
 
 }  // namespace aerolith

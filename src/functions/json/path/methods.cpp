@@ -12,9 +12,9 @@ namespace {
 using Path = PathEvaluator;
 
 PathOutcome wants(Path& path, const PathStep& step, std::string_view what) {
-    return path.complain(error(SqlState::kNonNumericSqlJsonItem,
-                               "jsonpath item method .{}() can only be applied to a {} value",
-                               step.method->name, what));
+    return path.report_error(error(SqlState::kNonNumericSqlJsonItem,
+                                   "jsonpath item method .{}() can only be applied to a {} value",
+                                   step.method->name, what));
 }
 
 Numeric absolute_value(const Numeric& value) {
@@ -23,23 +23,24 @@ Numeric absolute_value(const Numeric& value) {
 template <Numeric (*fn)(const Numeric&)>
 PathOutcome on_number(Path& path, const PathStep& step, const PathItem& item, PathSequence* found) {
     if (!item.is(JsonKind::kNumber)) return wants(path, step, "numeric");
-    return path.go_on_with_text(step, JsonKind::kNumber,
-                                numeric_text(fn(jsonb_number(item.json()))), found);
+    return path.continue_with_scalar(step, JsonKind::kNumber,
+                                     numeric_text(fn(jsonb_number(item.json()))), found);
 }
 
 PathOutcome type(Path& path, const PathStep& step, const PathItem& item, PathSequence* found) {
-    return path.go_on_with_text(step, JsonKind::kString, path_type_name(item), found);
+    return path.continue_with_scalar(step, JsonKind::kString, path_type_name(item), found);
 }
 
 PathOutcome size(Path& path, const PathStep& step, const PathItem& item, PathSequence* found) {
     bool is_array = item.is(JsonKind::kArray);
     if (!is_array && !path.lax()) {
         if (path.ignores_structure()) return PathOutcome::kNothing;
-        return path.complain(Error(SqlState::kSqlJsonArrayNotFound,
-                                   "jsonpath item method .size() can only be applied to an array"));
+        return path.report_error(
+            Error(SqlState::kSqlJsonArrayNotFound,
+                  "jsonpath item method .size() can only be applied to an array"));
     }
-    return path.go_on_with_text(step, JsonKind::kNumber,
-                                std::to_string(is_array ? item.json().size() : 1), found);
+    return path.continue_with_scalar(step, JsonKind::kNumber,
+                                     std::to_string(is_array ? item.json().size() : 1), found);
 }
 
 /// Parses the text of a JSON string or number with the input function of `type`.
@@ -56,23 +57,23 @@ PathOutcome to_double(Path& path, const PathStep& step, const PathItem& item, Pa
     if (!is_number && !item.is(JsonKind::kString)) return wants(path, step, "string or numeric");
     Result<Value> value = read_as(type_oid::kFloat8, item.json().text());
     if (!value.ok() || !std::isfinite(value->as<double>())) {
-        return path.complain(error(
+        return path.report_error(error(
             SqlState::kNonNumericSqlJsonItem, "{}",
             is_number ? "numeric argument of jsonpath item method .double() is out of range for "
                         "type double precision"
                       : "string argument of jsonpath item method .double() is not a valid "
                         "representation of a double precision number"));
     }
-    if (is_number) return path.go_on(step, item, found);
+    if (is_number) return path.continue_after(step, item, found);
     constexpr int kDigits = 15;
-    return path.go_on_with_text(step, JsonKind::kNumber,
-                                numeric_text(double_to_numeric(value->as<double>(), kDigits)),
-                                found);
+    return path.continue_with_scalar(step, JsonKind::kNumber,
+                                     numeric_text(double_to_numeric(value->as<double>(), kDigits)),
+                                     found);
 }
 
 PathOutcome invalid_argument(Path& path, const PathStep& step, const PathItem& item,
                              std::string_view type_name) {
-    return path.complain(
+    return path.report_error(
         error(SqlState::kNonNumericSqlJsonItem,
               "argument \"{}\" of jsonpath item method .{}() is invalid for type {}",
               item.json().text(), step.method->name, type_name));
@@ -94,13 +95,14 @@ PathOutcome to_integer(Path& path, const PathStep& step, const PathItem& item,
     }
     if (!number || *number != static_cast<T>(*number))
         return invalid_argument(path, step, item, type_name);
-    return path.go_on_with_text(step, JsonKind::kNumber, std::to_string(*number), found);
+    return path.continue_with_scalar(step, JsonKind::kNumber, std::to_string(*number), found);
 }
 
 PathOutcome to_boolean(Path& path, const PathStep& step, const PathItem& item,
                        PathSequence* found) {
     std::optional<bool> truth;
-    if (item.is(JsonKind::kTrue) || item.is(JsonKind::kFalse)) return path.go_on(step, item, found);
+    if (item.is(JsonKind::kTrue) || item.is(JsonKind::kFalse))
+        return path.continue_after(step, item, found);
     if (item.is(JsonKind::kNumber)) {
         Result<Value> value = read_as(type_oid::kInt4, item.json().text());
         if (value.ok()) truth = value->as<std::int32_t>() != 0;
@@ -111,7 +113,7 @@ PathOutcome to_boolean(Path& path, const PathStep& step, const PathItem& item,
         return wants(path, step, "boolean, string, or numeric");
     }
     if (!truth) return invalid_argument(path, step, item, "boolean");
-    return path.go_on_with_text(step, *truth ? JsonKind::kTrue : JsonKind::kFalse, {}, found);
+    return path.continue_with_scalar(step, *truth ? JsonKind::kTrue : JsonKind::kFalse, {}, found);
 }
 
 PathOutcome to_numeric(Path& path, const PathStep& step, const PathItem& item,
@@ -120,9 +122,9 @@ PathOutcome to_numeric(Path& path, const PathStep& step, const PathItem& item,
         return wants(path, step, "string or numeric");
     Result<Numeric> value = parse_numeric(item.json().text());
     if (value.ok() && !value->finite()) {
-        return path.complain(error(SqlState::kNonNumericSqlJsonItem,
-                                   "NaN or Infinity is not allowed for jsonpath item method .{}()",
-                                   step.method->name));
+        return path.report_error(error(
+            SqlState::kNonNumericSqlJsonItem,
+            "NaN or Infinity is not allowed for jsonpath item method .{}()", step.method->name));
     }
     if (value.ok() && step.left) {
         std::array<std::int32_t, 2> numbers{};
@@ -131,7 +133,7 @@ PathOutcome to_numeric(Path& path, const PathStep& step, const PathItem& item,
         for (std::size_t i = 0; i < 2 && arguments[i]; ++i) {
             Result<Value> number = read_as(type_oid::kInt4, path.step(arguments[i]).text);
             if (!number.ok()) {
-                return path.complain(
+                return path.report_error(
                     error(SqlState::kNonNumericSqlJsonItem,
                           "{} of jsonpath item method .decimal() is out of range for type integer",
                           names[i]));
@@ -139,18 +141,19 @@ PathOutcome to_numeric(Path& path, const PathStep& step, const PathItem& item,
             numbers[i] = number->as<std::int32_t>();
         }
         Result<std::int32_t> typmod = type_info(type_oid::kNumeric).parse_typmod(numbers);
-        if (!typmod.ok()) return path.complain(typmod.take_error());
+        if (!typmod.ok()) return path.report_error(typmod.take_error());
         value = fit_numeric(*value, *typmod);
     }
     if (!value.ok()) return invalid_argument(path, step, item, "numeric");
-    return path.go_on_with_text(step, JsonKind::kNumber, numeric_text(*value), found);
+    return path.continue_with_scalar(step, JsonKind::kNumber, numeric_text(*value), found);
 }
 
 PathOutcome to_string(Path& path, const PathStep& step, const PathItem& item, PathSequence* found) {
-    if (!item.is_moment() && (!item.json().is_scalar() || item.is(JsonKind::kNull)))
+    if (!item.is_datetime() && (!item.json().is_scalar() || item.is(JsonKind::kNull)))
         return wants(path, step, "boolean, string, numeric, or datetime");
-    std::string text = item.is_moment() ? moment_text(item.moment) : *jsonb_as_text(item.json());
-    return path.go_on_with_text(step, JsonKind::kString, text, found);
+    std::string text =
+        item.is_datetime() ? path_datetime_text(item.moment) : *jsonb_as_text(item.json());
+    return path.continue_with_scalar(step, JsonKind::kString, text, found);
 }
 
 PathOutcome key_value(Path& path, const PathStep& step, const PathItem& item, PathSequence* found) {
@@ -177,7 +180,7 @@ constexpr PathMethod kMethods[] = {
 
 const PathMethod& path_method(std::string_view name) {
     const std::span<const PathMethod> families[] = {kMethods, path_text_methods(),
-                                                    path_moment_methods()};
+                                                    path_datetime_methods()};
     for (std::span<const PathMethod> family : families) {
         for (const PathMethod& method : family)
             if (method.name == name) return method;

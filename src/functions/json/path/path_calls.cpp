@@ -5,20 +5,21 @@
 namespace aerolith {
 namespace {
 
-/// Returns a PASSING value of a date/time type as a PathMoment, so that it keeps its type. Returns nullopt for other
+/// Returns a PASSING value of a date/time type as a PathDateTime, so that it keeps its type. Returns nullopt for other
 /// values.
-std::optional<PathMoment> passed_moment(const Vector& values, std::size_t row) {
+std::optional<PathDateTime> passed_moment(const Vector& values, std::size_t row) {
     if (values.is_null(row)) return std::nullopt;
     const Datum datum = values.at(row);
     switch (const Oid type = values.type().oid) {
         case type_oid::kDate:
-            return PathMoment{type, datum.as<std::int32_t>()};
+            return PathDateTime{type, datum.as<std::int32_t>()};
         case type_oid::kTime:
         case type_oid::kTimestamp:
         case type_oid::kTimestamptz:
-            return PathMoment{type, datum.as<std::int64_t>()};
+            return PathDateTime{type, datum.as<std::int64_t>()};
         case type_oid::kTimetz:
-            return PathMoment{type, datum.as<Interval>().microseconds, -datum.as<Interval>().days};
+            return PathDateTime{type, datum.as<Interval>().microseconds,
+                                -datum.as<Interval>().days};
         default:
             return std::nullopt;
     }
@@ -47,7 +48,7 @@ Status PathCalls::prepare(std::size_t row) {
         passed_.clear();
         passed_bytes_.assign(names_.size(), {});
         for (std::size_t i = 0; i < names_.size(); ++i) {
-            const std::optional<PathMoment> moment = passed_moment(values_[i], row);
+            const std::optional<PathDateTime> moment = passed_moment(values_[i], row);
             if (!moment)
                 encode_jsonb(TRY(tree_of(context_.format(), values_[i], row)), passed_bytes_[i]);
             passed_.push_back(

@@ -129,7 +129,7 @@ class JsonTableRows final : public DocumentRows {
         level.has_item = level.taken < level.found.size();
         if (!level.has_item) return false;
         PathItem& item = level.found[level.taken++];
-        if (item.is_moment()) {
+        if (item.is_datetime()) {
             level.moment.clear();
             append_item(item, level.moment);
             item = JsonbView(level.moment);
@@ -182,7 +182,8 @@ constexpr SetFunctionSpec kJsonPathSetFunctions[] = {
     {.oid = 1179,
      .signature =
          "jsonb_path_query_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> setof jsonb",
-     .summary = "Like jsonb_path_query, but allows date/time comparisons that need the session's time zone.",
+     .summary = "Like jsonb_path_query, but allows date/time comparisons that need the session's "
+                "time zone.",
      .volatility = Volatility::kStable,
      .open_batch = open_rows<PathRows<true>>},
     {.oid = json_function::kTable,
@@ -193,7 +194,8 @@ constexpr SetFunctionSpec kJsonPathSetFunctions[] = {
      .open_batch = open_rows<JsonTableRows>},
     {.oid = 15222,
      .signature = "aerolith.json_table_rows(jsonb, jsonpath, jsonb, boolean) -> setof jsonb",
-     .summary = "Produces the rows of one JSON_TABLE path in views stored by older versions; for internal use.",
+     .summary = "Produces the rows of one JSON_TABLE path in views stored by older versions; for "
+                "internal use.",
      .volatility = Volatility::kStable,
      .open_batch = open_stored_rows},
 };

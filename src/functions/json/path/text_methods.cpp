@@ -17,14 +17,15 @@ PathOutcome call(Path& path, const PathStep& step, const PathItem& item, PathSeq
     Vector out(Type{type_oid::kText});
     Status status =
         Registry::instance().scalar(function)->spec->kernel(path.context(), arguments, 1, out);
-    if (!status.ok()) return path.complain(status.take_error());
-    return path.go_on_with_text(step, JsonKind::kString, out.at(0).as<std::string_view>(), found);
+    if (!status.ok()) return path.report_error(status.take_error());
+    return path.continue_with_scalar(step, JsonKind::kString, out.at(0).as<std::string_view>(),
+                                     found);
 }
 
 PathOutcome wants_text(Path& path, const PathStep& step) {
-    return path.complain(error(SqlState::kInvalidParameterValue,
-                               "jsonpath item method .{}() can only be applied to a string",
-                               step.method->name));
+    return path.report_error(error(SqlState::kInvalidParameterValue,
+                                   "jsonpath item method .{}() can only be applied to a string",
+                                   step.method->name));
 }
 
 template <Oid alone, Oid with_argument = kInvalidOid>
@@ -48,8 +49,9 @@ PathOutcome one_part(Path& path, const PathStep& step, const PathItem& item, Pat
     if (!item.is(JsonKind::kString)) return wants_text(path, step);
     constexpr Oid kSplitPart = 2088;
     auto bad_position = [&](std::string_view why) {
-        return path.complain(error(SqlState::kInvalidParameterValue,
-                                   "field position of jsonpath item method .split_part() {}", why));
+        return path.report_error(error(SqlState::kInvalidParameterValue,
+                                       "field position of jsonpath item method .split_part() {}",
+                                       why));
     };
     auto position = numeric_to_int64(parse_numeric(path.step(step.right).text).value());
     if (!position || *position != static_cast<std::int32_t>(*position))

@@ -24,11 +24,11 @@ Status each_matches_schema(EvalContext& context, std::span<const Vector> argumen
 
 Status schema_errors(EvalContext& context, std::string_view schema, std::string_view document,
                      std::string& out) {
-    constexpr std::size_t kMost = 100;
+    constexpr std::size_t kMax = 100;
     TRY(check_json_schema(JsonbView(schema)));
     ArrayBuilder array(type_oid::kText);
     for (const std::string& violation :
-         TRY(json_schema_violations(JsonbView(schema), JsonbView(document), kMost, context)))
+         TRY(json_schema_violations(JsonbView(schema), JsonbView(document), kMax, context)))
         array.add(Datum::of<std::string_view>(violation));
     array.finish(out);
     return {};
@@ -36,12 +36,15 @@ Status schema_errors(EvalContext& context, std::string_view schema, std::string_
 
 constexpr FunctionSpec kJsonSchemaFunctions[] = {
     function(kMatchesSchemaFunction, "jsonb_matches_schema(jsonb, jsonb) -> boolean",
-             each_matches_schema, "Tests whether a document (the second argument) is valid against a JSON Schema (the first).",
+             each_matches_schema,
+             "Tests whether a document (the second argument) is valid against a JSON Schema (the "
+             "first).",
              {R"(SELECT jsonb_matches_schema('{"required": ["a"]}', '{"a": 1}'))", "t"}),
-    function(15421, "jsonb_schema_errors(jsonb, jsonb) -> text[]", vectorise<schema_errors>,
-             "Lists up to 100 violations of a JSON Schema by a document, each with its path and reason.",
-             {R"(SELECT (jsonb_schema_errors('{"items": {"minimum": 0}}', '[3, -1]'))[1])",
-              "$[1]: -1 is less than 0"}),
+    function(
+        15421, "jsonb_schema_errors(jsonb, jsonb) -> text[]", vectorise<schema_errors>,
+        "Lists up to 100 violations of a JSON Schema by a document, each with its path and reason.",
+        {R"(SELECT (jsonb_schema_errors('{"items": {"minimum": 0}}', '[3, -1]'))[1])",
+         "$[1]: -1 is less than 0"}),
 };
 
 }  // namespace

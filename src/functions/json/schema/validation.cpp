@@ -85,12 +85,12 @@ std::optional<JsonbView> resolve_schema_reference(JsonbView root, std::string_vi
 }
 
 Result<bool> SchemaValidation::apply(JsonbView schema, const SchemaInstance& instance) {
-    constexpr std::size_t kMostLevels = 500;
+    constexpr std::size_t kMaxLevels = 500;
     if (!schema.is_object())
         return schema.kind() == JsonKind::kTrue || refuse(instance, "is not allowed");
     stop_point();
     const ScopedValue deeper(depth_, depth_ + 1);
-    if (depth_ > kMostLevels) return stack_depth_exceeded();
+    if (depth_ > kMaxLevels) return stack_depth_exceeded();
     bool all_hold = true;
     for (std::size_t at = 0; at < schema.size() && (all_hold || wants_more()); ++at) {
         const SchemaKeyword* keyword = find_schema_keyword(schema.key(at));

@@ -113,11 +113,11 @@ Result<ExprPtr> bind_aggregate(BindContext& context, const ast::FunctionCall& ca
     aggregate.star = call.star;
     arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
     TRY(check_no_inner_aggregates(arguments));
-    TRY(refuse_set_calls_in(arguments, "aggregate"));
+    TRY(reject_set_calls_in(arguments, "aggregate"));
     for (const ast::SortItem& item : call.order_by) {
         ExprPtr expr = TRY(context.coercer.resolve_unknown(
             TRY(bind_expr(context, *item.expr, scope, ExprPlace::kOther))));
-        TRY(refuse_set_calls_in({&expr, 1}, "aggregate"));
+        TRY(reject_set_calls_in({&expr, 1}, "aggregate"));
         // An argument may have been relabelled: varchar as text.
         const auto argument = std::ranges::find_if(arguments, [&](const ExprPtr& given) {
             return same_expr(*given, *expr) ||
@@ -171,7 +171,7 @@ Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& 
         aggregate.order.push_back(
             TRY(make_sort_key(call.order_by[i], arguments[direct + i]->clone())));
     }
-    TRY(refuse_set_calls_in(arguments, "aggregate"));
+    TRY(reject_set_calls_in(arguments, "aggregate"));
     return make_aggregate(context, call, resolved.result, std::move(aggregate),
                           std::move(arguments), scope, place);
 }

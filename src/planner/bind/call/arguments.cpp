@@ -6,7 +6,7 @@
 #include "planner/bind/resolve.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

@@ -39,7 +39,7 @@ Status check_set_place(const ast::FunctionCall& call, ExprPlace place) {
     return {};
 }
 
-Status refuse_aggregate_clauses(const ast::FunctionCall& call) {
+Status reject_aggregate_clauses(const ast::FunctionCall& call) {
     if (!call.distinct && !call.filter && call.order_by.empty()) return {};
     return error(SqlState::kWrongObjectType, "{} specified, but {} is not an aggregate function",
                  call.distinct ? "DISTINCT"
@@ -205,7 +205,7 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
     }
     if (resolved.kind == CallKind::kAggregate)
         return bind_aggregate(context, call, resolved, std::move(arguments), scope, place);
-    TRY(refuse_aggregate_clauses(call));
+    TRY(reject_aggregate_clauses(call));
     if (resolved.kind == CallKind::kSet) TRY(check_set_place(call, place));
     return std::move(let).around(
         TRY(make_call(context, call, resolved, std::move(arguments), known_routines)));

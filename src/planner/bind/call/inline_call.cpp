@@ -11,7 +11,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kDeepest = 8;
+constexpr std::size_t kMaxInlineDepth = 8;
 
 bool is_plain(Oid oid) {
     const TypeInfo* type = find_type(oid);
@@ -46,7 +46,7 @@ bool can_inline(const BindContext& context, const FunctionDescriptor& function,
     const BindEnvironment& environment = context.environment;
     // Generated SQL is bound without the session's search path, which the body may need.
     if (!environment.constrained_tables.empty() || context.recorder.is_on() ||
-        context.symbols.is_recording() || environment.inlined.size() >= kDeepest ||
+        context.symbols.is_recording() || environment.inlined.size() >= kMaxInlineDepth ||
         std::ranges::count(environment.inlined, function.oid) > 0)
         return false;
     const std::vector<Oid> inputs = function.input_types();
@@ -69,7 +69,7 @@ Result<SelectOutput> bind_body(BindContext& context, const FunctionDescriptor& f
     ArgumentNames names(stored ? stored->label : function.name, input_parameters(function));
     const ScopedValue<Variables*> variables(environment.variables, &names);
     const ScopedValue parameters(context.parameters, ParameterTypes(function.input_types(), false));
-    const ScopedValue past_reads(environment.past_reads, PastReads::kNone);
+    const ScopedValue as_of_mode(environment.as_of_mode, AsOfMode::kNone);
     const ScopedValue callers(environment.inlined);
     environment.inlined.push_back(function.oid);
     const InsideDefinition definition(context);

@@ -234,7 +234,7 @@ void plan_volatile_keys(BindContext& context, SelectLevel& level) {
     auto project = std::make_unique<LogicalProject>();
     project->items = std::move(keys);
     for (const OutputColumn& column : typed_output_columns(*level.plan))
-        project->items.push_back(passed_on(column));
+        project->items.push_back(pass_through(column));
     put_on_top(std::move(project), level.plan);
 }
 
@@ -280,7 +280,7 @@ Result<ExprPtr> bind_window_call(BindContext& context, const ast::FunctionCall& 
     bound.star = call.star;
     if (context.recorder.is_on()) bound.syntax = call.over;
     arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
-    TRY(refuse_set_calls_in(arguments, "window"));
+    TRY(reject_set_calls_in(arguments, "window"));
     for (const ExprPtr& argument : arguments) {
         int nested = -2;
         walk(*argument, [&](const Expr& node) {

@@ -1,7 +1,7 @@
 #include "planner/bind/change/change.h"
 
 #include "common/scoped_value.h"
-#include "planner/bind/change/family_binder.h"
+#include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/insert.h"
 #include "planner/bind/change/merge.h"
 #include "planner/bind/context/bind_context.h"
@@ -11,12 +11,13 @@
 namespace aerolith {
 namespace {
 
-Result<BoundStatement> bind_unruled_change(BindContext& context, const ast::Statement& statement) {
+Result<BoundStatement> bind_change_without_rules(BindContext& context,
+                                                 const ast::Statement& statement) {
     if (const auto* insert = statement.try_as<ast::InsertStatement>())
         return bind_insert(context, *insert);
     if (const auto* merge = statement.try_as<ast::MergeStatement>())
         return bind_merge(context, *merge);
-    return FamilyBinder(context).bind_change(statement);
+    return InheritanceBinder(context).bind_change(statement);
 }
 
 }  // namespace
@@ -42,13 +43,13 @@ Result<BoundStatement> bind_change(BindContext& context, const ast::Statement& s
             return Error(SqlState::kSyntaxError,
                          "WITH RECURSIVE is not supported for MERGE statement");
     }
-    context.ctes.offer_top(with);
+    context.ctes.set_top_level_if_unset(with);
     CommonTables::Clause clause(context.ctes);
     TRY(clause.bind(with, nullptr));
     RuleBinder rules(context, statement);
     const ScopedValue of_this(context.rules, &rules);
     BoundStatement bound =
-        TRY(rules.finish(TRY(bind_unruled_change(context, statement)), with != nullptr));
+        TRY(rules.finish(TRY(bind_change_without_rules(context, statement)), with != nullptr));
     bound.plan = clause.around(std::move(bound.plan));
     return bound;
 }

@@ -1,6 +1,6 @@
 #include "planner/bind/change/copy_insert.h"
 
-#include "planner/bind/change/family_binder.h"
+#include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/context/bind_context.h"
@@ -61,7 +61,7 @@ Result<LogicalPtr> bind_copy_insert(BindContext& context, const RelationPtr& tab
     }
     insert->row = row_columns(context, *table);
     TRY(bind_checks(context, *insert));
-    TRY(FamilyBinder(context).route_rows(*insert));
+    TRY(InheritanceBinder(context).route_rows(*insert));
     insert->children.push_back(std::move(source));
     if (where) TRY(keep_copied(context, *where, *insert));
     if (TRY(context.policies.is_secured(*table)))

@@ -1,7 +1,7 @@
 #include "planner/bind/change/insert.h"
 
 #include "planner/bind/change/assignments.h"
-#include "planner/bind/change/family_binder.h"
+#include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/change/target_columns.h"
 #include "planner/bind/context/bind_context.h"
@@ -285,7 +285,7 @@ Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatem
     Scope scope;
     add_row_to_scope(context, insert->row, table.oid, insert->alias, true, scope);
     scope.tables.back().source = table.oid;
-    scope.tables.back().of_view = table.kind == RelationKind::kView;
+    scope.tables.back().is_view = table.kind == RelationKind::kView;
     if (table.kind == RelationKind::kTable) scope.tables.back().system = &insert->system;
     if (statement.alias.empty()) scope.tables.back().schema = context.symbols.schema_name(table);
     for (const ScanColumn& column : insert->row)
@@ -297,7 +297,7 @@ Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatem
     if (table.kind == RelationKind::kView)
         views.set_defaulted(defaulted_columns(statement, columns));
     TRY(views.rewrite());
-    if (!context.rules->is_replaced()) TRY(FamilyBinder(context).route_rows(*insert));
+    if (!context.rules->is_replaced()) TRY(InheritanceBinder(context).route_rows(*insert));
     bound.plan = std::move(insert);
     return bound;
 }

@@ -2,7 +2,7 @@
 
 #include "catalog/foreign_tables.h"
 #include "planner/bind/change/assignments.h"
-#include "planner/bind/change/family_binder.h"
+#include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/insert.h"
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/change/target.h"
@@ -30,7 +30,7 @@ Status check_reachable(ast::List<ast::MergeWhen> clauses) {
 }
 
 /// Returns whether the source is named `name`. A join without an alias has no name.
-bool goes_by(const ast::TableRef& source, const Scope& scope, std::string_view name) {
+bool has_alias_name(const ast::TableRef& source, const Scope& scope, std::string_view name) {
     const bool has_name = source.kind != ast::TableRefKind::kJoin || !source.alias.name.empty();
     return has_name && scope.tables.back().alias == name;
 }
@@ -74,7 +74,9 @@ Result<std::vector<AssignmentTarget>> bind_merge_insert(BindContext& context,
     if (!when.values.empty()) {
         for (const ast::AssignmentTarget& target : when.columns)
             if (!target.steps.empty())
-                return not_supported("assignment to an array element or subfield in MERGE ... INSERT", target.location);
+                return not_supported(
+                    "assignment to an array element or subfield in MERGE ... INSERT",
+                    target.location);
         given = TRY(bind_inserted_row(context, when.values,
                                       {TRY(insert_targets(context, table, numbers, when.columns)),
                                        when.columns, when.overriding},
@@ -145,7 +147,7 @@ Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatemen
             .detail("MERGE is not supported for relations with rules.");
     const bool has_members =
         !statement.relation->only && !context.environment.catalog.children(table.oid).empty();
-    FamilyBinder family(context);
+    InheritanceBinder family(context);
     Scope& target = context.new_scope();
     LogicalPtr target_rows =
         TRY(has_members ? family.scan_target(merge->table, *statement.relation, target)
@@ -157,7 +159,7 @@ Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatemen
     Scope& source = context.new_scope();
     source.beside = &target;
     LogicalPtr source_rows = TRY(bind_table_ref(context, *statement.source, source));
-    if (goes_by(*statement.source, source, merge->alias)) {
+    if (has_alias_name(*statement.source, source, merge->alias)) {
         return error(SqlState::kDuplicateAlias, "name \"{}\" specified more than once",
                      merge->alias)
             .detail("The name is used both as MERGE target table and data source.");

@@ -32,7 +32,8 @@ void bind_foreign_keys(BindContext& context, LogicalModify& modify) {
     const std::vector<ConstraintDescriptor>& own = modify.table->constraints;
     for (std::size_t i = 0; i < own.size() && modify.kind != LogicalKind::kDelete; ++i) {
         if (own[i].kind != 'f') {
-            if (own[i].is_checked_late()) add(modify.table, i, modify.table, modify.references);
+            if (own[i].is_checked_after_statement())
+                add(modify.table, i, modify.table, modify.references);
             continue;
         }
         if (RelationPtr referenced = catalog.relation(own[i].referenced_table))
@@ -49,7 +50,7 @@ void bind_foreign_keys(BindContext& context, LogicalModify& modify) {
 }
 
 Status bind_checks(BindContext& context, LogicalModify& modify) {
-    const auto unnoted = context.uses.pause_notes();
+    const auto unnoted = context.uses.pause_column_tracking();
     const auto of_views = std::ssize(modify.checks);
     TRY(bind_generated(context, modify));
     bind_foreign_keys(context, modify);

@@ -14,8 +14,8 @@ namespace aerolith {
 namespace {
 
 /// Binds FROM of UPDATE or USING of DELETE. The target is in scope, but LATERAL must not reference it.
-Result<LogicalPtr> bind_from_beside_target(BindContext& context,
-                                           ast::List<const ast::TableRef*> from, Scope& scope) {
+Result<LogicalPtr> bind_from_with_target(BindContext& context, ast::List<const ast::TableRef*> from,
+                                         Scope& scope) {
     scope.tables.front().unreachable = true;
     LogicalPtr plan = TRY(bind_from(context, from, scope));
     scope.tables.front().unreachable = false;
@@ -45,12 +45,12 @@ Result<BoundStatement> bind_update(BindContext& context, const ast::UpdateStatem
                         ? table.name
                         : std::string(statement.relation->alias.name);
     Scope& scope = context.new_scope(context.rules->outer_scope());
-    LogicalPtr plan = context.rules->beside_outer_rows(
+    LogicalPtr plan = context.rules->join_target_to_outer_rows(
         TRY(bind_relation_ref(context, *statement.relation, scope, table.oid)));
 
     if (!statement.from.empty())
         plan = join_pair(JoinKind::kInner, std::move(plan),
-                         TRY(bind_from_beside_target(context, statement.from, scope)));
+                         TRY(bind_from_with_target(context, statement.from, scope)));
     if (statement.where) plan = TRY(keep_where(context, *statement.where, std::move(plan), scope));
     update->assignments = TRY(bind_assignments(context, statement.assignments, table, scope));
     for (const AssignmentTarget& target : update->assignments)
@@ -90,12 +90,12 @@ Result<BoundStatement> bind_delete(BindContext& context, const ast::DeleteStatem
                        ? erase->table->name
                        : std::string(statement.relation->alias.name);
     Scope& scope = context.new_scope(context.rules->outer_scope());
-    LogicalPtr plan = context.rules->beside_outer_rows(
+    LogicalPtr plan = context.rules->join_target_to_outer_rows(
         TRY(bind_relation_ref(context, *statement.relation, scope, erase->table->oid)));
 
     if (!statement.using_tables.empty()) {
         plan = join_pair(JoinKind::kInner, std::move(plan),
-                         TRY(bind_from_beside_target(context, statement.using_tables, scope)));
+                         TRY(bind_from_with_target(context, statement.using_tables, scope)));
     }
     if (statement.where) plan = TRY(keep_where(context, *statement.where, std::move(plan), scope));
 

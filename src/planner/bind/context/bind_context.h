@@ -58,9 +58,9 @@ class BindContext {
 
     /// State passed between the statement and its outermost query. See the fields of the same names in BoundStatement.
     struct TopQuery {
-        const ast::SelectStatement* of_cursor = nullptr;
+        const ast::SelectStatement* cursor_query = nullptr;
         std::vector<Oid> positioned;
-        const ast::SelectStatement* in_past = nullptr;  // the query that may set `as_of`
+        const ast::SelectStatement* as_of_query = nullptr;  // the query that may set `as_of`
         ExprPtr as_of;
     } top;
 

@@ -120,7 +120,7 @@ Result<RelationPtr> NameLookup::look_up_relation(const ast::RelationName& name,
 }
 
 /// Returns the user-defined type or table row type called `name`, or null.
-const TypeInfo* NameLookup::find_own_type(const ast::ObjectName& name) const {
+const TypeInfo* NameLookup::find_user_defined_type(const ast::ObjectName& name) const {
     const Catalog& catalog = environment_.catalog;
     auto in_schema = [&](Oid schema) -> const TypeInfo* {
         if (const TypePtr type = catalog.types().find(schema, name.base()))
@@ -144,11 +144,11 @@ Result<const TypeInfo*> NameLookup::look_up_type(const ast::ObjectName& name) co
     if (const TypeInfo* built_in = may_be_built_in ? find_type_by_name(name.base()) : nullptr)
         return built_in;
     TRY(use_schema_of(name));
-    const TypeInfo* info = find_own_type(name);
+    const TypeInfo* info = find_user_defined_type(name);
     if (info || !name.base().starts_with('_')) return info;
     std::vector<std::string_view> parts(name.parts.begin(), name.parts.end());
     parts.back().remove_prefix(1);
-    const TypeInfo* element = find_own_type({parts, name.location});
+    const TypeInfo* element = find_user_defined_type({parts, name.location});
     return element ? find_type(element->array) : nullptr;
 }
 

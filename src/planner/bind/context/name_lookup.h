@@ -50,7 +50,7 @@ class NameLookup {
     Result<RelationPtr> look_up_relation(const ast::RelationName& name, bool missing_ok) const;
     const VirtualTable* look_up_system_table(const ast::RelationName& name) const;
     Result<const TypeInfo*> look_up_type(const ast::ObjectName& name) const;
-    const TypeInfo* find_own_type(const ast::ObjectName& name) const;
+    const TypeInfo* find_user_defined_type(const ast::ObjectName& name) const;
 
     const BindEnvironment& environment_;
     StatementUses& uses_;

@@ -3,7 +3,7 @@
 #include "planner/bind/context/statement_uses.h"
 #include "planner/bind/resolve.h"
 #include "types/text/collation.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 

@@ -8,7 +8,7 @@ constexpr std::string_view kMoveHint =
 
 }  // namespace
 
-Status SetCalls::refuse_since(const SetCalls& before, std::string_view construct) const {
+Status SetCalls::reject_calls_since(const SetCalls& before, std::string_view construct) const {
     if (!any_since(before)) return {};
     return error(SqlState::kFeatureNotSupported, "set-returning functions are not allowed in {}",
                  construct)
@@ -16,13 +16,14 @@ Status SetCalls::refuse_since(const SetCalls& before, std::string_view construct
         .at(last_);
 }
 
-Status SetCalls::refuse_truths_since(const SetCalls& before, std::string_view construct) const {
+Status SetCalls::reject_boolean_calls_since(const SetCalls& before,
+                                            std::string_view construct) const {
     if (!any_since(before)) return {};
     return error(SqlState::kDatatypeMismatch, "argument of {} must not return a set", construct)
         .at(last_);
 }
 
-Status refuse_set_calls_in(std::span<const ExprPtr> arguments, std::string_view callee) {
+Status reject_set_calls_in(std::span<const ExprPtr> arguments, std::string_view callee) {
     int location = -2;
     for (const ExprPtr& argument : arguments) {
         walk(*argument, [&](const Expr& node) {

@@ -20,9 +20,9 @@ class SetCalls {
     int last_location() const { return last_; }
 
     /// Fails with 0A000, naming `construct`, if a set-returning function was bound since the copy `before` was taken.
-    Status refuse_since(const SetCalls& before, std::string_view construct) const;
-    /// Like refuse_since(), for a boolean argument of `construct`. Fails with 42804.
-    Status refuse_truths_since(const SetCalls& before, std::string_view construct) const;
+    Status reject_calls_since(const SetCalls& before, std::string_view construct) const;
+    /// Like reject_calls_since(), for a boolean argument of `construct`. Fails with 42804.
+    Status reject_boolean_calls_since(const SetCalls& before, std::string_view construct) const;
 
   private:
     std::size_t count_ = 0;
@@ -31,7 +31,7 @@ class SetCalls {
 
 /// Fails with 0A000 if `arguments` contain a set-returning function call. `callee` is "aggregate" or "window", for the
 /// message.
-Status refuse_set_calls_in(std::span<const ExprPtr> arguments, std::string_view callee);
+Status reject_set_calls_in(std::span<const ExprPtr> arguments, std::string_view callee);
 /// Returns the error (42804) for a set-returning function in the row comparison at `location`.
 Error set_in_row_comparison(int location);
 

@@ -62,7 +62,7 @@ bool StatementUses::reads_any(const std::vector<ScanColumn>& columns) const {
 
 void StatementUses::add_object(ObjectAccess access) {
     if (denial_) {
-        Status allowed = Authority(environment_.catalog, environment_.database_oid)
+        Status allowed = AccessChecker(environment_.catalog, environment_.database_oid)
                              .require(environment_.role, access.kind, access.object);
         if (!allowed.ok()) {
             if (!*denial_) *denial_ = std::make_shared<const Error>(allowed.take_error());
@@ -74,7 +74,7 @@ void StatementUses::add_object(ObjectAccess access) {
 
 Status StatementUses::use_schema(Oid schema) {
     add_object({AclKind::kSchema, schema});
-    return Authority(environment_.catalog, environment_.database_oid)
+    return AccessChecker(environment_.catalog, environment_.database_oid)
         .require(environment_.role, AclKind::kSchema, schema);
 }
 
@@ -82,7 +82,7 @@ Status StatementUses::use_function(Oid function) {
     if (!is_executable() || calls_ == Calls::kNotMade) return {};
     add_object({AclKind::kFunction, function});
     if (calls_ == Calls::kDeferred || denial_) return {};
-    return Authority(environment_.catalog, environment_.database_oid)
+    return AccessChecker(environment_.catalog, environment_.database_oid)
         .require(environment_.role, AclKind::kFunction, function);
 }
 

@@ -48,7 +48,7 @@ class StatementUses {
     bool reads_any(const std::vector<ScanColumn>& columns) const;
     /// Disables note_columns() until the returned guard is destroyed. Used for a table's own expressions, such as
     /// constraints, which need no column privileges.
-    [[nodiscard]] ScopedValue<bool> pause_notes() { return {notes_columns_, false}; }
+    [[nodiscard]] ScopedValue<bool> pause_column_tracking() { return {notes_columns_, false}; }
 
     /// Records a call of a function of any kind. Fails with 42501 if the current user lacks EXECUTE, unless the check
     /// is deferred.

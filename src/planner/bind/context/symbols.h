@@ -98,7 +98,7 @@ class Symbols {
     void note_row(const RowOwner& owner);
     void note_rows_in(Oid type);
     const ColumnDescriptor* find_in(const RowOwner& owner, std::string_view name);
-    Result<Value> with_present_fields(Value value) const;
+    Result<Value> with_current_fields(Value value) const;
 
     const Catalog& catalog_;
     State state_;

@@ -28,7 +28,7 @@ Result<std::optional<Value>> Symbols::find_constant(std::string_view literal, Ty
     if (!is_active()) return std::optional<Value>();
     const auto found = state_.tree->constants.find(constant_key(literal, type));
     if (found == state_.tree->constants.end()) return std::optional<Value>();
-    return std::optional(TRY(with_present_fields(value_from_bytes({type.oid}, found->second))));
+    return std::optional(TRY(with_current_fields(value_from_bytes({type.oid}, found->second))));
 }
 
 void Symbols::note_constant(std::string_view literal, Type type, const Value& value) {
@@ -52,12 +52,12 @@ void Symbols::note_rows_in(Oid type) {
 
 /// Adapts a composite constant to the current definition of its type, whose fields may have been added, dropped or
 /// renamed.
-Result<Value> Symbols::with_present_fields(Value value) const {
+Result<Value> Symbols::with_current_fields(Value value) const {
     if (value.is_null() || value.type().oid < kFirstUserOid || !is_replaying() ||
         state_.tree->rows.empty())
         return value;
     const auto part = [&](Oid type, bool is_null, Datum datum) {
-        return with_present_fields(is_null ? Value::null({type})
+        return with_current_fields(is_null ? Value::null({type})
                                            : Value::from({type}, physical_of_type(type), datum));
     };
     if (type_info(base_type(value.type()).oid).is_array()) {

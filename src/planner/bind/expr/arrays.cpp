@@ -94,7 +94,7 @@ Result<ExprPtr> json_subscripts(BindContext& context, ast::List<ast::Indirection
     return make_expr(ExprKind::kArray, path_type, std::move(path), steps[0].location);
 }
 
-Oid shape_part_type(Oid type) {
+Oid geometric_element_type(Oid type) {
     constexpr Oid kPoint = 600, kSegment = 601, kBox = 603, kLine = 628;
     if (type == kPoint || type == kLine) return type_oid::kFloat8;
     return type == kSegment || type == kBox ? kPoint : kInvalidOid;
@@ -105,7 +105,8 @@ Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
                                 ExprPlace place, int location) {
     const bool slice = std::ranges::find(steps, ast::IndirectionStep::Kind::kSlice,
                                          &ast::IndirectionStep::kind) != steps.end();
-    if (operand->type.oid == type_oid::kName || shape_part_type(operand->type.oid) != kInvalidOid) {
+    if (operand->type.oid == type_oid::kName ||
+        geometric_element_type(operand->type.oid) != kInvalidOid) {
         if (slice)
             return Error(SqlState::kFeatureNotSupported,
                          "slices of fixed-length arrays not implemented");

@@ -18,7 +18,7 @@ Result<ExprPtr> json_subscripts(BindContext& context, ast::List<ast::Indirection
                                 const Scope& scope, ExprPlace place);
 /// Returns the type of a subscript of a fixed-size geometric type: float8 for point and line, point for lseg and box.
 /// Returns kInvalidOid for other types.
-Oid shape_part_type(Oid type);
+Oid geometric_element_type(Oid type);
 Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
                                 ast::List<ast::IndirectionStep> steps, const Scope& scope,
                                 ExprPlace place, int location);

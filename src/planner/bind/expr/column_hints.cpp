@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kFarthest = 3;
+constexpr std::size_t kMaxEditDistance = 3;
 
 /// Returns the Levenshtein distance, or any value above `limit` if the distance exceeds it.
 std::size_t edit_distance(std::string_view from, std::string_view to, std::size_t limit) {
@@ -25,19 +25,20 @@ std::size_t edit_distance(std::string_view from, std::string_view to, std::size_
 }
 
 struct Guess {
-    std::size_t distance = kFarthest + 1;
+    std::size_t distance = kMaxEditDistance + 1;
     std::vector<std::pair<const ScopeTable*, const ScopeColumn*>> found;
 };
 
 void consider(const ScopeTable& table, std::string_view alias, std::string_view name,
               Guess& guess) {
-    std::size_t penalty = alias.empty() ? 0 : edit_distance(alias, table.alias, kFarthest + 1);
+    std::size_t penalty =
+        alias.empty() ? 0 : edit_distance(alias, table.alias, kMaxEditDistance + 1);
     if (penalty > guess.distance) return;
     for (const ScopeColumn& column : table.columns) {
         std::size_t distance = edit_distance(column.name, name, guess.distance + 1);
         if (distance > name.size() / 2 && column.name != name) continue;
         distance += penalty;
-        if (distance > guess.distance || distance > kFarthest) continue;
+        if (distance > guess.distance || distance > kMaxEditDistance) continue;
         if (distance < guess.distance) guess.found.clear();
         guess.distance = distance;
         guess.found.push_back({&table, &column});

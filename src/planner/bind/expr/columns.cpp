@@ -50,7 +50,7 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
         Scope::FoundTable table = TRY(scope.find_table("", column, ref.location));
         if (table.table) {
             // A table name is a whole-row reference, except that a single-column function in FROM yields that column.
-            if (table.table->of_function && table.table->columns.size() == 1 &&
+            if (table.table->is_function && table.table->columns.size() == 1 &&
                 table.table->dropped.empty()) {
                 const ScopeColumn& only = table.table->columns.front();
                 return make_column(only.id, only.type, ref.location);
@@ -181,12 +181,12 @@ Result<ExprPtr> bind_merge_column(BindContext& context, const ast::ColumnRef& re
 Result<ExprPtr> bind_system_column(BindContext& context, const ScopeTable& table,
                                    const SystemColumn& column, int location) {
     if (!table.system) {
-        if (column.number == kPlaceColumn)
+        if (column.number == kCtidColumn)
             return not_supported("ctid of a relation that is not a user table", location);
         const auto value = column.number == kTableOidColumn
                                ? static_cast<std::int32_t>(table.source)
-                           : column.number == kWriterColumn ? 1
-                                                            : 0;
+                           : column.number == kXminColumn ? 1
+                                                          : 0;
         return make_constant(Value::of<std::int32_t>({column.type}, value), location);
     }
     auto read = std::ranges::find(*table.system, column.number, &ScanColumn::number);

@@ -17,7 +17,7 @@
 #include "planner/bind/resolve.h"
 #include "runtime/stack_depth.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -38,7 +38,7 @@ Result<ExprPtr> bind_parameter(BindContext& context, const ast::Param& expr) {
     Oid type = TRY(context.parameters.type_of(index, expr.location));
     auto parameter = std::make_unique<Expr>(ExprKind::kParameter, Type{type}, expr.location);
     parameter->payload = ParameterRef{index};
-    if (context.parameters.are_of_client()) return with_domain_checks(std::move(parameter));
+    if (context.parameters.are_client_supplied()) return with_domain_checks(std::move(parameter));
     return parameter;
 }
 
@@ -74,7 +74,7 @@ Result<ExprPtr> bind_boolean_test(BindContext& context, const ast::BooleanTest& 
     child.push_back(
         TRY(context.coercer.coerce_to_boolean(TRY(bind_expr(context, *test.operand, scope, place)),
                                               kNames[static_cast<int>(test.test)])));
-    TRY(context.set_calls.refuse_truths_since(calls, kNames[static_cast<int>(test.test)]));
+    TRY(context.set_calls.reject_boolean_calls_since(calls, kNames[static_cast<int>(test.test)]));
     ExprPtr bound =
         make_expr(ExprKind::kBooleanTest, {type_oid::kBool}, std::move(child), test.location);
     bound->payload = static_cast<BooleanTestKind>(test.test);
@@ -100,7 +100,7 @@ Result<ExprPtr> bind_case(BindContext& context, const ast::CaseExpr& expr, const
             condition = TRY(context.coercer.coerce_to_boolean(
                 TRY(bind_expr(context, *when.condition, scope, place)), "CASE/WHEN"));
         }
-        TRY(context.set_calls.refuse_truths_since(before, "CASE/WHEN"));
+        TRY(context.set_calls.reject_boolean_calls_since(before, "CASE/WHEN"));
         children.push_back(std::move(condition));
         results.push_back(TRY(bind_expr(context, *when.result, scope, place)));
     }
@@ -108,7 +108,7 @@ Result<ExprPtr> bind_case(BindContext& context, const ast::CaseExpr& expr, const
         results.push_back(TRY(bind_expr(context, *expr.otherwise, scope, place)));
     else
         results.push_back(make_constant(Value::null({type_oid::kUnknown})));
-    TRY(context.set_calls.refuse_since(calls, "CASE"));
+    TRY(context.set_calls.reject_calls_since(calls, "CASE"));
     // PostgreSQL considers the ELSE branch first when choosing the result type.
     std::vector<const Expr*> order{results.back().get()};
     for (std::size_t i = 0; i + 1 < results.size(); ++i) order.push_back(results[i].get());
@@ -139,7 +139,7 @@ Result<ExprPtr> bind_common(BindContext& context, ExprKind kind, ast::ExprList a
         children.push_back(TRY(bind_expr(context, *argument, scope, place)));
         all.push_back(children.back().get());
     }
-    if (kind == ExprKind::kCoalesce) TRY(context.set_calls.refuse_since(calls, name));
+    if (kind == ExprKind::kCoalesce) TRY(context.set_calls.reject_calls_since(calls, name));
     Oid type = TRY(context.coercer.common_type(all, name));
     std::int32_t typmod = children.front()->type.typmod;
     for (ExprPtr& child : children) {

@@ -8,7 +8,7 @@
 #include "planner/bind/expr/sub_links.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -71,7 +71,7 @@ Result<ExprPtr> bind_between(BindContext& context, const ast::Operator& op, cons
     };
     const SetCalls calls = context.set_calls;
     ExprPtr test = TRY(range(*op.list[0], *op.list[1]));
-    TRY(context.set_calls.refuse_truths_since(calls, negated ? "OR" : "AND"));
+    TRY(context.set_calls.reject_boolean_calls_since(calls, negated ? "OR" : "AND"));
     if (!symmetric) return test;
     std::vector<ExprPtr> two;
     two.push_back(std::move(test));
@@ -238,7 +238,7 @@ Result<ExprPtr> bind_bool(BindContext& context, const ast::BoolExpr& expr, const
         children.push_back(TRY(context.coercer.coerce_to_boolean(
             TRY(bind_expr(context, *argument, scope, place)), kNames[op])));
     }
-    TRY(context.set_calls.refuse_truths_since(calls, kNames[op]));
+    TRY(context.set_calls.reject_boolean_calls_since(calls, kNames[op]));
     return make_expr(kKinds[op], {type_oid::kBool}, std::move(children), expr.location);
 }
 

@@ -12,7 +12,7 @@
 #include "planner/bind/json/json_binder.h"
 #include "types/array/stacked_arrays.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -80,7 +80,7 @@ ExprPtr column_of_row(BindContext& context, const ast::ColumnRef& name, const Ex
 
 /// Returns the type of a subscripted assignment target.
 Result<Type> subscripted_type(Type type, ast::List<ast::IndirectionStep> subscripts, int location) {
-    if (const Oid part = shape_part_type(type.oid); part != kInvalidOid) {
+    if (const Oid part = geometric_element_type(type.oid); part != kInvalidOid) {
         if (!has_slice(subscripts)) return Type{part};
         return Error(SqlState::kFeatureNotSupported,
                      "updates on slices of fixed-length arrays not implemented");
@@ -246,7 +246,7 @@ Result<ExprPtr> assign_part(BindContext& context, ExprPtr whole, Type type,
     arguments.push_back(std::move(value));
     if (slice) arguments.push_back(TRY(bounds(&ast::IndirectionStep::lower)));
     arguments.push_back(TRY(bounds(&ast::IndirectionStep::upper)));
-    if (shape_part_type(type.oid) != kInvalidOid)
+    if (geometric_element_type(type.oid) != kInvalidOid)
         return call_builtin(context, "aerolith_shape_assign", std::move(arguments),
                             target.location);
     ExprPtr changed = make_expr(ExprKind::kFunction, type, std::move(arguments), target.location);

@@ -7,7 +7,7 @@
 #include "planner/bind/query/locking.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -86,7 +86,7 @@ ExprPtr whole_row(BindContext& context, const ScopeTable& table, int location, b
     for (const ScopeColumn& column : table.columns) {
         // A whole-row value has all current columns. An expanded star has only those that existed when the stored tree
         // was created.
-        const bool is_present_row = is_value && !table.of_join;
+        const bool is_present_row = is_value && !table.is_join_alias;
         if (column.is_added() && !is_present_row) continue;
         fields.push_back(column.reference(location));
         call.names.push_back(is_present_row && !column.is_aliased ? column.unaliased_name()

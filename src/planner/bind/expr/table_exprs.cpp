@@ -116,7 +116,7 @@ Result<IndexExpressions> bind_index(BindContext& context, const RelationDescript
                                     const IndexDescriptor& index,
                                     const std::vector<ScanColumn>& row) {
     // Columns that index expressions read need no privileges.
-    const auto unnoted = context.uses.pause_notes();
+    const auto unnoted = context.uses.pause_column_tracking();
     IndexExpressions bound;
     bound.index = index.oid;
     for (const IndexColumn& column : index.columns)

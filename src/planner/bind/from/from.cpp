@@ -79,7 +79,7 @@ Result<LogicalPtr> bind_sample(BindContext& context, const ast::RelationRef& ref
     if (context.recorder.is_on()) return scan;
     arguments.push_back(
         TRY(sample.repeatable
-                ? bind_system_column(context, table, system_column(kPlaceColumn), sample.location)
+                ? bind_system_column(context, table, system_column(kCtidColumn), sample.location)
                 : call_builtin(context, "random", {}, sample.location)));
     auto filter = std::make_unique<LogicalFilter>();
     filter->conditions.push_back(
@@ -90,7 +90,7 @@ Result<LogicalPtr> bind_sample(BindContext& context, const ast::RelationRef& ref
 
 /// Maps a call of one of these functions to the equivalent view. PostgreSQL builds the views on the functions, which
 /// some tools call directly; here the views are primary.
-std::optional<ast::RelationRef> view_behind(const ast::TableRef& ref) {
+std::optional<ast::RelationRef> equivalent_view(const ast::TableRef& ref) {
     constexpr std::pair<std::string_view, std::string_view> kViews[] = {
         {"pg_show_all_settings", "pg_settings"},
         {"pg_show_all_file_settings", "pg_file_settings"},
@@ -134,7 +134,7 @@ Result<LogicalPtr> bind_from(BindContext& context, ast::List<const ast::TableRef
 
 Result<LogicalPtr> bind_table_ref(BindContext& context, const ast::TableRef& ref, Scope& scope) {
     TRY(check_stack_depth());
-    if (const auto view = view_behind(ref); view && !context.recorder.is_on())
+    if (const auto view = equivalent_view(ref); view && !context.recorder.is_on())
         return bind_table_ref(context, *view, scope);
     LogicalPtr plan;
     switch (ref.kind) {
@@ -163,7 +163,7 @@ Result<LogicalPtr> bind_table_ref(BindContext& context, const ast::TableRef& ref
 }
 
 Status add_table(ScopeTable table, const ast::Alias& alias, Scope& scope) {
-    for (std::size_t i = scope.first_rival; i < scope.tables.size(); ++i) {
+    for (std::size_t i = scope.first_conflicting_table; i < scope.tables.size(); ++i) {
         const ScopeTable& other = scope.tables[i];
         if (other.visible && !table.alias.empty() && other.alias == table.alias &&
             other.schema == table.schema) {
@@ -174,8 +174,8 @@ Status add_table(ScopeTable table, const ast::Alias& alias, Scope& scope) {
     if (alias.columns.size() > table.columns.size() + table.dropped.size()) {
         return error(SqlState::kInvalidColumnReference,
                      "{} \"{}\" has {} columns available but {} columns specified",
-                     table.of_join ? "join expression" : "table", table.alias, table.columns.size(),
-                     alias.columns.size());
+                     table.is_join_alias ? "join expression" : "table", table.alias,
+                     table.columns.size(), alias.columns.size());
     }
     std::size_t position = 0;  // in the list of aliases
     const auto skip_dropped = [&] {

@@ -13,7 +13,7 @@
 #include "planner/bind/from/from.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -186,7 +186,7 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
     }
     auto op = std::make_unique<LogicalSetFunction>();
     ScopeTable entry;
-    entry.of_function = true;
+    entry.is_function = true;
     std::vector<Oid> row_types;  // of each item; see bind_from_function()
     std::vector<ast::List<ast::ColumnDefinitionItem>> definition_lists;
     for (const ast::TableFunction& function : ref.functions) {

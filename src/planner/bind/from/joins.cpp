@@ -158,7 +158,7 @@ Status add_join_alias(BindContext& context, const ast::JoinRef& ref, std::size_t
                       std::size_t left_begin, Scope& scope) {
     ScopeTable entry;
     entry.alias = ref.alias.name;
-    entry.of_join = true;
+    entry.is_join_alias = true;
     std::size_t position = 0;  // among the columns that a list of aliases covers
     for (std::size_t i = left_begin; i < scope.visible.size(); ++i) {
         if (scope.visible[i].is_dropped) {
@@ -200,14 +200,14 @@ Result<LogicalPtr> bind_join(BindContext& context, const ast::JoinRef& ref, Scop
             nullable ? RecursionContext::kOuterJoin : RecursionContext::kAllowed);
         return bind_table_ref(context, side, scope);
     };
-    std::size_t first_rival = scope.first_rival;
-    if (!ref.alias.name.empty()) scope.first_rival = left_tables;
+    std::size_t first_conflicting_table = scope.first_conflicting_table;
+    if (!ref.alias.name.empty()) scope.first_conflicting_table = left_tables;
     LogicalPtr left =
         TRY(bind_side(*ref.left, kind == JoinKind::kRight || kind == JoinKind::kFull));
     std::size_t right_begin = scope.visible.size(), right_tables = scope.tables.size();
     LogicalPtr right =
         TRY(bind_side(*ref.right, kind == JoinKind::kLeft || kind == JoinKind::kFull));
-    scope.first_rival = first_rival;
+    scope.first_conflicting_table = first_conflicting_table;
     std::size_t end = scope.visible.size();
     LogicalPtr joined = join_pair(kind, std::move(left), std::move(right));
     auto& join = static_cast<LogicalJoin&>(*joined);

@@ -3,7 +3,7 @@
 #include "catalog/foreign_tables.h"
 #include "catalog/tree_codec.h"
 #include "common/scoped_value.h"
-#include "planner/bind/change/family_binder.h"
+#include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
@@ -16,7 +16,7 @@
 namespace aerolith {
 namespace {
 
-constexpr int kDeepestView = 100;
+constexpr int kMaxViewDepth = 100;
 
 LogicalPtr scan_virtual(BindContext& context, const VirtualTable& table, std::string_view alias,
                         Scope& scope) {
@@ -57,7 +57,7 @@ LogicalPtr scan_for_display(BindContext& context, const RelationDescriptor& rela
 Result<LogicalPtr> scan_query(BindContext& context, const RelationDescriptor& view,
                               const ast::Statement& query, std::string_view alias, Scope& scope) {
     context.uses.access(view.oid).needed |= privilege::kSelect;
-    if (context.names.definition_depth() >= kDeepestView)
+    if (context.names.definition_depth() >= kMaxViewDepth)
         return error(SqlState::kInvalidRecursion, "infinite recursion detected in view \"{}\"",
                      view.name);
     std::vector<ast::LockingClause> locks;
@@ -67,7 +67,7 @@ Result<LogicalPtr> scan_query(BindContext& context, const RelationDescriptor& vi
     {
         const InsideDefinition inside(context);
         const auto unrecorded = context.recorder.pause();
-        const auto reader = context.uses.read_as(reader_of(view));
+        const auto reader = context.uses.read_as(view_access_role(view));
         output = TRY(bind_select(context, query.as<ast::SelectStatement>(), nullptr, true,
                                  std::move(locks)));
     }
@@ -164,7 +164,7 @@ Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relati
     if (!is_target) context.uses.access(relation->oid).needed |= privilege::kSelect;
     const bool has_children = !ref.only && !catalog.children(relation->oid).empty();
     LogicalPtr scan = has_children && !is_target && !context.recorder.is_on()
-                          ? TRY(FamilyBinder(context).scan(relation, alias, scope))
+                          ? TRY(InheritanceBinder(context).scan(relation, alias, scope))
                           : scan_table(context, relation, alias, scope);
     if (TRY(context.policies.is_secured(*relation)))
         TRY(context.policies.secure_scan(scan, scope.tables.back(), is_target));
@@ -225,7 +225,7 @@ Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRe
     LogicalPtr plan =
         TRY(system ? scan_system_table(context, *system, alias, scope)
                    : scan_relation(context, relation, ref, alias, relation->oid == target, scope));
-    if (system) scope.tables.back().of_view = !system->view_sql.empty();
+    if (system) scope.tables.back().is_view = !system->view_sql.empty();
     if (system && ref.alias.name.empty()) scope.tables.back().schema = system->schema;
     TRY(name_last_table(context, relation.get(), ref, scope));
     return plan;
@@ -235,7 +235,7 @@ Status name_last_table(BindContext& context, const RelationDescriptor* relation,
                        const ast::RelationRef& ref, Scope& scope) {
     ScopeTable entry = std::move(scope.tables.back());
     scope.tables.pop_back();
-    entry.of_view |= relation && relation->kind == RelationKind::kView;
+    entry.is_view |= relation && relation->kind == RelationKind::kView;
     if (relation && ref.alias.name.empty()) entry.schema = context.symbols.schema_name(*relation);
     if (relation && !relation->sequence && context.symbols.is_active())
         context.symbols.name_columns(entry, relation->oid, live_columns(relation->columns));

@@ -42,7 +42,7 @@ Result<bool> RowSecurity::is_secured(const RelationDescriptor& table) const {
     if (!table.row_security || !context_.uses.is_executable() ||
         context_.uses.is_constrained(table))
         return false;
-    const Authority authority(context_.environment.catalog, context_.environment.database_oid);
+    const AccessChecker authority(context_.environment.catalog, context_.environment.database_oid);
     if (!has_row_security(table, context_.uses.reader(), authority)) return false;
     if (TRY(context_.environment.eval.setting("row_security", true)) == "on") return true;
     Error refused =
@@ -82,9 +82,9 @@ Result<std::vector<RowCheck>> RowSecurity::policy_checks(const RelationDescripto
                                                          char command,
                                                          const std::vector<ScanColumn>& row,
                                                          bool is_write) {
-    const Policies policies =
-        policies_for(table, command, context_.uses.reader(),
-                     Authority(context_.environment.catalog, context_.environment.database_oid));
+    const Policies policies = policies_for(
+        table, command, context_.uses.reader(),
+        AccessChecker(context_.environment.catalog, context_.environment.database_oid));
     auto tree_of = [&](const PolicyDescriptor& policy) -> const StoredTree& {
         return is_write && policy.writable ? policy.writable : policy.visible;
     };

@@ -1,7 +1,7 @@
 #include "planner/bind/expr/columns.h"
 #include "planner/bind/json/json_binder.h"
 #include "types/json/json_tree.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 // The simplified accessor of SQL:2023: j.a[0] is JSON_QUERY(j, 'lax $.a[0]' WITH CONDITIONAL WRAPPER).
 namespace aerolith {

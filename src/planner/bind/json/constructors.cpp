@@ -1,7 +1,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/json/json_binder.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

@@ -6,7 +6,7 @@
 #include "functions/registry.h"
 #include "planner/bind/json/json_binder.h"
 #include "types/type_info.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 // JSON_EXISTS, JSON_VALUE and JSON_QUERY become calls of functions in schema aerolith. The ON EMPTY and ON ERROR
 // behaviors are encoded in one of the arguments.
@@ -79,16 +79,16 @@ Status check_behavior(const Form& form, const ast::JsonBehavior& behavior, std::
 }
 
 /// Returns whether the text form of `type` is independent of session settings and needs no domain checks.
-bool is_timeless(Oid type) {
+bool is_session_independent(Oid type) {
     const TypeInfo& info = type_info(type);
-    if (info.category == 'A' && info.kind != 'd') return is_timeless(info.element);
+    if (info.category == 'A' && info.kind != 'd') return is_session_independent(info.element);
     return info.category != 'D' && info.category != 'T' && info.kind == 'b';
 }
 
 /// Returns whether the call is immutable, so that indexes and generated columns may use it. See json_function::kStable.
 bool is_immutable(const std::vector<ExprPtr>& arguments, const JsonQueryOptions& options,
                   Type result) {
-    if (!is_timeless(result.oid) || !arguments[1]->is_constant()) return false;
+    if (!is_session_independent(result.oid) || !arguments[1]->is_constant()) return false;
     std::map<std::string, Oid> variables;
     for (std::size_t i = 0; i < options.names.size(); ++i)
         variables.emplace(options.names[i], arguments[3 + i]->type.oid);
@@ -98,7 +98,7 @@ bool is_immutable(const std::vector<ExprPtr>& arguments, const JsonQueryOptions&
 }
 
 /// Returns the error message if `value` is not allowed as a DEFAULT behavior; otherwise an empty string.
-std::string_view fault_of_default(const Expr& value) {
+std::string_view default_behavior_error(const Expr& value) {
     if (value.kind == ExprKind::kColumn || contains_kind(value, ExprKind::kSubquery) ||
         contains_kind(value, ExprKind::kAggregate) || contains_kind(value, ExprKind::kWindow))
         return "can only specify a constant, non-aggregate function, or operator expression for "
@@ -114,7 +114,7 @@ std::string_view fault_of_default(const Expr& value) {
 /// Returns a jsonb value or a value of the result's base type. Domain constraints are checked when the value is used.
 Result<ExprPtr> JsonBinder::bind_default(const ast::JsonBehavior& behavior, Type type) {
     ExprPtr value = TRY(bind_expr(*behavior.value));
-    if (const std::string_view fault = fault_of_default(*value); !fault.empty())
+    if (const std::string_view fault = default_behavior_error(*value); !fault.empty())
         return Error(SqlState::kDatatypeMismatch, std::string(fault)).at(leftmost_location(*value));
     if (value->type.oid == type.oid && value->kind == ExprKind::kFunction &&
         value->call().function->spec->oid == kDomainValueFunction)

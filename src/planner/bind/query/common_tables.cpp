@@ -202,8 +202,9 @@ CteBinding* CommonTables::find(std::string_view name) const {
 
 Result<LogicalPtr> CommonTables::scan(CteBinding& binding, const ast::RelationRef& ref,
                                       Scope& scope) {
-    if (std::ranges::count(std::span(known_.visible).first(known_.out_of_reach), &binding) > 0)
-        return not_supported("referencing an outer WITH query from a query with AS OF SYSTEM TIME", ref.location);
+    if (std::ranges::count(std::span(known_.visible).first(known_.forbidden_count), &binding) > 0)
+        return not_supported("referencing an outer WITH query from a query with AS OF SYSTEM TIME",
+                             ref.location);
     if (binding.state == CteBinding::State::kPending) TRY(bind_pending_cte(binding, ref.location));
     bool recursive = binding.state != CteBinding::State::kDone;
     if (recursive) TRY(check_recursive_reference(binding, ref.location));
@@ -218,7 +219,7 @@ Result<LogicalPtr> CommonTables::scan(CteBinding& binding, const ast::RelationRe
     ScopeTable entry;
     entry.alias = scan->alias;
     entry.recursive_reference = recursive;
-    entry.of_with = true;
+    entry.is_cte = true;
     for (const OutputColumn& column : binding.columns) {
         scan->columns.push_back(context_.new_output(column.name, column.type));
         entry.columns.push_back({column.name, scan->columns.back().id, column.type, 0});

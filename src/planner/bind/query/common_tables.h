@@ -31,7 +31,7 @@ struct CteBinding {
     } state = State::kPending;
     std::size_t self_references = 0;
     std::size_t added_columns = 0;  // number of columns added by SEARCH and CYCLE
-    int query_depth = 0;  // nesting depth of its WITH clause
+    int query_depth = 0;            // nesting depth of its WITH clause
     const ast::CommonTableExpr* syntax = nullptr;
     std::shared_ptr<const QueryRecord> record;
 };
@@ -81,12 +81,14 @@ class CommonTables {
 
     /// Marks `with` as the top-level clause, the only one that may contain data-modifying statements. Does nothing if
     /// one is already set or the binder is inside a WITH query.
-    void offer_top(const ast::WithClause* with) {
+    void set_top_level_if_unset(const ast::WithClause* with) {
         if (!top_with_ && !is_inside()) top_with_ = with;
     }
     /// Clears the top-level clause until the returned guard is destroyed. Used for a rule action, which is a separate
     /// statement.
-    [[nodiscard]] ScopedValue<const ast::WithClause*> forget_top() { return {top_with_, nullptr}; }
+    [[nodiscard]] ScopedValue<const ast::WithClause*> clear_top_level() {
+        return {top_with_, nullptr};
+    }
     [[nodiscard]] ScopedValue<int> enter_query() { return {query_depth_, query_depth_ + 1}; }
     /// Forbids recursive references until the returned guard is destroyed. kAllowed keeps any enclosing restriction.
     [[nodiscard]] ScopedValue<RecursionContext> restrict_recursion(RecursionContext place) {
@@ -95,12 +97,13 @@ class CommonTables {
     struct Known {
         std::vector<CteBinding*> visible;  // innermost last
         std::vector<WithFrame*> frames;    // WITH clauses whose queries are being bound
-        std::size_t out_of_reach = 0;  // number of leading `visible` entries that must not be used
+        std::size_t forbidden_count =
+            0;  // number of leading `visible` entries that must not be used
     };
     /// Until the returned guard is destroyed, makes references to the currently visible WITH queries fail instead of
     /// resolving. Used inside AS OF SYSTEM TIME.
-    [[nodiscard]] ScopedValue<std::size_t> put_out_of_reach() {
-        return {known_.out_of_reach, known_.visible.size()};
+    [[nodiscard]] ScopedValue<std::size_t> forbid_visible() {
+        return {known_.forbidden_count, known_.visible.size()};
     }
     /// Hides all WITH queries until the returned guard is destroyed.
     [[nodiscard]] ScopedValue<Known> hide() { return {known_, {}}; }

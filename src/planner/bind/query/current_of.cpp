@@ -9,7 +9,8 @@
 
 namespace aerolith {
 
-void add_row_places(BindContext& context, const ast::SelectStatement& select, SelectLevel& level) {
+void add_ctid_targets(BindContext& context, const ast::SelectStatement& select,
+                      SelectLevel& level) {
     const bool combines_rows = select.distinct || !select.group_by.empty() || select.having ||
                                level.plan->kind == LogicalKind::kAggregate ||
                                std::ranges::any_of(level.targets, [](const ProjectItem& item) {
@@ -21,8 +22,8 @@ void add_row_places(BindContext& context, const ast::SelectStatement& select, Se
                                 ? level.scope.tables.size() == 1
                                 : !locks_on(table.alias, level.scope).empty();
         if (!counts || !table.scan || !table.system) continue;
-        const auto unnoted = context.uses.pause_notes();
-        Result<ExprPtr> place = bind_system_column(context, table, system_column(kPlaceColumn), -1);
+        const auto unnoted = context.uses.pause_column_tracking();
+        Result<ExprPtr> place = bind_system_column(context, table, system_column(kCtidColumn), -1);
         if (!place.ok()) continue;
         level.targets.insert(
             level.targets.begin() + static_cast<std::ptrdiff_t>(level.visible_targets++),
@@ -52,9 +53,9 @@ Result<ExprPtr> bind_current_of(BindContext& context, const ast::CurrentOf& curr
         TRY(resolve_function("aerolith", "current_of", arguments, false, context.coercer, -1));
     ExprPtr place = make_expr(ExprKind::kFunction, {call.result}, std::move(arguments));
     place->payload = FunctionCall{call.scalar};
-    const auto unnoted = context.uses.pause_notes();
+    const auto unnoted = context.uses.pause_column_tracking();
     return make_operator(
-        "pg_catalog.=", TRY(bind_system_column(context, target, system_column(kPlaceColumn), -1)),
+        "pg_catalog.=", TRY(bind_system_column(context, target, system_column(kCtidColumn), -1)),
         std::move(place), context.coercer, current.location);
 }
 

@@ -12,7 +12,7 @@ struct SelectLevel;
 
 /// Appends ctid columns to a cursor's query: one for each table that it locks, or for its only table. Does nothing if
 /// the query uses DISTINCT, grouping or window functions.
-void add_row_places(BindContext& context, const ast::SelectStatement& select, SelectLevel& level);
+void add_ctid_targets(BindContext& context, const ast::SelectStatement& select, SelectLevel& level);
 Result<ExprPtr> bind_current_of(BindContext& context, const ast::CurrentOf& current,
                                 const Scope& scope);
 

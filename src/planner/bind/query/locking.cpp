@@ -14,10 +14,10 @@ std::string_view clause_name(const ast::LockingClause& clause) {
 }
 
 /// Returns the kind of FROM item, for the error message, if it cannot be locked; otherwise an empty string.
-std::string_view form_without_rows(const ScopeTable& table) {
-    if (table.of_join) return "a join";
-    if (table.of_function) return "a function";
-    return table.of_with ? "a WITH query" : std::string_view();
+std::string_view unlockable_kind(const ScopeTable& table) {
+    if (table.is_join_alias) return "a join";
+    if (table.is_function) return "a function";
+    return table.is_cte ? "a WITH query" : std::string_view();
 }
 
 Status lock_table(BindContext& context, const ast::LockingClause& clause, Scope& scope,
@@ -108,7 +108,7 @@ Status bind_locking(BindContext& context, Scope& scope, LogicalPtr& plan) {
                              "relation \"{}\" in {} clause not found in FROM clause", relation.name,
                              clause_name(clause))
                     .at(relation.location);
-            if (std::string_view form = form_without_rows(*found); !form.empty())
+            if (std::string_view form = unlockable_kind(*found); !form.empty())
                 return error(SqlState::kFeatureNotSupported, "{} cannot be applied to {}",
                              clause_name(clause), form)
                     .at(relation.location);

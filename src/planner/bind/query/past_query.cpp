@@ -8,15 +8,15 @@ namespace aerolith {
 
 namespace {
 
-Error past_is_out_of_place(const ast::SelectStatement& select) {
+Error as_of_not_allowed(const ast::SelectStatement& select) {
     return not_supported("AS OF SYSTEM TIME in this context", select.as_of->location);
 }
 
 /// Caches variable lookups so that they can be repeated later, when the function that opened the cursor may have
 /// returned.
-class RememberedVariables final : public Variables {
+class CachedVariables final : public Variables {
   public:
-    explicit RememberedVariables(Variables& source)
+    explicit CachedVariables(Variables& source)
         : source_(&source), types_(source.parameter_types()), conflict_(source.conflict()) {}
     void detach() { source_ = nullptr; }
 
@@ -43,29 +43,28 @@ class RememberedVariables final : public Variables {
 
 }  // namespace
 
-Result<SelectOutput> bind_past_query(BindContext& context, const ast::SelectStatement& select) {
+Result<SelectOutput> bind_as_of_query(BindContext& context, const ast::SelectStatement& select) {
     BindEnvironment& environment = context.environment;
-    if (environment.past_reads == PastReads::kNone || !environment.inlined.empty() ||
+    if (environment.as_of_mode == AsOfMode::kNone || !environment.inlined.empty() ||
         context.names.definition_depth() > 0)
-        return past_is_out_of_place(select);
-    const ScopedValue as_if_outermost(context.top, BindContext::TopQuery{.in_past = &select});
-    const auto apart = context.ctes.put_out_of_reach();
-    const auto variables = environment.variables
-                               ? std::make_shared<RememberedVariables>(*environment.variables)
-                               : nullptr;
+        return as_of_not_allowed(select);
+    const ScopedValue as_if_outermost(context.top, BindContext::TopQuery{.as_of_query = &select});
+    const auto apart = context.ctes.forbid_visible();
+    const auto variables =
+        environment.variables ? std::make_shared<CachedVariables>(*environment.variables) : nullptr;
     const ScopedValue<Variables*> remembering(environment.variables, variables.get());
     SelectOutput output = TRY(bind_select(context, select, nullptr, true));
     if (variables) variables->detach();
     auto rows = std::make_unique<LogicalValues>();
     rows->columns = output.columns;
-    rows->past = std::make_shared<PastQuery>(
-        PastQuery{&select, variables, output.columns, std::move(output.plan)});
+    rows->past = std::make_shared<HistoricalQuery>(
+        HistoricalQuery{&select, variables, output.columns, std::move(output.plan)});
     output.plan = std::move(rows);
     return output;
 }
 
 Status bind_as_of(BindContext& context, const ast::SelectStatement& select) {
-    if (context.top.in_past != &select) return past_is_out_of_place(select);
+    if (context.top.as_of_query != &select) return as_of_not_allowed(select);
     ExprPtr moment = TRY(context.coercer.resolve_unknown(
         TRY(bind_expr(context, *select.as_of, Scope(), ExprPlace::kSystemTime))));
     context.top.as_of = std::move(moment);

@@ -10,7 +10,7 @@ class BindContext;
 
 /// Binds a historical query nested in a statement that reads at another timestamp. It cannot reference outer columns or
 /// outer WITH queries.
-Result<SelectOutput> bind_past_query(BindContext& context, const ast::SelectStatement& select);
+Result<SelectOutput> bind_as_of_query(BindContext& context, const ast::SelectStatement& select);
 /// Binds the timestamp expression into `context.top.as_of`. Fails with 0A000 unless `select` is `context.top.in_past`.
 Status bind_as_of(BindContext& context, const ast::SelectStatement& select);
 

@@ -81,7 +81,7 @@ Status bind_clauses(BindContext& context, const ast::SelectStatement& select, Se
     return check_locking(select, level);
 }
 
-Status refuse_recursive_aggregates(const SelectLevel& level) {
+Status reject_recursive_aggregates(const SelectLevel& level) {
     if (level.first_aggregate == -1 ||
         std::ranges::none_of(level.scope.tables, &ScopeTable::recursive_reference))
         return {};
@@ -208,8 +208,8 @@ Result<SelectOutput> bind_plain_select(BindContext& context, const ast::SelectSt
     TRY(bind_clauses(context, select, level, resolve_unknown));
     context.recorder.record_level(level);
     TRY(plan_aggregates(context, level));
-    TRY(refuse_recursive_aggregates(level));
-    if (&select == context.top.of_cursor) add_row_places(context, select, level);
+    TRY(reject_recursive_aggregates(level));
+    if (&select == context.top.cursor_query) add_ctid_targets(context, select, level);
     std::vector<OutputColumn> columns = visible_columns(context, level);
 
     const bool locking = !level.scope.locking.empty();

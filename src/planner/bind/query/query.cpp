@@ -58,9 +58,9 @@ Result<SelectOutput> bind_values(BindContext& context, const ast::SelectStatemen
 Result<SelectOutput> bind_select(BindContext& context, const ast::SelectStatement& select,
                                  const Scope* outer, bool resolve_unknown,
                                  std::vector<ast::LockingClause> locks) {
-    if (select.as_of && context.top.in_past != &select) {
+    if (select.as_of && context.top.as_of_query != &select) {
         if (!locks.empty()) return not_lockable(locks.front(), "AS OF SYSTEM TIME");
-        return bind_past_query(context, select);
+        return bind_as_of_query(context, select);
     }
     FormRecorder::Query record(context.recorder, select);
     const auto depth = context.ctes.enter_query();

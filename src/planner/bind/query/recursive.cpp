@@ -19,7 +19,7 @@ int target_location(const ast::SelectStatement& select, std::size_t column) {
 }
 
 /// Rejects clauses that need the rows of all iterations before they can produce any.
-Status refuse_clauses(const ast::SelectStatement& select) {
+Status reject_recursive_clauses(const ast::SelectStatement& select) {
     auto refuse = [](std::string_view clause, int location) -> Status {
         return error(SqlState::kFeatureNotSupported, "{} in a recursive query is not implemented",
                      clause)
@@ -51,7 +51,7 @@ Result<SelectOutput> bind_recursive_union(BindContext& context, const ast::Selec
         binding.state = CteBinding::State::kInitialTerm;
         return bind_select_body(context, select, outer, true);
     }
-    TRY(refuse_clauses(select));
+    TRY(reject_recursive_clauses(select));
     if (QueryRecord* record = context.recorder.current()) {
         record->branches.push_back({nullptr, left.record});
         record->branches.push_back({&select, right.record});

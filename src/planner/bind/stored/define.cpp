@@ -24,7 +24,7 @@ Result<StoredTree> define_tree(BoundTree tree, const Root& root, const RelationD
     const bool is_routine = tree.kind == BoundTree::Kind::kRoutineStatement;
     environment.variables = is_routine ? &arguments : nullptr;
     environment.purpose = BindPurpose::kDescribe;
-    environment.past_reads = PastReads::kNone;
+    environment.as_of_mode = AsOfMode::kNone;
     const BindingPass for_display = [&](BindContext& context, const BoundTree&) -> Status {
         TRY(bind_for_display(context, tree, root, table));
         return {};
@@ -37,7 +37,7 @@ Result<StoredTree> define_tree(BoundTree tree, const Root& root, const RelationD
         TRY((*pass)(context, tree));
     }
     // Unlike a query, a definition needs USAGE on the types that it names.
-    const Authority authority(environment.catalog, environment.database_oid);
+    const AccessChecker authority(environment.catalog, environment.database_oid);
     for (const ObjectUse& use : tree.uses)
         if (use.column == 0 && environment.catalog.types().find(use.object))
             TRY(authority.require(environment.role, AclKind::kType, use.object));
@@ -60,7 +60,7 @@ Result<StoredTree> define_statement_tree(BoundTree tree, const ast::Statement& s
                                          BindEnvironment& environment) {
     return define_tree(std::move(tree), syntax, nullptr, environment,
                        [&](BindContext& context, const BoundTree&) -> Status {
-                           TRY(bind_whole(context, syntax));
+                           TRY(bind_top_level(context, syntax));
                            return {};
                        });
 }

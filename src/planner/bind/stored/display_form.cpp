@@ -22,7 +22,7 @@ Result<std::shared_ptr<const QueryRecord>> bind_for_display(BindContext& context
     const Scope* outer =
         tree.kind == BoundTree::Kind::kRuleAction ? &old_and_new(context, tree, *table) : nullptr;
     if (const auto* select = root.try_as<ast::SelectStatement>()) {
-        context.ctes.offer_top(select->with);
+        context.ctes.set_top_level_if_unset(select->with);
         return TRY(bind_select(context, *select, outer, true)).record;
     }
     TRY(record_change(context, root, outer));

@@ -9,7 +9,7 @@
 #include "planner/bind/expr/operators.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/resolve.h"
-#include "types/user_defined/own_types.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -159,7 +159,7 @@ class PartitionConditions {
 
     BindContext& context_;
     const RelationDescriptor& parent_;
-    const ScopedValue<bool> unnoted_ = context_.uses.pause_notes();
+    const ScopedValue<bool> unnoted_ = context_.uses.pause_column_tracking();
     const ScopedValue<Symbols::State> built_ins_ = context_.symbols.built_ins_only();
     std::vector<ScanColumn> row_;  // with the parent's column numbers
     std::vector<ExprPtr> keys_;

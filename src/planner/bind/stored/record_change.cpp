@@ -239,7 +239,7 @@ Result<BoundStatement> record_as(BindContext& context, const Statement& statemen
     change->select.with = statement.with;
     FormRecorder::Query record(context.recorder, change->select);
     context.recorder.current()->change = change;
-    context.ctes.offer_top(statement.with);
+    context.ctes.set_top_level_if_unset(statement.with);
     CommonTables::Clause with(context.ctes);
     TRY(with.bind(statement.with, nullptr));
     TRY(ChangeRecorder(context, *change, outer).record(statement));

@@ -93,7 +93,7 @@ Result<BoundStatement> bind_stored_statement(const BoundTree& tree, BindEnvironm
     ParameterTypes parameters(arguments.parameter_types(), false);
     BindContext context(environment, parameters);
     const InsideTree inside(context, tree, &arguments);
-    BoundStatement bound = TRY(bind_whole(context, *root));
+    BoundStatement bound = TRY(bind_top_level(context, *root));
     bound.parameters = arguments.parameter_types();
     return bound;
 }

@@ -163,7 +163,7 @@ Error system_column_through_view() {
     return not_supported("reading system columns when modifying a table through a view");
 }
 
-Oid reader_of(const RelationDescriptor& view) {
+Oid view_access_role(const RelationDescriptor& view) {
     const std::string_view as_invoker = view.option("security_invoker");
     if (as_invoker.empty()) return view.owner;
     std::string unused;
@@ -172,7 +172,7 @@ Oid reader_of(const RelationDescriptor& view) {
                : view.owner;
 }
 
-Result<std::uint8_t> possible_changes(const RelationDescriptor& relation, std::int16_t column,
+Result<std::uint8_t> updatable_events(const RelationDescriptor& relation, std::int16_t column,
                                       bool by_triggers, const BindEnvironment& environment) {
     using Event = TriggerDescriptor;
     if (relation.kind == RelationKind::kTable)
@@ -188,7 +188,7 @@ Result<std::uint8_t> possible_changes(const RelationDescriptor& relation, std::i
             continue;
         const std::int16_t source = view.source_of(each.number);
         const std::uint8_t below =
-            TRY(possible_changes(*view.base, source, by_triggers, environment));
+            TRY(updatable_events(*view.base, source, by_triggers, environment));
         events |= source ? below : below & Event::kDelete;
     }
     return events;
@@ -196,7 +196,7 @@ Result<std::uint8_t> possible_changes(const RelationDescriptor& relation, std::i
 
 bool is_updatable(const RelationDescriptor& relation, std::int16_t column,
                   const BindEnvironment& environment) {
-    const Result<std::uint8_t> events = possible_changes(relation, column, false, environment);
+    const Result<std::uint8_t> events = updatable_events(relation, column, false, environment);
     return events.ok() && (*events & TriggerDescriptor::kUpdate);
 }
 

@@ -36,11 +36,11 @@ Error system_column_through_view();
 
 /// Returns the role whose privileges apply to the relations that `view` reads: its owner, or kInvalidOid (the current
 /// user) for a security_invoker view.
-Oid reader_of(const RelationDescriptor& view);
+Oid view_access_role(const RelationDescriptor& view);
 
 /// Returns the operations that `relation` supports, as a mask of TriggerDescriptor's event bits. `column` is the column
 /// to be written, or 0 for any. INSTEAD OF triggers count only if `by_triggers` is true.
-Result<std::uint8_t> possible_changes(const RelationDescriptor& relation, std::int16_t column,
+Result<std::uint8_t> updatable_events(const RelationDescriptor& relation, std::int16_t column,
                                       bool by_triggers, const BindEnvironment& environment);
 
 /// Returns whether `relation` supports UPDATE of `column` (0 for any) without relying on triggers.

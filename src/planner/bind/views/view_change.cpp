@@ -111,7 +111,7 @@ Status ViewChange::descend() {
     for (const ast::IndexElement& arbiter : arbiters_)
         if (const ColumnDescriptor* column = view_->find_column(arbiter.column))
             context_.uses.access(view_->oid).selected.insert(column->number);
-    context_.uses.pass_to(reader_of(*view_));
+    context_.uses.pass_to(view_access_role(*view_));
     context_.uses.use_table(simple_.base, TableAccess::kWrite);
     context_.uses.access(simple_.base->oid).needed |= words_for(event_).privilege;
     change_.table = TRY(as_target(simple_.base, event_, context_.environment));
@@ -214,7 +214,9 @@ Status ViewChange::move_values(LogicalInsert& insert) {
 Status ViewChange::move_arbiters() {
     for (ast::IndexElement& arbiter : arbiters_) {
         if (arbiter.expr || conflict_->arbiter_where)
-            return not_supported("ON CONFLICT on a view with an expression or partial index as the conflict target", arbiter.location);
+            return not_supported(
+                "ON CONFLICT on a view with an expression or partial index as the conflict target",
+                arbiter.location);
         const ColumnDescriptor* column = view_->find_column(arbiter.column);
         if (!column)
             return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", arbiter.column)

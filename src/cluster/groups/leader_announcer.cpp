@@ -1,0 +1,42 @@
+#include "cluster/groups/leader_announcer.h"
+
+namespace aerolith {
+
+void LeaderAnnouncer::run(const Replicas& replicas, std::int64_t now, const Tell& tell) {
+    if (now < look_at_) return;
+    look_at_ = now + kLookNanos;
+    std::map<RaftNode, std::string> news;
+    RaftConfiguration nodes;
+    for (const auto& replica : replicas) {
+        const RaftStatus status = replica->status();
+        if (replica->group() == kSystemGroup) nodes = status.configuration;
+        if (status.state != RaftState::kLeader || replica->group() == kSystemGroup) continue;
+        ByteWriter one;
+        one.put(replica->group()).put(status.term);
+        one.put(std::string_view(encode_configuration(status.configuration)));
+        for (const RaftMember& node : nodes) {
+            const RaftMember* member = find_member(status.configuration, node.id);
+            if (!member || member->role == RaftRole::kSpare) news[node.id].append(one.bytes());
+        }
+    }
+    const bool again = now >= again_at_;
+    if (again) again_at_ = now + kAgainNanos;
+    for (const auto& [node, text] : news) {
+        if (again || told_[node] != text) tell(node, text);
+    }
+    told_ = std::move(news);
+}
+
+Status LeaderAnnouncer::hear(RaftNode from, std::string_view news, const FindReplica& find) {
+    ByteReader reader(news);
+    while (!reader.at_end()) {
+        const auto group = TRY(reader.get<std::uint64_t>());
+        const auto term = TRY(reader.get<RaftTerm>());
+        RaftConfiguration members = TRY(decode_configuration(TRY(reader.get_string())));
+        if (const auto replica = find(group))
+            replica->on_leader_announcement(from, term, std::move(members));
+    }
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "cluster/groups/part_service.h"
+
+namespace aerolith {
+
+/// Announces each group's leader and members to spares and to nodes that have not joined the group. These receive
+/// neither log entries nor heartbeats, but must be able to route requests to the group. run() is for one thread; hear()
+/// may be called from any.
+//   news = { group(u64) term(u64) members(u32 size, bytes: see encode_configuration) }*
+class LeaderAnnouncer {
+  public:
+    using Replicas = std::vector<std::shared_ptr<RaftReplica>>;
+    using Tell = std::function<void(RaftNode to, const std::string& news)>;
+
+    /// Sends announcements for the groups that this node leads: changes promptly, and everything once per second. Call
+    /// frequently. `replicas` must start with the system group.
+    void run(const Replicas& replicas, std::int64_t now, const Tell& tell);
+    /// Delivers the announcements received from leader `from` to the local replicas.
+    static Status hear(RaftNode from, std::string_view news, const FindReplica& find);
+
+  private:
+    static constexpr std::int64_t kLookNanos = 200'000'000;
+    static constexpr std::int64_t kAgainNanos = 1'000'000'000;
+
+    std::int64_t look_at_ = 0;
+    std::int64_t again_at_ = 0;
+    std::map<RaftNode, std::string> told_;
+};
+
+}  // namespace aerolith

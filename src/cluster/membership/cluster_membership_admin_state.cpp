@@ -1,0 +1,121 @@
+// Administrative states and labels of nodes, and the peers that this node rejects.
+#include "cluster/membership/cluster_membership.h"
+#include "cluster/raft/raft_configuration.h"
+#include "cluster/shards/shard_map.h"
+
+namespace aerolith {
+
+namespace {
+
+std::string joined(const std::vector<RaftNode>& nodes) {
+    std::string text;
+    for (const RaftNode node : nodes) text += fmt::format("{}{}", text.empty() ? "" : ", ", node);
+    return text;
+}
+
+}  // namespace
+
+NodeAdminState ClusterMembership::standing(RaftNode node) const {
+    const Result<NodeAdminStates> standings = read_admin_states(store_);
+    if (!standings.ok()) return {};
+    const auto found = standings->find(node);
+    return found == standings->end() ? NodeAdminState() : found->second;
+}
+
+bool ClusterMembership::may_lead(RaftNode node) const {
+    return standing(node) == NodeAdminState() && !replica_.evidence().contains(node);
+}
+
+/// A removed node is accepted until it has left every group, because it may still have to transfer leaderships.
+PeerRefusals ClusterMembership::refusals() const {
+    PeerRefusals refusals;
+    auto states = store_.iterate_state(state_names::kMemberPrefix);
+    for (states->seek(state_names::kMemberPrefix); states->valid(); states->next()) {
+        const std::string_view name = states->key().substr(state_names::kMemberPrefix.size());
+        if (name.size() != 8 || !states->value().empty()) continue;
+        const auto node = load_big<RaftNode>(name.data());
+        if (!in_any_group(node)) refusals[node] = PeerRefusal::kRemoved;
+    }
+    if (const Result<NodeAdminStates> standings = read_admin_states(store_); standings.ok()) {
+        for (const auto& [node, standing] : *standings) {
+            if (standing.quarantined && !has_ended(node))
+                refusals.emplace(node, PeerRefusal::kQuarantined);
+        }
+    }
+    for (const auto& [node, evidence] : replica_.evidence())
+        refusals.insert_or_assign(node, PeerRefusal::kConvicted);
+    if (const Result<std::set<RaftNode>> accused = replica_.accused(); accused.ok()) {
+        for (const RaftNode node : *accused)
+            refusals.insert_or_assign(node, PeerRefusal::kConvicted);
+    }
+    refusals.erase(configuration_.node);
+    return refusals;
+}
+
+/// Returns the voters of the system group that are reachable from this node and not rejected.
+std::vector<RaftNode> ClusterMembership::reachable_voters() const {
+    const PeerRefusals refused = refusals();
+    std::vector<RaftNode> nodes;
+    for (const RaftMember& member : replica_.status().configuration) {
+        if (member.role != RaftRole::kVoter || refused.contains(member.id)) continue;
+        if (member.id == replica_.self() || network_.connected(member.id))
+            nodes.push_back(member.id);
+    }
+    return nodes;
+}
+
+Status ClusterMembership::check_drain(RaftNode node) const {
+    for (const RaftNode other : reachable_voters()) {
+        if (other != node && may_lead(other)) return {};
+    }
+    return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be drained", node)
+        .detail(
+            "No other voting node could become leader: each is draining, quarantined or "
+            "unreachable.");
+}
+
+Status ClusterMembership::check_quarantine(RaftNode node) const {
+    const std::size_t voters = count_voters(replica_.status().configuration);
+    const std::size_t quorum = quorum_of(configuration_.replication.mode, voters);
+    std::vector<RaftNode> left = reachable_voters();
+    std::erase(left, node);
+    if (left.size() >= quorum || !is_voter(replica_.status().configuration, node)) return {};
+    return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be put in quarantine",
+                 node)
+        .detail(
+            fmt::format("A quorum needs {} of the {} voting nodes, and only {} would be left: {}.",
+                        quorum, voters, left.size(), left.empty() ? "none" : joined(left)))
+        .hint("Restart the unavailable nodes or add a node first.");
+}
+
+Status ClusterMembership::request_admin_state_change(RaftNode leader, RaftNode node,
+                                                     AdminStateChange change, Deadline deadline,
+                                                     CancelToken* cancel) {
+    if (leader == replica_.self()) return stand(node, change);
+    ByteWriter request;
+    request.put(MemberRequest::kSetAdminStateRequest).put(node).put(change);
+    TRY(network_.call(leader, PeerService::kMembers, request.take(), deadline, cancel));
+    return {};
+}
+
+Status ClusterMembership::request_label_change(RaftNode leader, RaftNode node,
+                                               const NodeLabels& changes, Deadline deadline,
+                                               CancelToken* cancel) {
+    if (leader == replica_.self()) return label(node, changes);
+    ByteWriter request;
+    request.put(MemberRequest::kLabel).put(node).put(std::string_view(to_string(changes)));
+    TRY(network_.call(leader, PeerService::kMembers, request.take(), deadline, cancel));
+    return {};
+}
+
+Result<LabelsOfNodes> ClusterMembership::labels() const {
+    LabelsOfNodes labels;
+    for (const auto& [node, address] : TRY(members())) labels[node];
+    for (auto& [node, given] : TRY(read_labels(store_))) {
+        if (const auto found = labels.find(node); found != labels.end())
+            found->second = std::move(given);
+    }
+    return labels;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,30 @@
+#include "cluster/membership/replication_mode_change.h"
+
+#include "cluster/state/state_names.h"
+#include "storage/mvcc/mvcc_store.h"
+
+namespace aerolith {
+
+void encode_mode_change(ByteWriter& writer, const ReplicationModeChange& order) {
+    writer.put(order.mode).put(order.changes).put(static_cast<std::uint8_t>(order.in_force));
+}
+
+Result<ReplicationModeChange> decode_mode_change(ByteReader& reader) {
+    ReplicationModeChange order;
+    order.mode = TRY(reader.get<ReplicationMode>());
+    order.changes = TRY(reader.get<std::uint32_t>());
+    order.in_force = TRY(reader.get<std::uint8_t>()) != 0;
+    if (order.mode > ReplicationMode::kByzantine)
+        return Error(SqlState::kDataCorrupted, "replication mode change has an unknown mode");
+    return order;
+}
+
+Result<std::optional<ReplicationModeChange>> read_mode_change(MvccStore& store) {
+    std::string value;
+    if (!TRY(store.get_state(state_names::kReplication, value)))
+        return std::optional<ReplicationModeChange>();
+    ByteReader reader(value);
+    return std::optional(TRY(decode_mode_change(reader)));
+}
+
+}  // namespace aerolith

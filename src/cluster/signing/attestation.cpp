@@ -1,0 +1,127 @@
+#include "cluster/signing/attestation.h"
+
+#include "common/bytes.h"
+
+namespace aerolith {
+
+namespace {
+
+constexpr std::uint8_t kAttestationVersion = 1;
+constexpr std::size_t kMaxSiblings = 32;
+
+Error malformed() {
+    return Error(SqlState::kProtocolViolation, "malformed signed attestation");
+}
+
+template <std::size_t size>
+Status read_octets(ByteReader& reader, std::array<std::uint8_t, size>& octets) {
+    for (std::uint8_t& octet : octets) octet = TRY(reader.get<std::uint8_t>());
+    return {};
+}
+
+void append_plain(std::string& bytes, const Attestation& statement) {
+    append_little(bytes, kAttestationVersion);
+    append_little(bytes, statement.kind);
+    append_little(bytes, statement.signer);
+    append_little(bytes, statement.term);
+    append_little(bytes, statement.index);
+    bytes.append(bytes_of(statement.head));
+    bytes.append(bytes_of(statement.configuration));
+    bytes.append(bytes_of(statement.about));
+    append_little(bytes, statement.candidate);
+    append_little(bytes, statement.certified_term);
+    append_little(bytes, statement.certified_index);
+    bytes.append(bytes_of(statement.certified_head));
+}
+
+Result<Attestation> read_plain(ByteReader& reader) {
+    if (TRY(reader.get<std::uint8_t>()) != kAttestationVersion) return malformed();
+    Attestation statement;
+    statement.kind = TRY(reader.get<AttestationKind>());
+    if (statement.kind < AttestationKind::kSegment || statement.kind > AttestationKind::kCommitted)
+        return malformed();
+    statement.signer = TRY(reader.get<RaftNode>());
+    statement.term = TRY(reader.get<RaftTerm>());
+    statement.index = TRY(reader.get<RaftIndex>());
+    TRY(read_octets(reader, statement.head));
+    TRY(read_octets(reader, statement.configuration));
+    TRY(read_octets(reader, statement.about));
+    statement.candidate = TRY(reader.get<RaftNode>());
+    statement.certified_term = TRY(reader.get<RaftTerm>());
+    statement.certified_index = TRY(reader.get<RaftIndex>());
+    TRY(read_octets(reader, statement.certified_head));
+    return statement;
+}
+
+/// Returns the bytes to sign: the number of leaves and the Merkle root.
+std::string signed_bytes(const Digest& root, std::uint32_t leaves) {
+    std::string bytes("aerolith statements ");
+    append_little(bytes, leaves);
+    bytes.append(bytes_of(root));
+    return bytes;
+}
+
+}  // namespace
+
+Digest signing_context(std::string_view cluster, std::uint64_t group, std::string_view mode) {
+    ByteWriter writer;
+    writer.put(std::string_view("aerolith group")).put(cluster).put(group).put(mode);
+    return digest_of(writer.bytes());
+}
+
+Digest attestation_hash(const Digest& context, const Attestation& statement) {
+    std::string bytes(bytes_of(context));
+    append_plain(bytes, statement);
+    return digest_of(bytes);
+}
+
+std::vector<SignedAttestation> sign_attestations(const Digest& context,
+                                                 const Signatures& signatures,
+                                                 const std::vector<Attestation>& statements) {
+    std::vector<SignedAttestation> all;
+    if (statements.empty()) return all;
+    std::vector<Digest> leaves;
+    leaves.reserve(statements.size());
+    for (const Attestation& statement : statements)
+        leaves.push_back(attestation_hash(context, statement));
+    const MerkleTree tree(leaves);
+    const auto count = static_cast<std::uint32_t>(leaves.size());
+    const Ed25519Signature signature = signatures.sign(signed_bytes(tree.root(), count));
+    for (std::uint32_t i = 0; i < count; ++i)
+        all.push_back({statements[i], tree.path(i), signature});
+    return all;
+}
+
+bool has_valid_signature(const Digest& context, const Signatures& signatures,
+                         const SignedAttestation& statement) {
+    Digest root;
+    return compute_merkle_root(statement.path, attestation_hash(context, statement.statement),
+                               root) &&
+           signatures.is_of(statement.statement.signer, signed_bytes(root, statement.path.leaves),
+                            statement.signature);
+}
+
+void encode_attestation(std::string& bytes, const SignedAttestation& statement) {
+    append_plain(bytes, statement.statement);
+    append_little(bytes, statement.path.leaf);
+    append_little(bytes, statement.path.leaves);
+    append_little(bytes, static_cast<std::uint8_t>(statement.path.siblings.size()));
+    for (const Digest& sibling : statement.path.siblings) bytes.append(bytes_of(sibling));
+    bytes.append(reinterpret_cast<const char*>(statement.signature.data()),
+                 statement.signature.size());
+}
+
+Result<SignedAttestation> decode_attestation(ByteReader& reader) {
+    SignedAttestation statement;
+    statement.statement = TRY(read_plain(reader));
+    statement.path.leaf = TRY(reader.get<std::uint32_t>());
+    statement.path.leaves = TRY(reader.get<std::uint32_t>());
+    const auto siblings = TRY(reader.get<std::uint8_t>());
+    if (siblings > kMaxSiblings) return malformed();
+    statement.path.siblings.resize(siblings);
+    for (Digest& sibling : statement.path.siblings) TRY(read_octets(reader, sibling));
+    TRY(read_octets(reader, statement.signature));
+    return statement;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,237 @@
+#include "cluster/state/snapshot_transfer.h"
+
+#include "cluster/placement/placement.h"
+#include "cluster/shards/shard_map.h"
+#include "cluster/state/state_names.h"
+#include "common/bytes.h"
+
+namespace aerolith {
+
+namespace {
+
+constexpr std::uint8_t kVersion = 2;
+constexpr Family kFamilies[] = {Family::kRows, Family::kHistory, Family::kIntents, Family::kState};
+/// Greater than every key in the store.
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): one small allocation at startup
+const std::string kEndOfKeys(16, '\xff');
+
+Error bad_transfer() {
+    return Error(SqlState::kProtocolViolation, "invalid snapshot transfer message");
+}
+
+}  // namespace
+
+Status check_applied(MvccStore& store, const MinAppliedIndexes& least) {
+    for (const auto& [group, index] : least) {
+        std::string value;
+        const bool found = TRY(store.get_state(state_names::applied(group), value));
+        const RaftIndex applied = found ? TRY(decode_applied(value)).index : 0;
+        if (applied < index)
+            return error(SqlState::kCannotConnectNow,
+                         "cannot provide a snapshot: the source node is too far behind in "
+                         "consensus group {}",
+                         group);
+    }
+    return {};
+}
+
+SnapshotExport::SnapshotExport(MvccStore& store) {
+    for (Family family : kFamilies) {
+        families_.emplace_back(family, store.engine().iterate(family, {}, {}, Caching::kNoFill));
+        families_.back().second->seek({});
+    }
+}
+
+Result<std::string> SnapshotExport::part(std::uint64_t transfer, std::uint32_t number) {
+    if (number == next_) {
+        last_part_ = TRY(next_part(transfer));
+        ++next_;
+    } else if (number + 1 != next_) {
+        return bad_transfer();
+    }
+    return last_part_;
+}
+
+Result<std::string> SnapshotExport::next_part(std::uint64_t transfer) {
+    ByteWriter writer;
+    writer.put(kVersion).put(transfer);
+    const std::size_t last = writer.bytes().size();
+    writer.put(std::uint8_t{0});
+    while (!families_.empty() && writer.bytes().size() < kPartBytes) {
+        auto& [family, rows] = families_.front();
+        if (!rows->valid()) {
+            TRY(rows->status());
+            families_.erase(families_.begin());
+            continue;
+        }
+        writer.put(family).put(rows->key()).put(rows->value());
+        rows->next();
+    }
+    writer.bytes()[last] = static_cast<char>(families_.empty());
+    return writer.take();
+}
+
+Result<std::string> SnapshotExports::part(std::uint64_t transfer, std::uint32_t number) {
+    std::lock_guard lock(mutex_);
+    auto found = running_.find(transfer);
+    if (found == running_.end()) return bad_transfer();
+    found->second.used_at = clock_.monotonic_nanos();
+    return found->second.state->part(transfer, number);
+}
+
+void SnapshotExports::serve(std::string_view request, const Start& start, const Respond& respond) {
+    auto answer = [&]() -> Result<std::string> {
+        ByteReader reader(request);
+        if (TRY(reader.get<std::uint8_t>()) != kVersion) return bad_transfer();
+        auto transfer = TRY(reader.get<std::uint64_t>());
+        const auto number = TRY(reader.get<std::uint32_t>());
+        if (transfer != 0) return part(transfer, number);
+        MinAppliedIndexes least;
+        for (auto count = TRY(reader.get<std::uint32_t>()); count > 0; --count) {
+            const auto group = TRY(reader.get<std::uint64_t>());
+            least[group] = TRY(reader.get<RaftIndex>());
+        }
+        std::unique_ptr<SnapshotExport> state = TRY(start(least));
+        {
+            std::lock_guard lock(mutex_);
+            const std::int64_t now = clock_.monotonic_nanos();
+            std::erase_if(running_,
+                          [&](const auto& each) { return now - each.second.used_at > kIdleNanos; });
+            transfer = ++last_transfer_;
+            running_[transfer] = {std::move(state), now};
+        }
+        return part(transfer, 0);
+    };
+    respond(answer());
+}
+
+Result<bool> is_installing_snapshot(MvccStore& store) {
+    std::string value;
+    return store.get_state(state_names::kTakeover, value);
+}
+
+Result<RaftIndex> applied_before_install(MvccStore& store) {
+    std::string value;
+    if (TRY(store.get_state(state_names::kTakeover, value)))
+        return value.size() < sizeof(RaftIndex) ? 0 : load_little<RaftIndex>(value.data());
+    if (!TRY(store.get_state(state_names::applied(kSystemGroup), value))) return RaftIndex{0};
+    return TRY(decode_applied(value)).index;
+}
+
+/// Writes the takeover marker atomically with the erasure, so that after a crash the node knows its data is gone.
+Status SnapshotImport::wipe() {
+    store_.begin_replacement();
+    std::string had;
+    append_little(had, TRY(applied_before_install(store_)));
+    auto batch = store_.engine().new_batch();
+    for (Family family : kFamilies) {
+        if (family != Family::kState) batch->erase_range(family, {}, kEndOfKeys);
+    }
+    const std::string first_group = state_names::applied(kSystemGroup);
+    std::string from;
+    for (const KeySpan& kept :
+         {KeySpan{first_group + '\0', prefix_end(state_names::kAppliedPrefix)},
+          KeySpan::of_prefix(state_names::kMemberPrefix),
+          KeySpan::of_prefix(state_names::kPartPrefix),
+          KeySpan::of_prefix(state_names::kAdminStatePrefix)}) {
+        batch->erase_range(Family::kState, from, kept.start);
+        from = kept.end;
+    }
+    batch->erase_range(Family::kState, from, kEndOfKeys);
+    batch->put(Family::kState, state_names::kTakeover, had);
+    TRY(store_.engine().write(*batch));
+    return store_.engine().flush();
+}
+
+void SnapshotImport::stop() {
+    std::lock_guard lock(mutex_);
+    stopped_ = true;
+}
+
+void SnapshotImport::ask(std::uint64_t transfer) {
+    ByteWriter request;
+    request.put(kVersion).put(transfer).put(part_);
+    request.put(static_cast<std::uint32_t>(least_.size()));
+    for (const auto& [group, index] : least_) request.put(group).put(index);
+    fetch_(from_, request.take(), [self = shared_from_this()](Result<std::string> answer) {
+        self->take(std::move(answer));
+    });
+}
+
+void SnapshotImport::take(Result<std::string> answer) {
+    Status failed;
+    {
+        std::lock_guard lock(mutex_);
+        if (stopped_) return;
+        Result<bool> last = answer.ok() ? import(*answer) : Result<bool>(answer.take_error());
+        if (last.ok() && !*last) {
+            ++part_;
+        } else {
+            stopped_ = true;
+            failed = last.ok() ? complete() : Status(last.take_error());
+        }
+    }
+    if (stopped_)
+        done_(std::move(failed));
+    else
+        ask(transfer_);
+}
+
+/// Keys arrive in order, so a group's applied state precedes its parts.
+Status SnapshotImport::take_state(StoreBatch& batch, std::string_view name,
+                                  std::string_view value) {
+    const bool is_of_group =
+        name.starts_with(state_names::kAppliedPrefix) && name != state_names::applied(kSystemGroup);
+    if (!is_of_group) {
+        batch.put(Family::kState, name, value);
+        return {};
+    }
+    if (name.size() != state_names::applied(kSystemGroup).size())
+        return Error(SqlState::kDataCorrupted, "a snapshot from another node has a malformed key");
+    const auto group = load_big<std::uint64_t>(name.data() + state_names::kAppliedPrefix.size());
+    const RaftIndex theirs = TRY(decode_applied(value)).index;
+    batch.erase_range(Family::kState, state_names::part(group, 0),
+                      state_names::part(group, theirs + 1));
+    std::string own;
+    if (!TRY(store_.get_state(name, own)) || TRY(decode_applied(own)).index < theirs)
+        batch.put(Family::kState, name, value);
+    return {};
+}
+
+Result<bool> SnapshotImport::import(std::string_view answer) {
+    ByteReader reader(answer);
+    if (TRY(reader.get<std::uint8_t>()) != kVersion) return bad_transfer();
+    transfer_ = TRY(reader.get<std::uint64_t>());
+    const bool last = TRY(reader.get<std::uint8_t>()) != 0;
+    if (part_ == 0) {
+        TRY(begin_(least_));
+        TRY(wipe());  // also erases the leftovers of an earlier attempt
+        load_ = store_.engine().new_load();
+    }
+    auto batch = store_.engine().new_batch();
+    while (!reader.rest().empty()) {
+        const auto family = TRY(reader.get<Family>());
+        if (static_cast<std::size_t>(family) >= kFamilyCount) return bad_transfer();
+        const auto key = TRY(reader.get_string());
+        const auto value = TRY(reader.get_string());
+        if (family == Family::kState)
+            TRY(take_state(*batch, key, value));
+        else
+            TRY(load_->put(family, key, value));
+    }
+    TRY(store_.engine().write(*batch));
+    return last;
+}
+
+Status SnapshotImport::complete() {
+    TRY(load_->finish());
+    load_.reset();
+    TRY(check_applied(store_, least_));
+    TRY(drop_foreign_rows(store_));
+    auto batch = store_.engine().new_batch();
+    batch->erase(Family::kState, state_names::kTakeover);
+    TRY(store_.engine().write(*batch));
+    return store_.engine().flush();
+}
+
+}  // namespace aerolith

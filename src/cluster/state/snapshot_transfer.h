@@ -1,0 +1,126 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <mutex>
+
+#include "cluster/state/state_machine.h"
+#include "runtime/clock.h"
+
+namespace aerolith {
+
+// Snapshot transfer. A node that is too far behind to catch up from the log pulls the contents of another node's store,
+// one chunk (`part`) per request.
+//   request = version(u8) transfer(u64, 0: a new one) part(u32) count(u32)
+//             { group(u64) least applied index(u64) }*
+//   answer  = version(u8) transfer(u64) last(u8)
+//             { family(u8) key(u32 size, bytes) value(u32 size, bytes) }*
+
+/// Sends a snapshot request to another node. The callback runs on any thread, with the response or an error.
+using FetchState = std::function<void(RaftNode from, std::string request,
+                                      std::function<void(Result<std::string>)>)>;
+
+/// The minimum applied index that a snapshot must have, by group id.
+using MinAppliedIndexes = std::map<std::uint64_t, RaftIndex>;
+
+/// Fails with 57P03 if any group in the store is behind its index in `least`.
+Status check_applied(MvccStore& store, const MinAppliedIndexes& least);
+
+/// A point-in-time snapshot of the store, served in chunks of about 1 MB.
+class SnapshotExport {
+  public:
+    /// REQUIRES: no entries are applied to rows during the call, so that the column families are consistent.
+    explicit SnapshotExport(MvccStore& store);
+
+    /// Returns chunk `number`. Chunks must be requested in order; the last one may be requested again.
+    Result<std::string> part(std::uint64_t transfer, std::uint32_t number);
+
+  private:
+    static constexpr std::size_t kPartBytes = 1u << 20;
+
+    Result<std::string> next_part(std::uint64_t transfer);
+
+    std::vector<std::pair<Family, std::unique_ptr<StoreIterator>>> families_;
+    std::uint32_t next_ = 0;
+    std::string last_part_;
+};
+
+/// The snapshot transfers that this node is serving. Thread-safe.
+class SnapshotExports {
+  public:
+    explicit SnapshotExports(Clock& clock) : clock_(clock) {}
+
+    using Respond = std::function<void(Result<std::string>)>;
+    using Start =
+        std::function<Result<std::unique_ptr<SnapshotExport>>(const MinAppliedIndexes& least)>;
+    /// Handles one request and passes the result to `respond`. Calls `start` if the request opens a new transfer.
+    void serve(std::string_view request, const Start& start, const Respond& respond);
+
+  private:
+    struct Running {
+        std::unique_ptr<SnapshotExport> state;
+        std::int64_t used_at = 0;
+    };
+    static constexpr std::int64_t kIdleNanos = 60'000'000'000;
+
+    Result<std::string> part(std::uint64_t transfer, std::uint32_t number);
+
+    Clock& clock_;
+    std::mutex mutex_;
+    std::uint64_t last_transfer_ = 0;
+    std::map<std::uint64_t, Running> running_;
+};
+
+/// Returns whether a snapshot installation has started and not finished.
+Result<bool> is_installing_snapshot(MvccStore& store);
+/// Returns the system group's applied index, or its value before an unfinished snapshot installation.
+Result<RaftIndex> applied_before_install(MvccStore& store);
+
+/// Durably replaces the contents of the store with a snapshot from another node. The old data is erased only after that
+/// node has responded, and is_installing_snapshot() is true from then until the end. Meanwhile nothing else may write to the
+/// store, and only the member list and the nodes' administrative state are valid to read. Groups other than the system
+/// group continue from their own logs, and keep the transaction parts that are newer than the snapshot.
+class SnapshotImport : public std::enable_shared_from_this<SnapshotImport> {
+  public:
+    using Done = std::function<void(Status)>;
+    /// Stops all reading and applying before the store is erased. Returns an error if a snapshot at `least` is no
+    /// longer sufficient.
+    using Begin = std::function<Status(const MinAppliedIndexes& least)>;
+
+    SnapshotImport(MvccStore& store, FetchState fetch, RaftNode from, MinAppliedIndexes least,
+                   Begin begin, Done done)
+        : store_(store),
+          fetch_(std::move(fetch)),
+          from_(from),
+          least_(std::move(least)),
+          begin_(std::move(begin)),
+          done_(std::move(done)) {}
+
+    /// Starts the transfer. `begin` and finally `done` are called on any thread.
+    void start() { ask(0); }
+    /// Cancels the transfer. Afterwards nothing is written and `done` is not called.
+    void stop();
+
+  private:
+    Status wipe();
+    void ask(std::uint64_t transfer);
+    void take(Result<std::string> answer);
+    /// Writes one chunk. Returns whether it was the last.
+    Result<bool> import(std::string_view answer);
+    Status take_state(StoreBatch& batch, std::string_view name, std::string_view value);
+    Status complete();
+
+    MvccStore& store_;
+    FetchState fetch_;
+    RaftNode from_;
+    MinAppliedIndexes least_;
+    Begin begin_;
+    Done done_;
+    std::mutex mutex_;
+    bool stopped_ = false;
+    std::uint32_t part_ = 0;
+    std::uint64_t transfer_ = 0;
+    std::unique_ptr<StoreLoad> load_;
+};
+
+}  // namespace aerolith

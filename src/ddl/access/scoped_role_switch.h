@@ -1,0 +1,55 @@
+#pragma once
+
+#include "common/scoped_value.h"
+#include "ddl/statement_context.h"
+
+namespace aerolith {
+
+/// Values of StatementContext::role_restriction().
+inline constexpr std::string_view kRestrictedOperation = "security-restricted operation",
+                                  kDefinerFunction = "security-definer function";
+/// The role_restriction() value for a restricted operation in which the server generates the statements that DROP ...
+/// CASCADE runs.
+inline constexpr std::string_view kCascadedDrop = "cascaded drop";
+
+/// Fails with 42501 inside a security-restricted operation (see ScopedRoleSwitch), which must not leave objects in the caller's
+/// session. `action` completes the message "cannot ...".
+inline Status check_unrestricted(std::string_view action, StatementContext& context) {
+    const std::string_view reason = context.role_restriction();
+    if (reason != kRestrictedOperation && reason != kCascadedDrop) return {};
+    return error(SqlState::kInsufficientPrivilege, "cannot {} within {}", action,
+                 kRestrictedOperation);
+}
+
+/// Switches CURRENT_USER to `role` for the lifetime of this object. Meanwhile SET ROLE is rejected, and setting changes
+/// are undone on destruction. Used to evaluate code written by a table's owner as that owner, so that the code does not
+/// run with the privileges of the role that maintains the table.
+class ScopedRoleSwitch {
+  public:
+    ScopedRoleSwitch(Oid role, StatementContext& context,
+                     std::string_view reason = kRestrictedOperation)
+        : context_(context),
+          before_(context.current_role()),
+          pinned_(context.role_restriction(), reason) {
+        if (role != before_) context_.become(role);
+    }
+    ~ScopedRoleSwitch() {
+        context_.undo_settings(setting_changes_);
+        if (context_.current_role() != before_) context_.become(before_);
+    }
+    ScopedRoleSwitch(const ScopedRoleSwitch&) = delete;
+
+    /// Replaces the caller's search path for the lifetime of this object.
+    Status use_safe_search_path() const {
+        TRY(context_.eval().set_setting("search_path", "pg_catalog, pg_temp", true));
+        return {};
+    }
+
+  private:
+    StatementContext& context_;
+    const Oid before_;
+    const std::size_t setting_changes_ = context_.setting_changes();
+    const ScopedValue<std::string_view> pinned_;
+};
+
+}  // namespace aerolith

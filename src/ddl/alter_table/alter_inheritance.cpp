@@ -1,0 +1,214 @@
+// ALTER TABLE support for table inheritance.
+#include "catalog/inheritance.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/tables/parents.h"
+#include "ddl/tables/table_builder.h"
+
+namespace aerolith {
+namespace {
+
+using Change = ast::AlterTableKind;
+
+/// Returns true if the command is applied unchanged to each descendant.
+bool is_repeated(Change kind) {
+    using enum ast::AlterTableKind;
+    return std::ranges::count(
+        std::array{kAlterColumnType, kSetDefault, kDropDefault, kSetNotNull, kDropNotNull,
+                   kDropExpression, kSetStatistics, kSetStorage},
+        kind);
+}
+
+Error not_with_inheritance(std::string message) {
+    return Error(SqlState::kInvalidTableDefinition, std::move(message));
+}
+
+}  // namespace
+
+bool recurses_to_children(const ast::AlterTableCommand& command) {
+    using enum ast::AlterTableKind;
+    if (command.kind == kAddConstraint)
+        return command.constraint->kind == ast::ConstraintKind::kCheck ||
+               command.constraint->kind == ast::ConstraintKind::kPrimaryKey;
+    return is_repeated(command.kind) ||
+           std::ranges::count(
+               std::array{kAddColumn, kDropColumn, kDropConstraint, kValidateConstraint},
+               command.kind);
+}
+
+Status TableAlteration::check_inherited(const ast::AlterTableCommand& command, bool only) const {
+    const Catalog& catalog = context_.catalog();
+    const bool has_children = !catalog.children(table_->oid).empty();
+    const bool leaves_children = only && has_children;
+    const ColumnDescriptor* column = table_->find_column(command.name);
+    const bool is_inherited = column && inherited_count(*table_, *column, catalog) > 0;
+    const ConstraintDescriptor* constraint = table_->find_constraint(command.name);
+    switch (command.kind) {
+        case Change::kAddColumn:
+            if (has_children &&
+                std::ranges::count(command.definition->constraints, ast::ConstraintKind::kIdentity,
+                                   &ast::Constraint::kind))
+                return not_with_inheritance(
+                    "cannot recursively add identity column to table that has child tables");
+            if (!leaves_children) break;
+            return not_with_inheritance("column must be added to child tables too");
+        case Change::kDropColumn:
+            if (!is_inherited) break;
+            return not_with_inheritance(
+                fmt::format("cannot drop inherited column \"{}\"", command.name));
+        case Change::kDropExpression:
+            if (leaves_children) return not_supported("DROP EXPRESSION without the child tables");
+            if (!is_inherited) break;
+            return not_with_inheritance("cannot drop generation expression from inherited column");
+        case Change::kAlterColumnType:
+            if (is_inherited)
+                return not_with_inheritance(
+                    fmt::format("cannot alter inherited column \"{}\"", command.name));
+            if (!column) break;
+            if (leaves_children)
+                return not_with_inheritance(fmt::format(
+                    "type of inherited column \"{}\" must be changed in child tables too",
+                    command.name));
+            break;
+        case Change::kAddConstraint:
+            if (!leaves_children || command.constraint->kind != ast::ConstraintKind::kCheck ||
+                command.constraint->no_inherit)
+                break;
+            return not_with_inheritance("constraint must be added to child tables too");
+        case Change::kValidateConstraint:
+            if (!leaves_children || !constraint || !constraint->is_inheritable() ||
+                constraint->validated)
+                break;
+            return not_with_inheritance("constraint must be validated on child tables too");
+        case Change::kDropConstraint:
+            if (!constraint || inherited_count(*table_, *constraint, catalog) == 0) break;
+            return not_with_inheritance(
+                fmt::format("cannot drop inherited constraint \"{}\" of relation \"{}\"",
+                            command.name, table_->name));
+        default:
+            break;
+    }
+    return {};
+}
+
+Status TableAlteration::follow(const ast::AlterTableCommand& command,
+                               const RelationDescriptor& root, bool only) {
+    table_ = context_.catalog().relation(table_->oid);
+    if (is_repeated(command.kind)) {
+        if (only) return {};
+        TRY(apply(command));
+        return command.kind == Change::kAlterColumnType ? follow_columns(command, root) : Status();
+    }
+    if (command.kind == Change::kDropColumn || command.kind == Change::kDropConstraint)
+        return resolve_orphans(only, command.behavior);
+    if (command.kind == Change::kValidateConstraint)
+        return root.find_constraint(command.name)->is_inheritable() ? apply(command) : Status();
+    TRY(follow_columns(command, root));
+    RelationDescriptor changed = *table_;
+    TRY(inherit_checks(changed, context_));
+    if (const IndexDescriptor* key = root.primary_key();
+        key && !only && command.kind == Change::kAddConstraint &&
+        command.constraint->kind == ast::ConstraintKind::kPrimaryKey) {
+        for (const IndexColumn& column : key->columns)
+            TRY(column_of(changed, root.column(column.number).name))->not_null = true;
+    }
+    return save(changed);
+}
+
+Status TableAlteration::follow_columns(const ast::AlterTableCommand& command,
+                                       const RelationDescriptor& root) {
+    for (Oid oid : std::vector(table_->parents)) {
+        const RelationPtr parent = context_.catalog().relation(oid);
+        for (const ColumnDescriptor& column : parent->columns) {
+            if (column.dropped) continue;
+            if (const ColumnDescriptor* own = table_->find_column(column.name)) {
+                if (own->type != column.type && command.kind == Change::kAlterColumnType)
+                    return not_with_inheritance(
+                        fmt::format("cannot alter inherited column \"{}\" of relation \"{}\"",
+                                    column.name, table_->name));
+                if (own->type != column.type) return child_type_mismatch(*table_, column);
+                if (command.kind == Change::kAddColumn && oid == root.oid &&
+                    column.name == command.definition->name && !command.missing_ok)
+                    context_.notice(
+                        Severity::kNotice,
+                        fmt::format("merging definition of column \"{}\" for child \"{}\"",
+                                    column.name, table_->name));
+                continue;
+            }
+            TRY(check_row_type_unused());
+            RelationDescriptor changed = *table_;
+            ColumnDescriptor* added =
+                TRY(TableBuilder(changed, context_)
+                        .place_column(TRY(inherited_column(column, context_))));
+            added->default_value = renumbered(added->default_value, *parent, changed);
+            TRY(fill_new_column(changed));
+            TRY(save(changed));
+        }
+    }
+    return {};
+}
+
+Status TableAlteration::resolve_orphans(bool keeps, ast::DropBehavior behavior) {
+    const auto is_orphan = [&](const auto& part) {
+        return !part.is_local && inherited_count(*table_, part, context_.catalog()) == 0;
+    };
+    RelationDescriptor changed = *table_;
+    std::vector<std::string> columns;
+    for (ColumnDescriptor& column : changed.columns) {
+        if (column.dropped || !is_orphan(column)) continue;
+        column.is_local = true;
+        if (!keeps) columns.push_back(column.name);
+    }
+    if (!keeps) std::erase_if(changed.constraints, is_orphan);
+    for (ConstraintDescriptor& check : changed.constraints) check.is_local |= is_orphan(check);
+    TRY(save(changed));
+    for (const std::string& name : columns) {
+        if (!table_->find_column(name)) continue;  // a generated column, already dropped
+        TRY(apply(ast::AlterTableCommand{
+            .kind = Change::kDropColumn, .name = name, .behavior = behavior}));
+    }
+    return {};
+}
+
+Status TableAlteration::adopt_check(const ast::Constraint& syntax) {
+    RelationDescriptor changed = *table_;
+    const auto inherited =
+        std::ranges::find(changed.constraints, syntax.name, &ConstraintDescriptor::name);
+    RelationDescriptor written = *table_;
+    written.constraints.clear();
+    TRY(TableBuilder(written, context_).add_constraint(syntax));
+    ConstraintDescriptor& own = written.constraints.front();
+    own.validated |= inherited->validated;
+    TRY(check_constraint_mergeable(own, changed, *inherited, changed, context_));
+    context_.notice(Severity::kNotice,
+                    fmt::format("merging constraint \"{}\" with inherited definition", own.name));
+    inherited->is_local = true;
+    inherited->validated = own.validated;
+    return save(changed);
+}
+
+Status TableAlteration::add_parent(const ast::AlterTableCommand& command) {
+    const RelationPtr parent = TRY(lock_parent(command.relation, *table_, context_));
+    const std::vector<RelationPtr> below =
+        TRY(lock_descendants(table_->oid, RelationLockMode::kAccessShare, context_));
+    if (parent->oid == table_->oid ||
+        std::ranges::count(below, parent->oid, [](const RelationPtr& table) { return table->oid; }))
+        return circular_inheritance(*parent, *table_);
+    TRY(check_inheritance_compatible(*table_, *parent, context_));
+    RelationDescriptor changed = *table_;
+    changed.parents.push_back(parent->oid);
+    return save(changed);
+}
+
+Status TableAlteration::drop_parent(const ast::AlterTableCommand& command) {
+    const RelationPtr parent =
+        TRY(lock_other_table(command.relation, RelationLockMode::kAccessShare, context_));
+    RelationDescriptor changed = *table_;
+    if (std::erase(changed.parents, parent->oid) == 0)
+        return error(SqlState::kUndefinedTable,
+                     "relation \"{}\" is not a parent of relation \"{}\"", parent->name,
+                     changed.name);
+    TRY(save(changed));
+    return resolve_orphans(true, ast::DropBehavior::kRestrict);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,246 @@
+#include "ddl/alter_table/online_alter_table.h"
+
+#include <algorithm>
+
+#include "catalog/descriptor_codec.h"
+#include "ddl/access/authorize.h"
+#include "ddl/alter_table/row_copy.h"
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/names.h"
+#include "planner/physical/division.h"
+
+namespace aerolith {
+namespace {
+
+/// The table is locked for the swap once a catch-up round finds at most this many changes.
+constexpr std::size_t kFewChanges = 1000;
+/// After this many rounds the table is locked anyway, blocking writers that outpace the copy.
+constexpr int kMaxRounds = 20;
+
+bool may_write_rows(const ast::AlterTableCommand& command) {
+    switch (command.kind) {
+        case ast::AlterTableKind::kAddColumn:
+        case ast::AlterTableKind::kDropColumn:
+        case ast::AlterTableKind::kAlterColumnType:
+        case ast::AlterTableKind::kDropConstraint:
+            return true;
+        case ast::AlterTableKind::kAddConstraint:
+            return command.constraint->kind == ast::ConstraintKind::kPrimaryKey;
+        default:
+            return false;
+    }
+}
+
+/// Encodes the table's definition without its name, owner, privileges and comments.
+std::string shape_of(RelationDescriptor table) {
+    table.name.clear();
+    table.owner = kInvalidOid;
+    table.acl.reset();
+    table.comment.clear();
+    table.copy.reset();
+    for (ColumnDescriptor& column : table.columns) {
+        column.acl.reset();
+        column.comment.clear();
+    }
+    return encode_descriptor(table);
+}
+
+Error altered_meanwhile(std::string_view table) {
+    return error(SqlState::kObjectInUse,
+                 "table \"{}\" was altered while its rows were being copied", table);
+}
+
+}  // namespace
+
+bool may_alter_online(const ast::AlterTableStatement& statement, const RelationDescriptor& table,
+                      StatementContext& context) {
+    return context.is_sole_statement() && table.kind == RelationKind::kTable && !table.temporary &&
+           table.parents.empty() && !table.partition_key &&
+           context.catalog().children(table.oid).empty() &&
+           std::ranges::count(statement.commands, ast::AlterTableKind::kInherit,
+                              &ast::AlterTableCommand::kind) == 0 &&
+           context.transaction().isolation() == IsolationLevel::kReadCommitted &&
+           std::ranges::any_of(statement.commands, may_write_rows) &&
+           !context.transaction().has_writes() &&  // e.g. within a DROP, or after a trigger ran
+           std::ranges::none_of(statement.commands, changes_shards) &&
+           context.stored_bytes(table) >=
+               number_setting(context.eval(), "aerolith.min_online_alter_size");
+}
+
+Result<bool> OnlineAlterTable::run() {
+    Transaction& transaction = context_.transaction();
+    const SavepointId before = transaction.savepoint();
+    table_ =
+        TRY(lock_table(statement_.relation, RelationLockMode::kShareUpdateExclusive, context_));
+    if (!TRY(plan())) {
+        // Release the lock: upgrading it later would block other transactions and risk deadlock.
+        transaction.rollback_to(before);
+        transaction.release(before);
+        return false;
+    }
+    DurableJob job(context_.storage(), std::string(kJob), table_->name, context_.job_origin(),
+                   shape_of(*table_), table_->oid);
+    job_ = &job;
+    TRY(job.run(
+        context_.cancel_token(), [&] { return begin_copy(); }, [&] { abandon_copy(); }));
+    return true;
+}
+
+Status OnlineAlterTable::resume(DurableJob& job) {
+    job_ = &job;
+    std::string shape;
+    TRY(job.read_task(shape));
+    TRY(job.read_progress(progress_));
+    return job.run(
+        context_.cancel_token(), [&] { return continue_copy(shape); }, [&] { abandon_copy(); });
+}
+
+Status OnlineAlterTable::begin_copy() {
+    progress_ = {renewed_->storage, TRY(context_.new_oid()), encode_descriptor(*renewed_)};
+    TRY(job_->save(progress_));
+    record_storages();
+    return copy();
+}
+
+Status OnlineAlterTable::continue_copy(const std::string& shape) {
+    const StoredJob& job = job_->stored();
+    TRY(context_.transaction().lock_relation(job.table, RelationLockMode::kShareUpdateExclusive));
+    TRY(context_.refresh_catalog());
+    table_ = context_.catalog().relation(job.table);
+    if (table_ && table_->storage == progress_.storage) return {};
+    if (!table_ || shape_of(*table_) != shape || !TRY(plan()))
+        return altered_meanwhile(job.record.target);
+    if (!is_ours(table_)) return begin_copy();
+    renewed_ = std::make_shared<const RelationDescriptor>(TRY(decode_relation(progress_.renewed)));
+    record_storages();
+    const RowCopy& left = *table_->copy;
+    journals_.assign(left.storages.begin() + std::ssize(storages_.storages), left.storages.end());
+    journals_.push_back(left.journal);
+    storages_ = left;
+    return copy();
+}
+
+Result<bool> OnlineAlterTable::plan() {
+    TRY(require_owner(*table_, context_));
+    TRY(context_.dry_run([&]() -> Status {
+        TableAlteration alteration(table_, context_);
+        TRY(alteration.define(statement_));
+        if (!alteration.writes_rows() || makes_sequence()) return {};
+        renewed_ = std::make_shared<const RelationDescriptor>(TRY(alteration.renewed()));
+        for (const auto& [column, value] : alteration.values())
+            values_[column] = {value.value->clone(), value.is_old};
+        return {};
+    }));
+    return renewed_ != nullptr;
+}
+
+bool OnlineAlterTable::makes_sequence() const {
+    return std::ranges::any_of(context_.catalog().relations(), [&](const auto& entry) {
+        const std::optional<SequenceDescriptor>& sequence = entry.second->sequence;
+        return sequence && sequence->owner_table == table_->oid &&
+               sequence->owner_column >= table_->next_column;
+    });
+}
+
+void OnlineAlterTable::record_storages() {
+    storages_.storages = renewed_->storages();
+    storages_.storages.insert(storages_.storages.begin() + 1, progress_.places);
+}
+
+/// After an error it is unknown whether the previous journal was closed, so the copy keeps reading it too.
+Status OnlineAlterTable::begin_journal(TableCopy& copy) {
+    if (!journals_.empty()) storages_.storages.push_back(journals_.back());
+    storages_.journal = TRY(context_.new_oid());
+    journals_.push_back(storages_.journal);
+    copy.follow(storages_.journal);
+    TRY(context_.commit_separately(
+        [&](const Catalog& now, CatalogStore& store, Transaction& transaction) -> Status {
+            TRY(job_->guard(transaction));
+            return set_copy(*now.relation(table_->oid), storages_, store, transaction);
+        },
+        &context_.cancel_token()));
+    // Wait for writers that may not see the new journal yet.
+    TRY(context_.transaction().lock_relation(table_->oid, RelationLockMode::kShare,
+                                             WaitPolicy::kOutwait));
+    return {};
+}
+
+Status OnlineAlterTable::copy() {
+    constexpr int kMaxRuns = 50;
+    TableCopy copy(table_, renewed_, values_, progress_.places, progress_.position, context_,
+                   *job_);
+    for (const IndexId journal : journals_) copy.follow(journal);
+    for (int runs = 1;; ++runs) {
+        Status done = copy_and_swap(copy);
+        if (done.ok() || done.error().state() != SqlState::kSerializationFailure ||
+            runs == kMaxRuns)
+            return done;
+        TRY(relock_after_failure());
+    }
+}
+
+bool OnlineAlterTable::is_ours(const RelationPtr& table) const {
+    return table && table->copy && table->copy->storages.front() == progress_.storage;
+}
+
+Status OnlineAlterTable::relock_after_failure() {
+    TRY(context_.eval().check_interrupts());
+    TRY(context_.restart_transaction());
+    TRY(context_.transaction().lock_relation(table_->oid, RelationLockMode::kShareUpdateExclusive));
+    TRY(context_.refresh_catalog());
+    const RelationPtr now = context_.catalog().relation(table_->oid);
+    if (is_ours(now) && shape_of(*now) == shape_of(*table_)) return {};
+    return altered_meanwhile(table_->name);
+}
+
+Status OnlineAlterTable::copy_and_swap(TableCopy& copy) {
+    TRY(begin_journal(copy));
+    TRY(copy.resume());
+    while (!copy.has_all_rows()) {
+        TRY(catch_up(copy));
+        TRY(copy.copy_time_slice([&](const TableCopy::Position& reached) {
+            progress_.position = reached;
+            return job_->checkpoint(progress_);
+        }));
+    }
+    for (int round = 0; round < kMaxRounds; ++round) {
+        if (TRY(catch_up(copy)) <= kFewChanges) break;
+    }
+    TRY(context_.transaction().lock_relation(table_->oid, RelationLockMode::kAccessExclusive));
+    TRY(copy.catch_up());
+    return swap();
+}
+
+Result<std::size_t> OnlineAlterTable::catch_up(TableCopy& copy) {
+    if (copy.has_long_journal()) TRY(begin_journal(copy));
+    return copy.catch_up();
+}
+
+/// Reapplies the statement to the current definition, because dependent objects may have changed.
+Status OnlineAlterTable::swap() {
+    TRY(context_.refresh_catalog());
+    const RelationPtr now = context_.catalog().relation(table_->oid);
+    auto table = std::make_shared<RelationDescriptor>(*now);
+    table->copy.reset();
+    TableAlteration alteration(table, context_);
+    TRY(alteration.define(statement_));
+    TRY(alteration.adopt(*renewed_));
+    drop_storage(*table, context_);
+    Transaction& transaction = context_.transaction();
+    transaction.drop_index_on_commit(progress_.places);
+    for (const IndexId journal : journals_) transaction.drop_index_on_commit(journal);
+    return context_.next_transaction();
+}
+
+void OnlineAlterTable::abandon_copy() {
+    (void)context_.restart_transaction();
+    (void)context_.commit_separately(
+        [&](const Catalog& catalog, CatalogStore& store, Transaction& transaction) -> Status {
+            const RelationPtr now = catalog.relation(job_->stored().table);
+            return is_ours(now) ? set_copy(*now, std::nullopt, store, transaction) : Status();
+        },
+        nullptr);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,155 @@
+#include "ddl/sharding/replica_placement.h"
+
+#include <charconv>
+
+#include "ddl/alter_table/table_alteration.h"
+#include "ddl/tables/expiry_options.h"
+#include "ddl/tables/storage_clauses.h"
+#include "executor/rows/table_format.h"
+#include "txn/node/cluster_node.h"
+#include "txn/transaction_manager.h"
+
+namespace aerolith {
+namespace {
+
+constexpr std::string_view kReplicasName = "replicas", kPlacementName = "placement";
+constexpr std::uint16_t kMaxReplicas = 64;
+
+Result<std::uint16_t> replica_count(const std::string& text) {
+    std::int64_t value = 0;
+    const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
+    if (problem != std::errc{} || end != text.data() + text.size())
+        return error(SqlState::kInvalidParameterValue,
+                     "invalid value for integer option \"{}\": {}", kReplicasName, text);
+    if (value < 0 || value > kMaxReplicas)
+        return error(SqlState::kInvalidParameterValue, "value {} out of bounds for option \"{}\"",
+                     text, kReplicasName)
+            .detail(fmt::format("Valid values are between \"0\" and \"{}\".", kMaxReplicas));
+    return static_cast<std::uint16_t>(value);
+}
+
+/// Applies the options `replicas` and `placement`, if present.
+Status read_places(ast::List<ast::Option> options, RelationDescriptor& table) {
+    for (const ast::Option& option : options) {
+        if (!option.name_space.empty()) continue;
+        if (option.name == kReplicasName) table.replicas = TRY(replica_count(option_text(option)));
+        if (option.name == kPlacementName)
+            table.placement = to_string(TRY(parse_labels(option_text(option))));
+    }
+    return {};
+}
+
+}  // namespace
+
+Status check_nodes(const RelationDescriptor& table, StatementContext& context) {
+    if (table.placement.empty()) return {};
+    const NodeLabels wanted = TRY(parse_labels(table.placement));
+    const std::size_t needed = std::max<std::size_t>(table.replicas, 1);
+    std::size_t found = 0;
+    if (ClusterNode* cluster = context.storage().cluster()) {
+        for (const auto& [node, labels] : TRY(cluster->membership().labels()))
+            found += has_labels(labels, wanted);
+    }
+    if (found >= needed) return {};
+    return error(SqlState::kObjectNotInPrerequisiteState, "too few nodes have the labels \"{}\"",
+                 table.placement)
+        .detail(fmt::format("Nodes required by the table: {}. Nodes with these labels: {}.", needed,
+                            found))
+        .hint(
+            "Use ALTER NODE ... SET (...) to label nodes. The view aerolith.nodes shows their "
+            "labels.");
+}
+
+Status choose_replica_placement(ast::List<ast::Option> options, RelationDescriptor& table,
+                                StatementContext& context) {
+    if (!table.temporary) {
+        EvalContext& eval = context.eval();
+        table.replicas = TRY(replica_count(TRY(eval.setting("aerolith.default_replicas", true))));
+        table.placement =
+            to_string(TRY(parse_labels(TRY(eval.setting("aerolith.default_placement", true)))));
+    }
+    TRY(read_places(options, table));
+    if (table.temporary && may_be_remote(table))
+        return Error(SqlState::kInvalidTableDefinition,
+                     "cannot set replicas or placement for a temporary table");
+    return check_nodes(table, context);
+}
+
+Status place_table_replicas(const RelationDescriptor& table, StatementContext& context,
+                            bool changed) {
+    ClusterNode* cluster = context.storage().cluster();
+    if (!cluster || !table.has_rows() || (!may_be_remote(table) && !changed)) return {};
+    std::vector<KeySpan> spans;
+    for (const IndexId storage : table.storages())
+        spans.push_back(KeySpan::of_prefix(index_prefix(storage)));
+    PlacementChange order;
+    order.replicas = table.replicas;
+    order.labels = table.placement;
+    for (const KeySpan& span : spans) order.spans.push_back({span.start, span.end});
+    return cluster->transactions().place_rows(order, context.cancel_token());
+}
+
+Status move_rows(const Shard& shard, std::uint64_t from, std::uint64_t to,
+                 StatementContext& context) {
+    ClusterNode& cluster = *context.storage().cluster();
+    TRY(cluster.membership().check_known(from));
+    TRY(cluster.membership().check_known(to));
+    const KeySpan span = rows_of(shard);
+    bool is_there = false;
+    const auto ranges = cluster.rows().placement().ranges();
+    for (const PlacedRange& range : *ranges)
+        is_there |= range.span.start < span.end && range.span.end > span.start && range.find(from);
+    if (!is_there)
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot move a replica of shard {} from node {}", shard.id.value, from)
+            .detail("The shard is replicated to every node, or that node has no replica of it.")
+            .hint(
+                "Use ALTER TABLE ... SET (replicas = n) to set the replication factor of a table.");
+    PlacementChange order;
+    order.kind = PlacementChange::Kind::kMove;
+    order.spans = {{span.start, span.end}};
+    order.node = from;
+    order.to = to;
+    return cluster.transactions().place_rows(order, context.cancel_token());
+}
+
+/// Implements SET (...) and RESET (...). The sharding options cannot be changed.
+Status TableAlteration::set_options(const ast::AlterTableCommand& command) {
+    const bool resets = command.kind == ast::AlterTableKind::kResetOptions;
+    if (resets) TRY(check_reset(command.options));
+    std::vector<ast::Option> parameters;
+    for (const ast::Option& option : command.options) {
+        if (option.name == "sharding" || option.name == "shards" || option.name == "colocated_with")
+            return not_supported(fmt::format("changing the option \"{}\"", option.name),
+                                 command.location);
+        if (option.name != kReplicasName && option.name != kPlacementName)
+            parameters.push_back(option);
+    }
+    RelationDescriptor changed = *table_;
+    for (const ast::Option& option : parameters) {
+        std::erase_if(changed.options, [&](const std::string& kept) {
+            return option.name_space.empty() && kept.starts_with(fmt::format("{}=", option.name));
+        });
+    }
+    if (!resets)
+        std::ranges::move(TRY(table_storage({parameters}, context_)),
+                          std::back_inserter(changed.options));
+    TRY(change_expiry(parameters, resets, changed, context_));
+    if (parameters.size() == command.options.size()) return save(changed);
+    if (table_->temporary)
+        return Error(SqlState::kWrongObjectType,
+                     "cannot set replicas or placement for a temporary table");
+    if (resets) {
+        for (const ast::Option& option : command.options) {
+            if (option.name == kReplicasName) changed.replicas = 0;
+            if (option.name == kPlacementName) changed.placement.clear();
+        }
+    } else {
+        TRY(read_places(command.options, changed));
+    }
+    TRY(check_nodes(changed, context_));
+    TRY(save(changed));
+    return place_table_replicas(*table_, context_, true);
+}
+
+}  // namespace aerolith

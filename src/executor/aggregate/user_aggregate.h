@@ -1,0 +1,38 @@
+#pragma once
+
+#include "executor/context.h"
+#include "planner/logical/expr.h"
+#include "planner/nodes/node.h"
+
+namespace aerolith {
+
+/// Adapts one call of a user-defined aggregate (CREATE AGGREGATE) to the interface of built-in aggregates. The
+/// transition function is called row by row. Must outlive the states that it initializes.
+class UserAggregate {
+  public:
+    /// Returns nullptr if `function` is built in. Errors in resolving the call are deferred until it is executed.
+    static std::shared_ptr<const UserAggregate> of(const AggregateFunction& function,
+                                                   const Expr& call, const ExecContext& context);
+    /// The spec shared by all user-defined aggregates. Use initialise() below in place of its `initialise`.
+    static const AggregateSpec kSpec;
+    void initialise(std::byte* state) const;
+
+  private:
+    struct State;
+
+    Status resolve(Oid aggregate, const Expr& call, EvalContext& eval);
+    Status add_row(State& state, std::span<const Vector> arguments, std::size_t row,
+                   EvalContext& eval, Arena& arena) const;
+    Status finish(const State& state, EvalContext& eval, Vector& out, std::size_t row) const;
+    Value value_of(const State& state) const;
+
+    CatalogPtr catalog_;  // keeps the functions alive
+    Status resolved_;
+    const ScalarFunction* transition_ = nullptr;
+    const ScalarFunction* final_ = nullptr;
+    Value initial_;  // also carries the state's type
+    Physical physical_ = Physical::kBytes;
+    std::vector<Vector> final_extras_;
+};
+
+}  // namespace aerolith

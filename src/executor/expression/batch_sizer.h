@@ -1,0 +1,57 @@
+#pragma once
+
+#include <algorithm>
+
+#include "executor/expression/slices.h"
+#include "executor/operators/operator.h"
+#include "planner/logical/expr.h"
+
+namespace aerolith {
+
+/// Chooses how many rows an operator evaluates at once. Volatile functions must not be called for rows that the target
+/// will not consume, nor, with ExecContext::in_turn, before the side effects of the preceding rows have happened.
+class BatchSizer {
+  public:
+    BatchSizer(bool is_volatile, const ExecContext& context)
+        : is_volatile_(is_volatile), in_turn_(context.in_turn) {}
+    BatchSizer(const std::vector<ExprPtr>& exprs, const ExecContext& context)
+        : BatchSizer(std::ranges::any_of(exprs,
+                                         [](const ExprPtr& expr) {
+                                             return volatility_of(*expr) == Volatility::kVolatile;
+                                         }),
+                     context) {}
+
+    bool is_volatile() const { return is_volatile_; }
+    /// Returns the size of the next batch, between 1 and `left`. REQUIRES: left > 0.
+    std::size_t next(const PushTarget& target, std::size_t left) const {
+        if (!is_volatile_) return left;
+        return in_turn_ ? 1
+                        : static_cast<std::size_t>(std::min<std::uint64_t>(target.wanted(), left));
+    }
+    /// Returns whether `failure` of a batch of `rows` may come from a row that the target will not
+    /// take, as after LIMIT. The caller then retries with fewer rows.
+    bool should_retry(const Error& failure, const PushTarget& target, std::size_t rows) const {
+        return !is_volatile_ && rows > 1 && target.wanted() < rows && is_data_exception(failure);
+    }
+    static bool is_data_exception(const Error& failure) {
+        return code_of(failure.diagnostic()).starts_with("22");
+    }
+    /// Calls `step(Chunk&)` for successive batches of `rows`. Stops and returns false when `step` returns false.
+    template <typename Step>
+    Result<bool> each_part(Chunk& rows, const PushTarget& target, Step step) const {
+        for (std::size_t from = 0; from < rows.size;) {
+            const std::size_t count = next(target, rows.size - from);
+            if (count == rows.size) return step(rows);
+            Chunk part = rows_between(rows, from, from + count);
+            if (!TRY(step(part))) return false;
+            from += count;
+        }
+        return true;
+    }
+
+  private:
+    bool is_volatile_;
+    bool in_turn_;
+};
+
+}  // namespace aerolith

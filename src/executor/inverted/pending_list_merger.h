@@ -1,0 +1,75 @@
+#pragma once
+
+#include <map>
+#include <mutex>
+
+#include "executor/context.h"
+#include "runtime/scheduler.h"
+#include "txn/transaction_manager.h"
+
+namespace aerolith {
+
+/// Background service that manages the pending lists of inverted indexes (pending_merge.h). It opens a list when this
+/// node's sessions insert many rows one by one, merges it into runs periodically, and closes it when the load ends.
+/// Thread-safe.
+class PendingListMerger {
+  public:
+    struct Node {
+        TransactionManager& transactions;
+        RowIdSource& row_ids;
+        TempSpace& temp;
+        /// Returns the latest committed catalog of a database.
+        std::function<Result<CatalogPtr>(Oid database)> catalog;
+    };
+    struct Index {
+        Oid database, table;
+        IndexId storage;
+        auto operator<=>(const Index&) const = default;
+    };
+
+    /// A list stays open while at least `busy` postings arrive per round. The next round starts after `every`, or as
+    /// soon as `folded` postings have arrived, because every search reads the whole list.
+    struct Pace {
+        std::size_t busy = 4'096, folded = 32'768;
+        std::chrono::milliseconds every{1000};
+    };
+
+    PendingListMerger(Node node, Pace pace, Runtime& runtime);
+    ~PendingListMerger();
+
+    /// Reports a new row with `postings` terms, and returns true if it may go to the pending list. The list never holds
+    /// more than `most` postings from this node, however far merging lags.
+    bool admits(const Index& index, std::size_t postings, std::size_t most);
+    /// Schedules the database's pending lists to be closed. Call at startup: the node may have stopped while they were
+    /// open.
+    void close_leftover_lists(Oid database, const Catalog& catalog);
+    /// Returns the number of merges since startup.
+    std::uint64_t folds() const { return folds_.load(std::memory_order_relaxed); }
+
+  private:
+    struct Traffic {
+        std::size_t offered = 0;   // postings since the last round
+        std::size_t admitted = 0;  // postings admitted and not yet merged
+        bool is_open = false;
+        bool is_unfinished = false;  // a round has failed
+        std::int64_t last_round = 0;
+    };
+    std::size_t due(const Traffic& traffic) const {
+        return traffic.is_open ? pace_.folded : pace_.busy;
+    }
+    bool step();
+    Status run_round(const Index& index, bool stays_open);
+    /// Runs `work` in a new transaction. Does not call it if the index has been dropped.
+    Status in_transaction(const Index& index, const std::function<Status(ExecContext&)>& work);
+
+    const Node node_;
+    const Pace pace_;
+    Clock& clock_;
+    std::atomic<std::uint64_t> folds_{0};
+    CancelToken stop_;
+    std::mutex mutex_;
+    std::map<Index, Traffic> indexes_;
+    std::unique_ptr<Service> service_;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <future>
+#include <list>
+
+#include "jobs/durable_job.h"
+
+namespace aerolith {
+
+/// Background service that resumes the jobs that are assigned to this node but not running: jobs left by an earlier
+/// process, and jobs restarted here with RESUME JOB. On the leader it also takes over the jobs of unreachable nodes,
+/// starts recurring jobs, and deletes the oldest finished jobs.
+class JobScheduler {
+  public:
+    /// The scheduler's dependencies. The callbacks run on the scheduler's threads.
+    struct Host {
+        NodeStorage& storage;
+        std::function<bool()> is_ready, leads;
+        /// Runs the job on the calling thread, which is dedicated to it, and returns when the job ends.
+        /// REQUIRES: running jobs have been cancelled before the JobScheduler is destroyed.
+        std::function<void(DurableJob&)> run;
+        std::function<void(Severity, const std::string&)> report;
+        /// Returns the recurring jobs to start now. Called only at the leader, with all stored jobs.
+        std::function<Result<std::vector<std::unique_ptr<DurableJob>>>(std::span<const StoredJob>,
+                                                                       CancelToken&)>
+            due_jobs;
+    };
+
+    explicit JobScheduler(Host host);
+    ~JobScheduler();
+
+  private:
+    Status step();
+    bool is_left(const StoredJob& job);
+    Status take_over(const StoredJob& seen);
+    void start(std::unique_ptr<DurableJob> job);
+
+    const Host host_;
+    const JobTable table_;
+    const std::uint64_t self_;
+    CancelToken stop_;
+    // Disconnected nodes, and their deadlines to reconnect
+    std::map<std::uint64_t, Deadline> missed_;
+    std::list<std::future<void>> running_;
+    std::unique_ptr<Service> service_;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,90 @@
+#include "planner/physical/parallel_safety.h"
+
+#include "types/full_text/languages.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+/// Returns whether the type's text form names catalog objects, or may contain a value that does.
+bool prints_names(Oid type) {
+    const TypeInfo& info = type_info(type);
+    const Oid of = info.element != kInvalidOid ? info.element : type;
+    switch (of) {
+        case type_oid::kRegproc:
+        case type_oid::kRegprocedure:
+        case type_oid::kRegoper:
+        case type_oid::kRegclass:
+        case type_oid::kRegtype:
+        case type_oid::kRegnamespace:
+        case type_oid::kRegrole:
+        case fts::kRegconfig:
+        case fts::kRegdictionary:
+        case type_oid::kAclItem:
+        case type_oid::kRecord:
+            return true;
+        default:
+            return type_info(of).kind == 'p';
+    }
+}
+
+bool converts_anywhere(const Expr& expr) {
+    return parses_without_session(expr.type.oid) && prints_without_catalog(expr.children);
+}
+
+/// Only the session can look up user-defined text search configurations and dictionaries.
+bool may_be_own_text_search(const ExprPtr& argument) {
+    if (argument->type.oid != fts::kRegconfig && argument->type.oid != fts::kRegdictionary)
+        return false;
+    return !argument->is_constant() || argument->value().is_null() ||
+           static_cast<Oid>(argument->value().as<std::int32_t>()) >= kFirstUserOid;
+}
+
+bool node_runs_anywhere(const Expr& node) {
+    switch (node.kind) {
+        case ExprKind::kFunction: {
+            if (node.call().function->routine ||
+                std::ranges::any_of(node.children, may_be_own_text_search))
+                return false;  // needs the session
+            const FunctionSpec& spec = *node.call().function->spec;
+            return spec.volatility == Volatility::kImmutable ||
+                   (spec.format_dependent && converts_anywhere(node));
+        }
+        case ExprKind::kAnyAll:
+            return !node.get<AnyAllCall>().comparison->routine;
+        case ExprKind::kInOut:
+            return converts_anywhere(node);
+        case ExprKind::kParameter:
+            return node.get<ParameterRef>().index < kFirstCorrelation;
+        case ExprKind::kSubquery:
+        case ExprKind::kSetFunction:
+            return false;
+        default:
+            return true;
+    }
+}
+
+}  // namespace
+
+bool parses_without_session(Oid type) {
+    // Only the session knows the constraints of domains.
+    const bool is_checked = type >= kFirstCatalogType && type_info(type).kind != 'e';
+    return !is_checked && !prints_names(type);
+}
+
+bool is_parallel_safe(const Expr& expr) {
+    bool all = true;
+    walk(expr, [&](const Expr& node) { all = all && node_runs_anywhere(node); });
+    return all;
+}
+
+bool prints_without_catalog(const std::vector<ExprPtr>& exprs) {
+    return std::ranges::none_of(exprs,
+                                [](const ExprPtr& expr) { return prints_names(expr->type.oid); });
+}
+
+bool all_parallel_safe(const std::vector<ExprPtr>& exprs) {
+    return std::ranges::all_of(exprs, [](const ExprPtr& expr) { return is_parallel_safe(*expr); });
+}
+
+}  // namespace aerolith

@@ -1,0 +1,71 @@
+#include "planner/rules/row_at_a_time.h"
+
+namespace aerolith {
+namespace {
+
+struct Effects {
+    std::size_t calls = 0;
+    int triggers = 0;  // among the calls
+    bool runs_statements = false;
+    bool changes_data = false;
+};
+
+/// Returns whether the operator itself processes its rows one at a time when it has row triggers.
+bool is_row_at_a_time_itself(const LogicalModify& change) {
+    if (!change.table->has_rows() || change.route) return false;
+    return change.kind == LogicalKind::kUpdate ||
+           (change.kind == LogicalKind::kInsert &&
+            static_cast<const LogicalInsert&>(change).conflict.action ==
+                ConflictClause::Action::kNone);
+}
+
+bool fires_before_rows(const RelationDescriptor& table) {
+    return std::ranges::any_of(table.triggers, [](const TriggerDescriptor& trigger) {
+        return trigger.each_row && trigger.timing != 'a';
+    });
+}
+
+bool fires_on_route(const Route& route) {
+    return fires_before_rows(*route.table) || std::ranges::any_of(route.partitions, fires_on_route);
+}
+
+void collect(const LogicalOp& op, Effects& effects) {
+    auto add_call = [&](const auto& function) {
+        const bool is_program =
+            function.routine && function.spec->volatility == Volatility::kVolatile;
+        effects.calls += is_program || function.spec->in_turn;
+        effects.runs_statements |= is_program;
+    };
+    for_each_expr(op, [&](const Expr& expr) {
+        walk(expr, [&](const Expr& node) {
+            if (node.kind == ExprKind::kFunction)
+                add_call(*node.call().function);
+            else if (node.kind == ExprKind::kSubquery)
+                collect(*node.get<SubqueryCall>().plan, effects);
+        });
+    });
+    if (is_modify(op.kind)) {
+        effects.changes_data = true;
+        const auto& change = static_cast<const LogicalModify&>(op);
+        const bool fires =
+            fires_before_rows(*change.table) || (change.route && fires_on_route(*change.route));
+        effects.calls += fires;
+        effects.triggers += fires;
+        effects.runs_statements |= fires;
+    }
+    for (const LogicalPtr& child : op.children) collect(*child, effects);
+}
+
+}  // namespace
+
+bool needs_row_at_a_time(const LogicalOp& plan) {
+    Effects effects;
+    collect(plan, effects);
+    const bool only_triggers = effects.calls == 1 && effects.triggers == 1;
+    if (only_triggers && is_modify(plan.kind) &&
+        is_row_at_a_time_itself(static_cast<const LogicalModify&>(plan)))
+        return false;
+    return effects.calls > 1 || (effects.runs_statements && effects.changes_data);
+}
+
+}  // namespace aerolith

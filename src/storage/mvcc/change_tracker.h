@@ -1,0 +1,82 @@
+#pragma once
+
+#include <atomic>
+#include <deque>
+#include <map>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "storage/encoding/key_value.h"
+#include "storage/timestamp.h"
+
+namespace aerolith {
+
+/// A write to the state family that happened between the commit `after` and the next commit.
+struct StateChange {
+    Timestamp after;
+    std::string name, value;
+
+    void fields(auto& archive) { archive(after, name, value); }
+};
+
+/// Tracks the keys written by recent commits, so that the commit archive can find their versions without scanning all
+/// rows. Memory is bounded: beyond the key limit, only the smallest and largest key of each index are kept.
+/// A single thread calls note_row() and note_state(), in commit order and before the commit becomes visible. All other
+/// methods are thread-safe.
+class ChangeTracker {
+  public:
+    explicit ChangeTracker(std::size_t max_keys = 256 << 10) : max_keys_(max_keys) {}
+
+    /// Records that `commit` wrote `key`, which may also be the common prefix of many keys.
+    void note_row(std::string_view key, Timestamp commit) {
+        if (is_on_.load(std::memory_order_relaxed))
+            add(key, commit);
+        else
+            missed_.store(commit.value, std::memory_order_relaxed);
+    }
+    /// Records a StateChange.
+    void note_state(std::string_view name, std::string_view value, Timestamp after);
+
+    /// Enables or disables tracking; it is initially disabled. The watch is unaware of commits stored before it was
+    /// constructed, so the caller must discard_up_to() those.
+    void turn(bool on);
+    /// Returns whether all row and state changes after the commit `from` have been recorded.
+    bool is_complete_since(Timestamp from) const;
+    /// Returns sorted, disjoint spans that cover all keys in `within` written by commits in (from, to], and possibly
+    /// other keys. Returns all of `within` unless is_complete_since(from).
+    /// REQUIRES: the commit `to` is visible.
+    std::vector<KeySpan> spans(const KeySpan& within, Timestamp from, Timestamp to) const;
+    /// Returns, in order, the recorded state changes whose `after` is in [from, to).
+    std::vector<StateChange> states(Timestamp from, Timestamp to) const;
+    /// Discards the records of commits at or below `last`.
+    void discard_up_to(Timestamp last);
+    /// Returns the timestamp above which commits may still have to be archived, by this node or another. Returns the
+    /// maximum timestamp while tracking is disabled.
+    Timestamp archive_horizon() const;
+    /// Returns whether at least half of the capacity is used.
+    bool is_filling() const;
+
+  private:
+    struct Key {
+        std::string key;
+        Timestamp commit;
+    };
+    struct Range {
+        std::string first, last;
+        Timestamp newest;
+    };
+
+    void add(std::string_view key, Timestamp commit);
+
+    const std::size_t max_keys_;
+    std::atomic<bool> is_on_{false};
+    std::atomic<std::uint64_t> missed_{0};  // Newest commit that was not fully recorded.
+    mutable std::mutex mutex_;
+    Timestamp forgotten_;
+    std::deque<Key> keys_;
+    std::map<std::string, Range, std::less<>> ranges_;  // keyed by index ID prefix
+    std::deque<StateChange> states_;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "cluster/raft/raft_types.h"
+
+namespace aerolith {
+
+/// A request to the leader to change which nodes store which rows. Each kind corresponds to a method of PlacementPlan.
+struct PlacementChange {
+    enum class Kind : std::uint8_t {
+        kPlace = 1,
+        kMove = 2,
+        kFilled = 3,
+        kLost = 4,
+        kRefill = 5,
+        kWriteOff = 6
+    };
+    struct Span {
+        std::string_view start, end;
+        void fields(auto& archive) { archive(start, end); }
+    };
+
+    Kind kind = Kind::kPlace;
+    std::vector<Span> spans;
+    std::uint32_t replicas = 0;  ///< for kPlace: the replication factor
+    std::string_view labels;     ///< for kPlace; see node_labels.h
+    RaftNode node = 0;           ///< the affected node; for kMove, the source
+    RaftNode to = 0;             ///< for kMove: the destination
+    /// For kFilled and kRefill, the log index after which the node applies writes to the rows. For kLost, the index at
+    /// which it lost them.
+    RaftIndex index = 0;
+
+    void fields(auto& archive) { archive(kind, spans, replicas, labels, node, to, index); }
+};
+
+}  // namespace aerolith

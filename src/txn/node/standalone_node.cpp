@@ -1,0 +1,57 @@
+#include "txn/node/standalone_node.h"
+
+#include "cluster/shards/shard_map.h"
+#include "cluster/state/state_names.h"
+
+namespace aerolith {
+
+namespace {
+
+Result<Timestamp> recovered_timestamp(MvccStore& store, const Replica& replica) {
+    std::string value;
+    Timestamp mark;
+    if (TRY(store.get_state(state_names::kTimestampHighWater, value)))
+        mark = {TRY(ByteReader(value).get<std::uint64_t>())};
+    return std::max(mark, replica.visible());
+}
+
+}  // namespace
+
+StandaloneNode::StandaloneNode(MvccStore& store, LogStore& log, Runtime& runtime, SpillSpace& spill,
+                               DigestOptions digests)
+    : digests_(std::move(digests), store, runtime),
+      replica_(kSystemGroup, store, log, runtime),
+      locks_(&spill),
+      sequences_(store, replica_) {}
+
+Result<std::unique_ptr<StandaloneNode>> StandaloneNode::open(
+    MvccStore& store, LogStore& log, Runtime& runtime, std::chrono::microseconds log_poll,
+    SpillSpace& spill, std::size_t large_commit_bytes, OnNotified notified, CatalogHooks catalog,
+    DigestOptions digests) {
+    digests.leadership = [self = digests.self] { return Leadership{1, self}; };
+    digests.interval = {};  // there is no other node to compare digests with
+    digests.jury = [] { return DigestQuorum(); };
+    std::unique_ptr<StandaloneNode> node(
+        new StandaloneNode(store, log, runtime, spill, std::move(digests)));
+    node->replica_.set_digest_hooks(node->digests_.hooks());
+    node->replica_.set_notified(std::move(notified));
+    node->replica_.set_catalog_hooks(std::move(catalog));
+    TRY(node->replica_.recover());
+    store.engine().discard_all_stagings();
+    node->replica_.start(log_poll);
+    const Timestamp recovered = TRY(recovered_timestamp(store, node->replica_));
+    node->commits_ = std::make_unique<CommitPipeline>(node->replica_, runtime.clock, recovered,
+                                                      node->locks_, node->prepared_);
+    node->commits_->enable_ssi_tracking();
+    node->commits_->stage_large_commits(store, large_commit_bytes);
+    TRY(node->prepared_.recover(store));
+    node->digests_.start(node->replica_);
+    return node;
+}
+
+void StandaloneNode::stop() {
+    digests_.stop();
+    replica_.stop();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,138 @@
+#include "txn/rows/execute_row_read.h"
+
+#include "storage/mvcc/change_tracker.h"
+#include "storage/mvcc/mvcc_format.h"
+#include "storage/mvcc/version_scan.h"
+
+namespace aerolith {
+
+namespace {
+
+constexpr std::size_t kPageBytes = 512u << 10;
+constexpr std::size_t kVersionBytes = 1u << 20;
+
+Result<RowReadResponse> row(MvccStore& store, const RowReadRequest& question) {
+    RowReadResponse answer;
+    RowBuffer row;
+    answer.found = TRY(store.get(question.span.start, question.at, row));
+    if (answer.found) answer.row = row.view();
+    return answer;
+}
+
+Result<RowReadResponse> rows(MvccStore& store, const RowReadRequest& question) {
+    RowReadResponse answer;
+    RowBuffer row;
+    std::size_t bytes = 0;
+    for (const std::string& key : question.keys) {
+        if (bytes >= kPageBytes) break;
+        ++answer.size;
+        if (!TRY(store.get(key, question.at, row))) continue;
+        bytes += key.size() + row.view().size();
+        answer.lines.push_back({key, std::string(row.view()), {}});
+    }
+    return answer;
+}
+
+Result<RowReadResponse> newest(MvccStore& store, const RowReadRequest& question) {
+    RowBuffer row;
+    const MvccStore::Version version = TRY(store.latest(question.span.start, row));
+    RowReadResponse answer;
+    answer.found = version.found;
+    answer.deleted = version.deleted;
+    answer.commit = version.commit;
+    if (version.found) answer.row = row.view();
+    return answer;
+}
+
+Result<RowReadResponse> scan(MvccStore& store, const RowReadRequest& question) {
+    const Direction direction = question.reverse ? Direction::kReverse : Direction::kForward;
+    auto cursor = store.scan(question.span, question.at, direction);
+    RowReadResponse answer;
+    KeyValueBatch batch;
+    std::size_t bytes = 0;
+    answer.more = true;
+    while (answer.lines.size() < question.count && bytes < kPageBytes) {
+        TRY(cursor->next(batch, question.count - answer.lines.size()));
+        if (batch.empty()) {
+            answer.more = false;
+            break;
+        }
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+            bytes += batch.key(i).size() + batch.value(i).size();
+            answer.lines.push_back({std::string(batch.key(i)), std::string(batch.value(i)), {}});
+        }
+    }
+    return answer;
+}
+
+Result<RowReadResponse> versions(MvccStore& store, const RowReadRequest& question) {
+    RowReadResponse answer;
+    for (RowVersion& version :
+         TRY(scan_versions(store, question.span, question.at, kVersionBytes, answer.more))) {
+        const VersionHead head = TRY(read_version_head(version.stored));
+        answer.lines.push_back({std::move(version.key), std::move(version.stored), head.timestamp});
+    }
+    return answer;
+}
+
+Result<RowReadResponse> changes(MvccStore& store, const RowReadRequest& question) {
+    constexpr std::size_t kChangeBytes = 8u << 20, kBytesOfStep = 32;
+    RowReadResponse answer;
+    std::size_t bytes = 0;
+    const auto add = [&](const VersionLife& version) {
+        RowReadEntry& line = answer.lines.emplace_back(std::string(version.key), "", version.begin);
+        append_little(line.row, version.end.value);
+        if (version.begin > question.at) line.row += version.row;
+        bytes += line.key.size() + line.row.size();
+        return Status();
+    };
+    TRY(scan_changes(store, store.watch().spans(question.span, question.at, question.seen),
+                     question.at, question.seen, add, [&](std::string_view next) -> Result<bool> {
+                         answer.more = (bytes += kBytesOfStep) > kChangeBytes;
+                         if (answer.more) answer.row = next;
+                         return !answer.more;
+                     }));
+    return answer;
+}
+
+}  // namespace
+
+Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest& question) {
+    RowReadResponse answer;
+    switch (question.kind) {
+        case RowReadKind::kRow:
+            return row(store, question);
+        case RowReadKind::kRows:
+            return rows(store, question);
+        case RowReadKind::kNewest:
+            return newest(store, question);
+        case RowReadKind::kKeysKept:
+            answer.found = TRY(store.keys_kept_since(question.span.start, question.at));
+            return answer;
+        case RowReadKind::kUntouched: {
+            auto rows =
+                store.engine().iterate(Family::kRows, question.span.start, question.span.end);
+            rows->seek(question.span.start);
+            TRY(rows->status());
+            answer.found = !rows->valid();
+            return answer;
+        }
+        case RowReadKind::kScan:
+            return scan(store, question);
+        case RowReadKind::kDivide:
+            for (KeySpan& part : TRY(store.divide(question.span, question.count)))
+                answer.lines.push_back({std::move(part.start), {}, {}});
+            return answer;
+        case RowReadKind::kSize:
+            answer.size = store.engine().approximate_bytes(Family::kRows, question.span.start,
+                                                           question.span.end);
+            return answer;
+        case RowReadKind::kStored:
+            return versions(store, question);
+        case RowReadKind::kChanges:
+            return changes(store, question);
+    }
+    return FieldReader::damaged();
+}
+
+}  // namespace aerolith

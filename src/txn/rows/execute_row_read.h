@@ -1,0 +1,11 @@
+#pragma once
+
+#include "storage/mvcc/mvcc_store.h"
+#include "txn/rows/row_messages.h"
+
+namespace aerolith {
+
+/// Executes a row read request, from this or another node, against the local store. REQUIRES: the store has the rows.
+Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest& question);
+
+}  // namespace aerolith
