@@ -86,7 +86,7 @@ void compare_everywhere(Cluster& cluster, const char* after) {
 void await_holders(Cluster& cluster, const char* count) {
     await(cluster, 1,
           "SELECT count(*) > 0 AND bool_and(replicas = " + std::string(count) +
-              " AND state = 'has them') FROM aerolith.row_places WHERE relation = 't'::regclass",
+              " AND state = 'complete') FROM aerolith.row_places WHERE relation = 't'::regclass",
           "t");
 }
 
@@ -95,7 +95,7 @@ void fold_pending_list(Cluster& cluster, int node) {
     const auto folds = [&] {
         return std::stoi(scalar(cluster, node,
                                 fmt::format("SELECT value FROM aerolith.node_metrics "
-                                            "WHERE name = 'index_folds' AND node = {}",
+                                            "WHERE name = 'gin_pending_merges' AND node = {}",
                                             node)));
     };
     const int enough = folds() + 2;

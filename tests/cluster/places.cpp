@@ -18,7 +18,7 @@ constexpr int kAccounts = 2000;
 
 const std::string kHolders =
     "SELECT count(DISTINCT node) FROM aerolith.row_places WHERE relation = '{}'::regclass AND "
-    "state = 'has them'";
+    "state = 'complete'";
 
 std::string holders_of(const std::string& table) {
     return fmt::format(fmt::runtime(kHolders), table);

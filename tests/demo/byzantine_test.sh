@@ -41,7 +41,7 @@ stop_demo() {
     check "stops" "0" "$?"
     demo=''
 }
-confirmed="SELECT replication = 'byzantine' AND cardinality(string_to_array(signers, ',')) >= 3 AND refused = 0
+confirmed="SELECT replication = 'byzantine' AND cardinality(string_to_array(signers, ',')) >= 3 AND rejected = 0
            FROM aerolith.certificates WHERE consensus_group = 1"
 
 start_demo

@@ -58,7 +58,7 @@ sed 's/"index":[0-9]*/"index":1/' "$directory/receipt1" >"$directory/forged"
 "$aerolith" verify "$directory/forged" --ca "$directory/ca/ca.crt" >/dev/null 2>&1
 check "a forged one does not" "1" "$?"
 check "nobody lies" "0" "$(ask 2 'SELECT count(*) FROM aerolith.evidence')"
-check "a quorum signs" "t" "$(ask 1 "SELECT replication = 'crash' AND index > 0 AND signers LIKE '%,%' AND refused = 0 FROM aerolith.certificates")"
+check "a quorum signs" "t" "$(ask 1 "SELECT replication = 'crash' AND index > 0 AND signers LIKE '%,%' AND rejected = 0 FROM aerolith.certificates")"
 
 victim=$(pgrep -P $demo -f "$directory/node3" | head -1)
 kill -9 "$victim"

@@ -118,7 +118,7 @@ void archive_places(const std::string& binary, const std::string&) {
     client.await_rows(fmt::format("SELECT DISTINCT state FROM aerolith.row_places "
                                   "WHERE relation = 'far'::regclass AND node = {}",
                                   lost),
-                      "has them");
+                      "complete");
     client.expect_error(fmt::format("ALTER NODE {} REMOVE", old), "55000");
     reader.ask("COMMIT");
     client.await_rows("SELECT DISTINCT node FROM aerolith.row_places", std::to_string(lost));
@@ -148,7 +148,7 @@ void archive_handover(const std::string& binary, const std::string&) {
         client.await_rows(fmt::format("SELECT state FROM aerolith.row_places "
                                       "WHERE relation = '{}'::regclass AND node = {}",
                                       table, node),
-                          "has them");
+                          "complete");
     };
     await_backup(client, place);
     for (const int node : {1, 2, 3})

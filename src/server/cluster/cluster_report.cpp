@@ -98,7 +98,7 @@ void print_fault_tolerance(const std::vector<NodeRow>& nodes) {
 Status print_cluster_status(const NodeClientOptions& options) {
     NodeClient client = TRY(NodeClient::connect(options));
     const std::vector<NodeRow> nodes = TRY(ask_for_nodes(client));
-    if (nodes.size() == 1 && nodes.front().role == "alone") {
+    if (nodes.size() == 1 && nodes.front().role == "standalone") {
         fmt::print(
             "This is a standalone server. To make it the first node of a cluster, stop it and run\n"
             "  aerolith cluster init --data-dir DATA --cluster NAME --listen HOST:PORT\n");

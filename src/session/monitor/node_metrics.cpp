@@ -60,7 +60,7 @@ void add_sessions(Instance::Parts& parts, MetricList& list) {
     list.add("sessions_allowed", static_cast<std::uint64_t>(parts.options.max_connections), "",
              "Maximum number of sessions (max_connections).");
     list.count("sessions_opened", counters.sessions, "", "Number of client connections accepted.");
-    list.count("sessions_refused", counters.sessions_refused, "",
+    list.count("sessions_rejected", counters.sessions_refused, "",
                "Number of client connections rejected after successful authentication.");
     list.count("statements", counters.statements, "",
                "Number of statements received from clients.");
@@ -160,7 +160,7 @@ void add_storage(Instance::Parts& parts, MetricList& list) {
              "Number of write-ahead log segment files.");
     list.count("log_syncs", statistics.log_syncs, "",
                "Number of times the write-ahead log was synced to disk.");
-    list.count("index_folds", parts.folder ? parts.folder->folds() : 0, "",
+    list.count("gin_pending_merges", parts.folder ? parts.folder->folds() : 0, "",
                "Number of GIN pending-list merges, including merges of empty lists.");
     list.add("log_replayed", statistics.replayed_entries, "",
              "Number of log entries replayed at the last startup.");
@@ -179,7 +179,7 @@ void add_storage(Instance::Parts& parts, MetricList& list) {
 }
 
 void add_io(MetricList& list) {
-    constexpr const char* kSources[] = {"rows", "upkeep", "log", "temporary"};
+    constexpr const char* kSources[] = {"rows", "background", "log", "temporary"};
     constexpr const char* kOperations[] = {"read", "write", "sync"};
     for (std::size_t source = 0; source < std::size(kSources); ++source) {
         const std::string label = fmt::format("source {}", kSources[source]);
@@ -217,7 +217,7 @@ void add_groups(ClusterNode& cluster, MetricList& list) {
     }
     list.add("groups", groups, "", "Number of Raft groups with a replica on this node.");
     list.add("groups_led", led, "", "Number of Raft groups that this node leads.");
-    list.add("groups_resting", resting, "", "Number of quiesced (idle) Raft groups on this node.");
+    list.add("groups_quiesced", resting, "", "Number of quiesced (idle) Raft groups on this node.");
     list.add("entries_proposed", proposed, "",
              "Number of Raft log entries that this node has proposed as leader.");
     list.add("entries_committed", committed, "",

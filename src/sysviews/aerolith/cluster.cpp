@@ -47,7 +47,7 @@ Status produce_nodes(SystemViewContext& context, const VirtualTable::Emit& emit)
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) {
         return row.set("node", 1)
-            .set("role", "alone")
+            .set("role", "standalone")
             .set("is_leader", true)
             .set("is_self", true)
             .set("connected", true)
@@ -128,7 +128,7 @@ Status produce_certificates(SystemViewContext& context, const VirtualTable::Emit
         .set("term", certificate.term)
         .set("head", to_hex(bytes_of(certificate.head)))
         .set("signers", signers)
-        .set("refused", certificate.refused)
+        .set("rejected", certificate.refused)
         .emit();
 }
 
@@ -144,7 +144,7 @@ Status produce_evidence(SystemViewContext& context, const VirtualTable::Emit& em
             row.set("proof", to_hex(encode_evidence(evidence)));
         TRY(row.set("consensus_group", kSystemGroup)
                 .set("node", node)
-                .set("offence", offence.value_or("unknown"))
+                .set("violation", offence.value_or("unknown"))
                 .set("term", evidence.first.statement.term)
                 .emit());
     }

@@ -9,8 +9,8 @@ namespace aerolith {
 namespace {
 
 std::string_view state_of(const RowHolder& holder) {
-    if (holder.fills) return "is given them";
-    return holder.leaves ? "has them until others do" : "has them";
+    if (holder.fills) return "backfilling";
+    return holder.leaves ? "leaving" : "complete";
 }
 
 }  // namespace
