@@ -27,8 +27,9 @@ function(aerolith_library folder)
   set_property(GLOBAL APPEND PROPERTY AEROLITH_LIBRARIES aerolith_${folder})
 endfunction()
 
-# Of a folder in which a failed assertion ends the process, whoever called (common/statement_boundary.h): its code gets a section of its
-# own, by which it is known on the stack. Inline functions and templates are not in it: the linker keeps one copy of them for all folders.
+# Marks a folder as vital: a failed assertion in it ends the process, whichever layer called it
+# (common/statement_boundary.h). Its code is moved to a separate section, which identifies its frames on the stack.
+# Inline functions and templates are not in that section, because the linker keeps one copy for all folders.
 function(aerolith_vital folder)
   add_custom_command(TARGET aerolith_${folder} POST_BUILD VERBATIM COMMAND
     ${CMAKE_OBJCOPY} --rename-section .text=vital_text --rename-section .text.unlikely=vital_text

@@ -1,7 +1,10 @@
-# aerolith_antlr(<target> NAMESPACE <ns> LEXER <file> PARSER <file> [IMPORTS <files>]): generated sources as one static library.
-# TOKENS_OF <target> in the place of LEXER: the parser reads the tokens of that one's lexer.
-# Debian's ANTLR tool 4.7.2 writes for its runtime 4.9 (same serialised-ATN format). The packaged CMake
-# files are of no use: they lack an include directory and run a jar that is not self-contained.
+# aerolith_antlr(<target> NAMESPACE <ns> LEXER <file> PARSER <file> [IMPORTS <files>])
+#
+# Generates a lexer and a parser, and builds them as one static library. With TOKENS_OF <target> instead of LEXER, the
+# parser uses the tokens of that target's lexer.
+#
+# Debian's ANTLR tool 4.7.2 is compatible with its runtime 4.9, which has the same serialized ATN format. The packaged
+# CMake files are unusable: they lack an include directory and run a jar that is not self-contained.
 find_package(Java 11 REQUIRED COMPONENTS Runtime)
 set(antlr_jars "")
 foreach(jar antlr4 antlr4-runtime antlr3-runtime stringtemplate4 treelayout)
@@ -13,7 +16,7 @@ find_path(ANTLR4_INCLUDE antlr4-runtime.h PATH_SUFFIXES antlr4-runtime REQUIRED)
 find_library(ANTLR4_LIBRARY antlr4-runtime REQUIRED)
 add_library(pkg_antlr INTERFACE)
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-  # One header of the runtime, which nothing here needs, is not valid C++ to clang: ours is the same list without it.
+  # Clang rejects one runtime header, which is not needed here. Use a copy of antlr4-runtime.h that omits it.
   file(READ ${ANTLR4_INCLUDE}/antlr4-runtime.h antlr_headers)
   string(REPLACE "#include \"misc/InterpreterDataReader.h\"" "" antlr_headers "${antlr_headers}")
   file(WRITE ${CMAKE_BINARY_DIR}/antlr-headers/antlr4-runtime.h "${antlr_headers}")
@@ -32,7 +35,7 @@ function(aerolith_antlr target)
   endif()
   get_filename_component(parser ${A_PARSER} NAME_WE)
   get_filename_component(grammar_folder ${A_PARSER} DIRECTORY)
-  # -lib names one folder for imports and tokens alike, so the imported grammars are copied beside the tokens.
+  # -lib takes one folder for both imports and tokens, so the imported grammars are copied next to the tokens.
   set(tool ${Java_JAVA_EXECUTABLE} -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "${ANTLR_CLASSPATH}" org.antlr.v4.Tool -Dlanguage=Cpp
       -no-listener -no-visitor -Werror -encoding UTF-8 -package ${A_NAMESPACE} -lib ${out} -Xexact-output-dir -o ${out})
   set(trim ${CMAKE_SOURCE_DIR}/cmake/AntlrTrim.cmake)
@@ -50,7 +53,7 @@ function(aerolith_antlr target)
       COMMAND ${tool} ${A_LEXER}
       COMMAND ${CMAKE_COMMAND} -DSOURCE=${out}/${lexer}.cpp -P ${trim}
       DEPENDS ${A_LEXER} ${trim} COMMENT "ANTLR ${lexer}" VERBATIM)
-    # Tool 4.7.2 writes u8"" literals as char; nothing else in generated code is worth a warning.
+    # ANTLR 4.7.2 assumes that u8"" literals are char. Warnings are disabled for generated code.
     set_source_files_properties(${lexer_source} PROPERTIES COMPILE_OPTIONS "-w;-fno-char8_t;-O1")
   endif()
   set(copy "")
@@ -62,7 +65,7 @@ function(aerolith_antlr target)
     COMMAND ${tool} ${A_PARSER}
     COMMAND ${CMAKE_COMMAND} -DSOURCE=${out}/${parser}.cpp -P ${trim}
     DEPENDS ${A_PARSER} ${trim} ${A_IMPORTS} ${out}/${lexer}.tokens COMMENT "ANTLR ${parser}" VERBATIM)
-  # Token types and rule numbers for code that does not include ANTLR: sql_symbols.h of aerolith::sql.
+  # Generate token types and rule numbers for code that does not include ANTLR, such as sql_symbols.h for aerolith::sql.
   string(REGEX REPLACE ".*::" "" symbols ${A_NAMESPACE})
   set(symbols ${out}/${symbols}_symbols.h)
   add_custom_command(OUTPUT ${symbols}

@@ -1,4 +1,4 @@
-# Writes the two enums of a generated parser's header, tokens and rules, to a header of their own.
+# Copies the token and rule enums from a generated parser's header to a separate header.
 file(READ ${PARSER} text)
 string(REGEX MATCHALL "enum {[^}]*}" enums "${text}")
 string(REPLACE ";" "\n" enums "${enums}")

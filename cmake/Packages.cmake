@@ -1,4 +1,4 @@
-# Every third-party library the build may use. Each enters through one folder (docs/architecture.md).
+# The third-party libraries that the build may use. docs/architecture.md lists the folders that use each.
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
 find_package(fmt REQUIRED)
@@ -7,7 +7,7 @@ find_package(LibXml2 REQUIRED)
 find_package(ICU REQUIRED COMPONENTS uc i18n data)
 find_package(Boost 1.81 REQUIRED COMPONENTS context)
 
-function(aerolith_package name)  # an interface target from plain library and header names
+function(aerolith_package name)  # defines an interface target from library and header names
   cmake_parse_arguments(P "" "HEADER" "LIBRARIES;SUFFIXES" ${ARGN})
   add_library(pkg_${name} INTERFACE)
   foreach(library ${P_LIBRARIES})
@@ -21,7 +21,8 @@ function(aerolith_package name)  # an interface target from plain library and he
   endif()
 endfunction()
 
-# Debian builds RocksDB with assertions, and its shared library with thread-local indirection too: the archive is a third faster.
+# Link RocksDB statically, which is a third faster. Debian builds both variants with assertions, but the shared library
+# also accesses thread-local variables indirectly.
 find_library(AEROLITH_LIB_rocksdb librocksdb.a REQUIRED)
 aerolith_package(rocksdb HEADER rocksdb/db.h)
 aerolith_package(rocksdb_compression LIBRARIES snappy lz4 zstd z bz2)
@@ -31,9 +32,9 @@ aerolith_package(stemmer HEADER libstemmer.h LIBRARIES stemmer)
 aerolith_package(crypt HEADER crypt.h LIBRARIES crypt)
 aerolith_package(pcre2 HEADER pcre2.h LIBRARIES pcre2-8)
 aerolith_package(date HEADER date/tz.h LIBRARIES date-tz)
-# As the package was built: the layout of its classes depends on it.
+# These definitions must match the package's build, because the layout of its classes depends on them.
 target_compile_definitions(pkg_date INTERFACE USE_OS_TZDB=1 ONLY_C_LOCALE=1 HAS_STRING_VIEW=1)
-# The archive: only its core is used, and none of its event loop gets in.
+# Link libraft statically, so that only its core is included and not its event loop.
 aerolith_package(raft HEADER raft.h LIBRARIES libraft.a)
 aerolith_package(xxhash HEADER xxhash.h LIBRARIES xxhash)
 aerolith_package(spdlog HEADER spdlog/spdlog.h LIBRARIES spdlog)
@@ -43,7 +44,7 @@ aerolith_package(jemalloc LIBRARIES jemalloc)
 aerolith_package(doctest HEADER doctest/doctest.h)
 aerolith_package(lz4 HEADER lz4.h LIBRARIES lz4)
 aerolith_package(isal HEADER isa-l/crc.h LIBRARIES isal)
-# Of Abseil only a container is used; these are what it calls when it fails.
+# Only one Abseil container is used. These libraries contain the functions that it calls on failure.
 aerolith_package(absl HEADER absl/container/btree_set.h
                  LIBRARIES libabsl_throw_delegate.a libabsl_raw_logging_internal.a)
 aerolith_package(zstd HEADER zstd.h LIBRARIES zstd)

@@ -1,17 +1,18 @@
-# The two builds of packaging/program.sh: one that counts what runs, and one that is optimised by the counts.
+# Profile-guided optimization for packaging/program.sh: an instrumented build, and a build that uses its profile.
 set(AEROLITH_PROFILE_FLAGS "" CACHE STRING "Of the compiler, for the folders that every statement and row goes through")
 if(NOT AEROLITH_PROFILE_FLAGS)
   return()
 endif()
 separate_arguments(flags UNIX_COMMAND ${AEROLITH_PROFILE_FLAGS})
 
-# Not common: the functions that mark a statement's boundary have to stay whole. The others would double the time of the build.
+# `common` is excluded because the functions that mark a statement's boundary must not be split. The other excluded
+# layers would double the build time.
 foreach(folder runtime types storage cluster txn executor ddl portal copy monitoring plpgsql session wire)
   target_compile_options(aerolith_${folder} PRIVATE ${flags} -Wno-error)
-  # Counts are found by the names of source files, which the launcher rewrites only where it can cache.
+  # Profiles are matched by source file name, and ccache rewrites the names only for compilations that it can cache.
   set_property(TARGET aerolith_${folder} PROPERTY CXX_COMPILER_LAUNCHER "")
-  # The linker would put vital code into functions of other sections.
+  # LTO would inline vital code into functions in other sections.
   target_compile_options(aerolith_${folder} PRIVATE $<$<BOOL:$<TARGET_PROPERTY:AEROLITH_VITAL>>:-fno-lto>)
 endforeach()
-# GCC 12 fails at the debug information of what it optimises here: backtraces have these functions without lines.
+# GCC 12 fails to generate debug information for this link, so backtraces show these functions without line numbers.
 target_link_options(aerolith PRIVATE ${flags} -g0)

@@ -1,4 +1,4 @@
-# aerolith_protobuf(<target> <file>): code generated from a .proto in the build folder, as a static library of its own.
+# aerolith_protobuf(<target> <file>): generates code from a .proto file in the build folder, as a static library.
 find_program(PROTOC protoc REQUIRED)
 aerolith_package(protobuf HEADER google/protobuf/message_lite.h LIBRARIES protobuf-lite)
 

@@ -1,6 +1,6 @@
-# aerolith_stop_words(<file>): {"language", "a word on each line"}, for every language that has stop words.
-# They are Snowball's lists as PostgreSQL's package has them: other editions differ in some words, and a dump has to find here
-# what it found there. They are compiled in, so that all nodes have the same.
+# aerolith_stop_words(<file>): writes {"language", "one word per line"} for every language that has stop words. The
+# lists are Snowball's, taken from PostgreSQL's package: other editions differ in some words, and searches must return
+# the same results after a migration. The lists are compiled in, so that all nodes use the same ones.
 find_path(AEROLITH_STOP_WORDS english.stop PATHS /usr/share/postgresql/15/tsearch_data REQUIRED)
 
 function(aerolith_stop_words out)

@@ -1,7 +1,8 @@
 # Compiler flags, sanitizers, ccache and a fast linker. Included before any target exists.
 find_program(CCACHE ccache)
 if(CCACHE)
-  # Sloppy about what precompiled headers hide from it; paths below the source folder are relative, so clones share.
+  # Precompiled headers need the sloppiness options. CCACHE_BASEDIR makes paths relative, so that clones share the
+  # cache.
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
       CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE})
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -20,7 +21,7 @@ add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -fno-omit-fram
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_compile_options(-msse4.2 -mpclmul)
 else()
-  # Nodes of one cluster have to compute the same, to the last bit.
+  # All nodes of a cluster must compute bit-identical floating-point results.
   add_compile_options(-fsigned-char -ffp-contract=off -Wno-psabi)
 endif()
 if(AEROLITH_WERROR)
@@ -30,9 +31,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC 12 reports these falsely through inlined standard library code at -O2.
   add_compile_options(-Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds
                       -Wno-restrict -Wno-dangling-pointer -Wno-free-nonheap-object)
-  # GCC takes the files of a unity batch for headers, and warns about their anonymous namespaces.
+  # GCC treats the files of a unity batch as headers, and warns about their anonymous namespaces.
   add_compile_options(-Wno-subobject-linkage)
-  # GCC collects its garbage from 128 MB on by default, which costs about 6 % of a batch.
+  # By default, GCC's garbage collector starts at 128 MB, which costs about 6 % of a batch's compile time.
   add_compile_options(--param=ggc-min-heapsize=786432)
 endif()
 

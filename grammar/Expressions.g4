@@ -1,4 +1,5 @@
-// Expressions are flat sequences of operands and operators: the builder climbs PostgreSQL's precedences.
+// Expressions are flat sequences of operands and operators. The tree builder applies PostgreSQL's operator precedence
+// by precedence climbing.
 parser grammar Expressions;
 
 exprList : expr (COMMA expr)* ;
@@ -19,7 +20,7 @@ expr
       )*
     ;
 
-// Where a boolean operator would read on into what follows: column defaults, POSITION.
+// For contexts in which a boolean operator would be ambiguous with the following tokens: column defaults and POSITION.
 restrictedExpr
     : (PLUS | MINUS | OP | qualifiedOperator)* primary
       ( ( PLUS | MINUS | STAR | SLASH | PERCENT | CARET | EQ | LT | GT | LE | GE | NE | OP | qualifiedOperator )+ primary
@@ -29,7 +30,7 @@ restrictedExpr
 
 qualifiedOperator : OPERATOR_LA LP anyOperator RP ;
 
-// Names, calls and typed literals begin alike. A bare K_DOUBLE and the like are ordinary names.
+// Names, function calls and typed literals share a prefix. A bare K_DOUBLE or similar keyword is an ordinary name.
 primary
     : ( (IDENT | kwUnreserved | kwUnreservedAs | kwTypeFunction) indirection* K_PRECISION? (callTail STRING? | STRING)?
       | INTEGER | NUMERIC | STRING | BIT_STRING | K_TRUE | K_FALSE | K_NULL
@@ -59,7 +60,7 @@ callArguments : LP (STAR | (K_ALL | K_DISTINCT)? argument (COMMA argument)* sort
 
 argument : K_VARIADIC? expr ((COLON_EQ | EQ_GT) expr)? ;
 
-// Functions with a syntax of their own; without parentheses those that are not reserved name columns.
+// Functions with special syntax. Without parentheses, the unreserved ones are column names.
 sqlFunction
     : K_CAST LP expr K_AS typeName RP
     | K_TREAT (LP expr K_AS typeName RP)?

@@ -1,9 +1,9 @@
-// Tokens of SQL/JSON paths as far as a regular language reaches. Input is lower case, and every byte from 0x80
-// on is U+0080. The token driver (src/parser/jsonpath/tokenizer.cpp) skips space and comments, ends strings, reads
-// escapes, which words may have too, and knows that only true, false and null must be in lower case.
+// The SQL/JSON path tokens that a regular language can describe. The input is lower-cased, and every byte from 0x80 up
+// is mapped to U+0080. The token driver (src/parser/jsonpath/tokenizer.cpp) skips white space and comments, finds the
+// end of strings, decodes escapes in strings and words, and checks that true, false and null are in lower case.
 lexer grammar JsonPathLexer;
 
-// Made by the token driver.
+// Produced by the token driver.
 tokens { STRING }
 
 K_EXISTS : 'exists' ;

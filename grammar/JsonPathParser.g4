@@ -1,5 +1,5 @@
-// SQL/JSON paths. The rules leave operators flat and accept somewhat more than the standard, so that every
-// decision takes one token; the builder (src/parser/jsonpath/builder.cpp) climbs precedence and rejects the rest.
+// SQL/JSON paths. The rules leave operators flat and accept a superset of the standard, so that every decision needs
+// one token of lookahead. The builder (src/parser/jsonpath/builder.cpp) applies precedence and rejects invalid paths.
 parser grammar JsonPathParser;
 
 options { tokenVocab = JsonPathLexer; superClass = ParserBase; }
@@ -37,7 +37,7 @@ accessor
 subscript : expression (K_TO expression)? ;
 level : INTEGER | K_LAST ;
 
-// A key, or with parentheses a method.
+// An object key, or an item method if parentheses follow.
 member : (STRING | word) arguments? ;
 arguments : LP (argument (COMMA argument)*)? RP ;
 argument : STRING | (PLUS | MINUS)? INTEGER ;

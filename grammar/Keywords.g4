@@ -1,8 +1,8 @@
-// PostgreSQL 15's keywords by what they may name. Each keyword stands in exactly one rule, so that the
-// rules that combine them stay LL(1).
+// PostgreSQL 15's keywords, grouped by the kinds of names for which they are allowed. Each keyword is in exactly one
+// rule, so that the rules that combine them stay LL(1).
 parser grammar Keywords;
 
-// Any name, also a label without AS.
+// Allowed as any name, and as a column label without AS.
 kwUnreserved
     : K_ABORT | K_ABSOLUTE | K_ACCESS | K_ACTION | K_ADD | K_ADMIN | K_AFTER | K_AGGREGATE
     | K_ALSO | K_ALTER | K_ALWAYS | K_ASENSITIVE | K_ASSERTION | K_ASSIGNMENT | K_ATOMIC
@@ -43,28 +43,28 @@ kwUnreserved
     | K_UNDROP | K_UNENCRYPTED | K_UNKNOWN | K_UNLISTEN | K_UNLOGGED | K_UNTIL | K_UPDATE | K_VACUUM
     | K_VALID | K_VALIDATE | K_VALIDATOR | K_VALUE | K_VERIFY | K_VERSION | K_VIEW | K_VIEWS | K_VOLATILE
     | K_WHITESPACE | K_WORK | K_WRAPPER | K_WRITE | K_XML | K_YES | K_ZONE
-    // PostgreSQL 17's, for SQL/JSON.
+    // PostgreSQL 17's keywords for SQL/JSON.
     | K_ABSENT | K_CONDITIONAL | K_EMPTY | K_ERROR | K_FORMAT | K_JSON | K_KEEP
     | K_KEYS | K_NESTED | K_OMIT | K_PATH | K_QUOTES | K_SCALAR | K_STRING
     | K_UNCONDITIONAL
-    // Ours, for jobs.
+    // AerolithDB's keywords for jobs.
     | K_CANCEL | K_JOB | K_PAUSE | K_RESUME
     ;
 
-// Any name, a label only after AS: most of them may follow an expression or a type.
+// Allowed as any name, but as a label only after AS, because most of them can follow an expression or a type.
 kwUnreservedAs
     : K_AT | K_DAY | K_DOUBLE | K_FILTER | K_HOUR | K_MINUTE | K_MONTH | K_OPERATOR
     | K_OVER | K_SECOND | K_SET | K_VARYING | K_WITHIN | K_WITHOUT | K_YEAR
     ;
 
-// Names of columns and tables, not of functions or types: the types among them.
+// Built-in type names. Allowed as column and table names, but not as function or type names.
 kwColumnType
     : K_BIGINT | K_BIT | K_BOOLEAN | K_DEC | K_DECIMAL | K_FLOAT | K_INOUT | K_INT | K_INTEGER
     | K_INTERVAL | K_NATIONAL | K_NCHAR | K_NONE | K_NUMERIC | K_OUT | K_REAL | K_SETOF
     | K_SMALLINT | K_TIME | K_TIMESTAMP | K_VARCHAR
     ;
 
-// The same: the functions with a syntax of their own.
+// Functions with special syntax. Allowed as column and table names, but not as function or type names.
 kwColumnFunction
     : K_COALESCE | K_EXISTS | K_EXTRACT | K_GREATEST | K_GROUPING | K_LEAST | K_NORMALIZE
     | K_NULLIF | K_OVERLAY | K_POSITION | K_ROW | K_SUBSTRING | K_TREAT | K_TRIM | K_VALUES
@@ -74,28 +74,28 @@ kwColumnFunction
     | K_JSON_SCALAR | K_JSON_SERIALIZE | K_JSON_TABLE | K_JSON_VALUE
     ;
 
-// The same, and a label only after AS.
+// Allowed as column and table names, and as labels only after AS.
 kwColumnAs
     : K_BETWEEN | K_CHAR | K_CHARACTER | K_PRECISION
     ;
 
-// Names of functions and types.
+// Allowed as function and type names.
 kwTypeFunction
     : K_AUTHORIZATION | K_BINARY | K_CONCURRENTLY | K_CROSS | K_FREEZE | K_FULL | K_INNER | K_JOIN
     | K_LEFT | K_NATURAL | K_OUTER | K_RIGHT | K_TABLESAMPLE | K_VERBOSE
     ;
 
-// The same, with a syntax of their own in expressions.
+// Allowed as function and type names. They have special syntax in expressions.
 kwTypeFunctionBare
     : K_COLLATION | K_CURRENT_SCHEMA
     ;
 
-// The same; operators, and labels only after AS.
+// Operators. Allowed as function and type names, and as labels only after AS.
 kwTypeFunctionAs
     : K_ILIKE | K_IS | K_ISNULL | K_LIKE | K_NOTNULL | K_OVERLAPS | K_SIMILAR
     ;
 
-// Labels only.
+// Reserved. Allowed only as labels.
 kwReserved
     : K_ANALYSE | K_ANALYZE | K_ASC | K_BOTH | K_CASE | K_CAST | K_CHECK | K_COLUMN | K_CONSTRAINT
     | K_CURRENT_CATALOG | K_CURRENT_DATE | K_CURRENT_ROLE | K_CURRENT_TIME | K_CURRENT_TIMESTAMP
@@ -105,7 +105,7 @@ kwReserved
     | K_THEN | K_TRAILING | K_TRUE | K_UNIQUE | K_USER | K_USING | K_VARIADIC | K_WHEN
     ;
 
-// Labels only after AS.
+// Reserved. Allowed only as labels after AS.
 kwReservedAs
     : K_ALL | K_AND | K_ANY | K_ARRAY | K_AS | K_ASYMMETRIC | K_COLLATE | K_CREATE | K_EXCEPT
     | K_FETCH | K_FOR | K_FROM | K_GRANT | K_GROUP | K_HAVING | K_IN | K_INTERSECT | K_INTO

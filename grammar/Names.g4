@@ -2,7 +2,7 @@ parser grammar Names;
 
 colId : IDENT | kwUnreserved | kwUnreservedAs | K_ESCAPE | kwColumnType | kwColumnFunction | kwColumnAs | JSON_LA | FORMAT_LA ;
 
-// The name of a savepoint, role, method, ...: PostgreSQL's NonReservedWord is wider than ColId.
+// The name of a savepoint, role, method or similar object. This is PostgreSQL's NonReservedWord, a superset of ColId.
 word
     : IDENT | kwUnreserved | kwUnreservedAs | K_ESCAPE | kwColumnType | kwColumnFunction | kwColumnAs
     | kwTypeFunction | kwTypeFunctionBare | kwTypeFunctionAs | JSON_LA | FORMAT_LA

@@ -1,6 +1,6 @@
-// PL/pgSQL as far as statements hold statements; what ends with a semicolon, THEN or LOOP is read by the builder
-// (src/parser/plpgsql/builder.cpp), and the SQL in it by the SQL parser. The tokens are SQL's: the driver
-// (src/parser/plpgsql/plpgsql.cpp) makes those below of words that mean something only here.
+// The block structure of PL/pgSQL. The builder (src/parser/plpgsql/builder.cpp) parses the token runs that end with a
+// semicolon, THEN or LOOP, and the SQL parser parses the SQL in them. The tokens come from the SQL lexer; the driver
+// (src/parser/plpgsql/plpgsql.cpp) converts words that are keywords only in PL/pgSQL to the tokens below.
 parser grammar PlPgSqlParser;
 
 options { tokenVocab = SqlLexer; superClass = ParserBase; }

@@ -1,4 +1,4 @@
-// SQL/JSON: the functions with a syntax of their own. Without parentheses their names are columns'.
+// The SQL/JSON functions with special syntax. Without parentheses, their names are column names.
 parser grammar SqlJson;
 
 jsonFunction

@@ -1,12 +1,11 @@
-// PostgreSQL's tokens as far as a regular language reaches. Input is lower case, and every byte from 0x80 on
-// is U+0080. The token driver (src/parser/antlr/tokenizer.cpp) skips space and comments, cuts operators, ends
-// dollar quotes, joins string constants, and tells apart what needs the next word.
+// The PostgreSQL tokens that a regular language can describe. The input is lower-cased, and every byte from 0x80 up is
+// mapped to U+0080. The token driver (src/parser/antlr/tokenizer.cpp) skips white space and comments, splits operators,
+// finds the end of dollar quotes, joins string constants, and resolves tokens that depend on the next word.
 lexer grammar SqlLexer;
 
-// Made by the token driver: AS before OF SYSTEM TIME, NULLS before FIRST or LAST, WITH before TIME or
-// ORDINALITY, GROUPING before SETS, ROWS before FROM, AT before TIME,
-// OPERATOR and JSON before a parenthesis, WITHOUT before TIME, FORMAT before JSON; what follows IS JSON; an
-// integer that does not fit int4 is a NUMERIC.
+// Produced by the token driver: AS before OF SYSTEM TIME, NULLS before FIRST or LAST, WITH before TIME or ORDINALITY,
+// GROUPING before SETS, ROWS before FROM, AT before TIME, OPERATOR and JSON before a parenthesis, WITHOUT before TIME,
+// FORMAT before JSON, and the words after IS JSON. An integer that does not fit int4 becomes a NUMERIC.
 tokens {
   JSON_LA, FORMAT_LA, JSON_TEST, JSON_TEST_VALUE, JSON_TEST_SCALAR, JSON_TEST_OBJECT, JSON_TEST_ARRAY, JSON_TEST_WITH, JSON_TEST_WITHOUT,
   JSON_TEST_KEYS, WITHOUT_LA, AS_OF, NULLS_LA, WITH_LA, GROUPING_LA, ROWS_LA, AT_LA, OPERATOR_LA

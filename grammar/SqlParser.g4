@@ -1,5 +1,5 @@
-// SQL in PostgreSQL 15's dialect. The rules accept somewhat more than PostgreSQL and leave operators flat, so
-// that every decision of a query takes one token; the tree builder (src/parser/build) rejects the rest.
+// SQL in PostgreSQL 15's dialect. The rules accept a superset of PostgreSQL's syntax and leave operators flat, so that
+// every decision in a query needs one token of lookahead. The tree builder (src/parser/build) rejects invalid input.
 parser grammar SqlParser;
 
 options { tokenVocab = SqlLexer; superClass = ParserBase; }
@@ -15,7 +15,7 @@ using aerolith::antlr_glue::ParserBase;
 
 root : statement? (SEMI statement?)* EOF ;
 
-// What parse_expression and parse_type_name read.
+// The start rules of parse_expression and parse_type_name.
 expressionRoot : expr EOF ;
 typeNameRoot : typeName EOF ;
 

@@ -1,6 +1,6 @@
 parser grammar Administration;
 
-// What operators do to a cluster; none of it is PostgreSQL's. The tree builder knows the words.
+// Cluster administration statements, which PostgreSQL does not have. The tree builder checks the identifiers.
 alterNode : K_NODE INTEGER ((K_SET | K_RESET) optionList | K_END? (IDENT | K_RESUME)) ;
 alterShard
     : K_SHARD INTEGER ( IDENT K_TO K_NODE INTEGER

@@ -1,6 +1,6 @@
 parser grammar AlterTable;
 
-// TABLE, INDEX, VIEW, MATERIALIZED VIEW, FOREIGN TABLE; sequences have a rule of their own in Sequence.g4.
+// ALTER TABLE, INDEX, VIEW, MATERIALIZED VIEW and FOREIGN TABLE. ALTER SEQUENCE is in Sequence.g4.
 alterTable
     : (K_TABLE | K_INDEX | K_VIEW | K_MATERIALIZED K_VIEW | K_FOREIGN K_TABLE) ifExists? relation
       (alterRelationAction (COMMA alterRelationAction)* | K_DEPENDS anyTokens | K_NO K_DEPENDS anyTokens)

@@ -1,6 +1,6 @@
 parser grammar Backup;
 
-// None of it is PostgreSQL's. SHOW BACKUPS IN is a showStatement.
+// Backup statements, which PostgreSQL does not have. SHOW BACKUPS IN is parsed as a showStatement.
 backupStatement
     : (K_BACKUP backupScope K_TO | K_RESTORE backupScope K_FROM | K_VERIFY K_BACKUP K_IN) STRING withOptions?
     ;

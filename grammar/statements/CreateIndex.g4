@@ -6,5 +6,5 @@ createIndex
       nullsNotDistinct? withOptions? (K_TABLESPACE word)? (K_WHERE expr)?
     ;
 operatorClass : (IDENT | kwUnreserved) (DOT colLabel)* ;
-// A column, or an expression of which PostgreSQL wants parentheses unless it is a call: the builder checks.
+// A column or an expression. The builder checks that an expression other than a function call is in parentheses.
 indexElement : primary (K_COLLATE name)? (operatorClass optionList?)? (K_ASC | K_DESC)? (NULLS_LA (K_FIRST | K_LAST))? ;

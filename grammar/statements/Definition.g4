@@ -1,6 +1,6 @@
 parser grammar Definition;
 
-// Aggregates, operators and casts. Whether the first list of an aggregate is its parameters shows only at its end.
+// Aggregates, operators and casts. Only the token after an aggregate's first list shows whether it is a parameter list.
 createAggregate : (K_OR K_REPLACE)? K_AGGREGATE functionName functionParameters? definition ;
 createOperator : K_OPERATOR anyOperator definition ;
 createCast

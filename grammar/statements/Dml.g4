@@ -1,6 +1,6 @@
 parser grammar Dml;
 
-// A parenthesis after the name is a column list or the query itself.
+// A parenthesis after the table name begins either a column list or the query.
 insertStatement
     : K_INSERT K_INTO name (K_AS colId)?
       ( K_DEFAULT K_VALUES
@@ -28,7 +28,7 @@ assignment
     : assignmentTarget EQ valueItem
     | LP assignmentTarget (COMMA assignmentTarget)* RP EQ assignmentRow
     ;
-// Elements of a row may be DEFAULT, which an expression may not.
+// Unlike an expression, an element of a row may be DEFAULT.
 assignmentRow : K_ROW? LP valueItem (COMMA valueItem)* RP | expr ;
 
 deleteStatement

@@ -1,6 +1,6 @@
 parser grammar Grant;
 
-// Privileges of objects, or roles when no ON follows.
+// Grants privileges on objects, or role membership if there is no ON clause.
 grantStatement
     : K_GRANT privileges (K_ON grantTarget)? K_TO granteeList (K_WITH (K_GRANT | K_ADMIN) K_OPTION)? grantedBy?
     ;

@@ -1,4 +1,4 @@
 parser grammar Job;
 
-// None of it is PostgreSQL's.
+// Job control statements, which PostgreSQL does not have.
 jobStatement : (K_PAUSE | K_RESUME | K_CANCEL) K_JOB (INTEGER | NUMERIC) ;

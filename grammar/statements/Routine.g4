@@ -5,7 +5,7 @@ createRoutine
       (K_RETURNS (K_TABLE LP resultColumn (COMMA resultColumn)* RP | routineType))? routineOption* routineBody?
     ;
 routineParameter : (parameterMode parameterName? | parameterName parameterMode?)? routineType ((K_DEFAULT | EQ) expr)? ;
-// Not a keyword that starts a type: "character varying" is a type, not a name and a type.
+// Excludes keywords that start a type: "character varying" is a type, not a name followed by a type.
 parameterName
     : IDENT | kwUnreserved | kwUnreservedAs | K_ESCAPE | kwColumnFunction
     | kwTypeFunction | kwTypeFunctionBare | kwTypeFunctionAs | JSON_LA | FORMAT_LA
@@ -31,7 +31,7 @@ routineOption
     | K_RESET (K_ALL | settingName)
     ;
 
-// The standard's bodies, which are read when the function is made.
+// SQL-standard function bodies, which are parsed when the function is created.
 routineBody : K_RETURN expr | K_BEGIN K_ATOMIC SEMI* (atomicStatement SEMI+)* K_END ;
 atomicStatement : queryStatement | K_RETURN expr ;
 

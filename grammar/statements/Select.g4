@@ -4,7 +4,8 @@ queryStatement : withClause? (selectStatement | insertStatement | updateStatemen
 
 query : withClause? selectStatement ;
 
-// A query in parentheses that does not itself begin with one: those are read as an operand, then queryTail.
+// A parenthesized query that does not start with another parenthesis. One that does is parsed as an operand followed by
+// queryTail.
 nestedQuery : withClause selectStatement | (selectCore | valuesClause | K_TABLE relation) queryTail? ;
 queryTail
     : setOperation+ sortClause? (limitClause | lockingClause)*

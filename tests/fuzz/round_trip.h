@@ -12,7 +12,7 @@ inline void require(bool holds) {
     if (!holds) std::abort();
 }
 
-/// The value that a client's text or binary form stands for. What is sent of it reads as the same.
+/// Parses a value from a client's text or binary input, and checks that its output parses to the same value.
 inline std::optional<std::string> read_and_send(const TypeInfo& type, std::string_view input,
                                                 bool is_binary) {
     if (!is_binary && !check_utf8(input).ok()) return std::nullopt;

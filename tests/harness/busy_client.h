@@ -10,21 +10,22 @@
 
 namespace aerolith::testing {
 
-/// A client that does something again and again until it is told to stop, at the latest by the
-/// destructor of whoever implements it. Its connection is opened again when it was lost.
+/// Repeats an action on a background thread until it is stopped, and reconnects if its connection is lost.
+/// The destructor of a subclass must call stop().
 class BusyClient {
   public:
     virtual ~BusyClient() = default;
     void start(Cluster& cluster, int node);
-    /// How often it has done it.
+    /// Stops the thread and returns the number of actions that count() has recorded.
     int stop();
-    /// REQUIRES: stopped.
+    /// Returns the failure that ended the client, or an empty string. REQUIRES: stop() has returned.
     const std::string& failure() const { return failure_; }
 
   protected:
     explicit BusyClient(unsigned seed) : random_(seed) {}
     int below(int end) { return std::uniform_int_distribution<int>(0, end - 1)(random_); }
-    /// What is wrong, which ends it; empty: nothing.
+    /// Performs one action. Returns a failure description, which ends the client, or an empty string on
+    /// success.
     virtual std::string act(Connection& connection) = 0;
     void count() { ++done_; }
 

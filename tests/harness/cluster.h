@@ -11,46 +11,47 @@ namespace aerolith::testing {
 /// Server option for tests that an unintended election would fail. Failovers take seconds with it.
 inline constexpr const char* kStableLeader = "--timeout-scale=5";
 
-/// Several nodes of ours on this machine, each a process that a test may end as it likes. Nodes are
-/// numbered from 1; the first founds the cluster.
+/// A cluster of AerolithDB processes on this machine, which a test can stop, kill and restart. Nodes are
+/// numbered from 1, and node 1 bootstraps the cluster.
 class Cluster {
   public:
-    /// Starts them and waits until all answer and vote. They talk over the network, if there is one, which
-    /// must outlive them. `configuration`: more lines of their node.conf.
+    /// Starts the nodes and waits until all of them accept queries and are voters. If `network` is given, the
+    /// nodes communicate through it, and it must outlive the cluster. `configuration` is appended to each
+    /// node.conf.
     Cluster(std::string binary, int nodes, std::vector<std::string> options = {},
             NodeNetwork* network = nullptr, std::string configuration = "");
     ~Cluster();
 
     int size() const { return static_cast<int>(nodes_.size()); }
     std::string conninfo(int node) const;
-    /// The node that the others follow, as `asked` sees it; 0: none.
+    /// Returns the leader known to node `asked`, or 0 if there is none.
     int leader(int asked);
-    /// The same once there is one.
+    /// Waits until node `asked` knows a leader that is not `other_than`, and returns that leader.
     int await_leader(int asked, int other_than = 0);
 
-    /// More lines of the node.conf of nodes that are added from here on.
+    /// Sets the extra node.conf lines for nodes that are added later.
     void configure(std::string configuration) { configuration_ = std::move(configuration); }
-    /// One more node, which joins; waits until it answers. `told_of`: the only other node that it
-    /// knows at first; 0: all.
+    /// Adds a node, waits until it accepts queries, and returns its number. `told_of` is the only peer in its
+    /// initial configuration; 0 means all nodes.
     int add_node(int told_of = 0);
-    /// The first node of a cluster that has none, with the data of a database on its own, which move.
+    /// Bootstraps an empty cluster from the data directory of a standalone server. The directory is moved.
     void add_founder(const std::string& data_directory);
     void start(int node);
-    /// With more options, this once.
+    /// Starts the node with extra options, which apply to this start only.
     void start(int node, const std::vector<std::string>& options);
-    /// What is started from here on is this program.
+    /// Sets the server binary for all later starts.
     void upgrade_to(std::string binary) { binary_ = std::move(binary); }
-    /// Throws when it ended though nobody asked it to.
+    /// Throws if the node has exited unexpectedly.
     void expect_running(int node);
     void wait_until_it_answers(int node);
     /// Waits until the node exits without having been signalled.
     void wait_for_exit(int node);
-    /// SIGKILL and SIGTERM end it, and this waits for that.
+    /// Sends a signal to the node. For SIGKILL and SIGTERM, also waits until the process has exited.
     void signal(int node, int signal);
-    /// Everything it has stored is gone. REQUIRES: it does not run.
+    /// Deletes all data that the node has stored. REQUIRES: the node is stopped.
     void wipe(int node);
     std::string log_tail(int node) const;
-    /// A node's data directory, and the directory with the authority's certificate.
+    /// Return a node's data directory, and the directory of the cluster's CA certificate.
     std::string data(int node) const;
     std::string authority() const { return directory_.path() + "/ca"; }
 

@@ -8,21 +8,23 @@
 
 namespace aerolith::testing {
 
-/// Runs the one test of a program and says how it ended; the program's exit status.
+/// Runs a program's only test and prints the result. Returns the exit status: 1 if the test threw, otherwise
+/// 0.
 int run_test(const std::function<void()>& test);
-/// Throws what went wrong when it does not hold.
+/// Throws an exception with the message `what` if `truth` is false.
 void expect(bool truth, const std::string& what);
-/// What a client has to expect while nodes are killed, and of transactions in each other's way.
+/// Returns true for errors that failovers and transaction conflicts can cause: SQLSTATE 08xxx, 40xxx and
+/// 57Pxx.
 bool is_of_failover(const Answer& answer);
-/// The first value that the node answers, "" when there is no row; throws its error.
+/// Returns the first value of the query's result, or "" if there is no row. Throws if the query fails.
 std::string scalar(Cluster& cluster, int node, const std::string& query);
-/// Until the node answers this; throws after kHangTimeout.
+/// Repeats the query until it returns `wanted`. Throws after kHangTimeout.
 void await(Cluster& cluster, int node, const std::string& query, const std::string& wanted);
-/// Until the node, which may begin anew meanwhile, is in this mode of replication; the same.
+/// Waits until the node, which may restart meanwhile, is in this replication mode. Throws after kHangTimeout.
 void await_mode(Cluster& cluster, int node, const std::string& mode);
 /// Repeats the statement, on a new connection each time, until it succeeds.
 void retry(Cluster& cluster, int node, const std::string& statement);
-/// Every node answers this.
+/// Throws unless the query returns `wanted` on every node.
 void expect_everywhere(Cluster& cluster, const std::string& query, const std::string& wanted);
 
 }  // namespace aerolith::testing

@@ -13,12 +13,12 @@
 
 namespace aerolith::testing {
 
-/// What one statement answered, as text.
+/// The result of one statement, in text format.
 struct Answer {
     using Row = std::vector<std::optional<std::string>>;
 
     bool ok() const { return sqlstate.empty(); }
-    /// "23505 duplicate key value ..." or "ok".
+    /// Returns the SQLSTATE and message, such as "23505 duplicate key value ...", or "ok".
     std::string summary() const;
 
     bool returns_rows = false;
@@ -26,7 +26,7 @@ struct Answer {
     std::string types;  ///< per column I (integers), R (other numbers) or T
     std::vector<Row> rows;
     std::string tag;
-    long long affected = -1;  ///< by the command tag; -1: it has no count
+    long long affected = -1;  ///< row count of the command tag; -1 if it has none
     std::string sqlstate;     ///< of the error; "08006" when the connection was lost
     bool timed_out = false;   ///< the test stopped waiting; the error is not the server's
     std::string message, detail, hint, context;
@@ -34,25 +34,26 @@ struct Answer {
     std::vector<std::string> copied_out;  ///< lines of COPY TO STDOUT
 };
 
-/// A client's connection that never blocks for longer than it is told to. Not thread-safe.
+/// A client connection whose blocking calls have timeouts. Not thread-safe.
 class Connection {
   public:
-    /// nullptr when the server does not answer; `problem` says why.
+    /// Connects to a server. On failure, returns nullptr and stores the reason in `problem`.
     static std::unique_ptr<Connection> open(const std::string& conninfo,
                                             std::string* problem = nullptr);
 
-    /// One statement or several in one string (the last answer is returned, or the first error).
-    /// `copy_data` feeds COPY FROM STDIN. Past the timeout it is cancelled and counts as lost.
+    /// Runs one or more statements, and returns the first error or else the last result. `copy_data` is the
+    /// input of COPY FROM STDIN. After the timeout, the statement is cancelled and reported as a lost
+    /// connection.
     Answer execute(const std::string& sql, std::string_view copy_data = {},
                    std::chrono::milliseconds timeout = kHangTimeout);
 
-    /// The two halves of execute(), for statements that may block.
+    /// Sends a statement without waiting for its result. Use it with receive() for statements that may block.
     bool send(const std::string& sql);
-    /// nullopt: no full answer within `patience`; ask again later.
+    /// Returns the result, or nullopt if it is not complete within `patience`. The call can then be repeated.
     std::optional<Answer> receive(std::chrono::milliseconds patience = kHangTimeout,
                                   std::string_view copy_data = {});
 
-    /// Payload of the next notification that comes within the patience.
+    /// Returns the payload of the next notification, or nullopt if none arrives within `patience`.
     std::optional<std::string> notification(std::chrono::milliseconds patience = kHangTimeout);
 
     void cancel();

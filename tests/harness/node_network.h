@@ -6,27 +6,26 @@
 
 namespace aerolith::testing {
 
-/// A network of its own for the nodes of a cluster, to be cut as a test likes: every node is in a
-/// network namespace, and a bridge in one more joins them. Clients reach the nodes by Unix sockets,
-/// which have no part in it.
+/// A private network in which a test can partition the nodes of a cluster. Each node has a network namespace,
+/// and a bridge in another namespace connects them. Clients use Unix sockets, which partitions do not affect.
 class NodeNetwork {
   public:
-    /// nullptr with the reason where this machine or user cannot have one.
+    /// Creates the network. Returns nullptr and sets `why_not` if this machine or user cannot create one.
     static std::unique_ptr<NodeNetwork> create(std::string& why_not);
-    /// Removes everything; processes within must have ended.
+    /// Removes the namespaces. REQUIRES: all processes in them have exited.
     ~NodeNetwork();
     NodeNetwork(const NodeNetwork&) = delete;
 
     void add(int node);
     std::string address(int node) const;
-    /// What a command has to begin with to run as this node.
+    /// Returns the command prefix that runs a program in the node's namespace.
     std::vector<std::string> enter(int node) const;
 
-    /// Nobody reaches the node, nor it anybody.
+    /// Drops all traffic to and from the node.
     void isolate(int node);
-    /// What `from` sends to `to` vanishes; the other direction is left as it is.
+    /// Drops the traffic from `from` to `to`. The opposite direction is not affected.
     void silence(int from, int to);
-    /// As if nothing had been cut.
+    /// Removes all partitions.
     void heal();
 
   private:

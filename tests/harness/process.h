@@ -7,11 +7,12 @@
 
 namespace aerolith::testing {
 
-/// Runs a program with its output in a file; as the user postgres when `drop_root` and we are root,
-/// since PostgreSQL refuses to be root. The child dies with us.
+/// Starts a program with its output redirected to the file `log`, and returns its process ID. If `drop_root`
+/// is set and the caller is root, the program runs as the user postgres, because PostgreSQL does not run as
+/// root. The child is killed when its parent exits.
 pid_t spawn(const std::vector<std::string>& command, const std::string& log, bool drop_root);
 
-/// At most the last 3,000 characters.
+/// Returns the last 3,000 characters of the file, or all of a shorter file.
 std::string end_of_file(const std::string& path);
 
 }  // namespace aerolith::testing

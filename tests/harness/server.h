@@ -9,7 +9,8 @@
 
 namespace aerolith::testing {
 
-/// A directory below $TMPDIR that is removed with all it holds; with AEROLITH_KEEP set, not by a test that fails.
+/// A directory below $TMPDIR that the destructor removes recursively. If AEROLITH_KEEP is set, a failing test
+/// keeps it.
 class TemporaryDirectory {
   public:
     TemporaryDirectory();
@@ -21,37 +22,37 @@ class TemporaryDirectory {
     std::string path_;
 };
 
-/// The database the tests talk to: ours, PostgreSQL 15, or one that already runs.
+/// The server under test: AerolithDB, PostgreSQL 15, or an external server that is already running.
 class Server {
   public:
     virtual ~Server() = default;
 
-    /// libpq's connection string for the superuser and the database "postgres".
+    /// Returns the libpq connection string for the superuser and the database "postgres".
     virtual std::string conninfo() const = 0;
-    /// "aerolith" or "postgresql", as skipif and onlyif name it.
+    /// Returns "aerolith" or "postgresql", the names that skipif and onlyif use.
     virtual std::string kind() const = 0;
-    /// A clean stop (SIGTERM) or kill -9, and a start on the same data. False: it is not ours to
-    /// stop.
+    /// Stops the server with SIGTERM, or with SIGKILL if `kill` is set, and starts it on the same data.
+    /// Returns false if the harness cannot restart this server.
     virtual bool restart(bool /*kill*/) { return false; }
     virtual bool running() { return true; }
     /// Suspends or resumes the failovers of ServerChoice::kill_leader.
     virtual void keep_leader(bool /*keep*/) {}
     /// Ends the failovers of ServerChoice::kill_leader. Throws std::runtime_error if one failed or none took place.
     virtual void finish_failovers() {}
-    /// The last lines it logged, to explain a failure.
+    /// Returns the last lines of the server's log, for failure reports.
     virtual std::string log_tail() { return {}; }
 };
 
 struct ServerChoice {
     std::string server =
         "aerolith";      ///< aerolith, cluster, byzantine, postgres, or a connection string
-    std::string binary;  ///< of ours
+    std::string binary;  ///< path of the AerolithDB binary
     std::vector<std::string> options;  ///< more arguments for `aerolith start`
-    double kill_leader = 0;            ///< of a cluster, every so many seconds; 0: never
+    double kill_leader = 0;            ///< seconds between kills of a cluster's leader; 0: never
 };
 
-/// Starts what was chosen, on a free port and a data directory of its own, and waits until it
-/// answers. Throws std::runtime_error with the reason when it does not.
+/// Starts the chosen server on a free port with a new data directory, and waits until it accepts connections.
+/// Throws std::runtime_error if it does not start.
 std::unique_ptr<Server> start_server(const ServerChoice& choice);
 
 }  // namespace aerolith::testing

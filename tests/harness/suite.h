@@ -12,17 +12,16 @@ struct Tally {
     int failed = 0;
 };
 
-/// A program that runs files of one kind against a server.
+/// Describes a test program that runs files of one format against a server.
 struct Suite {
-    std::string description;  ///< what --help says first
-    std::string extension;    ///< of the files, ".slt"
-    /// Runs one file, rewriting what it expects when `update`; prints how it went.
+    std::string description;  ///< the first line of --help
+    std::string extension;    ///< of the test files, such as ".slt"
+    /// Runs one file and prints the result. With `update`, rewrites the file's expected results.
     std::function<Tally(const std::string& path, Server& server, bool update)> run_file;
 };
 
-/// The program's main: reads the command line, starts the server, runs the named files and those
-/// in the named folders in order of name, prints "N passed, M failed". The exit code is 1 when
-/// something failed.
+/// Implements main(): parses the command line, starts the server, runs the named files and the files in the
+/// named folders in name order, and prints "N passed, M failed". Returns 1 if any test failed.
 int run_suite(int argc, char** argv, const Suite& suite);
 
 }  // namespace aerolith::testing

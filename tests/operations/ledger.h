@@ -8,20 +8,22 @@
 
 namespace aerolith::testing {
 
-/// Clients that write until they are destroyed, and know what they were told. Step n of one adds entry n, deletes
-/// an old one and sets its total, which lies in other shards, to n.
+/// Clients that write until they are destroyed, and record which commits were acknowledged. Step n of a
+/// client inserts entry n, deletes an old entry, and sets the client's total, which is in another shard, to
+/// n.
 class Writers {
   public:
     static constexpr int kCount = 2;
     using Steps = std::array<int, kCount>;
 
-    /// In a cluster of three, any node of which may be killed afterwards.
+    /// Creates the tables in a three-node cluster, so that any one node may be killed afterwards.
     static void create_tables(Client& client);
-    /// Each at the first of the nodes that takes it, beginning with another one.
+    /// Starts the clients. Each connects to the first node that accepts it, and each tries a different node
+    /// first.
     explicit Writers(std::vector<std::string> conninfos);
 
     Steps acknowledged() const;
-    /// Once each has got further than it is now.
+    /// Waits until every client has made further progress, and returns their steps.
     Steps await_steps() const;
     void stop();
 
@@ -33,13 +35,14 @@ class Writers {
     std::vector<std::jthread> threads_;
 };
 
-/// What was acknowledged before a moment and after it.
+/// The steps that were acknowledged before and after a point in time.
 struct Ledger {
     std::string moment;
     Writers::Steps before{}, after{};
 };
 
-/// The tables are as at the moment: whole steps, all that were acknowledged, none that was not begun.
+/// Checks that the tables match the point in time: they contain only whole steps, all acknowledged steps, and
+/// no step that had not begun.
 void expect_ledger(Client& client, const Ledger& ledger);
 
 }  // namespace aerolith::testing

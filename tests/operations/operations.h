@@ -10,7 +10,7 @@
 
 namespace aerolith::testing {
 
-// The tests. `argument`: of the command line; empty: none.
+// The tests. `argument` comes from the command line, and is empty if none was given.
 void access_control(const std::string& binary, const std::string& argument);
 void every_function(const std::string& binary, const std::string& argument);
 void backup_files(const std::string& binary, const std::string& argument);
@@ -39,13 +39,13 @@ void progress(const std::string& binary, const std::string& argument);
 void election_log(const std::string& binary, const std::string& argument);
 void server_log(const std::string& binary, const std::string& argument);
 
-/// A connection whose failures are the test's.
+/// A connection that fails the test on an unexpected error.
 class Client {
   public:
     explicit Client(const std::string& conninfo);
 
     Connection& connection() { return *connection_; }
-    /// Its rows, with | between the columns and a space between them.
+    /// Runs the query and returns its rows, with | between columns and a space between rows.
     std::string ask(const std::string& sql);
     void expect_rows(const std::string& sql, const std::string& rows);
     void await_rows(const std::string& sql, const std::string& rows);
@@ -55,14 +55,15 @@ class Client {
     std::unique_ptr<Connection> connection_;
 };
 
-/// Until the backups at the place have a moment, as the server writes it. They may have yet to begin.
+/// Waits until the backups at `place` cover `moment`, a timestamp in the server's output format. The first
+/// backup need not have started yet.
 void await_archived(Client& client, const std::string& place, const std::string& moment);
 
-/// What a command of the shell prints; throws when it fails.
+/// Runs a shell command and returns its output. Throws if the command fails.
 std::string output_of(const std::string& command);
-/// --host, --port and --user of our commands.
+/// Returns the --host, --port and --user options of `aerolith` commands for a connection string.
 std::string client_options(const std::string& conninfo);
-/// By pg_dumpall.
+/// Returns the output of pg_dumpall.
 std::string dump_of(const Server& server);
 void expect_part(const std::string& text, const std::string& part);
 

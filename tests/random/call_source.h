@@ -9,11 +9,11 @@
 
 namespace aerolith::testing {
 
-/// Calls of a server's functions, aggregates and operators, and casts between its types, with values
-/// of every type: NULL, empty, extreme, nested, and what other calls give.
+/// Generates calls of a server's functions, aggregates and operators, and casts between its types. The
+/// arguments are NULL, empty, extreme or nested values of every type, or the results of other calls.
 class CallSource {
   public:
-    /// The functions that both servers have, of those that look at their arguments alone.
+    /// The functions that both servers have and whose results depend only on their arguments.
     class Catalog {
       public:
         Catalog(Connection& ours, Connection& oracle);
@@ -33,7 +33,7 @@ class CallSource {
 
         Connection& oracle_;
         std::vector<Callable> callables_;
-        std::map<std::string, std::vector<std::size_t>> by_result_;  // of those that give a value
+        std::map<std::string, std::vector<std::size_t>> by_result_;  // of those with a result
     };
 
     CallSource(Choices& choices, const Catalog& catalog) : choices_(choices), catalog_(catalog) {}
@@ -46,10 +46,11 @@ class CallSource {
     std::string value(const std::string& type, int depth);
     std::string literal(const std::string& type);
     std::string call(const Catalog::Callable& callable, int depth);
-    /// Of the columns of a few rows: a call of constants is worked out before there are vectors.
+    /// Returns a call over the columns of a few rows. A call of constants would be folded, and so would not
+    /// test the vectorized code.
     std::string call_over_rows(const Catalog::Callable& callable);
     static std::string written(const Catalog::Callable& callable, const Texts& arguments);
-    /// Texts made and read by templates.
+    /// Returns a call that formats or parses a string with a template.
     std::string formatting();
     std::string template_of(std::vector<Texts> fields);
     Texts argument_types(const Catalog::Callable& callable);

@@ -7,20 +7,20 @@
 
 namespace aerolith::testing {
 
-/// Changes and searches of one table, t, whose inverted indexes are named terms_*.
+/// Generates changes and searches of one table, t, whose inverted indexes are named terms_*.
 class IndexSource {
   public:
-    /// How its rows lie.
+    /// The physical layout of the table.
     struct Table {
         std::string key_type, key_constraint, options;
     };
-    /// Seeds take the ways in turn.
+    /// Returns the layout for a seed. Consecutive seeds cycle through the layouts.
     static Table table(unsigned seed, bool is_ours);
 
     IndexSource(Choices& choices, Table table) : choices_(choices), table_(std::move(table)) {}
 
     std::vector<std::string> set_up();
-    /// Of rows, indexes, the table or the transaction.
+    /// Returns a statement that changes rows, indexes, the table or the transaction state.
     std::string change();
     struct Search {
         std::string from, condition, order = "id";
@@ -29,7 +29,7 @@ class IndexSource {
 
   private:
     using Shapes = std::vector<std::string>;
-    /// One of them, with a part() for each %x in it.
+    /// Returns one of the shapes, with each %x replaced by a part().
     std::string one(const Shapes& shapes);
     std::string several(const Shapes& shapes, std::uint32_t most, const std::string& between);
     std::string part(char kind);
@@ -37,7 +37,7 @@ class IndexSource {
 
     Choices& choices_;
     const Table table_;
-    int operands_ = 0;  // of the statement; they have to end
+    int operands_ = 0;  // in the current statement; bounds its size
 };
 
 }  // namespace aerolith::testing

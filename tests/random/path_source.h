@@ -6,13 +6,13 @@
 
 namespace aerolith::testing {
 
-/// Random SQL/JSON paths over random documents. What both versions of PostgreSQL that the paths are
-/// compared with know, and no more.
+/// Generates random SQL/JSON paths over random documents. Uses only features that both reference versions of
+/// PostgreSQL support.
 class PathSource {
   public:
     explicit PathSource(Choices& choices) : choices_(choices) {}
 
-    /// A query of one of the functions and operators that follow paths.
+    /// Returns a query that calls one of the JSONPath functions or operators.
     std::string statement();
     std::string path();
     std::string document(int depth = 3);

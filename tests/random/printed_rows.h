@@ -10,7 +10,7 @@
 
 namespace aerolith::testing {
 
-/// One line each, in an order that says nothing of how they came.
+/// Returns the rows, one per line, in an order that is independent of the result's order.
 inline std::string printed_rows(const Answer& answer) {
     std::vector<std::string> rows;
     for (const auto& row : answer.rows) {

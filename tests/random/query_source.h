@@ -7,11 +7,11 @@
 
 namespace aerolith::testing {
 
-/// Queries and changes of a few tables: any FROM, any clause. Whatever order their rows come in and
-/// their conditions are asked in, they have one right answer.
+/// Generates queries and changes of a few tables, with any FROM item and any clause. Each statement has one
+/// correct result, regardless of row order and of the order in which conditions are evaluated.
 class QuerySource {
   public:
-    /// Makes and fills the tables.
+    /// Returns the statements that create and fill the tables.
     static const std::vector<std::string>& setup();
 
     explicit QuerySource(Choices& choices) : choices_(choices) {}
@@ -25,7 +25,7 @@ class QuerySource {
         Type type;
     };
     using Columns = std::vector<Column>;
-    /// What expressions may name, and how deep they still may go.
+    /// The names that an expression may reference, and its remaining nesting depth.
     struct Scope {
         Columns columns;
         const Scope* outer = nullptr;
@@ -69,7 +69,7 @@ class QuerySource {
 
     Choices& choices_;
     int names_ = 0;
-    std::vector<Relation> with_;  // WITH queries at hand
+    std::vector<Relation> with_;  // WITH queries in scope
 };
 
 }  // namespace aerolith::testing

@@ -7,8 +7,8 @@
 
 namespace aerolith::testing {
 
-/// Statements of one session that makes, alters, fills and reads tables at random, in transactions
-/// and out of them. Most make sense. The same seed gives the same ones.
+/// Generates the statements of one session that randomly creates, alters, fills and reads tables, inside and
+/// outside transactions. Most statements are valid. The same seed generates the same statements.
 class StatementSource {
   public:
     explicit StatementSource(unsigned seed) : random_(seed) {}
@@ -17,7 +17,7 @@ class StatementSource {
     /// Reports that the last statement failed, so that later ones do not rely on its effects and an aborted
     /// transaction ends soon.
     void note_failure();
-    /// As far as is known.
+    /// Returns the tables that the generator believes to exist.
     std::vector<std::string> tables() const;
 
   private:

@@ -11,24 +11,25 @@
 
 namespace aerolith::testing {
 
-/// A server of ours beside PostgreSQL, which are asked the same.
+/// Runs the same statements on AerolithDB and on PostgreSQL, and compares the results.
 class Twins {
   public:
-    /// `ours`: the program, or the connection string of one that runs.
+    /// `ours` is the AerolithDB binary, or the connection string of a running server.
     Twins(const std::string& ours, const std::vector<std::string>& options);
 
     Connection& ours() { return *ours_; }
     Connection& theirs() { return *theirs_; }
-    /// On both; throws what went wrong.
+    /// Runs the SQL on both servers. Throws if it fails.
     void set_up(const std::string& sql);
 
-    /// Of equal numbers, 1.0 and 1.00, the plan decides which stands for a group: from now on they
-    /// are the same answer.
+    /// Treats equal numbers such as 1.0 and 1.00 as the same result from now on, because the plan determines
+    /// which of them represents a group.
     void ignore_trailing_zeros() { ignores_zeros_ = true; }
 
     using Source = std::function<std::string(Choices&)>;
-    /// Statements of the source, one for each seed, until so many were answered differently. They
-    /// change nothing for good. What differed, each as small as could be found; empty: nothing.
+    /// Runs one generated statement per seed, and stops once the requested number of differences is found.
+    /// The statements have no lasting effect. Returns the differences, each shrunk as far as possible, or an
+    /// empty string.
     std::string find_differences(const Source& source, unsigned first_seed, unsigned statements,
                                  unsigned wanted);
     /// Returns the outcomes of the statements of find_differences(), excluding those run while shrinking.

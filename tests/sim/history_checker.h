@@ -10,13 +10,13 @@ namespace aerolith::sim {
 
 using ListContent = std::vector<std::uint64_t>;
 
-/// What clients saw and were told, to be held against what is there in the end.
+/// Records the clients' reads and commit outcomes, and checks them against the final state.
 class History {
   public:
     enum class Outcome { kUnknown, kAcknowledged, kRolledBack };
 
-    /// Commits of this run may be acknowledged before they are durable: a crash may then take reads
-    /// back.
+    /// Whether commits may be acknowledged before they are durable. A crash may then lose values that were
+    /// read.
     bool asynchronous = false;
 
     std::uint64_t new_id() { return ++last_id_; }
@@ -24,10 +24,10 @@ class History {
     void read_list(std::uint32_t list, ListContent content) {
         reads_.emplace_back(list, std::move(content));
     }
-    /// Something that must never be seen was seen.
+    /// Records a violated invariant.
     void violation(std::string what) { violations_.push_back(std::move(what)); }
 
-    /// Holds everything against the final lists; returns what is wrong.
+    /// Checks the history against the final lists, and returns a description of each violation.
     std::vector<std::string> check(const std::map<std::uint32_t, ListContent>& final_lists) const;
     std::size_t acknowledged() const;
 

@@ -9,8 +9,8 @@
 
 namespace aerolith::sim {
 
-/// The main of a program that runs stories: `<first seed> <count> [<replayed>]`. Says which seeds
-/// failed; one seed replays one run exactly, which the first so many show by running twice.
+/// Implements main() of a simulator, with the arguments `<first seed> <count> [<replayed>]`, and prints the
+/// seeds that fail. A seed determines its run exactly; the first `replayed` seeds run twice to check this.
 template <class Story>
 int run_seeds(int argc, char** argv) {
     constexpr unsigned kThreads = 2;

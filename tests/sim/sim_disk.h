@@ -11,8 +11,8 @@
 
 namespace aerolith::sim {
 
-/// A disk in memory. What was written and not synced may or may not survive a crash, in parts of
-/// 512 bytes.
+/// An in-memory disk. In a crash, each 512-byte sector that was written but not synced may or may not
+/// survive.
 class SimDisk final : public Disk {
   public:
     explicit SimDisk(Random& random) : random_(random) {}
@@ -26,10 +26,10 @@ class SimDisk final : public Disk {
     Status sync_directory(const std::string& path) override;
     Result<std::unique_ptr<DirectoryLock>> try_lock(const std::string& path) override;
 
-    /// What a crash now would leave, as a disk of its own: every unsynced sector decides for
-    /// itself. This disk goes on for those who have not noticed yet.
+    /// Returns a new disk with the contents after a crash at this point. Each unsynced sector survives or is
+    /// lost independently. This disk remains usable by code that has not stopped yet.
     std::unique_ptr<SimDisk> crashed_copy();
-    /// Bytes that files may take; nothing can grow past it.
+    /// Limits the total size of all files. Writes that would exceed the limit fail.
     void set_capacity(std::uint64_t bytes) { capacity_ = bytes; }
     std::uint64_t used() const;
 
@@ -47,7 +47,7 @@ class SimDisk final : public Disk {
 
     Random& random_;
     std::map<std::string, ContentPointer> files_;
-    /// Names as of each directory's last sync; a crash may undo what happened since.
+    /// The directory entries as of each directory's last sync. A crash may undo later changes.
     std::map<std::string, ContentPointer> durable_names_;
     std::uint64_t capacity_ = UINT64_MAX;
 };

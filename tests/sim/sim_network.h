@@ -8,13 +8,13 @@
 namespace aerolith::sim {
 
 struct NetworkFaults {
-    std::uint64_t delay_millis = 5;  ///< at most
+    std::uint64_t delay_millis = 5;  ///< the maximum delay
     std::uint64_t loss_percent = 0;
     std::uint64_t duplicate_percent = 0;
     bool reorder = false;
 };
 
-/// Carries messages late, never or twice.
+/// A simulated network that delays, drops and duplicates messages.
 class SimNetwork {
   public:
     using Deliver = std::function<void(RaftNode from, RaftNode to, const std::string& message)>;
@@ -25,13 +25,13 @@ class SimNetwork {
     void send(RaftNode from, RaftNode to, std::string message);
 
     NetworkFaults faults;
-    /// From one node to another; the way back may be open.
+    /// Drops the messages from `from` to `to`. The opposite direction is not affected.
     void cut(RaftNode from, RaftNode to) { cut_.insert({from, to}); }
     bool is_cut(RaftNode from, RaftNode to) const {
         return cut_.contains({from, to}) || cut_.contains({to, from});
     }
     void isolate(RaftNode node, RaftNode nodes);
-    /// Two sides that do not hear each other.
+    /// Partitions the nodes into two sides that cannot reach each other.
     void split(RaftNode nodes);
     void heal() { cut_.clear(); }
 

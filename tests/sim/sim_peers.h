@@ -8,34 +8,34 @@
 
 namespace aerolith::sim {
 
-/// Requests and messages between nodes as connections carry them: in order, late, and lost together
-/// when a connection ends. A connection that a cut has silenced for a while is given up.
+/// Simulates the connections between nodes. Requests and messages arrive in order after a delay, and those in
+/// flight are lost when a connection closes. A connection closes after it has been partitioned for a while.
 class SimPeers {
   public:
     SimPeers(SimScheduler& scheduler, Random& random, const SimNetwork& links, RaftNode nodes);
     ~SimPeers();
 
-    /// The node answers from here on; the other nodes connect to it.
+    /// The request handlers of a node. Once the node has started with them, the other nodes connect to it.
     using Handlers = std::map<PeerService, PeerHandler*>;
     void start(RaftNode node, Handlers handlers);
-    /// Its connections end, as those of a process that is gone. What it was working on for others
-    /// is cancelled.
+    /// Closes the node's connections as if its process had exited, and cancels the requests that it is
+    /// serving.
     void stop(RaftNode node);
-    /// Requests of others that a node still works on.
+    /// Returns the number of requests from peers that the node is still serving.
     int at_work(RaftNode node) const { return at_work_[node]; }
 
-    /// The network as the node sees it.
+    /// Returns the node's interface to the network.
     std::unique_ptr<PeerNetwork> network_of(RaftNode node);
 
   private:
     class Side;
     struct Call;
-    /// One direction: what `from` sends to `to`, and the answers to it.
+    /// One direction between two nodes: the requests from `from` to `to`, and their responses.
     struct Connection {
         bool up = false;
-        std::uint64_t epoch = 0;        // what an earlier connection carried is lost
-        std::int64_t silent_since = 0;  // 0: both sides hear each other
-        bool stalled = false;           // something is missing: what comes after it has to wait
+        std::uint64_t epoch = 0;        // messages of earlier epochs are dropped
+        std::int64_t silent_since = 0;  // start of the partition; 0 if there is none
+        bool stalled = false;           // a message is missing, so later ones must wait
         std::int64_t last_arrival = 0;
         std::int64_t last_answer = 0;
         std::list<std::shared_ptr<Call>> calls;
@@ -44,7 +44,7 @@ class SimPeers {
 
     void watch();
     void disconnect(const Pair& pair);
-    /// Runs it at the other end once it gets there; never if the connection ends before.
+    /// Calls `arrive` when the message reaches the peer, or never if the connection closes first.
     void carry(const Pair& pair, std::int64_t& last, std::function<void()> arrive);
     void try_to_arrive(const Pair& pair, std::uint64_t epoch, std::function<void()> arrive);
     void answer(const Pair& pair, PeerService service, const std::shared_ptr<Call>& call,

@@ -13,11 +13,11 @@
 
 namespace aerolith::sim {
 
-/// Time that passes when the scheduler says so.
+/// A simulated clock that only the scheduler advances.
 class SimClock final : public Clock {
   public:
     std::int64_t wall_micros() override { return kEpochMicros + set_off_ + nanos_ / 1000; }
-    /// Somebody sets the time of day.
+    /// Shifts the wall clock by `micros`, as if an administrator had set the time.
     void set_wall_off(std::int64_t micros) { set_off_ += micros; }
     std::int64_t monotonic_nanos() override { return nanos_; }
     void advance_to(std::int64_t nanos) {
@@ -30,12 +30,12 @@ class SimClock final : public Clock {
     std::int64_t set_off_ = 0;
 };
 
-/// Runs everything on one thread, in an order drawn from the seed.
+/// Runs all tasks on one thread, in an order that the seed determines.
 class SimScheduler final : public Scheduler, public FiberExecutor {
   public:
     SimScheduler(SimClock& clock, Random& random) : clock_(clock), random_(random) {}
 
-    /// Names of services whose steps may wait: these run on fibers.
+    /// The names of the services whose steps may block. These services run on fibers.
     std::set<std::string> waiting_services;
 
     void post(std::function<void()> task) override { tasks_.push_back(std::move(task)); }
@@ -45,7 +45,7 @@ class SimScheduler final : public Scheduler, public FiberExecutor {
     std::unique_ptr<Service> start_service(ServiceOptions options,
                                            std::function<bool()> step) override;
 
-    /// One task, or the next timer when there is none; false when nothing is left to do.
+    /// Runs one task, or the next timer if no task is ready. Returns false if there is neither.
     bool step();
 
   private:

@@ -10,22 +10,22 @@
 
 namespace aerolith::sim {
 
-/// Client fibers of one life of the node. A crash sets `crashed`: from then on nothing is recorded
-/// and they end.
+/// The client fibers of a node between two restarts. A crash sets `crashed`, after which the clients record
+/// nothing and exit.
 class Workload {
   public:
     Workload(NodeStorage& node, Random& random, History& history)
         : node_(node), random_(random), history_(history) {}
 
-    /// Accounts and pairs, once per directory. On a fiber.
+    /// Creates the accounts and pairs. Call it on a fiber, once for each data directory.
     void set_up();
     void start_clients(FiberExecutor& executor, int clients, int transactions);
-    /// Ends waits and refuses further records.
+    /// Cancels all waits and stops recording.
     void crash();
     bool finished() const { return running_ == 0; }
 
     std::map<std::uint32_t, ListContent> read_lists();
-    /// Sums and pairs of a snapshot; violations go to the history.
+    /// Checks the sums and pairs in a snapshot, and records violations in the history.
     void check_invariants(Transaction& transaction, const Snapshot& snapshot);
 
   private:
@@ -39,11 +39,11 @@ class Workload {
     Status transfer(Transaction& transaction, std::uint32_t from, std::uint32_t to);
     Status append(Transaction& transaction, std::uint32_t list, std::uint64_t id);
     Status flip_pair(Transaction& transaction, std::uint32_t pair);
-    /// Deletes a token in one place and inserts it in another, unless one is empty or the other is
-    /// not.
+    /// Moves a token by deleting one key and inserting another, unless the source is empty or the target is
+    /// occupied.
     Status move_token(Transaction& transaction);
     Status observe(Transaction& transaction);
-    /// Reads a row to change it, by the rules of the isolation level.
+    /// Reads a row in order to update it, following the rules of the isolation level.
     Status read_for_update(Transaction& transaction, const Snapshot& snapshot, std::string_view key,
                            std::string& row);
     IsolationLevel random_level();

@@ -8,10 +8,10 @@
 
 namespace aerolith {
 
-/// A session with canned answers, for tests of the wire alone:
-/// "rows n" answers n rows (number, text), "wait" waits until cancelled, "copy" reads a stream and
-/// tells its size, "error" fails in byte 6, "begin" and "commit" move the transaction status,
-/// anything else is completed as DONE.
+/// A session with canned responses, for testing the wire layer in isolation. "rows n" returns n rows (number,
+/// text), "wait" blocks until it is cancelled, "copy" reads a stream and reports its size, and "error" fails
+/// at byte 6. "begin" and "commit" change the transaction status. Any other statement completes with the tag
+/// DONE.
 class FakeSession final : public Session {
   public:
     explicit FakeSession(std::int32_t process_id) : process_id_(process_id) {}
@@ -51,7 +51,7 @@ class FakeSession final : public Session {
     }
 
     std::function<void()> on_destroy;
-    /// False: "wait" comes back at once.
+    /// If false, "wait" returns immediately.
     bool may_wait = true;
     /// Whether a "wait" has started.
     std::atomic<bool> has_waited{false};

@@ -5,13 +5,13 @@
 
 namespace aerolith::history {
 
-/// Who must come before whom, each transaction held to its own level.
+/// The dependency graph of a history, with the edges that each transaction's isolation level requires.
 ///
-/// A transaction has a node for its snapshot and one for its commit, and the first comes before the
-/// second. A write or read of what another one wrote puts that one's commit before this one's
-/// snapshot (READ COMMITTED: before its commit); a read that another one overwrote puts this one's
-/// snapshot before that one's commit (READ COMMITTED promises nothing). So snapshot isolation is
-/// what has no cycle. A SERIALIZABLE transaction happens at one instant: both of its nodes are one.
+/// A transaction has a node for its snapshot and a later node for its commit. If B reads or overwrites a
+/// write of A, then A's commit precedes B's snapshot (in READ COMMITTED, B's commit). If B overwrites a
+/// version that A read, then A's snapshot precedes B's commit (READ COMMITTED has no such edge). A history
+/// satisfies snapshot isolation if the graph has no cycle. For a SERIALIZABLE transaction, the two nodes are
+/// the same.
 class Dependencies {
   public:
     enum Kind : unsigned {
@@ -24,7 +24,7 @@ class Dependencies {
 
     Dependencies(const History& history, const Versions& versions);
 
-    /// At most a few, the simplest ones first.
+    /// Returns a few of the cycles, the simplest ones first.
     std::vector<Anomaly> cycles() const;
 
   private:

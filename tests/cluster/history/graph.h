@@ -26,10 +26,11 @@ class Graph {
     std::size_t size() const { return edges_.size(); }
     void add(Node from, Node to, unsigned kind) { edges_[from].push_back({to, kind}); }
 
-    /// Strongly connected components of more than one node, over edges of these kinds (Tarjan).
+    /// Returns the strongly connected components with more than one node, using only edges of these kinds
+    /// (Tarjan's algorithm).
     std::vector<std::vector<Node>> components(unsigned kinds) const;
 
-    /// The cycle within a component with the fewest edges of the dear kinds, then of all kinds.
+    /// Returns the component's cycle with the fewest edges of the kinds `dear`, and among those the shortest.
     Cycle cheapest_cycle(const std::vector<Node>& component, unsigned kinds, unsigned dear) const;
 
   private:

@@ -8,16 +8,15 @@
 namespace aerolith::history {
 
 using Key = int;
-/// Every append of a history has a value of its own.
+/// An appended value. Values are unique within a history.
 using Value = std::int64_t;
 using List = std::vector<Value>;
-/// Of one clock that all clients share.
+/// A time on the clock that all clients share.
 using Instant = std::int64_t;
 
 enum class Isolation { kReadCommitted, kRepeatableRead, kSerializable };
 
-/// Unknown: the connection was lost in COMMIT. What was appended may be there or not, but all of it
-/// or nothing.
+/// kUnknown means that the connection was lost during COMMIT. Either all or none of the appends are visible.
 enum class Outcome { kCommitted, kAborted, kUnknown };
 
 struct Operation {
@@ -25,8 +24,8 @@ struct Operation {
 
     Kind kind = Kind::kRead;
     Key key = 0;
-    Value value = 0;     ///< what was appended
-    List list;           ///< what was read, with the transaction's own appends
+    Value value = 0;     ///< the appended value
+    List list;           ///< the list that was read, with the transaction's own appends
     Instant called = 0;  ///< when the client sent the statement
 };
 
@@ -34,17 +33,17 @@ struct Transaction {
     Isolation isolation = Isolation::kSerializable;
     Outcome outcome = Outcome::kUnknown;
     Instant begun = 0;  ///< before its first statement was sent
-    Instant ended = 0;  ///< when its client heard what became of it
+    Instant ended = 0;  ///< when its client received the outcome
     std::vector<Operation> operations;
-    std::string client;  ///< for reports: who, and at which node
+    std::string client;  ///< for reports: the client and its node
 };
 
-/// What clients did with lists that only grow, as they saw it.
+/// The clients' record of their transactions on append-only lists.
 struct History {
     std::vector<Transaction> transactions;
-    /// What was there when all was over; a key that is missing has an empty list.
+    /// The lists at the end of the run. A missing key has an empty list.
     std::map<Key, List> final_lists;
-    /// The final lists were read: whatever was acknowledged must be in them.
+    /// Whether the final lists were read. If so, they must contain all acknowledged appends.
     bool complete = false;
 };
 

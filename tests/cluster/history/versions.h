@@ -6,31 +6,32 @@
 
 namespace aerolith::history {
 
-/// Who appended what, in which order, and what that alone shows to be wrong.
+/// Determines the writer of each value and the version order of each list, and finds the anomalies that need
+/// no dependency graph.
 class Versions {
   public:
-    /// A place in the history's transactions.
+    /// An index into the history's transactions.
     using Index = std::size_t;
     struct Append {
         Index writer = 0;
         Key key = 0;
-        bool last = true;   ///< of its transaction to this key
-        bool seen = false;  ///< by another transaction, or in the end
+        bool last = true;   ///< the transaction's last append to this key
+        bool seen = false;  ///< read by another transaction, or in the final lists
     };
 
     explicit Versions(const History& history);
 
-    /// nullptr: nobody appended it.
+    /// Returns the append of the value, or nullptr if there is none.
     const Append* append(Value value) const;
-    /// The longest list known of a key; empty when nothing was read.
+    /// Returns the longest known list of a key, which is empty if the key was never read.
     const List& order(Key key) const;
-    /// It was acknowledged, or others have seen what it wrote.
+    /// Returns true if the transaction was acknowledged, or if other transactions saw its writes.
     bool committed(Index transaction) const { return committed_[transaction]; }
-    /// How long the list was without what the transaction appended itself.
+    /// Returns the length of the list that was read, excluding the transaction's own appends.
     std::size_t external_size(Index transaction, const Operation& read) const;
 
     const std::vector<Anomaly>& anomalies() const { return anomalies_; }
-    /// "T12 (client 3 at node 2)".
+    /// Returns a description such as "T12 (client 3 at node 2)".
     std::string describe(Index transaction) const;
 
   private:

@@ -8,18 +8,18 @@
 
 namespace aerolith::testing {
 
-/// Draws faults from a seed, one after another, and undoes each after a while.
+/// Injects a sequence of faults that the seed determines, and repairs each after a while.
 class Faults {
   public:
-    /// `network` may be missing: then links are not cut.
+    /// If `network` is nullptr, no partitions are injected.
     Faults(unsigned seed, Cluster& cluster, NodeNetwork* network, Entrances& entrances,
            Recorder& recorder);
-    /// From now on only those with this in their name.
+    /// Restricts later faults to those whose name contains `words`.
     void restrict_to(const std::string& words) { words_ = words; }
 
-    /// Until then; afterwards all nodes run and can talk.
+    /// Injects faults until `end`. Afterwards, all nodes are running and connected.
     void run_until(history::Instant end);
-    /// The nodes that belong to the cluster.
+    /// Returns the current members of the cluster.
     const std::vector<int>& members() const { return members_; }
 
   private:
@@ -42,7 +42,7 @@ class Faults {
     void stop_and_start(int node);
     void replace_member();
     void change_mode();
-    /// Until some node does it.
+    /// Retries the statement until it succeeds on some node.
     void command(const std::string& statement);
     std::vector<Kind> list();
 

@@ -7,13 +7,13 @@
 
 namespace aerolith::testing {
 
-/// Backs the cluster up, and has the lists' table indexed and written anew, again and again at any node.
+/// Repeatedly backs up the cluster, and indexes and rewrites the lists' table, through any node.
 class JobClient {
   public:
     JobClient(unsigned seed, Entrances& entrances) : random_(seed), entrances_(entrances) {}
 
     void run(const std::atomic<bool>& stop);
-    /// Throws unless all jobs end by themselves, and the newest backup is whole.
+    /// Throws unless all jobs finish without intervention and the newest backup is intact.
     void check_end();
 
   private:

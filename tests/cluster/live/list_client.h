@@ -8,13 +8,13 @@
 
 namespace aerolith::testing {
 
-/// Where clients may go; changes while they work.
+/// The nodes that clients may connect to. The set changes while the clients run.
 class Entrances {
   public:
     explicit Entrances(const Cluster& cluster);
     void open(int node, std::string conninfo);
     void close(int node);
-    /// A node and how to reach it; the one that is preferred, as long as it is there.
+    /// Returns a node and its connection string. Chooses `preferred` if it is available.
     std::pair<int, std::string> pick(std::mt19937& random, int preferred);
 
   private:
@@ -22,11 +22,11 @@ class Entrances {
     std::map<int, std::string> nodes_;
 };
 
-/// Reads and appends at all isolation levels, and records what it sees. Some clients move from node
-/// to node, others stay where they are as long as they can.
+/// A client that reads and appends at all isolation levels, and records the results. Some clients move
+/// between nodes, and others stay on one node for as long as possible.
 class ListClient {
   public:
-    /// `home` 0: moves.
+    /// If `home` is 0, the client moves between nodes.
     ListClient(int number, int home, unsigned seed, Entrances& entrances, Lists& lists,
                Recorder& recorder)
         : number_(number),
@@ -44,13 +44,13 @@ class ListClient {
     void transact();
     void run_block(history::Transaction& transaction);
     void run_single(history::Transaction& transaction);
-    /// False: the transaction is over, its outcome noted.
+    /// Runs one operation. Returns false if the transaction has ended and its outcome is recorded.
     bool operate(history::Transaction& transaction);
     bool read(history::Transaction& transaction);
     bool append(history::Transaction& transaction);
     bool append_and_roll_back(history::Transaction& transaction);
     Answer execute(const std::string& sql);
-    /// What an error in the middle of a transaction, or in its COMMIT, says about it.
+    /// Derives the transaction's outcome from an error in one of its statements or in its COMMIT.
     bool failed(history::Transaction& transaction, const Answer& answer, bool committing);
     void add_read(history::Transaction& transaction, history::Key key, history::List list,
                   history::Instant called);

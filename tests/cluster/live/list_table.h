@@ -6,18 +6,18 @@
 #include "cluster/history/history.h"
 #include "harness/connection.h"
 
-/// How lists lie in tables: even keys as arrays, odd ones as text.
+/// The SQL representation of lists: arrays for even keys, and text for odd keys.
 namespace aerolith::testing {
 
 std::string create_list_tables();
 std::string read_list(history::Key key, bool for_update);
-/// Adds the value, makes the row if there is none, and shows the list.
+/// Returns a statement that appends the value, inserts the row if it is missing, and returns the list.
 std::string upsert_list(history::Key key, history::Value value);
-/// Shows the list, or no row if there is none.
+/// Returns a statement that appends the value and returns the list, or no row if the list is missing.
 std::string update_list(history::Key key, history::Value value);
 std::string read_all_lists();
 
-/// Of an answer with one column and at most one row.
+/// Parses the list in a result with one column and at most one row.
 history::List list_in(const Answer& answer);
 history::List parse_list(const std::string& text);
 

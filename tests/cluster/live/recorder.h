@@ -12,14 +12,14 @@ namespace aerolith::testing {
 
 history::Instant now();
 
-/// The lists that clients work on: a few at a time, so that they meet; one that has grown long is
-/// left, so that reads stay short.
+/// The lists that clients currently use. There are only a few, so that transactions conflict. A long list is
+/// retired, so that reads stay short.
 class Lists {
   public:
     history::Key pick(std::mt19937& random) {
         return active_[random() % active_.size()].load(std::memory_order_relaxed);
     }
-    /// How long somebody saw it.
+    /// Records the length of a list that a client has read.
     void seen(history::Key key, std::size_t size);
     history::Value new_value() { return ++last_value_; }
 
@@ -34,13 +34,13 @@ class Lists {
     std::atomic<history::Value> last_value_ = 0;
 };
 
-/// Collects what all clients did, and how long nothing was committed at all.
+/// Collects the transactions of all clients, and measures the pauses during which nothing was committed.
 class Recorder {
   public:
     void record(history::Transaction transaction);
-    /// An error that is neither a conflict nor a lost connection.
+    /// Records an error that is neither a conflict nor a lost connection.
     void note_error(const std::string& what);
-    /// A pause counts for the fault during which most of it was.
+    /// Sets the current fault. A pause is attributed to the fault that covers most of it.
     void set_fault(const std::string& name);
 
     history::History take_history();
@@ -52,7 +52,7 @@ class Recorder {
     };
     std::map<std::string, Pauses> pauses();
     std::map<std::string, int> errors();
-    /// Those too long to be liked, and when they ended, as the nodes' logs have the time.
+    /// Returns the pauses that were too long, with their end times in the format of the server log.
     std::vector<std::string> long_pauses();
     struct Counts {
         std::size_t committed = 0, aborted = 0, unknown = 0;

@@ -10,33 +10,32 @@
 
 namespace aerolith::testing {
 
-/// One permutation at one isolation level, from its setup to its last answer, in a schema of its
-/// own.
+/// Runs one permutation at one isolation level in a new schema, from its setup to its last result.
 class PermutationRun {
   public:
     PermutationRun(Server& server, const Spec& spec, const std::string& level)
         : server_(server), spec_(spec), level_(level) {}
 
-    /// One line per step: "step: answer", or "step: waits" and the answer after the step that
-    /// released it.
+    /// Returns one line per step: "step: result", or "step: waits". The result of a waiting step follows the
+    /// step that unblocked it.
     std::vector<std::string> run(const Spec::Permutation& permutation);
 
   private:
     struct SessionState {
         std::unique_ptr<Connection> connection;
-        std::string waiting;  ///< the step that has not answered yet
+        std::string waiting;  ///< the step that has no result yet
         bool fresh = false;   ///< it is the newest step
     };
 
     void prepare();
     std::unique_ptr<Connection> connect();
     void run_step(const std::string& name);
-    /// Of a session that nobody sets free any more.
+    /// Waits for the result of a session that no remaining step will unblock.
     void await(SessionState& session);
-    /// Gathers answers until every session has answered or waits for a lock that nobody is about to
-    /// give up.
+    /// Collects results until every session is either idle or blocked on a lock that is not about to be
+    /// released.
     void settle();
-    /// Whether the session waits for locks of others and not, over them, for itself.
+    /// Returns whether the session is waiting for another session's lock, and is not part of a deadlock.
     bool is_blocked(int process_id);
     std::string with_level(std::string sql) const;
 

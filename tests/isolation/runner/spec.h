@@ -6,8 +6,8 @@
 
 namespace aerolith::testing {
 
-/// A file of tests/isolation (its README.md shows the form): sessions with named steps, and the
-/// orders to run them in, each with what every step answers.
+/// A parsed file of tests/isolation, whose README.md describes the format: sessions with named steps, and
+/// permutations of the steps with their expected results.
 struct Spec {
     struct Session {
         std::string name;
@@ -21,7 +21,8 @@ struct Spec {
     struct Permutation {
         std::size_t line;  ///< counted from 1
         std::vector<std::string> steps;
-        /// By heading: the isolation level or "", then " aerolith" where ours differs.
+        /// The expected lines by heading. A heading is the isolation level or "", followed by " aerolith"
+        /// where AerolithDB's result differs.
         std::map<std::string, std::vector<std::string>> expected;
     };
 
@@ -36,7 +37,7 @@ struct Spec {
     std::map<std::string, std::vector<std::string>> comments;
 };
 
-/// Throws std::runtime_error naming file and line.
+/// Parses a spec file. Throws std::runtime_error with the file and line if it is malformed.
 Spec read_spec(const std::string& path);
 void write_spec(const Spec& spec);
 

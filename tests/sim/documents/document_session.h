@@ -6,11 +6,11 @@
 
 namespace aerolith::sim {
 
-/// `(id, doc jsonb)` with a gin index and an overflow storage. Rows of an integer key are numbers to
-/// the index, those of a text are not.
+/// Returns a table `(id, doc jsonb)` with a GIN index and overflow storage. The index identifies rows by
+/// number if `key_type` is an integer, but not if it is text.
 RelationPtr document_table(Oid key_type);
 
-/// What the sessions of one life of a node share.
+/// The state that the sessions of a node share between two restarts.
 struct DocumentWorld {
     RelationPtr table;
     TransactionManager& transactions;
@@ -20,29 +20,30 @@ struct DocumentWorld {
     Random& random;
 };
 
-/// One transaction of a client, on a fiber. XX000: it saw what must not be. Other errors are those of
-/// conflicts and crashes.
+/// Runs one client transaction on a fiber. SQLSTATE XX000 reports a violated invariant. Conflicts and crashes
+/// cause the other errors.
 class DocumentSession final : RestrictedEval {
   public:
     DocumentSession(DocumentWorld& world, SessionSlot& slot);
 
-    /// Inserts, changes and deletes some rows, and searches in between.
+    /// Inserts, updates and deletes some rows, with searches in between.
     Status work();
-    /// The index names the rows that have some terms, and every document is as it was written.
+    /// Checks that the index finds the rows that contain some terms, and that every document reads as
+    /// written.
     Status search();
-    /// The overflow storage has the pieces of the rows' documents, and no others.
+    /// Checks that the overflow storage contains exactly the chunks of the rows' documents.
     Status count_pieces();
     Status commit() { return transaction_->commit(); }
 
   private:
     std::int64_t clock_time() override { return 0; }
-    /// Others get their turn wherever a statement could be cancelled.
+    /// Yields to other fibers at every point where a statement could be cancelled.
     Status check_interrupts() override;
 
     Status begin_statement();
     Status change_row();
     Chunk row_of(std::uint64_t id, std::uint64_t content) const;
-    /// Which document each row has, by its key.
+    /// Returns the document of each row, by primary key.
     Result<std::map<std::string, std::uint64_t>> read_contents();
 
     DocumentWorld& world_;

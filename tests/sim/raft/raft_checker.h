@@ -6,17 +6,18 @@
 
 namespace aerolith::sim {
 
-/// Sees everything that all nodes do and says what must never happen.
+/// Observes all nodes and reports violations of Raft's safety properties.
 class RaftChecker {
   public:
-    /// At most one leader in a term.
+    /// Checks election safety: a term has at most one leader.
     void leads(RaftNode node, RaftTerm term);
-    /// Log matching: index and term stand for one entry behind one term, on every node.
+    /// Checks log matching: on every node, an index and term identify the same entry with the same preceding
+    /// term.
     void appended(RaftNode node, RaftIndex index, const RaftEntry& entry, RaftTerm previous_term);
-    /// State-machine safety: one entry at an index, behind one history.
+    /// Checks state machine safety: all nodes apply the same entry at an index, after the same history.
     void applied(RaftNode node, RaftIndex index, const RaftEntry& entry, std::uint64_t history);
     void restored(RaftNode node, RaftIndex index, std::uint64_t history);
-    /// Told to a client: has to stay.
+    /// Records an entry that was acknowledged to a client, and so must never be lost.
     void acknowledged(RaftIndex index, const RaftEntry& entry);
     void violation(std::string what);
 

@@ -5,8 +5,8 @@
 
 namespace aerolith::sim {
 
-/// What one node has of its group on disk. Writes become durable in order, each after a while; a
-/// crash loses some end of those on their way.
+/// The simulated persistent state of one Raft member. Writes become durable in order, each after a delay. A
+/// crash loses a suffix of the pending writes.
 class RaftDisk {
   public:
     using Effect = std::function<void(RaftPersisted&)>;
@@ -18,7 +18,7 @@ class RaftDisk {
 
     RaftPersisted& durable() { return durable_; }
     RaftIndex durable_end() const;
-    /// Of one write, at most; now and then one takes a hundred times as long.
+    /// The maximum delay of a normal write. An occasional write takes a hundred times as long.
     std::uint64_t delay_millis = 5;
 
   private:

@@ -13,8 +13,8 @@ struct RaftHostOptions {
     unsigned max_inflight_entries = 1024;
 };
 
-/// A node with one member of one group: does what its core asks for, and holds a state machine that
-/// is the history of what was applied.
+/// A simulated node with one Raft member. It carries out the updates of its core, and its state machine is
+/// the history of the applied entries.
 class RaftHost {
   public:
     RaftHost(RaftNode id, SimScheduler& scheduler, Random& random, SimNetwork& network,
@@ -27,7 +27,7 @@ class RaftHost {
           options_(options),
           disk_(scheduler, random) {}
 
-    /// Before the first start: the node is one of the group's founders.
+    /// Makes the node one of the group's initial members. Call it before the first start.
     void found(const RaftConfiguration& members) { disk_.durable() = first_state(members); }
     void start();
     void crash();
@@ -45,7 +45,7 @@ class RaftHost {
     RaftDisk& disk() { return disk_; }
 
   private:
-    /// The state machine, and what a snapshot of it is made of.
+    /// The state machine, which is also the content of a snapshot.
     struct Applied {
         RaftIndex index = 0;
         RaftTerm term = 0;
@@ -62,7 +62,8 @@ class RaftHost {
     void apply(const RaftCommitted& committed);
     void restore(const RaftSnapshot& snapshot);
     void maybe_take_snapshot();
-    /// The core has to go by the last configuration in the log, committed or not.
+    /// Records configuration entries. The core must use the last one in the log, whether or not it is
+    /// committed.
     void note_configurations(RaftIndex first, const std::vector<RaftEntry>& entries);
     void arm(RaftMillis timer);
     void watch();
@@ -76,7 +77,7 @@ class RaftHost {
     RaftDisk disk_;
     std::unique_ptr<RaftCore> core_;
     Applied applied_;
-    std::map<RaftIndex, RaftConfiguration> configurations_;  // in the log, and the snapshot's
+    std::map<RaftIndex, RaftConfiguration> configurations_;  // of the log and the snapshot
     RaftIndex seen_commit_ = 0;
     RaftIndex snapshot_index_ = 0;
     bool busy_with_snapshot_ = false;

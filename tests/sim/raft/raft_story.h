@@ -4,17 +4,17 @@
 
 namespace aerolith::sim {
 
-/// A group of three or five nodes, and with some seeds two more that come and go, under faults that
-/// the seed draws; then the faults stop and everything has to come together again.
+/// Simulates a group of three or five nodes under faults that the seed determines. With some seeds, two more
+/// nodes join and leave. The faults then stop, and the group must converge.
 class RaftStory {
   public:
     explicit RaftStory(std::uint64_t seed, RaftGuards guards = {});
 
-    /// What is wrong, or nothing.
+    /// Runs the simulation. Returns a failure description, or an empty string on success.
     std::string run();
     std::size_t acknowledged() const { return checker_.acknowledged_count(); }
     std::size_t terms() const { return checker_.terms_with_leader(); }
-    /// Differs as soon as two runs differ anywhere.
+    /// Returns a hash of the run, for checking that a seed replays identically.
     std::uint64_t fingerprint() {
         return random_.next() ^ static_cast<std::uint64_t>(clock_.monotonic_nanos());
     }
@@ -22,7 +22,7 @@ class RaftStory {
   private:
     RaftHost& host(RaftNode id) { return *hosts_[id - 1]; }
     RaftHost& some_host() { return host(1 + random_.below(hosts_.size())); }
-    /// The one with the highest term of those that think they lead.
+    /// Returns the node with the highest term among those that consider themselves the leader.
     RaftHost* leader();
     void run_for(std::uint64_t millis);
     void live_through_faults();
@@ -32,7 +32,7 @@ class RaftStory {
     void change_members();
     void come_together();
     bool all_voters_reached(RaftIndex index);
-    /// Where everybody stands, for the reader of a failure.
+    /// Returns the state of every node, for failure reports.
     std::string describe();
 
     SimClock clock_;
@@ -41,7 +41,7 @@ class RaftStory {
     SimNetwork network_;
     RaftChecker checker_;
     bool members_change_;
-    /// Of a hundred disturbances, how many hand leadership over or change members.
+    /// The percentage of disturbances that are leadership transfers or membership changes.
     std::uint64_t handovers_ = 2;
     std::uint64_t member_changes_ = 4;
     std::vector<std::unique_ptr<RaftHost>> hosts_;

@@ -5,9 +5,9 @@
 
 namespace aerolith::sim {
 
-/// Nodes that sign digests of their rows, under the same faults, while shards are split and nodes
-/// collect their garbage, each when it likes. No node's digests ever differ. In the end a byte of a
-/// row of one node is changed behind its back: all nodes see which, and in which bucket.
+/// Simulates nodes that sign digests of their rows under the faults of a ReplicaStory, while shards split and
+/// each node collects garbage independently. The digests must never differ. Finally one byte of a row is
+/// corrupted on one node, and all nodes must identify that node and the bucket.
 class DigestStory final : public ReplicaStory {
   public:
     explicit DigestStory(std::uint64_t seed);
@@ -32,7 +32,7 @@ class DigestStory final : public ReplicaStory {
     void write_rows(ReplicaNode& node);
     void split(ReplicaNode& node);
     void collect(ReplicaNode& node);
-    /// Once all nodes have said what they have; nothing when they do not get there.
+    /// Returns the next round once all nodes have reported their digests, or nullopt if they fail to.
     std::optional<DigestRound> next_round();
     std::string damage(RaftNode victim);
     void expect_exposed(RaftNode victim, const std::string& key);
@@ -40,7 +40,7 @@ class DigestStory final : public ReplicaStory {
     std::uint64_t last_commit_ = 1u << 20;
     std::size_t acknowledged_ = 0;
     std::uint64_t last_shard_ = 2;
-    RaftNode victim_ = 0;  // 0: nobody yet
+    RaftNode victim_ = 0;  // the corrupted node; 0 if there is none yet
     std::set<RaftNode> found_out_;
 };
 

@@ -4,9 +4,9 @@
 
 namespace aerolith::sim {
 
-/// Nodes with several groups over one log and one store: the first group makes others, to whose
-/// logs clients write, too. Nodes crash also while they take over another node's state. In the end
-/// every group is together, and what was acknowledged in any is everywhere.
+/// Simulates nodes with several Raft groups that share one log and one store. The system group creates the
+/// others, and clients write to all of them. Nodes also crash while they install a snapshot. Finally every
+/// group must converge, and every node must have all acknowledged writes.
 class GroupsStory final : public ReplicaStory {
   public:
     explicit GroupsStory(std::uint64_t seed) : ReplicaStory(seed) {}

@@ -7,30 +7,30 @@
 namespace aerolith::sim {
 
 enum class Lie : std::uint8_t {
-    kEquivocate,       ///< a leader sends one member another log than the rest
-    kFalseCommit,      ///< a leader says that all it has is committed
-    kWrongAck,         ///< a follower acknowledges another log than it was sent
-    kUnsignedEntries,  ///< a leader changes entries and leaves their segment as it was
-    kForgedAcks,       ///< a leader makes up acknowledgements of others
+    kEquivocate,       ///< a leader sends one member a different log than the others
+    kFalseCommit,      ///< a leader reports its whole log as committed
+    kWrongAck,         ///< a follower acknowledges a different log than it received
+    kUnsignedEntries,  ///< a leader changes entries without updating their signed segment
+    kForgedAcks,       ///< a leader forges acknowledgements of other members
     kDoubleVote,       ///< a voter grants every vote
-    kLongLog,          ///< a candidate says its log is longer than it is
+    kLongLog,          ///< a candidate overstates the length of its log
     kWithhold,         ///< a leader sends no certificates
-    kReplay,           ///< old frames again
-    kForgedSnapshot,   ///< a leader sends a snapshot with another head
+    kReplay,           ///< a member resends old frames
+    kForgedSnapshot,   ///< a leader sends a snapshot with a false head
 
     // In byzantine mode only.
-    kRewrite,          ///< a leader sends other entries for places that it has filled in its term
-    kHideCertificate,  ///< a candidate says that nobody is further, a voter that it has nothing
-    kForgedBacking,    ///< certificates and new terms that are made up
-    kEarlyConfirm,     ///< confirms what no quorum has acknowledged
-    kFlood,            ///< ever higher terms
-    kAmnesia,          ///< forgets everything in a crash, with that what it has acknowledged
+    kRewrite,          ///< a leader sends different entries for indexes it has filled in its term
+    kHideCertificate,  ///< a candidate or a voter conceals the highest certificate
+    kForgedBacking,    ///< a member forges certificates and proofs of new terms
+    kEarlyConfirm,     ///< a member confirms entries that no quorum has acknowledged
+    kFlood,            ///< a member sends ever higher terms
+    kAmnesia,          ///< a member loses all state in a crash, including acknowledged entries
 };
 inline constexpr int kLies = 16;
 inline constexpr int kLiesInCrashMode = 10;
 std::string_view name_of(Lie lie);
 
-/// Changes what an otherwise honest member says, and signs it anew with that member's key.
+/// Makes an otherwise honest member Byzantine: alters its messages and signs them again with its key.
 class Liar {
   public:
     Liar(RaftNode self, Lie lie, ReplicationMode mode, Random& random)
@@ -39,10 +39,10 @@ class Liar {
           context_(signing_context("sim", 1, name_of(mode))),
           signatures_(self) {}
 
-    /// What it sends instead. `honest`: the member as it would be.
+    /// Returns the frame to send instead of `frame`. `honest` is the member's unmodified replica.
     std::string twist(RaftNode to, std::string frame, const RaftReplica& honest);
     Lie lie() const { return lie_; }
-    /// How often it has lied.
+    /// Returns the number of lies so far.
     std::uint64_t told() const { return told_; }
 
   private:
@@ -50,9 +50,9 @@ class Liar {
     void equivocate(RaftFrame& frame, RaftMessage& message, AppendEntries& append,
                     const RaftReplica& honest);
     void twist_backing(RaftFrame& frame);
-    /// A quorum that is itself, and others' names under what they have not said.
+    /// Forges a quorum from the member's own attestations and attestations that the other members never made.
     void forge_proof(RaftFrame& frame, Backing& backing);
-    /// What it sent before, with another last entry.
+    /// Resends earlier entries with a different last entry.
     void rewrite(RaftFrame& frame, const RaftReplica& honest);
     void sign_again(RaftFrame& frame, Attestation said);
 
@@ -63,9 +63,9 @@ class Liar {
     std::uint64_t told_ = 0;
     RaftNode victim_ = 0;
     RaftTerm lied_in_ = 0;
-    HashChain forged_;  // what the victim has been sent
+    HashChain forged_;  // the log that was sent to the victim
     std::vector<std::string> sent_;
-    std::optional<RaftMessage> filled_;  // entries that it has sent
+    std::optional<RaftMessage> filled_;  // entries that were already sent
 };
 
 }  // namespace aerolith::sim

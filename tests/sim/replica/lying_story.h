@@ -5,23 +5,23 @@
 
 namespace aerolith::sim {
 
-/// One member of a group lies. No honest member is accused.
+/// Simulates a group with a Byzantine member. No honest member may be accused.
 ///
-/// In crash mode members that differ can prove why, nearly always; where the lie can part nobody,
-/// logs match and nothing acknowledged is lost. In byzantine mode, from when the group has its four
-/// members on, honest ones never differ and lose nothing, and go on when the liar has fallen
-/// silent. Two liars are more than four members endure: they too make nobody accuse an honest one.
+/// In crash mode, members that diverge can nearly always prove the cause. If the lie cannot cause divergence,
+/// logs must match and no acknowledged write may be lost. In byzantine mode, once the group has its four
+/// members, honest members must never diverge or lose a write, and must make progress when the liar stops
+/// sending. Two liars exceed what four members tolerate, but must still not get an honest member accused.
 class LyingStory final : public ReplicaStory {
   public:
     explicit LyingStory(std::uint64_t seed);
-    /// With this lie, and without a guard against it.
+    /// Runs with the given lie and `guards`, which can disable the defence against that lie.
     LyingStory(std::uint64_t seed, ReplicationMode mode, Lie lie, SigningGuards guards);
 
     const Liar& liar() const { return *tellers_.at(first_liar()); }
     ReplicationMode mode() const { return mode_; }
     bool convicted() const { return convicted_; }
-    /// In crash mode members differ and cannot prove why: what they heard was in memory, and they
-    /// have been restarted since.
+    /// Returns true if members diverged in crash mode and cannot prove the cause, because a restart erased
+    /// the attestations that they held in memory.
     bool unproven() const { return unproven_; }
 
   protected:
@@ -38,7 +38,7 @@ class LyingStory final : public ReplicaStory {
   private:
     void choose(ReplicationMode mode, Lie lie);
     RaftNode first_liar() const { return lies_.begin()->first; }
-    /// Whether the lies can make honest members go different ways.
+    /// Returns whether the lies can make honest members diverge.
     bool may_split() const;
     bool tells(Lie lie) const;
     void soon(std::function<void()> then);
@@ -47,18 +47,19 @@ class LyingStory final : public ReplicaStory {
     bool is_honest(RaftNode id) const { return !lies_.contains(id); }
     void judge_crash_mode();
     void judge_byzantine_mode();
-    /// The liar says nothing any more: a write goes through, and honest members have the same.
+    /// Silences the liar, and checks that a write commits and that the honest members converge.
     void go_on_without_liar();
     void check_accused();
     void check_recorded();
-    /// Honest members have applied different entries.
+    /// Returns whether honest members have applied different entries.
     bool have_diverged();
-    /// Their logs have different entries at an index of one term, which Raft rules out.
+    /// Returns whether honest members have different entries with the same index and term, which Raft
+    /// forbids.
     bool logs_mismatch();
     bool some_honest_pair(const std::function<bool(const RaftReplica&, const RaftReplica&)>& holds);
 
     ReplicationMode mode_ = ReplicationMode::kCrash;
-    std::map<RaftNode, Lie> lies_;  // by who tells them
+    std::map<RaftNode, Lie> lies_;  // by lying node
     SigningGuards guards_;
     std::map<RaftNode, std::unique_ptr<Liar>> tellers_;
     bool is_whole_ = false;

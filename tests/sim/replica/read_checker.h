@@ -4,14 +4,14 @@
 
 namespace aerolith::sim {
 
-/// Reads at nodes that take themselves for the leader: each waits until a quorum has followed its
-/// node once more, and must then see whatever was acknowledged before it began.
+/// Checks that reads are linearizable on nodes that consider themselves the leader. Each read waits until a
+/// quorum has confirmed the leadership, and must then see all writes that were acknowledged before it began.
 class ReadChecker {
   public:
-    /// False: reads do not wait, so some will be stale.
+    /// If false, reads skip the confirmation, so some will be stale.
     bool waits = true;
 
-    /// Goes on with the node's read, or begins one; what is wrong, or nothing.
+    /// Continues the node's read, or begins a new one. Returns a failure description, or an empty string.
     std::string look(ReplicaNode& node, std::int64_t now, Timestamp newest_acknowledged) {
         const RaftReplica& replica = node.replica();
         const Leadership leadership = replica.leadership();
@@ -28,7 +28,7 @@ class ReadChecker {
         read = {leads ? leadership.term : 0, now, newest_acknowledged};
         return {};
     }
-    /// Reads that came through though their node had no lease.
+    /// Returns the number of reads that completed while their node held no lease.
     std::size_t without_lease() const { return without_lease_; }
 
   private:

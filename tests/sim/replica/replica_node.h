@@ -7,7 +7,7 @@
 
 namespace aerolith::sim {
 
-/// A node with its replicas: its disk and its store outlive its crashes.
+/// A simulated node with its replicas. Its disk and its store survive its crashes.
 class ReplicaNode {
   public:
     ReplicaNode(RaftNode id, bool founder, SimClock& clock, SimScheduler& scheduler, Random& random,
@@ -22,35 +22,35 @@ class ReplicaNode {
           disk_(std::make_unique<SimDisk>(random)) {}
     virtual ~ReplicaNode() = default;
 
-    /// What is wrong, or nothing.
+    /// Starts the node. Returns a failure description, or an empty string on success.
     std::string start();
-    /// Unsynced writes are lost, or not.
+    /// Crashes the node. Unsynced writes may or may not survive.
     void crash();
     bool up() const { return groups_ && !ending_; }
     ReplicaGroups& groups() { return *groups_; }
-    /// Of the first group.
+    /// Returns the replica of the system group.
     RaftReplica& replica() { return groups_->system(); }
     MvccStore& store() { return *store_; }
     RaftNode id() const { return id_; }
-    /// How often it has been started.
+    /// Returns the number of times that the node has been started.
     int life() const { return life_; }
     SimDisk& disk() { return *disk_; }
-    /// As the upkeep of a node does.
+    /// Flushes the store, as a node's background maintenance does.
     void flush();
-    /// Rows and history, all of it.
+    /// Returns all rows and their history.
     std::string content();
 
     std::size_t kept_bytes = 1u << 20;
     std::uint64_t large_bytes = kLargeTransaction;
     Replication replication;
     SigningGuards signing_guards;
-    /// What a member that lies sends instead of a frame.
+    /// For a Byzantine member, returns the frame to send instead of `frame`.
     std::function<std::string(RaftNode to, std::string frame, const RaftReplica& honest)> twist;
-    /// See RaftReplicaOptions; the first group rests, too.
+    /// See RaftReplicaOptions. Here the system group is also quiesced.
     RaftMillis quiesce_after = 0;
-    /// Gives each replica what it needs before it begins.
+    /// Called to configure each replica before it starts.
     std::function<void(RaftReplica&)> configure;
-    /// The other nodes.
+    /// Returns the IDs of the other nodes.
     std::function<std::vector<RaftNode>()> others = [] { return std::vector<RaftNode>(); };
     /// See ReplicaGroupsOptions.
     std::function<RaftIndex(std::uint64_t group)> retain_after;
@@ -59,27 +59,27 @@ class ReplicaNode {
     };
     /// See ReplicaGroupsOptions.
     std::function<void()> before_install;
-    /// Called at each start; nullptr: the node has all rows.
+    /// Called at each start. Returns nullptr if the node stores all rows.
     std::function<const Placement*()> placement = [] { return nullptr; };
-    /// It has nothing after a crash.
+    /// Whether a crash erases all of the node's state.
     bool forgets = false;
-    /// Told of each shard map there is.
+    /// Called with each version of the shard map.
     std::function<void(const std::vector<Shard>&)> on_map;
     /// See RaftReplicaOptions.
     std::function<void(std::uint64_t group, const Deposition&)> on_deposition;
-    /// Its group cannot go on.
+    /// Called when a group fails with an unrecoverable error.
     std::function<void(std::string)> on_fatal;
 
   protected:
-    /// For what lies over the replica: before it starts and right after; before it stops and after
-    /// it has, when nothing of it may be used any more.
+    /// Hooks for the layers above the replica. They run before and after it starts, and before and after it
+    /// stops. The last hook must not use the replica.
     virtual void wire(Runtime&) {}
     virtual void started() {}
     virtual void stopping() {}
     virtual void stopped() {}
 
   private:
-    /// A message with the frames of the first group twisted.
+    /// Returns the message with `twist` applied to the frames of the system group.
     std::string twisted(RaftNode to, std::string_view message);
 
     RaftNode id_;

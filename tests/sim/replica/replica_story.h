@@ -4,47 +4,47 @@
 
 namespace aerolith::sim {
 
-/// One node founds a group, two or four more join it while clients write, under faults that the
-/// seed draws; then the faults stop, and everything has to come together.
+/// Simulates a group that one node bootstraps and two or four more join, while clients write and faults that
+/// the seed determines occur. The faults then stop, and the group must converge.
 class ReplicaStory {
   public:
     explicit ReplicaStory(std::uint64_t seed);
     virtual ~ReplicaStory();
 
-    /// What is wrong, or nothing.
+    /// Runs the simulation. Returns a failure description, or an empty string on success.
     std::string run();
     ReadChecker& reads() { return reads_; }
     virtual std::size_t acknowledged() const { return acknowledged_.size(); }
-    /// Differs as soon as two runs differ anywhere.
+    /// Returns a hash of the run, for checking that a seed replays identically.
     std::uint64_t fingerprint() {
         return random_.next() ^ static_cast<std::uint64_t>(clock_.monotonic_nanos());
     }
 
   protected:
     virtual std::unique_ptr<ReplicaNode> make_node(RaftNode id);
-    /// Somebody wants to write something.
+    /// Proposes a client's write.
     virtual void propose();
     /// Adds a node that is not in the group yet, or promotes one that is.
     virtual void grow();
-    /// One step nearer to a group with all its members; `node` leads it.
+    /// Makes one membership change towards the full group. `node` is the group's leader.
     virtual void grow(ReplicaNode& node, RaftReplica& replica);
-    /// All nodes are voters and have applied the same, as the leader knows.
+    /// Returns whether, according to the leader, all nodes are voters and have applied the same entries.
     virtual bool is_together();
     virtual bool is_together(RaftReplica& leader);
-    /// Once all nodes have applied the same.
+    /// Checks the nodes' data. Called once all nodes have applied the same entries.
     virtual void check_content();
-    /// Whoever waits for it must not prevent that.
+    /// Stops client activity that would keep the group from converging.
     virtual void quieten() {}
-    /// The faults have stopped: what has to come about, and what has to hold then.
+    /// Checks convergence and the final invariants, after the faults have stopped.
     virtual void judge();
     virtual bool checks_leases() const { return true; }
     /// Returns whether the fault that was just drawn is left out.
     virtual bool skips_fault() { return false; }
-    /// Whether the mode of replication may change on the way.
+    /// Returns whether the replication mode may change during the run.
     virtual bool changes_mode() const { return true; }
-    /// Whether nothing happens when nobody proposes.
+    /// Returns whether the group is quiesced when there are no proposals.
     virtual bool comes_to_rest() const { return rest_after_ != 0; }
-    /// Whose word for a write counts.
+    /// Returns whether the node's acknowledgement of a write is trusted.
     virtual bool is_believed(RaftNode) const { return true; }
     virtual bool may_fail_to_start(RaftNode) const { return false; }
 
@@ -59,14 +59,14 @@ class ReplicaStory {
     void fail(std::string what) {
         if (failure_.empty()) failure_ = std::move(what);
     }
-    /// Once it has, run_for() lets no time pass.
+    /// Returns whether a check has failed. After a failure, run_for() does not advance the time.
     bool has_failed() const { return !failure_.empty(); }
-    /// How far each replica of each node is.
+    /// Returns the progress of each replica of each node, for failure reports.
     std::string where();
     ReplicaNode& node(RaftNode id) { return *nodes_[id - 1]; }
-    /// Who has applied whatever was committed before it led.
+    /// Returns the leader with the highest term that has applied all entries of earlier terms, or nullptr.
     ReplicaNode* leader(std::uint64_t group = kSystemGroup);
-    /// What was acknowledged is there, what was refused is not.
+    /// Checks that the node has all acknowledged writes and no rejected ones.
     void check_writes(ReplicaNode& node);
 
     SimClock clock_;
@@ -84,8 +84,8 @@ class ReplicaStory {
     void disturb();
     void disturb_network();
     void disturb_mode();
-    /// When all nodes have all there is. Each starts in the new mode whenever it gets around to it;
-    /// until then nothing is written.
+    /// Switches between crash and byzantine mode. Each node restarts in the new mode at a random time, and
+    /// nothing is written until all have. REQUIRES: all nodes have caught up.
     void change_mode();
     bool is_changing_mode() const {
         return std::ranges::any_of(
@@ -95,19 +95,22 @@ class ReplicaStory {
         return std::ranges::all_of(nodes_, [](const auto& node) { return node->up(); });
     }
     void follow_mode(ReplicaNode& node);
-    /// Nodes of different modes do not listen to each other.
+    /// Returns whether two nodes are in the same replication mode. Nodes in different modes ignore each
+    /// other.
     bool are_of_one_mode(RaftNode left, RaftNode right) {
         return node(left).replication == node(right).replication;
     }
-    /// Answers come late; not at all when one of the two crashes, an error when they are cut off.
+    /// Simulates a request between nodes. The response is delayed. It never arrives if either node crashes,
+    /// and is an error if the nodes are partitioned.
     void fetch(RaftNode by, RaftNode from, std::string request,
                std::function<void(Result<std::string>)> done);
     void after_a_while(std::function<void()> then);
-    /// Whoever has a lease has seen everything that was acknowledged, and is the only one.
+    /// Checks that at most one node holds a lease, and that this node has seen all acknowledged writes.
     void check_leases();
     void stop_faults();
     void come_together();
-    /// Where nothing happens all rest, and the leader is still the leader when something does.
+    /// Checks that all members of an idle group are quiesced, and that the leader is unchanged when the group
+    /// wakes.
     void rest_and_wake();
     ReplicaNode& some_node() { return *nodes_[random_.below(nodes_.size())]; }
 

@@ -5,8 +5,8 @@
 
 namespace aerolith::sim {
 
-/// Signatures that only whoever has the object can make: a hash with the signer's number in it.
-/// For speed; Ed25519 has tests of its own.
+/// Fast fake signatures: a hash that includes the signer's ID. Simulated nodes can sign only through their
+/// own instance. Ed25519 is tested separately.
 class SimSignatures final : public Signatures {
   public:
     explicit SimSignatures(RaftNode self) : self_(self) {}

@@ -5,11 +5,12 @@
 
 namespace aerolith::sim {
 
-/// What all sessions of a story share: a history, whose time is the order in which things happen.
+/// The state that all sessions of a simulation share. The history's timestamps are the order of events.
 struct ListWorld {
     static constexpr history::Key kKeys = 6;
     static constexpr std::uint32_t kTable = 20'000;
-    /// `generation`: how often the table has been rewritten.
+    /// Returns the storage key of a list. `generation` is the number of times that the table has been
+    /// rewritten.
     static std::string key_of(history::Key key, std::uint32_t generation = 0);
 
     history::History history;
@@ -17,9 +18,9 @@ struct ListWorld {
     history::Value new_value() { return ++last_value; }
     std::size_t acknowledged = 0;
     std::map<std::string, int> errors;
-    bool splits = false;  ///< lists become shards, and one again
-    bool places = false;  ///< and lie at some of the nodes
-    bool quiet = false;   ///< sessions end after their transaction
+    bool splits = false;  ///< shards are split and merged
+    bool places = false;  ///< shards are placed on subsets of the nodes
+    bool quiet = false;   ///< sessions exit after their current transaction
     /// Sessions also lock and rewrite the table, prepare transactions, use sequences and read the past.
     bool uses_all_requests = false;
     std::vector<std::pair<std::string, std::string>> inserted;  ///< acknowledged keys and rows
@@ -31,16 +32,16 @@ struct ListWorld {
     history::Value last_value = 0;
 };
 
-/// A client that reads and appends to lists as SQL statements do, at one node, at all isolation
-/// levels.
+/// A client on one node that reads and appends to lists as SQL statements do, at all isolation levels.
 class ListSession {
   public:
     ListSession(TransactionNode& node, ListWorld& world, Random& random)
         : node_(node), world_(world), random_(random) {}
 
-    /// On a fiber of the node's, until the node ends or the world is quiet.
+    /// Runs transactions until the node stops or ListWorld::quiet is set. Call it on one of the node's
+    /// fibers.
     void run();
-    /// All lists as the node shows them, on a fiber.
+    /// Returns all lists as read on the node. Call it on a fiber.
     static Result<std::map<history::Key, history::List>> read_all(TransactionNode& node);
 
   private:

@@ -19,9 +19,9 @@ enum class LeaderLie : std::uint8_t {
     kLateCommit,      ///< reports a failure, and logs the commit later
     kReplay,          ///< logs a commit a second time
     kDropWrites,      ///< logs a commit without its writes, or as an unchecked entry without them
-    kDropStaged,      ///< confirms the pieces of a large transaction and discards them
-    kAlterPart,       ///< as the leader of a shard's group, logs another part than it was sent
-    kStaleSnapshot,   ///< gives old snapshots, and reports false indexes to the read quorum
+    kDropStaged,      ///< confirms the staged writes of a large transaction and discards them
+    kAlterPart,       ///< as the leader of a shard's group, logs a different write batch
+    kStaleSnapshot,   ///< returns old snapshots, and reports false indexes to the read quorum
     kFalseClose,      ///< reports a timestamp as closed without closing it
     kGrantRows,       ///< grants row locks that others hold
     kGrantTables,     ///< grants table locks that others hold
@@ -46,25 +46,25 @@ class LyingLeader {
     LyingLeader(LeaderLie lie, SimScheduler& scheduler, Random& random);
     ~LyingLeader();
 
-    /// For one life of the node. Returns the log to which its transactions propose.
+    /// Attaches to the node until its next restart. Returns the log to which its transactions propose.
     Replica& attach(RaftReplica& replica, PeerNetwork& network);
     /// Returns the handlers that answer in the place of the honest ones.
     SimPeers::Handlers intercept(const SimPeers::Handlers& honest);
     void detach() { replica_ = nullptr; }
-    /// One attempt of kFrameLeader.
+    /// Makes one attempt at LeaderLie::kFrameLeader.
     void frame_leader();
 
     bool is_active = false;
     LeaderLie lie() const { return lie_; }
     std::uint64_t told() const { return told_; }
-    /// The kinds of requests whose replies kAnyReply has falsified.
+    /// Returns the kinds of requests whose replies kAnyReply has falsified.
     const std::set<LeaderRequest>& falsified() const { return falsified_; }
 
   private:
     class Handler;
     class Log;
 
-    /// Returns true, now and then, if this is the lie to tell.
+    /// Returns true with a probability of 1 in `one_in` if `lie` is this node's lie.
     bool tells(LeaderLie lie, std::uint64_t one_in = 3);
     std::string answer(PeerHandler& honest, RaftNode from, std::string request,
                        CancelToken& cancel);
@@ -90,7 +90,7 @@ class LyingLeader {
     std::set<LeaderRequest> falsified_;
     Timestamp last_commit_, old_snapshot_;
     std::string last_values_;
-    std::set<Origin> discarded_;  // commits whose staged pieces are gone
+    std::set<Origin> discarded_;  // commits whose staged writes were discarded
 };
 
 }  // namespace aerolith::sim

@@ -46,7 +46,7 @@ class LyingLeaderStory final : public TransactionStory {
     std::int64_t liar_banned_until_ = 0;
     bool is_whole_ = false, is_over_ = false;
     bool deposed_ = false, convicted_ = false;
-    /// A node, in one of its lives, has deposed the leader of a term.
+    /// Records that a node, between two of its restarts, has deposed the leader of a term.
     struct Complaint {
         RaftNode node;
         int life;

@@ -12,10 +12,11 @@ namespace aerolith::sim {
 
 class LyingLeader;
 
-/// A node of a cluster with its transactions: a replica, and whoever leads decides.
+/// A simulated cluster node with the transaction layer on top of its replicas.
 class TransactionNode final : public ReplicaNode {
   public:
-    /// Starts the clients of a new life; each ends soon once `alive` is false.
+    /// Starts the clients after each start of the node. Each client must exit soon after `alive` becomes
+    /// false.
     using StartClients = std::function<void(TransactionNode&)>;
 
     TransactionNode(RaftNode id, SimClock& clock, SimScheduler& scheduler, Random& random,
@@ -47,45 +48,45 @@ class TransactionNode final : public ReplicaNode {
         };
     }
 
-    /// Transactions that write more are cut into parts.
+    /// The sizes above which a transaction's writes are split into shard write batches.
     PartSizes part_sizes;
-    /// Outlives the node; nullptr: the node is honest.
+    /// Must outlive the node. nullptr for an honest node.
     LyingLeader* liar = nullptr;
 
     TransactionManager& transactions() { return *manager_; }
     ClusterTransactions& cluster() { return *cluster_; }
     bool alive() const { return alive_; }
-    /// Clients come back to a node that has taken over another's state.
+    /// Restarts the clients after the node has installed a snapshot.
     void invite_clients();
-    /// Asks for a shard that begins at the key, in a group of its own or in that of the other key.
+    /// Requests a shard that begins at `key`, either in a new Raft group or in the group of the key `like`.
     Status split(const std::string& key, const std::string& like, CancelToken& cancel) {
         const ShardStart start{like.empty() ? ShardStart::Group::kNew : ShardStart::Group::kLike,
                                key, like};
         return cluster_->place_shards({&start, 1}, cancel);
     }
-    /// Has the leader change who has which rows.
+    /// Requests a change of row placement from the leader.
     Status place(const PlacementChange& order, CancelToken& cancel) {
         return cluster_->place_rows(order, cancel);
     }
-    /// One step nearer to a group, which this node leads, whose log is where it is needed.
+    /// Makes one membership change that moves a group led by this node towards the nodes that need its log.
     void advance_members(RaftReplica& replica, RaftNode nodes);
-    /// Whether all rows are at nodes with the labels that they ask for, if there is one.
+    /// Returns whether all rows are on nodes with the labels of their placement, where such a node exists.
     bool rows_are_where_they_may();
-    /// As the upkeep of a node does: what no snapshot needs goes.
+    /// Garbage-collects the row versions that no snapshot needs, as a node's background maintenance does.
     void collect() {
         (void)manager_->advance_horizon(false);
         (void)store().collect_garbage({});
     }
-    /// Asks that no shard begins at the key.
+    /// Requests that the shard that begins at `key` be merged with the preceding one.
     Status merge(const std::string& key, CancelToken& cancel) {
         const ShardStart start{ShardStart::Group::kNone, key, {}};
         return cluster_->place_shards({&start, 1}, cancel);
     }
     std::size_t shards() const { return map_.shards()->size(); }
-    /// A fiber that uses the node; the node waits for its end before it is gone.
+    /// Runs `body` on a fiber. The node waits for the fiber to finish before it shuts down.
     void run(std::function<void()> body);
     int running() const { return running_; }
-    /// Ends what the session waits for when the node crashes.
+    /// Registers a session, whose waits are cancelled when the node crashes.
     std::unique_ptr<SessionSlot> open_session();
     void close_session(std::unique_ptr<SessionSlot> slot);
 
@@ -94,7 +95,7 @@ class TransactionNode final : public ReplicaNode {
     void wire(Runtime& runtime) override;
     void started() override;
     void start_rows();
-    /// What they read from here on makes no sense.
+    /// Ends the clients, whose reads would be invalid from now on.
     void end_clients();
     void stopping() override;
     void stopped() override;

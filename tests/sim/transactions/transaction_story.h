@@ -5,11 +5,11 @@
 
 namespace aerolith::sim {
 
-/// Clients at every node append to lists and read them while the group is under faults; then what
-/// they saw must hold what their isolation levels promise.
+/// Simulates clients on every node that append to lists and read them while faults occur. The resulting
+/// history must satisfy the isolation level of each transaction.
 class TransactionStory : public ReplicaStory {
   public:
-    /// `nodes`: 0 lets the seed decide.
+    /// If `nodes` is 0, the seed determines the number of nodes.
     explicit TransactionStory(std::uint64_t seed, RaftNode nodes = 0);
     ~TransactionStory() override { crash_all(); }
 

@@ -13,13 +13,13 @@
 
 namespace aerolith::testing {
 
-/// Runs .slt files against one server, each in a database of its own.
+/// Runs .slt files against one server, each in a new database.
 class Runner {
   public:
-    /// `update`: rewrite what the files expect to what the server answers.
+    /// With `update`, rewrites the files' expected results to the server's results.
     Runner(Server& server, bool update) : server_(server), update_(update) {}
 
-    /// Prints one line, and what is wrong below it.
+    /// Runs one file. Prints a summary line, followed by the failures.
     Tally run(const std::string& path);
 
   private:
@@ -48,8 +48,8 @@ class Runner {
     Tally tally_;
     int expected_failures_ = 0;
     bool lost_ = false;
-    /// In update mode: lines [block, end) of the record at `header` become these, and its first
-    /// line this.
+    /// An edit in update mode. It replaces the lines [block, end) and the first line of the record at
+    /// `header`.
     struct Rewrite {
         std::size_t header, block, end;
         std::string first_line;

@@ -6,8 +6,7 @@
 
 namespace aerolith::testing {
 
-/// One record of an .slt file: what to run and what to expect. See tests/sql/README.md for the
-/// form.
+/// One record of an .slt file: the SQL and its expected result. tests/sql/README.md describes the format.
 struct Record {
     enum class Kind {
         kStatement,
@@ -21,7 +20,7 @@ struct Record {
     };
     enum class Sort { kNone, kRows, kValues };
 
-    /// Whether its skipif and onlyif lines let it run on this server.
+    /// Returns whether the record's skipif and onlyif lines allow it to run on this server.
     bool runs_on(const std::string& server) const {
         return !skip.contains(server) && (only.empty() || only.contains(server));
     }
@@ -56,7 +55,7 @@ struct Script {
     std::size_t hash_threshold = 0;
 };
 
-/// Throws std::runtime_error naming file and line when the file is not well-formed.
+/// Parses an .slt file. Throws std::runtime_error with the file and line if it is malformed.
 Script read_script(const std::string& path);
 
 }  // namespace aerolith::testing

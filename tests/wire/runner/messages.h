@@ -9,11 +9,11 @@
 
 namespace aerolith::testing {
 
-/// The bytes of a message a client sends, from its words: Query 'SELECT 1'. README.md lists them
-/// all. Throws std::runtime_error when there is no such message.
+/// Encodes a client message from its transcript words, such as Query 'SELECT 1'. README.md lists the
+/// messages. Throws std::runtime_error for an unknown message.
 std::string encode_message(const std::vector<Word>& words);
 
-/// A message of the server as a line of the transcript.
+/// Returns a server message as a transcript line.
 std::string render_message(char type, std::string_view body);
 
 std::string start_up_packet(const std::vector<Word>& parameters);

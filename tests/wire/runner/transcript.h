@@ -16,14 +16,14 @@ struct TranscriptTarget {
     std::string kind;  // aerolith or postgresql
 };
 
-/// Runs one file of sends and expectations (README.md has the language).
+/// Runs one file of client messages and expected responses. README.md describes the format.
 class Transcript {
   public:
-    /// With `record` every bare "<" is replaced by what the server says; recorded() has the new
+    /// With `record`, every bare "<" is replaced by the server's response, and recorded() returns the new
     /// text.
     Transcript(const TranscriptTarget& target, bool record) : target_(target), record_(record) {}
 
-    /// Empty: as expected. Else what differed, with its line.
+    /// Returns an empty string if all responses match, and otherwise the difference with its line number.
     std::string run(const std::string& text);
     const std::string& recorded() const { return recorded_; }
 

@@ -6,15 +6,15 @@
 
 namespace aerolith::testing {
 
-/// One word of a transcript line. 'quoted' words know \n \t \\ \' \0 and \xHH.
+/// One word of a transcript line. A 'quoted' word may contain the escapes \n \t \\ \' \0 and \xHH.
 struct Word {
     std::string text;
     bool quoted = false;
 };
 
-/// Throws std::runtime_error when a quote is not closed.
+/// Splits a line into words. Throws std::runtime_error if a quote is not closed.
 std::vector<Word> split_words(std::string_view line);
-/// The other way: quotes and escapes what is not plain.
+/// Returns the text as one word, quoted and escaped if necessary.
 std::string quote_word(std::string_view text);
 
 }  // namespace aerolith::testing
