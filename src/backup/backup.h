@@ -20,46 +20,49 @@ struct BackupRun {
     const WorkerGroup crew;
     CancelToken& cancel;
     Job& job;
-    double busy_share = 1;  ///< minimum share of the CPUs; see Pace
+    /// Share of the CPUs that the work may use even while the server is busy; see CpuThrottle.
+    double busy_share = 1;
     /// Warnings to send to the client when the work is done.
     std::vector<std::string> warnings = {};
 
-    /// Calls `work` for each part in [first, parts) on the threads of `crew`, and reports the progress to `job`.
-    /// `reached` is called periodically, while no `work` call is running, with an index below which all parts are done.
+    /// Calls `work` for each work item number in [first, parts) on the threads of `crew`, and reports the progress to
+    /// `job`. `reached` is called periodically, while no `work` call is running, with a number below which all items
+    /// are done.
     Status for_each_part(std::size_t parts, const std::function<Status(std::size_t part)>& work,
                          std::size_t first = 0,
                          const std::function<Status(std::size_t done)>& reached = {});
 };
 
-/// Locks the repository at `place` until the transaction ends. A backup passes `writes` for an exclusive lock, because
-/// it may delete files that another statement reads or builds on.
+/// Locks the backup repository with the URI `place` until the transaction ends. A backup sets `writes` to get an
+/// exclusive lock, because it may delete files that another statement reads or builds on.
 Status lock_repository(Transaction& transaction, std::string_view place, bool writes);
 
 /// The objects that a backup includes. Every backup includes the roles, and a backup of tables includes all definitions
 /// in their database.
 struct BackupScope {
-    std::string text;         ///< e.g. "DATABASE a, b"; empty for the whole cluster
+    std::string text;  ///< The scope as SQL, e.g. "DATABASE a, b". Empty for the whole cluster.
     std::set<Oid> databases;  ///< empty for all databases
-    /// Tables of the single database, with their descendants. Empty for all tables.
+    /// The tables to back up with their descendants, all in the one database of `databases`. Empty for all tables.
     std::vector<Oid> tables;
 
     void fields(auto& archive) { archive(text, databases, tables); }
 };
 
-/// Fails with 55000 if the existing backup `there` has a different scope. A repository holds backups of one scope only,
-/// because the `keep` option would otherwise delete the backups of another scope.
+/// Fails with 55000 if `there`, an existing backup, covers other databases or tables than `scope`. A repository holds
+/// backups of one scope only, because the `keep` option would otherwise delete the backups of another scope.
 Status check_same_scope(const Manifest& there, const BackupScope& scope);
 
 /// The parameters of a backup, as stored in its job record.
 struct BackupTask {
     static constexpr std::string_view kJob = "BACKUP";
 
-    std::string place;
+    std::string place;  ///< repository URI
     RepositoryKeys keys;
     BackupScope scope = {};
     bool is_full = false;
     std::uint64_t kept = UINT64_MAX;  ///< number of backups to keep; see expire_backups()
-    /// Forces an incremental backup to find changes by comparing with the newest backup.
+    /// If true, an incremental backup finds its changes by comparing all rows with the newest backup, instead of
+    /// reading only the keys written since.
     bool compares = false;
 
     void fields(auto& archive) { archive(place, keys, scope, is_full, kept, compares); }
@@ -76,7 +79,7 @@ Result<Manifest> take_backup(BackupRun& run, const BackupTask& task, DurableJob&
 /// Reads and checks every file that a restore to `point` would read.
 Status verify_backup(BackupRun& run, const RestorePoint& point);
 
-/// Deletes all but the newest `kept` backups, and the layers and archive files that the remaining backups do not need.
+/// Deletes all but the newest `kept` backups, and the data and archive files that the remaining backups do not need.
 /// Failures are added to `run.warnings`.
 /// REQUIRES: kept > 0.
 void expire_backups(BackupRun& run, std::size_t kept);
@@ -95,7 +98,7 @@ struct RestoreHost {
 struct RestoreTask {
     static constexpr std::string_view kJob = "RESTORE";
 
-    std::string place;
+    std::string place;  ///< repository URI
     RepositoryKeys keys;
     /// `backup` and `until` select the restore point; see find_restore_point().
     std::string backup;
@@ -112,8 +115,9 @@ struct RestoreTask {
 Result<RestorePoint> restore_backup(BackupRun& run, const RestoreTask& task, DurableJob& job,
                                     const RestoreHost& host);
 
-/// Copies the rows that the storages had at `point` into new storages that no other transaction can see yet. `storages`
-/// maps each ID in the backup to the new ID. Fails with 42P01 if the backup's scope excludes one of the storages.
+/// Copies the rows that some tables and indexes had at `point` to new storage IDs (key prefixes) that no other
+/// transaction can see yet. `storages` maps each ID in the backup to the new ID. Fails with 42P01 if the backup's scope
+/// excludes one of them.
 Status stage_rows(BackupRun& run, const RestorePoint& point,
                   const std::map<IndexId, IndexId>& storages, Transaction& transaction);
 

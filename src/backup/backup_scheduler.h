@@ -8,12 +8,13 @@ namespace aerolith {
 
 /// The settings for scheduled backups and commit archiving.
 struct BackupPlan {
-    std::string place;  ///< repository URI; empty disables both
+    std::string place;  ///< repository URI; empty disables backups and archiving
     RepositoryKeys keys;
     std::chrono::seconds backup_interval{};
     std::size_t kept = 1;                          ///< number of backups to keep
     std::chrono::milliseconds archive_interval{};  ///< 0 disables archiving
-    double busy_share = 1;                         ///< minimum share of the CPUs; see Pace
+    /// Share of the CPUs that a backup may use even while the server is busy; see CpuThrottle.
+    double busy_share = 1;
 
     bool operator==(const BackupPlan&) const = default;
 };
@@ -29,11 +30,11 @@ class BackupScheduler {
         std::function<bool()> leads;
         std::function<void(Severity, const std::string&)> report;
     };
-    /// Returns the seconds since the last known backup or, if there is none, since this node took over scheduled
-    /// backups. Returns `nullopt` if this node is not responsible for them. Thread-safe.
+    /// Returns the seconds since the last known backup or, if there is none, since this node became responsible for
+    /// scheduled backups. Returns `nullopt` if this node is not responsible for them. Thread-safe.
     std::optional<std::int64_t> backup_age() const { return age_of(backed_up_at_); }
-    /// Returns the seconds since the archive was last up to date, or at most since this node took over archiving.
-    /// Returns `nullopt` if this node is not archiving. Thread-safe.
+    /// Returns the seconds since the commit archive was last up to date or since this node began archiving, whichever
+    /// is later. Returns `nullopt` if this node is not archiving. Thread-safe.
     std::optional<std::int64_t> archive_age() const { return age_of(archived_at_); }
 
     explicit BackupScheduler(Host host);

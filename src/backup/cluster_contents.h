@@ -22,15 +22,17 @@ std::vector<std::pair<RelationPtr, CatalogPtr>> permanent_relations(
 
 /// Returns all non-temporary sequences, including the system sequences, each with its start value.
 std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& catalogs);
-/// Returns the IDs of all storages that hold permanent rows, including those of the catalog.
+/// Returns the storage IDs (key prefixes) of all non-temporary data, including the catalog's own rows.
 std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs);
 
-/// Returns the keys of `database` within a system storage. `kInvalidOid` selects the keys shared by all databases.
+/// Returns the key range that belongs to `database` within `storage`, the key prefix of a system index such as the
+/// catalog. `kInvalidOid` selects the keys shared by all databases.
 KeySpan keys_of_database(IndexId storage, Oid database);
-/// Returns the database that a key of a system storage belongs to, or `nullopt` for a key of any other storage.
+/// Returns the database that a key of a system index (such as the catalog) belongs to, or `nullopt` for any other key.
 std::optional<Oid> database_of_key(std::string_view key);
 
-/// Returns the current logged state of every sequence on this node, labeled with the timestamp `after`.
+/// Returns the durably logged state of every sequence on this node, which is what crash recovery would see. Each
+/// result's StateChange::after is set to `after`.
 Result<std::vector<StateChange>> logged_sequences(MvccStore& store, Timestamp after);
 
 /// Returns the timeline ID, assigning one on first use. The ID distinguishes this cluster's commit history from that of

@@ -9,14 +9,17 @@
 #include "common/result.h"
 
 // A layer is a sorted run of rows and deletions in a backup. This is an on-disk format and must not change.
-//   layer = { size of the key (varint) key, 0 (it is deleted) | 1 size of the row (varint) row }*
+//   layer = { key_size (varint) key change }*
+//   change = 0                         the key is deleted
+//          | 1 row_size (varint) row   the key's new row
 // Keys are in ascending order. Keys and rows use the store's own encoding, for tables, indexes and the catalog alike.
 namespace aerolith {
 
 /// Appends an entry to `layer`. A `row` of `nullopt` records a deletion.
 void append_to_layer(std::string& layer, std::string_view key, std::optional<std::string_view> row);
 
-/// The rows that result from merging a stack of layers.
+/// The rows that result from merging backup layers (sorted runs of rows and deletions), newer ones overriding older
+/// ones.
 class LayeredRows {
   public:
     struct Entry {

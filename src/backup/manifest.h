@@ -11,9 +11,11 @@
 // record starts with its version, so that any binary can check it.
 namespace aerolith {
 
-/// A reference to a stored layer (see layer.h) or to a piece of an archive file.
+/// A reference to a stored backup layer (see layer.h), or to a file that holds additional row versions of an
+/// ArchiveFile.
 struct LayerFile {
-    std::string name;         ///< "FILE", or "FILE@n" for byte offset n within a bundle of layers
+    /// "FILE", or "FILE@n" for the layer at byte offset n of a file that holds several layers.
+    std::string name;
     std::string checksum;     ///< SHA-256 of the stored bytes
     std::uint64_t bytes = 0;  ///< stored size
     std::uint64_t plain_bytes = 0;  ///< size before compression
@@ -22,7 +24,8 @@ struct LayerFile {
     void fields(auto& archive) { archive(name, checksum, bytes, plain_bytes); }
 };
 
-/// The rows of one key range within one storage, as a stack of layers. Later layers override earlier ones.
+/// A backup range: the rows of one key range of a table or index, stored as layers (sorted runs of rows and deletions).
+/// Later layers override earlier ones.
 struct BackupPart {
     KeySpan span;
     std::uint64_t entries = 0;  ///< upper bound on the number of rows
@@ -41,27 +44,31 @@ struct BackupSequence {
     void fields(auto& archive) { archive(oid, generation, last_value, is_called); }
 };
 
-/// Describes one backup. A manifest does not depend on other manifests, but it may refer to layers that earlier backups
-/// wrote.
+/// Describes one backup. A manifest does not depend on other manifests, but it may refer to data files (layers) that
+/// earlier backups wrote.
 struct Manifest {
     std::string name;  ///< e.g. "20261227T031500.123Z"; names sort chronologically
     /// Unix time in microseconds. The backup includes every commit acknowledged before it.
     std::int64_t taken_at = 0;
     Timestamp snapshot;
-    std::uint32_t cluster_version = 0;  ///< see written_version()
-    /// See timeline_of(). 0 if the backup cannot be rolled forward with the archive.
+    /// Format version of the backup's files; see written_version()
+    std::uint32_t cluster_version = 0;
+    /// The ID of the commit history that the backup belongs to (see timeline_of()). 0 if the backup cannot be rolled
+    /// forward with the commit archive.
     std::int64_t timeline = 0;
-    std::string scope;           ///< e.g. "DATABASE a, b"; empty for the whole cluster
+    /// The backup's scope as SQL, e.g. "DATABASE a, b". Empty for the whole cluster.
+    std::string scope;
     std::vector<Oid> databases;  ///< The databases that a backup with a `scope` contains in full.
     std::vector<BackupSequence> sequences;  ///< sorted by OID and generation
     /// The sequence states that crash recovery would see. Later commits may use values up to these without logging a
     /// new state.
     std::vector<StateChange> logged_sequences;
-    /// In key order. The parts of a storage cover its whole key range.
+    /// The backup ranges, in key order. Those of one table or index cover its whole key range.
     std::vector<BackupPart> parts;
-    /// Identifies the process that took the backup and the state of its store. 0 if that node did not hold all rows.
+    /// Identifies the process that took the backup and the state of its store, so that the next incremental backup
+    /// knows whether it can read only the keys written since. 0 if that node did not hold all rows.
     std::uint64_t source = 0;
-    /// When all parts were last written in full or compared with the database, as Unix time in microseconds.
+    /// When all backup ranges were last written in full or compared with the database, as Unix time in microseconds.
     std::int64_t compared_at = 0;
 
     void fields(auto& archive) {
@@ -70,7 +77,7 @@ struct Manifest {
     }
 };
 
-/// Identifies the commits of one timeline with timestamps in (from, to].
+/// A time window of the commit archive: the commits of one timeline with timestamps in (from, to].
 struct ArchiveWindow {
     std::int64_t timeline = 0;
     Timestamp from, to;
@@ -79,7 +86,7 @@ struct ArchiveWindow {
     void fields(auto& archive) { archive(timeline, from, to); }
 };
 
-/// The changes made by the commits of one window. See archive_format.h for the encoding of row versions.
+/// The changes made by the commits of one archive window. See archive_format.h for the encoding of row versions.
 struct ArchiveFile {
     ArchiveWindow window;
     std::uint32_t cluster_version = 0;

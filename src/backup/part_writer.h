@@ -8,13 +8,14 @@
 
 namespace aerolith {
 
-/// Writes the rows of key ranges, as of one snapshot, as the parts of one backup. Thread-safe.
+/// Writes the rows of key ranges, as of one snapshot, as the backup ranges (BackupPart) of one backup. Thread-safe.
 class PartWriter {
   public:
-    /// The target size of a part. A part is held in memory in full while it is written or read.
+    /// The target size of a backup range, which is held in memory in full while it is written or read.
     static constexpr std::size_t kPartBytes = 8 << 20;
 
-    /// `run` makes the file names differ from those that earlier attempts at the same backup left behind.
+    /// `backup` is the backup's name. `run` is the number of this attempt at the backup, and makes its file names
+    /// differ from those that earlier attempts left behind.
     PartWriter(const Repository& repository, std::string backup, std::uint32_t run,
                Transaction& transaction, Snapshot snapshot, CancelToken& cancel)
         : repository_(repository),
@@ -24,14 +25,16 @@ class PartWriter {
           cancel_(cancel),
           layers_(std::uint64_t{run} << 32) {}
 
-    /// Writes all rows of `span` and returns parts that cover it. Each part has one layer, or none if it has no rows.
+    /// Writes all rows of `span` and returns backup ranges that cover it. Each has one layer, or none if it has no
+    /// rows.
     Result<std::vector<BackupPart>> write_full(const KeySpan& span);
-    /// Compares the snapshot with `rows`, the current contents of `part`, and returns the part with one more layer for
-    /// the differences, if any. Returns `nullopt` if so much has changed that the part should be rewritten in full.
+    /// Compares the snapshot with `rows`, the stored contents of the backup range `part`, and returns the range with
+    /// one more layer for the differences, if any. Returns `nullopt` if so much has changed that the range should be
+    /// rewritten in full.
     Result<std::optional<BackupPart>> write_changes(BackupPart part, const LayeredRows& rows);
-    /// Like write_changes(), but does not read the part: the changes are the keys written after `since`, according to
-    /// CommittedRows::scan_written(). Adds the new layer to `bundle`. Also returns `nullopt` if the store cannot list
-    /// the changes.
+    /// Like write_changes(), but does not read the backup range `part`: the changes are the keys written after `since`,
+    /// according to CommittedRows::scan_written(). Adds the new layer to `bundle`. Also returns `nullopt` if the store
+    /// cannot list the changes.
     Result<std::optional<BackupPart>> write_changes_since(BackupPart part, CommittedRows& rows,
                                                           Timestamp since, LayerBundle& bundle);
     /// Writes `bundle` to the repository and clears it.

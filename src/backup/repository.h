@@ -9,14 +9,16 @@
 #include "security/secret_box.h"
 
 // Repository layout. N is the oldest cluster version supported by the binary that created the repository.
-//   repository        "AerolithDB backups N\n" signer [salt, nothing sealed]  the latter if it is encrypted
-//   backups/NAME      record(Manifest)                                    written last: it is the backup
-//   layers/NAME-n     packed(layer)+                                      NAME: of the backup that wrote it
-//   archive/WINDOW    record(ArchiveFile)                                 WINDOW: timeline-from-to, 16 hex digits each
-//   archive/WINDOW.x  packed(versions)                                    its pieces, written before it
-//   packed(x)         a frame of zstd; if it is encrypted, sealed under the file's name
-//   record(x)         packed(x), SHA-256 of that [, signature of the file's name and that]
-//   signer            an Ed25519 public key; zeros: records are not signed
+//   repository        "AerolithDB backups N\n" signer [salt key_check]   the last two only if encrypted
+//   backups/NAME      record(Manifest)      written last, which completes the backup
+//   layers/NAME-n     packed(layer)+        NAME is the backup that wrote the file
+//   archive/WINDOW    record(ArchiveFile)   WINDOW is timeline-from-to, 16 hex digits each
+//   archive/WINDOW.x  packed(versions)      additional row versions, written before archive/WINDOW
+// where
+//   packed(x)   x as a Zstandard frame; if encrypted, the file name is authenticated with it
+//   record(x)   packed(x), its SHA-256 and, if signed, a signature of the file name and that checksum
+//   signer      an Ed25519 public key, or zeros if records are not signed
+//   key_check   an encrypted empty message, which verifies the passphrase
 namespace aerolith {
 
 /// Paths of key files on this node, or empty if unused. The first backup in a repository fixes the keys for all later
@@ -30,7 +32,7 @@ struct RepositoryKeys {
     void fields(auto& archive) { archive(passphrase_file, key_file); }
 };
 
-/// Collects small layers to be written as a single file.
+/// Collects small backup layers to be written as a single file.
 struct LayerBundle {
     std::string name, bytes;
 };
@@ -62,17 +64,17 @@ class Repository {
         return store_->put("layers/" + bundle.name, bundle.bytes);
     }
     Status remove_layer(const std::string& name) const { return store_->remove("layers/" + name); }
-    /// Reads and merges the layers of `part`, and verifies their checksums, row count and key range.
+    /// Reads and merges the layers of the backup range `part`, and verifies their checksums, row count and key range.
     Result<LayeredRows> read_part(const BackupPart& part) const;
 
-    /// Returns the archived windows in sorted order.
+    /// Returns the time windows that the commit archive holds, in sorted order.
     Result<std::vector<ArchiveWindow>> windows() const;
     Result<ArchiveFile> read_archive(const ArchiveWindow& window) const;
     Status write_archive(const ArchiveFile& file) const;
     /// Writes row versions of `window` to a separate file, to be listed in ArchiveFile::pieces.
     Result<LayerFile> write_piece(const ArchiveWindow& window, std::string_view versions) const;
     Result<std::string> read_piece(const LayerFile& piece) const;
-    /// Deletes the files of all windows that end at or before `last`.
+    /// Deletes the files of all archive windows that end at or before `last`.
     Status remove_archive(Timestamp last, CancelToken& cancel) const;
 
   private:
@@ -85,7 +87,8 @@ class Repository {
     /// Writes a file that contains its own checksum.
     Status write_record(const std::string& file, const auto& record) const;
     Status read_record(const std::string& file, auto& record) const;
-    /// Writes a file whose checksum is returned, to be stored in a record.
+    /// Writes a file without an embedded checksum. The result holds the checksum, for a manifest or ArchiveFile to
+    /// store.
     Result<LayerFile> write_listed(std::string_view folder, std::string name,
                                    std::string_view plain) const;
     Result<std::string> read_listed(std::string_view folder, const LayerFile& listed) const;

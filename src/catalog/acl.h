@@ -22,10 +22,10 @@ inline constexpr std::string_view kAclLetters = "arwdDxtXUCTc";
 
 /// The privileges that one role granted to another (PostgreSQL's aclitem).
 struct AclItem {
-    Oid grantee = kInvalidOid;  // 0: PUBLIC
+    Oid grantee = kInvalidOid;  // 0 means PUBLIC
     Oid grantor = kInvalidOid;
     Privileges granted = 0;
-    Privileges grantable = 0;  // WITH GRANT OPTION
+    Privileges grantable = 0;  // the privileges granted WITH GRANT OPTION
 
     bool operator==(const AclItem&) const = default;
 };
@@ -63,7 +63,7 @@ struct DefaultAcl {
 
 /// The access list of a built-in object after a GRANT or REVOKE; see built_in_access.h.
 struct BuiltInAcl {
-    std::uint8_t kind = 0;  // an AclKind
+    std::uint8_t kind = 0;  // the object's AclKind, as a number
     Oid object = kInvalidOid;
     std::int16_t column = 0;
     Acl acl;

@@ -15,7 +15,8 @@ class AccessChecker {
 
     bool is_superuser(Oid role) const;
     bool bypasses_row_security(Oid role) const;
-    /// Returns whether the role has the attribute or is a superuser; false for a dropped role.
+    /// Returns whether `role` has `attribute` (such as &RoleDescriptor::create_role) or is a superuser. Returns false
+    /// for a dropped role.
     bool has_attribute(Oid role, bool RoleDescriptor::*attribute) const;
     /// Checks EXECUTE on a function, or USAGE on a schema, type or language, built-in or not. An
     /// invalid `role` has the privileges of PUBLIC. Fails with 42501.
@@ -25,7 +26,8 @@ class AccessChecker {
     bool acts_as(Oid role, Oid group) const;
     /// Returns whether `role` is a direct or indirect member of `group`, with or without INHERIT. True for superusers.
     bool is_member(Oid role, Oid group) const;
-    /// Like is_member(), but a superuser is a member only of the roles that were granted to it.
+    /// Returns whether `role` is `group` or a direct or indirect member of it. Unlike in is_member(), being a superuser
+    /// does not count.
     bool belongs_to(Oid role, Oid group) const { return reaches(role, group, false, 0); }
     /// Returns whether `role` holds ADMIN OPTION on `group`, directly or through another role.
     bool is_admin_of(Oid role, Oid group) const;
@@ -37,7 +39,7 @@ class AccessChecker {
     Privileges granted(Oid role, const Acl& acl, AclKind kind) const;
     /// Returns the privileges that `role` may grant to others. Owners and superusers may grant all.
     Privileges grantable(Oid role, const Acl& acl, Oid owner, AclKind kind) const;
-    /// Returns the privileges that `role` has on the object.
+    /// Returns the privileges that `role` has on `relation` as a whole.
     Privileges on(Oid role, const RelationDescriptor& relation) const;
     /// Returns the privileges granted on the column itself, excluding those on the whole table.
     Privileges on_column(Oid role, const RelationDescriptor& relation, std::int16_t column) const;

@@ -17,7 +17,8 @@ namespace aerolith {
 
 struct RelationDescriptor;
 
-/// A dependency on a column of a relation or composite type, or, with column 0, on any object.
+/// An object that a stored expression depends on: a column of a relation or composite type or, if `column` is 0, a
+/// whole object of any kind.
 struct ObjectUse {
     Oid object = kInvalidOid;
     std::int16_t column = 0;
@@ -34,14 +35,14 @@ struct BoundColumn {
     std::string name;
 };
 
-/// A user-defined cast that existed when the tree was bound.
+/// A user-defined cast that existed when a stored expression (BoundTree) was defined.
 struct BoundCast {
     Oid source = kInvalidOid, target = kInvalidOid;
     char context = 0, method = 0;  // as in pg_cast
     Oid function = kInvalidOid;
 };
 
-/// A parameter of the routine whose body contains the tree.
+/// A parameter of the function or procedure whose body contains a BoundTree.
 struct BoundParameter {
     std::string name;
     Oid type = kInvalidOid;
@@ -51,7 +52,7 @@ struct BoundParameter {
 /// number or a typed constant. The names are only symbols: they are never looked up in the catalog
 /// again, so no rename, setting or later object changes the tree's meaning.
 struct BoundTree {
-    /// These values are persisted and must never change.
+    /// What the tree is used for. These values are persisted and must never change.
     enum class Kind : std::uint8_t {
         kDefault,
         kIdentity,  ///< the default of an identity column
@@ -71,37 +72,41 @@ struct BoundTree {
     };
 
     Kind kind = Kind::kDefault;
-    std::string nodes;  ///< see tree_codec.h
-    /// The symbol for the own table or the routine, in qualified column and parameter references.
+    std::string nodes;  ///< the syntax tree, serialized by encode_tree()
+    /// The name that the owning table or routine had when the tree was bound. Qualified column and parameter references
+    /// in the tree use it.
     std::string label;
     /// The type that the expression is assigned to; invalid if there is none.
     Oid target = kInvalidOid;
     std::vector<BoundParameter> parameters;
-    /// Relations, types, functions and operators, by the keys of planner/bind/context/symbols.h.
+    /// The OID that each relation, type, function and operator name resolved to. planner/bind/context/symbols.h defines
+    /// the keys.
     std::map<std::string, Oid> objects;
-    /// The name that the schema of each relation had, for references such as s.t.a.
+    /// Maps each relation's OID to the name that its schema had when the tree was bound, for references such as s.t.a.
     std::map<Oid, std::string> schemas;
-    /// The columns that each relation and composite type had, in their order.
+    /// Maps the OID of each relation and composite type to the columns that it had when the tree was bound, in order.
     std::map<Oid, std::vector<BoundColumn>> rows;
-    /// Literals as values of their types (value_bytes.h).
+    /// The tree's literals, converted to their types when the tree was bound and encoded by value_bytes().
     std::map<std::string, std::string> constants;
     std::vector<BoundCast> casts;
-    /// Sorted and distinct. Columns of the own table have the object kOwnRow.
+    /// The objects and columns that the tree depends on, sorted and distinct. Columns of the table that the expression
+    /// belongs to have the object kOwnRow.
     std::vector<ObjectUse> uses;
-    /// Sorted and distinct. Collations are stored by name because their OIDs depend on ICU.
+    /// The collations that the tree uses, sorted and distinct. They are stored by name because their OIDs depend on
+    /// ICU.
     std::vector<std::string> collations;
 
     bool is_statement() const { return kind >= Kind::kQuery && kind <= Kind::kRoutineStatement; }
 };
 
-/// Immutable and safe to share between threads. Null means that there is no expression.
+/// A stored expression or query. Immutable and safe to share between threads. Null means that there is none.
 using StoredTree = std::shared_ptr<const BoundTree>;
 
-/// Returns whether `tree` (which may be null) depends on `used`. `own_table` is the table that
-/// kOwnRow stands for; by default, columns of the own table do not match.
+/// Returns whether `tree` (which may be null) depends on `used`. `own_table` is the table that the expression belongs
+/// to; if it is omitted, that table's columns never match.
 bool depends_on(const StoredTree& tree, ObjectUse used, Oid own_table = kInvalidOid);
 
-/// Returns the numbers of the own table's columns that `tree` (which may be null) names.
+/// Returns the attnums of the columns that `tree` (which may be null) references in the table that it belongs to.
 std::vector<std::int16_t> own_columns(const StoredTree& tree);
 
 /// Converts an expression of table `from` into one of table `to`, whose columns have the same names and types but may
@@ -109,7 +114,8 @@ std::vector<std::int16_t> own_columns(const StoredTree& tree);
 StoredTree renumbered(const StoredTree& tree, const RelationDescriptor& from,
                       const RelationDescriptor& to);
 
-/// Returns the tree of an expression that names only built-in objects. Asserts that `sql` parses.
+/// Builds a StoredTree from the expression `sql`, which may name only built-in objects. `target` is the type that the
+/// result is assigned to, if any. Asserts that `sql` parses.
 StoredTree built_in_expression(std::string_view sql, BoundTree::Kind kind,
                                Oid target = kInvalidOid);
 

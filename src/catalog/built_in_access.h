@@ -12,7 +12,8 @@ namespace aerolith {
 
 /// Specifies which roles may use a built-in function, system table or setting in a new database.
 enum class BuiltInRule : std::uint8_t {
-    kUndeclared,  ///< a function counts as kInternal, a table as kSuperuser, a setting as kSettings
+    /// No rule is declared. A function is then treated as kInternal, a table as kSuperuser and a setting as kSettings.
+    kUndeclared,
     kInternal,    ///< a function that SQL cannot name, not even as a superuser
     kSuperuser,
     kMonitor,     ///< members of pg_monitor
@@ -22,14 +23,17 @@ enum class BuiltInRule : std::uint8_t {
     kPublic,
 };
 
-/// Each returns the rule declared in tables/access.def, or kUndeclared if there is none.
+/// Returns the access rule that tables/access.def declares for a built-in function, or kUndeclared if there is none.
 BuiltInRule function_rule(Oid function);
+/// Returns the access rule that tables/access.def declares for a system table, or kUndeclared if there is none.
 BuiltInRule relation_rule(const VirtualTable& table);
+/// Returns the access rule that tables/access.def declares for a setting, or kUndeclared if there is none.
 BuiltInRule setting_rule(std::string_view name);
-/// Returns "public", "pg_monitor" and so on; empty for kUndeclared.
+/// Returns the display name of `rule`, such as "public" or "pg_monitor". Returns an empty string for kUndeclared.
 std::string_view rule_name(BuiltInRule rule);
 
-/// Returns whether only the server may put the function into a plan. False for user-defined ones.
+/// Returns whether `function` is internal: the planner may generate calls to it, but SQL cannot name it. False for
+/// user-defined functions.
 bool is_internal_function(Oid function);
 
 struct BuiltInFunction {
@@ -39,9 +43,9 @@ struct BuiltInFunction {
 
     Oid schema() const;
 };
-/// Returns the scalar, set-returning, aggregate and window functions of the registry, by OID.
+/// Returns all built-in scalar, set-returning, aggregate and window functions, sorted by OID.
 const std::vector<BuiltInFunction>& built_in_functions();
-/// Returns null if the registry has no such function.
+/// Returns the built-in function with this OID, or null if there is none.
 const BuiltInFunction* find_built_in_function(Oid oid);
 
 struct Language {
@@ -56,12 +60,14 @@ const Language* find_language(Oid oid);
 /// Returns the ACL that the object has in a new database; nullopt means default_acl(). `kind` is kFunction, kTable,
 /// kLanguage or kType.
 std::optional<Acl> initial_built_in_acl(AclKind kind, Oid object);
-/// Returns the ACL that GRANT or REVOKE stored, or null if the initial ACL applies.
+/// Returns the ACL that GRANT or REVOKE stored for a built-in object, or null if its initial ACL still applies.
+/// `column` is an attnum, or 0 for the whole object.
 const Acl* changed_built_in_acl(const Catalog& catalog, AclKind kind, Oid object,
                                 std::int16_t column = 0);
-/// Returns the object's current ACL; nullopt means default_acl().
+/// Returns the current ACL of a built-in object; nullopt means default_acl().
 std::optional<Acl> built_in_acl(const Catalog& catalog, AclKind kind, Oid object);
-/// Stores the object's ACL in the descriptor of pg_catalog; nullopt restores the initial ACL.
+/// Stores the ACL of a built-in object in the descriptor of pg_catalog; nullopt restores the initial ACL. `column` is
+/// an attnum, or 0 for the whole object.
 void set_built_in_acl(SchemaDescriptor& pg_catalog, AclKind kind, Oid object, std::int16_t column,
                       const std::optional<Acl>& acl);
 /// Returns the object's description for messages, such as "function pg_sleep(double precision)" or "table pg_proc".

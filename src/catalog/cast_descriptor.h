@@ -7,7 +7,8 @@ namespace aerolith {
 
 /// A user-defined cast. It has no schema and no owner; its name is cast_name().
 struct CastDescriptor : ObjectHead {
-    static constexpr char kClass = 'c';    // on disk: never change
+    // Identifies this kind of object in storage keys; never change it
+    static constexpr char kClass = 'c';
     static constexpr Oid kCatalog = 2605;  // pg_cast
 
     CastSpec spec{};

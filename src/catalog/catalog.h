@@ -55,7 +55,8 @@ class Catalog {
     };
     IndexLocation find_index(Oid schema, std::string_view name) const;
     IndexLocation index(Oid oid) const;
-    /// Like index(), but also finds the indexes of system tables, which exist only to be listed in the system catalogs.
+    /// Returns the index with this OID and its table. Unlike index(), also finds the indexes of system tables, which
+    /// exist only to be listed in the system catalogs.
     IndexLocation listed_index(Oid oid) const;
     /// Returns the statistics collected by ANALYZE, or null if there are none.
     TableStatisticsPtr statistics(Oid table) const;
@@ -71,13 +72,15 @@ class Catalog {
     const ObjectTable<TypeDescriptor>& types() const { return objects<TypeDescriptor>(); }
     const ObjectTable<UserOperator>& operators() const { return objects<UserOperator>(); }
     const ObjectTable<CastDescriptor>& casts() const { return objects<CastDescriptor>(); }
-    /// Calls `visit(descriptor)` for every object of every kind in ObjectTables.
+    /// Calls `visit(descriptor)` for every function, type, operator, cast and other object of a kind listed in
+    /// ObjectTables. Relations, schemas and roles are not visited.
     void for_each_object(auto&& visit) const {
         for_each_table(objects_, [&](const auto& table) {
             for (const auto& [oid, object] : table) visit(descriptor_of(*object));
         });
     }
-    /// Calls `visit(descriptor)` for the object in ObjectTables that has this OID, if there is one.
+    /// Calls `visit(descriptor)` for the function, type or other object of a kind listed in ObjectTables that has this
+    /// OID, if there is one.
     void with_object(Oid oid, auto&& visit) const {
         for_each_table(objects_, [&](const auto& table) {
             if (const auto object = table.find(oid)) visit(descriptor_of(*object));
@@ -98,7 +101,7 @@ class Catalog {
     const std::map<Oid, RolePtr>& roles() const { return roles_; }
     const CopyOnWriteMap<Oid, RelationPtr>& relations() const { return relations_; }
 
-    /// Mutators. They may be called only before the catalog is published.
+    /// The mutators below may be called only before the catalog is published, that is, shared with readers.
     void add(DatabasePtr database);
     void add(SchemaPtr schema);
     void add(RolePtr role);
@@ -110,7 +113,7 @@ class Catalog {
                 table.add(std::move(descriptor));
         });
     }
-    /// Calls `visit` for each ObjectTable.
+    /// Calls `visit(table)` with the ObjectTable of each kind of object (functions, types, operators and so on).
     void for_each_kind(auto&& visit) { for_each_table(objects_, visit); }
     void remove_database(Oid oid);
     void remove_schema(Oid oid);

@@ -25,7 +25,7 @@ struct ExtensionDescriptor {
     Oid schema = kInvalidOid;
     Oid owner = kInvalidOid;
     std::string comment;
-    std::vector<Oid> members;  // OIDs of its objects (catalog/object_kinds.h)
+    std::vector<Oid> members;  // OIDs of the objects that belong to the extension
 };
 
 /// The definition of a database. Like all descriptors, it is immutable once published and is shared by pointer.
@@ -68,14 +68,14 @@ struct SchemaDescriptor {
 
 /// A role's membership in another role: a row of pg_auth_members.
 struct Membership {
-    Oid role = kInvalidOid;  // the group
+    Oid role = kInvalidOid;  // the role that was granted
     Oid grantor = kInvalidOid;
     bool admin = false;
 };
 
 /// Default settings for the sessions of a role (ALTER ROLE ... SET).
 struct RoleSettings {
-    Oid database = kInvalidOid;         // invalid: all databases
+    Oid database = kInvalidOid;  // kInvalidOid means all databases
     std::vector<std::string> settings;  // "name=value"
 };
 
@@ -103,19 +103,21 @@ struct ColumnDescriptor {
     Type type;
     bool not_null = false;
     bool dropped = false;
-    char identity = 0;   // 'a' always, 'd' by default
-    char generated = 0;  // 's' stored: default_value computes it
+    // pg_attribute.attidentity: 'a' ALWAYS, 'd' BY DEFAULT, 0 if not an identity column
+    char identity = 0;
+    // 's' for a stored generated column, whose expression is `default_value`; otherwise 0
+    char generated = 0;
     Oid default_oid = kInvalidOid;
     StoredTree default_value;
     /// The column's value (value_bytes.h) in rows that were written before the column was added. nullopt means NULL.
     std::optional<std::string> missing_value;
-    std::optional<Acl> acl;  // in addition to the table's ACL
+    std::optional<Acl> acl;  // column privileges, which add to those in the table's ACL
     std::string comment;
     std::int16_t statistics_target = -1;  // pg_attribute.attstattarget; -1: the default
     char storage = 0;                     // pg_attribute.attstorage; 0: the type's default
     char compression = 0;                 // pg_attribute.attcompression
     bool is_local = true;                 // false if the column is only inherited
-    std::string collation = {};           // see types/text/collation.h; empty: the type's default
+    std::string collation = {};  // collation name; empty means the type's default
 };
 
 /// A key column of an index or a partition key.
@@ -125,15 +127,16 @@ struct IndexColumn {
     Type type;
     bool descending = false;
     bool nulls_first = false;
-    std::string operator_class;  // of an inverted index; empty: the type's default
-    std::string collation = {};  // as written in the definition
+    // Operator class name, for an inverted index. Empty means the type's default.
+    std::string operator_class;
+    std::string collation = {};  // the collation named in the definition, if any
 
     /// How a value is represented in index entries; see key_forms.h.
     enum class Form : std::uint8_t {
         kPlain,     ///< the value, in its type's order; strings are ordered bytewise
         kCollated,  ///< the ICU sort key of `sort_collation`, and then the value
-        kSpatial,   ///< a SpatialKey
-        kTerms,     ///< a GiST index that is stored as an inverted one
+        kSpatial,  ///< the value's bounding interval or box, as a SpatialKey
+        kTerms,  ///< the value's terms: a GiST index that is stored as an inverted index
     };
     Form form = Form::kPlain;
     std::string sort_collation = {}, collation_version = {};
@@ -152,7 +155,8 @@ struct IndexDescriptor {
     /// The pg_attribute names of `columns` and `included`, which do not change when a table column is renamed. If
     /// empty, the current column names apply; see index_attribute_names().
     std::vector<std::string> attribute_names;
-    /// Whether entries hold the values of `included`. False for a primary key, also during REINDEX.
+    /// Whether index entries store the values of the INCLUDE columns (`included`). Always false for a primary key, even
+    /// during REINDEX.
     bool stores_included = false;
     StoredTree predicate;
     std::vector<std::string> options;  // WITH (...), "name=value"
@@ -163,7 +167,8 @@ struct IndexDescriptor {
     bool valid = true;
     Oid parent = kInvalidOid;  // the partitioned index that this index is a partition of
     bool clustered = false;    // CLUSTER uses this index when none is specified
-    /// True if the snapshot in use predates the index entries and cannot see them. Not persisted.
+    /// True if the transaction's snapshot is older than the index's entries, so that the transaction cannot use the
+    /// index. Not persisted.
     bool too_new = false;
 };
 
@@ -183,13 +188,13 @@ struct ConstraintDescriptor {
     char match_type = 's';  // pg_constraint.confmatchtype: s simple, f full
     char on_update = 'a';   // a no action, r restrict, c cascade, n set null, d set default
     char on_delete = 'a';
-    // The columns that ON DELETE SET ... changes; empty: all
+    // The columns that ON DELETE SET NULL or SET DEFAULT changes. Empty means all referencing columns.
     std::vector<std::int16_t> set_columns;
     bool deferrable = false;
     bool deferred = false;
     std::string comment;
     bool is_local = true;  // false if the constraint is only inherited
-    // For a partition's key or foreign key: the partitioned table's constraint
+    // For a key or foreign key of a partition: the partitioned table's constraint that it derives from.
     Oid parent = kInvalidOid;
     /// One operator per index column, for an exclusion constraint that is not equivalent to a unique key.
     std::vector<std::string> operators = {};
@@ -212,10 +217,10 @@ struct TriggerDescriptor {
     char timing = 'b';  // b before, a after, i instead of
     bool each_row = false;
     std::uint8_t events = 0;
-    std::vector<std::int16_t> columns;  // UPDATE OF
+    std::vector<std::int16_t> columns;  // the columns listed in UPDATE OF
     StoredTree when;
     std::vector<std::string> arguments;
-    std::string old_table, new_table;  // REFERENCING
+    std::string old_table, new_table;  // transition table names (REFERENCING)
     char enabled = 'O';  // pg_trigger.tgenabled: O origin, D disabled, R replica, A always
     Oid constraint = kInvalidOid;  // set by CREATE CONSTRAINT TRIGGER
     Oid referenced_table = kInvalidOid;
@@ -234,8 +239,8 @@ struct PolicyDescriptor {
     char command = '*';  // pg_policy.polcmd: r select, a insert, w update, d delete, * all
     bool permissive = true;
     std::vector<Oid> roles;  // empty: PUBLIC
-    StoredTree visible;      // USING
-    StoredTree writable;     // WITH CHECK
+    StoredTree visible;  // the USING expression
+    StoredTree writable;  // the WITH CHECK expression
     std::string comment;
 };
 
@@ -275,12 +280,12 @@ struct SequenceDescriptor {
 
 /// How a table's rows are spread over shards.
 struct Sharding {
-    /// The hash function that assigns rows to slots (storage/encoding/key_slot.h). 0 means no hashing: rows are stored in key
-    /// order.
+    /// Identifies the hash function that maps a row's key to one of 65536 hash slots (storage/encoding/key_slot.h). 0
+    /// means no hashing: rows are stored in key order.
     std::uint8_t slot_hash = 0;
-    /// The number of shards that the slots are divided into. 0 if unspecified.
+    /// The number of shards that the table's hash slots are divided into. 0 if unspecified.
     std::uint16_t shards = 0;
-    /// The table whose consensus groups this table shares, if any.
+    /// The table that this one is colocated with, meaning that they share Raft groups. kInvalidOid if there is none.
     Oid colocated_with = kInvalidOid;
 
     bool is_hashed() const { return slot_hash != 0; }
@@ -302,19 +307,19 @@ struct PartitionKey {
     std::vector<IndexColumn> columns;
 };
 
-/// One value of FOR VALUES.
+/// One value in a partition's FOR VALUES clause.
 struct BoundValue {
     /// Declared in sort order. kNull occurs only in list partitions.
     enum class Kind : std::uint8_t { kMinimum, kValue, kMaximum, kNull };
     Kind kind = Kind::kValue;
-    std::string bytes;  // see value_bytes.h
+    std::string bytes;  // for kValue: the value, encoded by value_bytes()
 };
 
 /// The FOR VALUES clause of a partition: which rows of the parent it holds.
 struct PartitionBound {
     bool is_default = false;
-    std::vector<BoundValue> values;  // IN, FROM
-    std::vector<BoundValue> upper;   // TO
+    std::vector<BoundValue> values;  // the IN list, or the FROM bound of a range
+    std::vector<BoundValue> upper;  // the TO bound of a range
     std::int32_t modulus = 0, remainder = 0;
 };
 
@@ -338,8 +343,8 @@ struct RelationDescriptor : ObjectHead {
     std::vector<TriggerDescriptor> triggers;  // sorted by name, which is the firing order
     std::vector<PolicyDescriptor> policies;   // sorted by name
     std::vector<RuleDescriptor> rules;        // sorted by name, which is the firing order
-    bool row_security = false;                // the policies are enforced
-    bool forces_row_security = false;         // they also apply to the owner
+    bool row_security = false;  // row-level security is enabled
+    bool forces_row_security = false;  // policies also apply to the table's owner
     std::vector<std::string> options;         // WITH (...), "name=value"
     /// ttl_expiration_expression: the time at which a row expires. Null if rows never expire.
     StoredTree expiry;
@@ -351,16 +356,17 @@ struct RelationDescriptor : ObjectHead {
     /// inline.
     IndexId overflow = 0;
     Sharding sharding;
-    std::optional<RowCopy> copy;  ///< set during an online rewrite
-    /// True if the rows were committed by an online rewrite before the table switched to them. A snapshot from before
-    /// the switch sees only some of them.
+    std::optional<RowCopy> copy;  ///< set while an online ALTER TABLE rewrite is copying the rows
+    /// True if the rows were written by an online ALTER TABLE rewrite, which commits them before the table switches to
+    /// the new copy. A snapshot from before the switch sees only some of them.
     bool was_copied = false;
-    /// True if the snapshot in use predates that switch (see `was_copied`). Not persisted.
+    /// True if the transaction's snapshot predates the end of the table's online rewrite, and so would miss rows (see
+    /// `was_copied`). Not persisted.
     bool too_new = false;
-    std::uint16_t replicas = 0;  ///< replication factor; 0: every node
+    std::uint16_t replicas = 0;  ///< replication factor; 0 means a replica on every node
     /// Labels that the nodes holding the rows must have, such as "region=eu". Empty allows any node.
     std::string placement;
-    StoredTree query;  ///< for a view or materialized view
+    StoredTree query;  ///< the defining query of a view or materialized view
     /// False for a materialized view whose query has not been run (WITH NO DATA).
     bool populated = true;
     std::optional<SequenceDescriptor> sequence;
@@ -380,7 +386,8 @@ struct RelationDescriptor : ObjectHead {
     std::optional<PartitionBound> partition_bound;  // set for a partition, which has one parent
     /// True once DETACH PARTITION ... CONCURRENTLY has begun. Statements on the parent then skip this partition.
     bool detach_pending = false;
-    /// True if the snapshot in use predates the detach, so that the table still counts as a partition. Not persisted.
+    /// True if the transaction's snapshot predates DETACH PARTITION ... CONCURRENTLY, so that this table still counts
+    /// as a partition for it. Not persisted.
     bool attached_for_snapshot = false;
 
     bool has_rows() const {
@@ -397,7 +404,7 @@ struct RelationDescriptor : ObjectHead {
     std::uint8_t instead_of() const;
     /// Returns the mask of TriggerDescriptor events for which there is an unconditional INSTEAD rule.
     std::uint8_t replaced_by_rules() const;
-    /// Returns null if the column does not exist or was dropped.
+    /// Returns the column with this name, or null if it does not exist or was dropped.
     const ColumnDescriptor* find_column(std::string_view name) const;
     /// Returns the column with this attnum, even if it was dropped. REQUIRES: `number` is in range.
     const ColumnDescriptor& column(std::int16_t number) const;
@@ -427,7 +434,8 @@ inline bool may_be_remote(const RelationDescriptor& table) {
 inline Oid file_node(const RelationDescriptor& relation) {
     return relation.storage != 0 ? relation.storage : relation.oid;
 }
-/// Returns the relfilenode of an index. The index that keys the rows has no separate storage and uses its OID.
+/// Returns the relfilenode of an index. A primary key index that shares the storage of the table's rows reports its OID
+/// instead.
 inline Oid file_node(const IndexDescriptor& index, const RelationDescriptor& table) {
     return index.storage != table.storage ? index.storage : index.oid;
 }

@@ -6,7 +6,8 @@ namespace aerolith {
 
 /// An event trigger. It does not belong to a schema.
 struct EventTriggerDescriptor : ObjectHead {
-    static constexpr char kClass = 'e';    // on disk: never change
+    // Identifies this kind of object in storage keys; never change it
+    static constexpr char kClass = 'e';
     static constexpr Oid kCatalog = 3466;  // pg_event_trigger
 
     std::string event;  // ddl_command_start, ddl_command_end, sql_drop

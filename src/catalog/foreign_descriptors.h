@@ -7,7 +7,8 @@
 namespace aerolith {
 
 struct ForeignWrapperDescriptor : ObjectHead {
-    static constexpr char kClass = 'w';    // on disk: never change
+    // Identifies this kind of object in storage keys; never change it
+    static constexpr char kClass = 'w';
     static constexpr Oid kCatalog = 2328;  // pg_foreign_data_wrapper
 
     std::vector<std::string> options;
@@ -16,7 +17,8 @@ struct ForeignWrapperDescriptor : ObjectHead {
 };
 
 struct ForeignServerDescriptor : ObjectHead {
-    static constexpr char kClass = 'v';    // on disk: never change
+    // Identifies this kind of object in storage keys; never change it
+    static constexpr char kClass = 'v';
     static constexpr Oid kCatalog = 1417;  // pg_foreign_server
 
     Oid wrapper = kInvalidOid;

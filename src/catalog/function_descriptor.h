@@ -7,8 +7,8 @@ namespace aerolith {
 struct FunctionParameter {
     std::string name;
     Oid type = kInvalidOid;
-    char mode =
-        'i';  // pg_proc.proargmodes: i in, o out, b both, v variadic, t column of the result
+    /// pg_proc.proargmodes: i IN, o OUT, b INOUT, v VARIADIC, t a column of RETURNS TABLE.
+    char mode = 'i';
     StoredTree default_value;
 
     bool is_input() const { return mode == 'i' || mode == 'b' || mode == 'v'; }
@@ -18,7 +18,7 @@ struct FunctionParameter {
 /// The state type and support functions that compute an aggregate.
 struct AggregateMethod {
     Oid state = kInvalidOid;  // the type of the state
-    std::optional<std::string> initial;  // as text; nullopt: NULL
+    std::optional<std::string> initial;  // the initial state as text; nullopt means NULL
     Oid transition = kInvalidOid;  // computes the next state from a state and a row
     Oid inverse = kInvalidOid;  // removes a row from the state
     Oid final = kInvalidOid;  // computes the result; invalid: the state is the result
@@ -27,8 +27,8 @@ struct AggregateMethod {
     std::int32_t space = 0;              // pg_aggregate.aggtransspace
 };
 
-/// The options of CREATE AGGREGATE. Execution needs only `plain`; the others are alternative ways to compute the same
-/// value and are kept for dumps.
+/// The options of CREATE AGGREGATE. Execution uses only `plain`. The moving-aggregate functions, the combine function
+/// and the sort operator would give the same result, and are kept only for pg_dump.
 struct AggregateDefinition {
     AggregateMethod plain, moving;
     Oid combine = kInvalidOid;
@@ -37,7 +37,8 @@ struct AggregateDefinition {
 
 /// A user-defined function, procedure or aggregate.
 struct FunctionDescriptor : ObjectHead {
-    static constexpr char kClass = 'f';    // on disk: never change
+    // Identifies this kind of object in storage keys; never change it
+    static constexpr char kClass = 'f';
     static constexpr Oid kCatalog = 1255;  // pg_proc
 
     char kind = 'f';  // pg_proc.prokind: f function, p procedure, a aggregate
@@ -56,7 +57,8 @@ struct FunctionDescriptor : ObjectHead {
     std::string body;                   // empty for a SQL-standard body
     /// The form of a SQL-standard body: r RETURN, a BEGIN ATOMIC; 0 if the body is a string.
     char standard_body = 0;
-    std::vector<StoredTree> statements;  // of a SQL-standard body; RETURN x is SELECT x
+    // The statements of a SQL-standard body. RETURN x is stored as SELECT x.
+    std::vector<StoredTree> statements;
     std::optional<AggregateDefinition> aggregate;
 
     /// Turns this descriptor into an aggregate, setting the fields common to all aggregates, and returns its empty

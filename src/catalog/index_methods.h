@@ -16,7 +16,7 @@ enum class IndexKind : std::uint8_t {
 struct IndexMethod {
     std::string_view name;
     IndexKind kind = IndexKind::kOrdered;
-    bool can_order = false;  ///< DESC, NULLS FIRST
+    bool can_order = false;  ///< supports ordering options such as DESC and NULLS FIRST
     bool can_unique = false;
     bool can_include = false;
     bool can_multi_column = false;

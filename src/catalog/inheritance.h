@@ -7,7 +7,7 @@ namespace aerolith {
 
 /// How to treat a partition that is being detached concurrently.
 enum class DetachPolicy : std::uint8_t {
-    kIncluded,    ///< for DDL: it follows its parent until the detach completes
+    kIncluded,  ///< For DDL: the partition is included until the detach completes.
     kBySnapshot,  ///< for queries: included if the REPEATABLE READ snapshot predates the detach
     kLeftOut,
 };

@@ -19,8 +19,8 @@ void refresh_collation_versions(IndexDescriptor& index);
 /// Fails with 55000 if the index was built with a different collation version than this server's ICU provides.
 Status check_collation_versions(const IndexDescriptor& index);
 
-/// Appends the key encoding of a non-NULL value to `out`, without the NULL marker.
-/// REQUIRES: the form is kCollated or kSpatial, and check_collation_versions() succeeds.
+/// Appends the index key encoding of a non-NULL value to `out`, without the NULL marker.
+/// REQUIRES: `column.form` is kCollated or kSpatial, and check_collation_versions() succeeds for the index.
 void append_formed_key(const IndexColumn& column, Datum value, std::string& out);
 
 }  // namespace aerolith

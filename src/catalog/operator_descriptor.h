@@ -8,16 +8,17 @@ namespace aerolith {
 /// A reference by name to an operator that may not exist yet.
 struct OperatorName {
     Oid schema = kInvalidOid;
-    std::string name;  // empty: none
+    std::string name;  // empty if no operator is referenced
     bool operator==(const OperatorName&) const = default;
 };
 
 /// A user-defined operator.
 struct OperatorDescriptor : ObjectHead {
-    static constexpr char kClass = 'o';    // on disk: never change
+    // Identifies this kind of object in storage keys; never change it
+    static constexpr char kClass = 'o';
     static constexpr Oid kCatalog = 2617;  // pg_operator
 
-    Oid left = kInvalidOid;  // invalid: a prefix operator
+    Oid left = kInvalidOid;  // kInvalidOid for a prefix operator
     Oid right = kInvalidOid;
     Oid result = kInvalidOid;
     Oid function = kInvalidOid;
@@ -29,8 +30,8 @@ struct OperatorDescriptor : ObjectHead {
     std::vector<Oid> needs() const { return {left, right, result, function}; }
 };
 
-/// A user-defined operator with the OperatorSpec that built-in operators have. Not copyable or movable, because `spec`
-/// points into `descriptor`.
+/// A user-defined operator together with an OperatorSpec, so that it can be used like a built-in operator. Not copyable
+/// or movable, because `spec` points into `descriptor`.
 struct UserOperator {
     explicit UserOperator(OperatorDescriptor made)
         : descriptor(std::move(made)), spec{descriptor.oid,    descriptor.name,

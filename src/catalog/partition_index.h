@@ -17,9 +17,10 @@ class PartitionIndex {
                                                     const Catalog& catalog);
     PartitionIndex(const RelationDescriptor& table, const Catalog& catalog);
 
-    /// Returns whether values of the type can be looked up.
+    /// Returns whether values of `type` are comparable with the first partition key column, and so can be looked up.
     bool takes(Oid type) const;
-    /// Appends the partitions for keys equal to `value`, which may be NULL. REQUIRES: takes().
+    /// Appends to `out` the partitions that may hold keys equal to `value`, which may be NULL.
+    /// REQUIRES: takes() is true for the value's type.
     void find_equal(const Value& value, std::vector<Oid>& out) const;
     /// Appends the partitions for keys from `low` to `high` inclusive. A null pointer means unbounded.
     /// REQUIRES: takes() for both types, and neither value is SQL NULL.
@@ -34,7 +35,7 @@ class PartitionIndex {
     };
     void add(const RelationDescriptor& partition);
     int compare(const Value& left, const Value& right) const;
-    /// Returns the intervals that overlap the given one.
+    /// Returns the partition intervals that overlap [low, high]. A null pointer means unbounded.
     std::span<const Interval> overlapping(const Value* low, const Value* high) const;
 
     Oid type_;

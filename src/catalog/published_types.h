@@ -10,8 +10,9 @@ namespace aerolith {
 /// Returns the uncommitted versions of changed row types, or null if there are none. Like registered types, they are
 /// never freed. Thread-safe.
 const DraftTypes* publish_types(const Catalog& catalog, bool is_committed);
-/// Incremental version, for a catalog that differs from an already published one only in the relations and types in
-/// `changed` (in ascending OID order). `drafts` is the result of that earlier call.
+/// Registers the catalog's types in the process-wide type registry incrementally. The catalog must differ from an
+/// already published one only in the relations and types in `changed` (in ascending OID order). `drafts` is the result
+/// of the call that published the earlier catalog.
 const DraftTypes* publish_types(const Catalog& catalog, bool is_committed,
                                 std::span<const Oid> changed, const DraftTypes* drafts);
 

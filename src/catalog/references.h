@@ -8,16 +8,16 @@ namespace aerolith {
 
 /// The objects that the definition of a relation, function, type or other object refers to.
 struct References {
-    /// Its schema and the types of its columns, parameters and values. They must exist.
+    /// The object's schema and the types of its columns, parameters and values. They must exist.
     std::set<Oid> required;
-    /// Its parents, referenced tables and functions, and the objects that its stored trees use. These may also be
-    /// built-in objects, or parts of objects such as indexes and constraints.
+    /// The object's parent tables, the tables and functions that it references, and whatever its stored expressions
+    /// use. May include built-in objects, and sub-objects such as indexes and constraints.
     std::set<Oid> others;
 
     bool contains(Oid object) const { return required.contains(object) || others.contains(object); }
 };
 
-/// Returns the references of `object`; both sets are empty if it does not exist.
+/// Returns the objects that the definition of `object` refers to. Both sets are empty if `object` does not exist.
 References references_of(Oid object, const Catalog& catalog);
 
 /// Returns the OID of the descriptor that defines `object`: the object itself, the element of an array type, or the

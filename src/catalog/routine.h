@@ -26,12 +26,13 @@ struct Routine : std::enable_shared_from_this<Routine> {
     std::vector<std::pair<std::string_view, Oid>> columns;
     SetFunctionSpec set_spec;
     SetFunction set;  // for calls in FROM and set-returning calls
-    /// For an aggregate. The spec has no kernels; see executor/aggregate/user_aggregate.h.
+    /// Set for an aggregate. Its callbacks are null, because executor/aggregate/user_aggregate.h evaluates it.
     AggregateSpec aggregate_spec;
     AggregateFunction aggregate;
 
   private:
-    std::vector<FunctionParameter> outputs_;  // unnamed ones are named "columnN"
+    // The output parameters; unnamed ones are named "columnN"
+    std::vector<FunctionParameter> outputs_;
 };
 
 using RoutinePtr = std::shared_ptr<const Routine>;

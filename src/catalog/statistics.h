@@ -16,7 +16,7 @@ namespace aerolith {
 struct CommonTerms {
     /// Pairs of a term and the fraction of rows that contain it, sorted by term.
     std::vector<std::pair<std::string, float>> shares;
-    /// The estimated fraction for any other term. 0 if there are no statistics.
+    /// The estimated fraction of rows that contain a given term that is not in `shares`. 0 if there are no statistics.
     float other_term_frequency = 0;
 };
 
@@ -31,7 +31,7 @@ struct ColumnStatistics {
     /// The bounds of an equi-depth histogram over the values not in `common_values`. Empty if the type has no ordering.
     std::vector<Value> histogram;
     double correlation = 0;
-    CommonTerms terms;  // for the type's default operator class
+    CommonTerms terms;  // the most common terms, as the type's default operator class extracts them
     /// This column's values in a sample of rows. All columns of a table use the same rows, which reveals correlations
     /// between columns. Each entry is a code: 0 is NULL, followed by the common values and then the histogram buckets
     /// (at least one).

@@ -8,7 +8,8 @@
 namespace aerolith {
 
 struct DictionaryDescriptor : ObjectHead {
-    static constexpr char kClass = 'D';    // on disk: never change
+    // Identifies this kind of object in storage keys; never change it
+    static constexpr char kClass = 'D';
     static constexpr Oid kCatalog = 3600;  // pg_ts_dict
     static constexpr Oid kRegType = fts::kRegdictionary;
     static constexpr std::string_view kWords = "text search dictionary";
@@ -24,7 +25,7 @@ class UserDictionary {
     explicit UserDictionary(DictionaryDescriptor made) : descriptor(std::move(made)) {}
 
     /// Returns the dictionary, building it on first use or when `inner` has changed. `inner` is the current version of
-    /// the dictionary that `source.inner` names.
+    /// the subdictionary (`descriptor.source.inner`), such as the one that a thesaurus uses.
     Result<fts::DictionaryPtr> load(const fts::DictionaryPtr& inner, EvalContext& context) const;
 
     const DictionaryDescriptor descriptor;
@@ -35,7 +36,8 @@ class UserDictionary {
 };
 
 struct ConfigurationDescriptor : ObjectHead {
-    static constexpr char kClass = 'C';    // on disk: never change
+    // Identifies this kind of object in storage keys; never change it
+    static constexpr char kClass = 'C';
     static constexpr Oid kCatalog = 3602;  // pg_ts_config
     static constexpr Oid kRegType = fts::kRegconfig;
     static constexpr std::string_view kWords = "text search configuration";

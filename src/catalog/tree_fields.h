@@ -98,7 +98,8 @@ FIELDS(NotifyStatement, n.channel, n.payload)
 
 #undef FIELDS
 
-/// The nodes that a pointer to a base class can point to. A node's position is its stored tag.
+/// Lists in `Types` the syntax node types that derive from `Base`. A type's position in the list is its tag in the
+/// stored form.
 template <class Base>
 struct Derived;
 template <>

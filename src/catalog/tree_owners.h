@@ -10,26 +10,29 @@
 /// Enumerates the stored trees of a relation, and defines how the system catalogs refer to them.
 namespace aerolith {
 
-/// Identifies a stored tree, or the list of an index's expressions or a routine's defaults.
+/// Identifies a stored expression or query within the catalog. An index's key expressions share one address, as do a
+/// routine's parameter defaults.
 struct TreeAddress {
     Oid object = kInvalidOid;  ///< the relation, routine or domain
-    /// The default, constraint, index, trigger, policy or rule; invalid for the object's own trees.
+    /// The OID of the column default, constraint, index, trigger, policy or rule that holds the tree. kInvalidOid if
+    /// `object` holds it directly, as a view holds its query.
     Oid part = kInvalidOid;
-    /// Selects the second of two slots. True for an index predicate, a policy's WITH CHECK, a rule's actions, a
-    /// routine's body and a table's expiration expression.
+    /// Distinguishes the trees of an object that has two kinds of them. True for an index predicate, a policy's WITH
+    /// CHECK, a rule's actions, a routine's body and a table's expiration expression.
     bool is_second = false;
 
     bool operator==(const TreeAddress&) const = default;
-    /// Returns the value of a pg_node_tree column, which pg_get_expr() turns into SQL.
+    /// Returns this address as the text that pg_node_tree columns show. pg_get_expr() turns that text into SQL.
     std::string text() const;
-    /// The inverse of text(); nullopt for any other string.
+    /// Parses the output of text(). Returns nullopt for any other string.
     static std::optional<TreeAddress> parse(std::string_view text);
 };
 
 struct OwnedTree {
     TreeAddress address;
-    std::string_view
-        name;         ///< of the part, or of the column for a default; points into the relation
+    /// The name of the constraint, index, trigger, policy, rule or relation that holds the tree, or the column name for
+    /// a default. Points into the RelationDescriptor.
+    std::string_view name;
     StoredTree tree;  ///< never null
 };
 

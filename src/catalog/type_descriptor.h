@@ -14,14 +14,15 @@ struct EnumLabel {
 struct DomainCheck {
     Oid oid = kInvalidOid;
     std::string name;
-    StoredTree condition;  // over VALUE
+    StoredTree condition;  // the CHECK expression, in terms of VALUE
     bool validated = true;
     std::string comment;
 };
 
 /// A user-defined type: an enum, a composite type, a domain or an extension's base type.
 struct TypeDescriptor : ObjectHead {
-    static constexpr char kClass = 'y';    // on disk: never change
+    // Identifies this kind of object in storage keys; never change it
+    static constexpr char kClass = 'y';
     static constexpr Oid kCatalog = 1247;  // pg_type
 
     char kind = 'e';          // pg_type.typtype: e, c, d, b
@@ -36,7 +37,8 @@ struct TypeDescriptor : ObjectHead {
     bool not_null = false;
     StoredTree default_value;
     std::vector<DomainCheck> checks;
-    /// For a base type, the code that implements it regardless of the type's name: "citext" or "hstore".
+    /// For an extension's base type, selects the code that implements it: "citext" or "hstore". Renaming the type does
+    /// not change it.
     std::string implementation;
 
     std::vector<Oid> needs() const { return {}; }

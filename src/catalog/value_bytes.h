@@ -9,10 +9,10 @@
 /// not depend on settings or on the labels of an enum.
 namespace aerolith {
 
-/// Returns the encoding of `value`. REQUIRES: `value` is not NULL.
+/// Returns `value` in the binary encoding of stored rows, for use in descriptors. REQUIRES: `value` is not NULL.
 std::string value_bytes(const Value& value);
 
-/// The inverse of value_bytes(). Asserts that the length fits the type.
+/// Decodes the output of value_bytes(). Asserts that the length of `bytes` is valid for `type`.
 Value value_from_bytes(Type type, std::string_view bytes);
 
 }  // namespace aerolith

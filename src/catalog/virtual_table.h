@@ -13,7 +13,7 @@
 namespace aerolith {
 
 class Catalog;
-struct SystemViewContext;  // the state that a row source may read
+struct SystemViewContext;  // the state that VirtualTable::produce may read
 
 /// A table of pg_catalog, information_schema or aerolith whose rows are computed. Declared here so
 /// that the planner can name it; implemented in `sysviews`.
@@ -22,18 +22,18 @@ struct VirtualTable {
         std::string name;
         Type type;
     };
-    Oid oid = kInvalidOid;  // PostgreSQL's where it has one
+    Oid oid = kInvalidOid;  // the same OID as in PostgreSQL, if the table exists there
     std::string schema;
     std::string name;
     std::string summary;
     std::vector<Column> columns;
-    /// Calls `emit` with one value per column for each row; stops at the first failure.
+    /// Receives one row, with one value per column. `produce` calls it for each row and stops at the first error.
     using Emit = std::function<Status(std::vector<Value>)>;
     Status (*produce)(SystemViewContext& context, const Emit& emit) = nullptr;
     /// Returns a cache key: equal strings guarantee that `produce` returns the same rows, even in another session. Null
     /// if the rows can change at any time.
     std::string (*version)(SystemViewContext& context) = nullptr;
-    /// If not empty, the table is a view defined by this query over other system tables, and has no row source.
+    /// If not empty, the table is a view defined by this query over other system tables, and `produce` is null.
     std::string view_sql;
     /// Whether pg_class lists it as a view, however its rows are computed.
     bool is_view = false;
@@ -47,7 +47,8 @@ class VirtualTables {
     static const VirtualTable* find(std::string_view schema, std::string_view name);
     static const VirtualTable* find(Oid oid);
     static const std::vector<VirtualTable>& all();
-    /// Returns a catalog that describes the virtual tables that have keys as ordinary tables, with one index per key.
+    /// Returns a catalog in which each virtual table that has unique keys appears as an ordinary table, with one index
+    /// per key.
     static const Catalog& keys();
 };
 

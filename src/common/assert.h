@@ -6,8 +6,8 @@ namespace aerolith {
 ///
 /// Only the statement is aborted where the failure cannot affect other sessions: in the parser, planner, functions,
 /// executor and session, on the fibers and threads that run the statement. The process is aborted where continuing
-/// could lose or corrupt shared state: in storage, txn, cluster and runtime, in vital() or noexcept code, and on the
-/// node's background threads. See common/statement_boundary.h.
+/// could lose or corrupt shared state: in storage, txn, cluster and runtime, in a vital() critical section, in noexcept
+/// code, and on the node's background threads. See common/statement_boundary.h.
 [[noreturn]] void assertion_failed(const char* condition, const char* file, int line);
 
 /// Whether DEBUG_ASSERT evaluates its condition.

@@ -63,7 +63,7 @@ class [[nodiscard]] Error {
     SqlState state() const { return diagnostic_->state; }
     const std::string& message() const { return diagnostic_->message; }
 
-    /// The following setters return the error itself, so that calls can be chained.
+    /// Sets the DETAIL field. Like the other setters, returns the error itself, so that calls can be chained.
     Error&& detail(std::string text) && {
         diagnostic_->detail = std::move(text);
         return std::move(*this);
@@ -97,7 +97,8 @@ class [[nodiscard]] Error {
         diagnostic_->data_type_name = std::move(name);
         return std::move(*this);
     }
-    /// Sets the error position, unless a callee has already set a (more exact) one.
+    /// Sets the error position (a byte offset into the statement text), unless a callee has already set a more exact
+    /// one.
     Error&& at(int position) && {
         if (diagnostic_->position < 0) diagnostic_->position = position;
         return std::move(*this);

@@ -8,8 +8,8 @@
 namespace aerolith {
 
 /// Advises the kernel to back `memory` with huge pages, which reduces page faults and TLB misses. Intended for memory
-/// that is about to be filled. Ignores blocks below 8 MB: only the addresses of large blocks are reserved by jemalloc
-/// for other large blocks.
+/// that is about to be filled. Ignores blocks below 8 MB, because jemalloc may reuse their addresses for small
+/// allocations, to which the advice would then apply.
 inline void prefer_huge_pages(const void* memory, std::size_t bytes) {
     constexpr std::uintptr_t kPage = 2u << 20, kLeast = 8u << 20;
     if (bytes < kLeast) return;

@@ -5,9 +5,9 @@
 
 namespace aerolith {
 
-/// Runs `body` in guarded() on behalf of a statement, outside the statement's own fiber, and charges its allocations to
-/// the statement. The StatementUse is not accessed after this returns, so the caller may then signal completion and let
-/// the session end.
+/// Runs `body` for a statement, outside the statement's own fiber. Charges its allocations to the statement through
+/// `meter`, and converts exceptions into errors as guarded() does. The statement's StatementUse is not accessed after
+/// this returns, so the caller may then signal completion and let the session end.
 template <class Body>
 auto metered(StatementMeter& meter, Body&& body) -> decltype(body()) {
     const StatementMeter::Scope scope(meter);

@@ -10,7 +10,8 @@
 
 namespace aerolith {
 
-/// The kind of object that a name refers to. kAlone is for roles and schemas, whose names cannot be qualified.
+/// The kind of object that a name refers to: a relation, another object in a schema, or (kAlone) a role or schema,
+/// whose name cannot be qualified.
 enum class NameKind : std::uint8_t { kRelation, kInSchema, kAlone };
 
 inline Error invalid_name_syntax() {

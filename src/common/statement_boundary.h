@@ -20,7 +20,7 @@ struct StatementFailure {
 bool can_end_statement();
 
 namespace detail {
-// The stack walk recognizes the boundaries by the addresses of these two functions.
+// can_end_statement() finds guarded() and vital() calls on the stack by the addresses of these two functions.
 std::optional<Error> run_guarded(void (*body)(void*), void* argument);
 void run_vital(void (*body)(void*), void* argument);
 

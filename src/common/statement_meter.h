@@ -19,7 +19,7 @@ struct StatementUse {
     /// Bytes allocated minus bytes freed since the statement began. May lag by up to 1 MB.
     std::atomic<std::int64_t> bytes{0};
     std::string_view text{};  // SQL text, while the statement runs
-    /// Types modified by the statement's transaction, or nullptr if there are none.
+    /// Row types that the statement's transaction has changed but not committed, or nullptr if there are none.
     std::atomic<const DraftTypes*> draft_types{nullptr};
     mutable std::atomic<WaitEvent> wait_event{WaitEvent::kNone};
 };
@@ -33,8 +33,8 @@ class StatementMeter {
     StatementMeter(const StatementMeter&) = delete;
     StatementMeter& operator=(const StatementMeter&) = delete;
 
-    /// Installs and arms a meter on the calling fiber. During the lifetime of the scope, the fiber's allocations are
-    /// charged to the statement and may abort it.
+    /// Makes a meter the calling fiber's current one. During the lifetime of the scope, the fiber's allocations are
+    /// charged to the meter's statement and may abort it.
     class Scope {
       public:
         explicit Scope(StatementMeter& meter) : meter_(meter), outer_(exchange(&meter)) {
@@ -65,7 +65,7 @@ class StatementMeter {
     /// Injects an allocation failure about every `bytes` allocated bytes; 0 disables this. For tests.
     void fail_every(std::int64_t bytes);
 
-    /// Resets the statement's allocation count to zero.
+    /// Resets the statement's count of allocated bytes to zero.
     void restart();
     /// Allows allocations to abort the statement.
     void arm() {
@@ -76,7 +76,7 @@ class StatementMeter {
     /// Prevents allocations from aborting the statement. Used after a commit, which must not be reported as a failure.
     void disarm() { armed_ = false; }
 
-    // Charges `size` bytes and returns whether operator new must call look().
+    // Charges `size` bytes to the statement. Returns whether operator new must call look(), which may abort it.
     bool needs_check(std::size_t size) {
         credit_ -= static_cast<std::int64_t>(size);
         return credit_ < 0 || (armed_ && use_.stop.is_cancelled());
@@ -96,11 +96,12 @@ class StatementMeter {
 
     StatementUse& use_;
     std::int64_t credit_ = kBytesBetweenChecks;
-    std::int64_t thread_balance_ = 0;  // the current thread's net allocations at the last settle()
-    std::uint32_t refusals_ = 0;       // attempts to abort, deferred by vital code
+    std::int64_t thread_balance_ = 0;  // this thread's net allocated bytes at the last settle()
+    // Attempts to abort the statement that were deferred because can_end_statement() was false.
+    std::uint32_t refusals_ = 0;
     bool armed_ = false;
     bool overflows_ = false;
-    std::int64_t fails_every_ = 0;  // bytes
+    std::int64_t fails_every_ = 0;  // in bytes; see fail_every()
     std::uint64_t random_ = 88172645463325252;
 };
 

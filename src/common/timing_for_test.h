@@ -68,7 +68,7 @@ inline bool is_latency_benchmark() {
     return std::getenv("AEROLITH_LATENCY_BENCHMARK") != nullptr;
 }
 
-/// Prints a measured time. Throws std::runtime_error if it exceeds `bound` in a latency benchmark.
+/// Prints a measured time. Throws std::runtime_error if it exceeds `bound` and is_latency_benchmark() is true.
 inline void report_latency(const std::string& name, Stopwatch::Seconds time,
                            Stopwatch::Seconds bound) {
     std::printf("latency: %s: %.3f ms (bound %.0f ms)\n", name.c_str(), time.count() * 1e3,

@@ -27,7 +27,8 @@ WaitEventName name_of(WaitEvent event);
 
 struct StatementUse;
 
-/// Reports, for its lifetime, that the calling fiber's statement (if any) is waiting for `event`.
+/// Makes pg_stat_activity show, for the lifetime of this object, that the calling fiber's statement (if any) is waiting
+/// for `event`.
 class Waiting {
   public:
     explicit Waiting(WaitEvent event);

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Parses the JSON format of COPY FROM: one object per line. Each member sets the column of the same name, and missing
-/// columns are NULL.
+/// Parses the JSON format of COPY FROM: one object per line. Each key of the object sets the column of the same name,
+/// and missing columns are NULL.
 class JsonCopyReader final : public CopyReader {
   public:
     using CopyReader::CopyReader;

@@ -26,7 +26,8 @@ class CopyReader : public RowSource {
     CopyReader(CopyInput input, CopyOptions options, std::string table,
                std::vector<CopyColumn> columns, const FormatSettings& format);
     Status next(Chunk& out) override;
-    /// Enables parallel parsing: the workers parse blocks of a long stream while the caller consumes earlier rows.
+    /// Enables parallel parsing: the threads of `crew` parse blocks of a long stream while the caller consumes earlier
+    /// rows.
     void set_crew(WorkerGroup crew) { crew_ = crew; }
 
   protected:
@@ -71,7 +72,8 @@ class CopyReader : public RowSource {
     bool may_share() const;
     /// Starts parsing blocks until one more than the number of threads is in flight.
     void start_blocks();
-    /// `line` is the number of the line before the block, for error messages.
+    /// Parses the text of `block` into its chunks. `line` is the number of the line before the block, for error
+    /// messages.
     Status parse_block(Block& block, std::uint64_t line) const;
     /// Waits for the oldest block and moves its rows to chunks_.
     Status finish_block();

@@ -43,8 +43,9 @@ class CopyWriter final : public RowSink {
     /// Returns true if all columns can be formatted without the session, and thus on any thread.
     bool can_encode_in_parallel() const;
     EncodedCopyRows new_encoded_rows(std::size_t max_bytes) const;
-    /// Sends pre-encoded rows instead of push(). Returns false, sending nothing, if `printed` is incomplete or would
-    /// begin the stream; the caller must then push the rows.
+    /// Sends the rows that a worker has encoded into `printed`, as an alternative to push(). Returns false, sending
+    /// nothing, if `printed` stopped accepting rows or its rows would be the first of the stream; the caller must then
+    /// push the rows.
     Result<bool> send_if_complete(const EncodedCopyRows& printed);
 
   private:

@@ -29,7 +29,7 @@ struct ProgressRecord {
     std::int32_t process_id = 0;
     Oid database = kInvalidOid, role = kInvalidOid, relation = kInvalidOid;
     std::string database_name;
-    std::string command;  ///< empty if the view has no such column
+    std::string command;  ///< value of the view's column `command`; empty if it has none
     std::string phase;  ///< for COPY, the value of the column `type`
     /// Numeric columns of the view. Those that are not listed are 0.
     std::vector<Counter> counters;
@@ -56,7 +56,7 @@ class CommandProgress {
     void set(std::string_view column, std::uint64_t value);
     void add(std::string_view column, std::uint64_t amount);
 
-    /// Derives the row counts from `job`.
+    /// Makes the view take this command's row counts from the progress of `job`.
     void follow(const Job& job);
 
     /// Makes the session's innermost command, if any, derive its row and block counts from `job`, which counts the rows
@@ -71,7 +71,7 @@ class CommandProgress {
   private:
     // All fields are guarded by the mutex of the global command list.
     ProgressRecord record_;
-    std::uint64_t job_ = 0;  // job number, or 0 if no job is followed
+    std::uint64_t job_ = 0;  // number of the job that supplies the row counts, or 0 if none
     std::uint64_t blocks_ = 0;  // size of the job's table in blocks
 };
 

@@ -10,8 +10,8 @@ namespace aerolith {
 /// Returns the relation lock mode that a query needs for `access`.
 RelationLockMode lock_mode(TableAccess access);
 
-/// Binds a query nested in a utility statement and locks its tables. Calls `bind` again whenever it had to take new
-/// locks, so that the result reflects the locked tables.
+/// Binds a query nested in a utility statement by calling `bind`, and locks its tables. Calls `bind` again after taking
+/// new locks, because the tables' definitions may have changed during the wait.
 Result<BoundStatement> bind_and_lock(const std::function<Result<BoundStatement>()>& bind,
                                      StatementContext& context);
 /// Like bind_and_lock(), for a statement that also runs the query (CREATE TABLE AS, COPY). Additionally checks

@@ -14,7 +14,8 @@ inline Error without_position(Error failure) {
 /// Returns the schema in which to create a relation: the one in `name`, or else the first eligible schema of the search
 /// path. Fails with 3F000 if there is none, and with 42501 without the CREATE privilege.
 Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& context);
-/// Like the overload above, but returns the session's temporary schema for a temporary relation.
+/// Returns the schema in which to create a relation: the session's temporary schema for a temporary relation, and
+/// otherwise the result of the overload without `persistence`.
 Result<Oid> creation_schema(const ast::RelationName& name, ast::Persistence persistence,
                             StatementContext& context);
 /// Looks up a relation of any kind except an index. Returns nullptr only if it does not exist and `missing_ok` is true.
@@ -30,9 +31,9 @@ Result<RelationPtr> lock_table(const ast::RelationName& name, RelationLockMode m
 /// relations, and with 42501 unless the current role owns it.
 Result<RelationPtr> lock_indexed(const ast::RelationName& name, RelationLockMode mode,
                                  StatementContext& context);
-/// Like lock_table(), for a statement that modifies another relation whose descriptor it has already read. Keeps the
-/// catalog read timestamp, so that storing that descriptor fails and the statement is retried if it changed during the
-/// lock wait.
+/// Like lock_table(), for a statement that has already read the descriptor of another relation, which it will modify.
+/// Does not advance the catalog read timestamp. If that descriptor changed during the lock wait, storing it therefore
+/// fails and the statement is retried.
 Result<RelationPtr> lock_other_table(const ast::RelationName& name, RelationLockMode mode,
                                      StatementContext& context);
 /// Fails with 55006 if the table has pending trigger events or is used by an active query of this session, such as one
@@ -42,8 +43,8 @@ Status require_unused(const RelationDescriptor& table, std::string_view command,
                       StatementContext& context);
 /// Converts the object name of a statement such as DROP or COMMENT to a relation name.
 ast::RelationName relation_name(const ast::ObjectName& name);
-/// Generates a name such as "t_a_key" of at most 63 bytes that differs from all relations and indexes in `schema` and
-/// from `also_taken`. Corresponds to PostgreSQL's ChooseRelationName.
+/// Generates a name of the form first_second_label, such as "t_a_key", of at most 63 bytes that differs from all
+/// relations and indexes in `schema` and from `also_taken`. Corresponds to PostgreSQL's ChooseRelationName.
 std::string choose_name(std::string_view first, std::string_view second, std::string_view label,
                         Oid schema, StatementContext& context,
                         const std::vector<std::string>& also_taken = {});
@@ -54,7 +55,7 @@ std::string_view relation_kind_name(RelationKind kind);
 std::string relation_kind_command(RelationKind kind);
 /// Returns "name" or "schema.name", as written in the statement.
 std::string display_name(const ast::RelationName& name);
-/// Sends the NOTICE of DROP ... IF EXISTS, such as `index "i" does not exist, skipping`.
+/// Sends the NOTICE of DROP ... IF EXISTS, such as `index "i" does not exist, skipping`. `word` is the object kind.
 void skip_notice(std::string_view word, std::string_view name, StatementContext& context);
 
 /// Like lock_table(), but also accepts a view.

@@ -76,16 +76,17 @@ class StatementContext : public CatalogView {
     virtual Result<SettingChange> read_setting(const ast::SetStatement& statement) = 0;
     /// Sets CURRENT_USER to `role` until the next call.
     virtual void become(Oid role) = 0;
-    /// Returns the reason why the session may not change its role, as worded in errors, or an empty string if it may.
-    /// Assigned by ScopedRoleSwitch.
+    /// Returns the kind of operation that forbids the session to change its role, as worded in errors (e.g.
+    /// "security-definer function"), or an empty string if there is none. ScopedRoleSwitch assigns to the returned
+    /// reference.
     virtual std::string_view& role_restriction() = 0;
-    /// Returns the roles that chose this snapshot with AS OF SYSTEM TIME in the transaction.
+    /// Returns the roles that have selected `snapshot` with AS OF SYSTEM TIME in the current transaction.
     virtual std::vector<Oid> history_readers(Timestamp snapshot) = 0;
     /// Returns the number of setting changes in this transaction so far, for use with undo_settings().
     virtual std::size_t setting_changes() = 0;
-    /// Undoes all setting changes after the first `kept`.
+    /// Undoes the transaction's setting changes except for the first `kept`, an earlier result of setting_changes().
     virtual void undo_settings(std::size_t kept) = 0;
-    /// Returns the origin to record for a job that this statement starts.
+    /// Returns the JobOrigin to store in the record of a job that this statement starts.
     virtual JobOrigin job_origin() = 0;
     /// Returns the number of sessions connected to `database`.
     virtual int sessions_in(Oid database) = 0;
@@ -96,8 +97,8 @@ class StatementContext : public CatalogView {
     /// Validates the body of a routine, subject to check_function_bodies.
     virtual Status check_routine(const FunctionDescriptor& function) = 0;
 
-    /// Claims a table for a change of its definition or storage. Returns false if an unfinished statement of this
-    /// session is using it.
+    /// Reserves the table within this session for a change of its definition or storage. Returns false if an unfinished
+    /// statement of the session is using the table.
     virtual bool claim_table_for_ddl(Oid table) = 0;
 
     void notice(Severity severity, std::string message) {

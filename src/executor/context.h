@@ -77,9 +77,9 @@ struct PublishedFilter {
     std::weak_ptr<const RuntimeFilter> filter;
 };
 
-/// State shared by the workers that execute one parallel fragment of a plan.
+/// State shared by the workers that execute one plan subtree in parallel.
 struct ParallelScope {
-    const PhysicalNode* source = nullptr;  // the scan or join that is split up
+    const PhysicalNode* source = nullptr;  // the scan or join that is divided among the workers
     std::map<const PhysicalNode*, HashJoinTable*> joins;
     PartitionSource* partitions = nullptr;  // set if `source` is a partitioned join
 };
@@ -92,7 +92,7 @@ struct ExecContext {
     RowIdSource& row_ids;
     TempSpace& temp;
     RunningPlan running;  // marks the plan's tables as in use by the session
-    CatalogPtr catalog;   // null in a fragment run for another node
+    CatalogPtr catalog;  // null when running a plan fragment for another node
     SystemViewContext* views = nullptr;
     InternalQueries* internal = nullptr;
     StatementUse* use = nullptr;        // resource accounting; set whenever `workers` is
@@ -101,7 +101,8 @@ struct ExecContext {
     /// duplicates).
     EventQueue foreign_key_events;
     std::set<std::string> foreign_key_keys;
-    /// Shared with the statement's foreign key actions. Null until a trigger needs it.
+    /// The statement's changes as its triggers see them, shared with its foreign key actions. Null until a trigger
+    /// needs it.
     std::shared_ptr<StatementChanges> trigger_state;
     RowSource* copy_source = nullptr;
     std::size_t work_mem_bytes = 4u << 20;      // limit per sort or row store
@@ -110,45 +111,52 @@ struct ExecContext {
     std::vector<Value> parameters;
     /// The variables of the routine that runs the statement. If set, they replace `parameters`.
     const std::vector<Value>* variables = nullptr;
-    std::vector<Value> correlations;  // indexed by index - kFirstCorrelation
-    Vector assigned_row;              // see FieldRef::sharing
+    // Values of outer references, indexed by parameter index minus kFirstCorrelation.
+    std::vector<Value> correlations;
+    // The subquery's row in SET (a, b) = (SELECT ...), kept for the later assignments; see FieldRef::sharing.
+    Vector assigned_row;
     /// The CTEs that the running operators may read, by id.
     std::map<std::uint32_t, CteSource*> ctes;
     std::vector<PublishedFilter> filters;
     std::uint64_t rows_affected = 0;
-    bool in_turn = false;                  // see PhysicalPlan
+    bool in_turn = false;  // rows must be processed one at a time
     WorkerPool* workers = nullptr;         // null: everything runs on the statement's fiber
     ClusterNode* cluster = nullptr;        // null: no work is sent to other nodes
     FragmentService* fragments = nullptr;  // null in single-node mode
-    PendingListMerger* folder = nullptr;   // null: pending lists are not written
+    PendingListMerger* folder = nullptr;  // null: GIN pending lists are not used
     CountTable* counts = nullptr;          // null: scans are not counted
     TransactionCounts* changes = nullptr;  // null: written rows are not counted
     Oid database = kInvalidOid;
     Oid role = kInvalidOid;  // the current user; invalid outside of a session
     TraceContext trace;
     const ParallelScope* scope = nullptr;   // set in parallel workers
-    const KeySpan* part = nullptr;          // in a worker: the key range `scope->source` reads
-    std::size_t partition = 0;              // in a worker: the partition it joins
+    // In a parallel worker: the key range that the scan `scope->source` reads.
+    const KeySpan* part = nullptr;
+    // In a parallel worker: the number of its current scan range or join partition.
+    std::size_t partition = 0;
     const PrefetchedRows* ahead = nullptr;  // rows a join has prefetched for its inner side
-    const std::vector<std::string>* shipped = nullptr;  // in a fragment: the rows sent with it
+    // In a plan fragment: the encoded build-side rows that the coordinator sent with it.
+    const std::vector<std::string>* shipped = nullptr;
     /// While `takes_slices` is set, an expression whose values need too much memory for a whole chunk sets
     /// `needs_slices` and fails. The caller then evaluates it again on fewer rows.
     bool takes_slices = false;
     bool needs_slices = false;
     /// Set for one-off scans such as a dump, which should neither fill the cache nor build columnar segments.
     bool reads_once = false;
-    /// Set by EXPLAIN ANALYZE: operators then count rows and time.
+    /// The rows and time that EXPLAIN ANALYZE reports for one plan node.
     struct NodeStatistics {
         std::uint64_t rows = 0;
         std::uint64_t loops = 0;
         std::int64_t nanoseconds = 0;
         std::int64_t first_row_nanoseconds = 0;
-        std::uint64_t blocks_read = 0, blocks_skipped = 0;  // segment blocks, on this node
+        // Blocks of columnar segments, on this node
+        std::uint64_t blocks_read = 0, blocks_skipped = 0;
         std::uint64_t large_values_read = 0;
-        std::uint64_t pieces_read = 0;   // chunks of large documents
+        std::uint64_t pieces_read = 0;  // pieces of large jsonb documents
         std::uint64_t filtered = 0;      // rows rejected by runtime filters
         std::vector<std::string> notes;  // extra EXPLAIN lines from the last run
     };
+    /// Set by EXPLAIN ANALYZE, so that operators count rows and time. Null otherwise.
     std::map<const PhysicalNode*, NodeStatistics>* statistics = nullptr;
 
     /// Sets the extra lines that EXPLAIN ANALYZE prints for `node`. REQUIRES: `statistics` is not null.

@@ -33,13 +33,13 @@ struct AvailableExtension {
         Oid left, right;
         Oid function;  // Built-in function that is called with the unconverted operands.
         Oid result = type_oid::kBool;
-        // If set, the entry of `functions` to call instead of `function`.
+        // If set, the name of the function in AvailableExtension::functions to call instead of `function`.
         std::string_view extension_function = {};
         std::string_view commutator = {}, negator = {};
         // Prefix of the selectivity estimators: "eq" means eqsel and eqjoinsel.
         std::string_view estimators = {};
     };
-    /// An explicit cast, implemented by an entry of `functions`.
+    /// An explicit cast, implemented by the function in AvailableExtension::functions that `function` names.
     struct Conversion {
         Oid source, target;
         std::string_view function;
@@ -57,7 +57,7 @@ struct AvailableExtension {
 
     std::string_view name, version, comment;
     std::vector<Function> functions;
-    // See TypeDescriptor::implementation. Empty if the extension defines no type.
+    // The type that the extension defines, as in TypeDescriptor::implementation. Empty if there is none.
     std::string_view type = {};
     std::vector<Operator> operators = {};
     std::vector<CastSpec> casts = {};

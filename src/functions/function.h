@@ -99,7 +99,7 @@ struct CastSpec {
     Oid source, target;
     CastContext context;
     CastMethod method;
-    Oid function = kInvalidOid;  // for kFunction
+    Oid function = kInvalidOid;  // the cast function, if `method` is kFunction
 };
 
 /// Defines an aggregate function. The transition state of a group is `state_size` plain bytes in an arena. A state that
@@ -203,7 +203,8 @@ struct SetFunctionSpec {
     std::span<const std::pair<std::string_view, Oid>> columns;
     Volatility volatility = Volatility::kImmutable;
     Nulls nulls = Nulls::kReturnNull;  // kReturnNull: a NULL argument yields no rows
-    bool takes_definitions = false;    // see SetSource::define_column()
+    // Accepts a column definition list; see SetSource::define_column()
+    bool takes_definitions = false;
     Result<std::unique_ptr<SetSource>> (*open)(EvalContext& context,
                                                std::span<const Value> arguments) = nullptr;
     /// Alternative to `open` that evaluates `count` calls at once. It must handle NULL arguments itself and may use

@@ -190,8 +190,8 @@ template <class L, class R, class Slot, class F>
 template <class T>
 using StoredAs = std::conditional_t<std::is_same_v<T, bool>, std::uint8_t, T>;
 
-/// Kernel for a function of two numbers that cannot fail. NULL rows are computed too, which is cheaper than skipping
-/// them.
+/// Builds a kernel from `fn`, a function of two numbers that cannot fail. NULL rows are computed too, which is cheaper
+/// than skipping them.
 template <auto fn>
 Status vectorise_pure(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                       Vector& out) {

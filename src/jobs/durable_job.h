@@ -18,7 +18,7 @@ class DurableJob {
                const auto& task, Oid copied_table = kInvalidOid)
         : DurableJob(storage, jobs().begin(std::move(kind), std::move(target)),
                      {.origin = std::move(origin), .table = copied_table, .task = encode(task)}) {}
-    /// Resumes a stored job that has been claimed for this node.
+    /// Resumes a stored job that has been assigned to this node, with a new fencing token (StoredJob::claim).
     DurableJob(NodeStorage& storage, const StoredJob& claimed)
         : DurableJob(storage, jobs().resume(claimed.record), claimed) {}
 

@@ -7,8 +7,7 @@
 #include "txn/transaction_manager.h"
 
 // Jobs are stored as system rows, replicated to every node and excluded from backups. On-disk format; do not change:
-//
-//   index 6: number (u64 BE) -> 1 StoredJob
+//   system index 6: key = job number(u64, big endian), value = format version 1, then the fields of a StoredJob
 namespace aerolith {
 
 /// The database, roles, settings and statement of the session that started a job. A session that resumes the job is set
@@ -35,7 +34,7 @@ struct StoredJob {
     /// A fencing token, incremented whenever the job is handed to a new runner. A runner with an older value cannot
     /// commit.
     std::uint32_t claim = 0;
-    std::uint32_t idle_claims = 0;  ///< takeovers since the last checkpoint
+    std::uint32_t idle_claims = 0;  ///< times that the job was taken over since its last checkpoint
     /// The table that the job works on, if any. The job's working copy of the table's rows must be kept.
     Oid table = kInvalidOid;
     /// Serialized description of the work. The encoding depends on the job's kind.

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// Decides when to warn about low disk space: when 10% is free, and each time that threshold is halved.
+/// Decides when to warn about low disk space: when the free space falls to 10%, and again at 5%, 2.5% and so on.
 class LowDiskSpaceMonitor {
   public:
     /// Returns a warning message if one is due, and nullopt otherwise. Both arguments are in bytes.

@@ -16,7 +16,7 @@ struct SessionSample {
     std::int32_t process_id = 0;
     Oid database = kInvalidOid, role = kInvalidOid;
     WaitEvent wait_event = WaitEvent::kNone;
-    std::uint64_t fingerprint = 0;  ///< of the statement; 0 during parsing
+    std::uint64_t fingerprint = 0;  ///< fingerprint of the running statement; 0 during parsing
 
     template <class Archive>
     void fields(Archive& archive) {

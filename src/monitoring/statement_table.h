@@ -29,7 +29,8 @@ struct StatementRecord {
     };
 
     Key key;
-    std::string text;  ///< see StatementShape::normalize()
+    /// The statement with its constants replaced by $n; see StatementShape::normalize().
+    std::string text;
     std::int64_t calls = 0, rows = 0;
     std::int64_t total_nanos = 0, min_nanos = INT64_MAX, max_nanos = 0;
     double squared_nanos = 0;  ///< sum of the squared durations

@@ -44,8 +44,8 @@ class Parser {
     /// Returns and clears the last parse's warnings about backslash escapes in plain string literals.
     std::vector<Error> take_warnings();
 
-    /// Returns the pattern of `sql` without parsing it, or nullopt unless it is one SELECT, INSERT,
-    /// UPDATE, DELETE or MERGE whose syntax tree may be reused with other literals.
+    /// Tokenizes `sql` without parsing it and separates its literals from the other tokens. Returns nullopt unless it
+    /// is one SELECT, INSERT, UPDATE, DELETE or MERGE whose syntax tree may be reused with other literals.
     std::optional<QueryPattern> scan(std::string_view sql);
 
     /// Parses a text that consists of one expression.

@@ -17,7 +17,8 @@ struct QueryPattern {
     struct Literal {
         enum class Kind : char { kInteger = 'i', kNumeric = 'n', kString = 's' };
         Kind kind;
-        std::string_view token;  ///< points into the scanned text; a string has its quotes
+        /// Points into the scanned SQL text. A string literal includes its quotes.
+        std::string_view token;
     };
     std::string key;
     std::vector<Literal> literals;
@@ -27,7 +28,7 @@ struct QueryPattern {
 struct ParsedLiteral {
     const ast::Constant* constant;
     std::uint32_t begin;  ///< the byte offset of the token in the parsed text
-    bool is_negated;      ///< the node includes a minus sign that precedes the token
+    bool is_negated;  ///< True if `constant` includes a minus sign that precedes the token.
 };
 
 }  // namespace aerolith

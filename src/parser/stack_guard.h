@@ -5,7 +5,7 @@
 namespace aerolith {
 
 /// Limits the recursion of the parser and the tree builder by stack usage, like PostgreSQL's max_stack_depth. The limit
-/// is kBudget bytes, because statements run on 4 MB fiber stacks and ANTLR's prediction needs additional stack space.
+/// is only kBudget bytes of a statement's 4 MB fiber stack, because ANTLR's prediction needs additional stack space.
 class StackGuard {
   public:
     static constexpr std::uintptr_t kBudget = 1024 * 1024;

@@ -9,9 +9,10 @@ namespace aerolith {
 
 class EvalContext;
 
-/// Partition pruning between the two binding passes: records in `choice` the partitions that the second pass must bind,
-/// based on the plan from the first pass. If `values` is not empty, the choice is valid only for these parameter
-/// values. Evaluates immutable functions, so the caller must have checked the statement's privileges.
+/// Prunes partitions for a statement that is bound twice (see PartitionChoice). Derives from `plan`, the result of the
+/// first pass, the partitions that the second pass must bind, and records them in `choice`. If `values` is not empty,
+/// the choice is valid only for these parameter values. Evaluates immutable functions, so the caller must have checked
+/// the statement's privileges.
 void choose_partitions(LogicalPtr plan, std::span<const Value> values, const Catalog& catalog,
                        EvalContext& eval, PartitionChoice& choice);
 

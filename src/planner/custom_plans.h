@@ -9,10 +9,10 @@ namespace aerolith {
 
 class EvalContext;
 
-/// Why a statement has parameters. This determines how strongly its client expects a plan for the specific values.
+/// Where a statement's parameters come from. CustomPlans uses this to decide when to plan again for specific values.
 enum class ParameterOrigin : std::uint8_t {
-    kPrepared,  ///< a named statement, or one in a function
-    kUnnamed,   ///< the unnamed statement of the protocol
+    kPrepared,  ///< a named prepared statement, or a statement in a function
+    kUnnamed,  ///< the unnamed statement of the extended query protocol
     kLiterals,  ///< the server replaced literals by parameters
 };
 
@@ -22,7 +22,8 @@ enum class ParameterOrigin : std::uint8_t {
 /// statements get their generic plan only if it is cheap for any values. Not thread-safe.
 class CustomPlans {
   public:
-    /// Copies the statement's logical plan. Returns null if parameter values cannot change the plan.
+    /// Returns a plan chooser with its own copy of the logical plan, or null if parameter values cannot change the
+    /// plan.
     static std::unique_ptr<CustomPlans> make(const BoundStatement& bound, ParameterOrigin origin);
     CustomPlans(const BoundStatement& bound, ParameterOrigin origin, bool must_fold)
         : plan_(bound.plan->clone()),
@@ -31,8 +32,9 @@ class CustomPlans {
           origin_(origin),
           must_fold_(must_fold) {}
 
-    /// Returns `generic`, or a new plan that is valid only for these values. A new plan has a
-    /// constant_error only for kLiterals.
+    /// Returns `generic`, or a custom plan that is valid only for the parameter `values`. If planning for these values
+    /// raises an error, returns `generic`, except that for kLiterals it returns the custom plan with its constant_error
+    /// set.
     PhysicalPlanPtr choose(const PhysicalPlanPtr& generic, std::span<const Value> values,
                            EvalContext& eval);
 
@@ -43,10 +45,11 @@ class CustomPlans {
     const std::vector<TableUse> tables_;
     const bool is_for_cursor_;
     const ParameterOrigin origin_;
-    // Constant folding can raise an error, even if no row reaches the expression
+    // True if folding constants could raise an error for some literal values, even if no row reaches the expression.
+    // Such a statement always gets a custom plan.
     const bool must_fold_;
     std::size_t custom_count_ = 0;
-    double custom_cost_ = 0;  // the sum over the custom plans
+    double custom_cost_ = 0;  // the total estimated cost of the custom plans made so far
 };
 
 }  // namespace aerolith

@@ -33,8 +33,8 @@ class Compiler {
     Place place(const Target& target);
     Places places(const std::vector<Target>& targets);
     Result<Type> type(const Sql& text);
-    /// If `checks` is set, fails on a syntax error in `text`. `position` is the text's offset in the function body, and
-    /// `prefix` is the number of characters that were prepended to it.
+    /// If Compiler::checks is set, fails on a syntax error in the SQL `text`. `position` is the text's offset in the
+    /// function body, and `prefix` is the number of characters that were prepended to it.
     void check(const std::string& text, int position, int prefix);
     [[noreturn]] void fail(Error error, int position);
 

@@ -58,10 +58,10 @@ class FunctionSql {
     /// Returns a number that changes with each transaction. Execution state from another epoch is invalid.
     virtual std::uint64_t epoch() const = 0;
 
-    /// Fails during speculative trigger execution (Triggers::before_rows_batched()). Call it before any operation that has
-    /// side effects or reads table rows.
+    /// Fails while triggers run speculatively for a batch of rows (Triggers::before_rows_batched()). Call it before any
+    /// operation that has side effects or reads table rows.
     Status check_not_speculative() const;
-    /// True during speculative trigger execution.
+    /// True while BEFORE ROW triggers run speculatively for a batch of rows, and must have no side effects.
     bool is_quiet = false;
 
     /// Parses and plans exactly one statement; fails with 42601 otherwise. If `wanted` is set, the only result column
@@ -75,7 +75,8 @@ class FunctionSql {
         std::shared_ptr<PreparedExpression> expression;
         std::vector<RoutinePtr> routines;
     };
-    /// Prepares a stored condition. Its variables are the parameters described at bind_stored_condition().
+    /// Prepares a trigger's WHEN condition or a domain's check. Its variables are the live columns of OLD followed by
+    /// those of NEW, or the domain's VALUE.
     virtual Result<Condition> prepare_condition(const BoundTree& tree,
                                                 const RelationDescriptor& table) = 0;
     /// Returns true if the plan was made for the current catalog, role and search path.
@@ -85,7 +86,7 @@ class FunctionSql {
     static std::shared_ptr<const Expr> simple_expression(const Prepared& prepared);
     virtual std::unique_ptr<ExecContext> expression_context() = 0;
 
-    /// See RoutineCalls::call_one().
+    /// Calls a routine for one row and converts its result to the type `result`. Moves from `arguments`.
     virtual Result<Value> call(const Routine& routine, std::span<Value> arguments, Type result) = 0;
 
     /// Tables that a statement may read by name, such as transition tables, keyed by their number.
@@ -93,7 +94,8 @@ class FunctionSql {
     virtual Result<std::uint64_t> run(Prepared& prepared, const std::vector<Value>& variables,
                                       bool reads_as_caller, PushTarget& target,
                                       const RowsByNumber* rows = nullptr) = 0;
-    /// See EvalContext::read_query().
+    /// Runs `sql` as a read-only query that sees the same data as the current statement, and passes each chunk of its
+    /// result to `each`. Returns false if the result's column types differ from `columns`.
     Result<bool> read(std::string_view sql, std::span<const Oid> columns,
                       const std::function<Status(const Chunk&)>& each);
     /// Runs a utility statement and returns its command tag. Any result rows are sent to `client`.
@@ -104,7 +106,7 @@ class FunctionSql {
     std::vector<std::size_t> call_outputs();
     void set_call_outputs(std::vector<std::size_t> outputs) { call_outputs_ = std::move(outputs); }
     /// Opens a cursor over the query with the given variable values, and returns its name. Generates a name if `name`
-    /// is empty. Fails with 42P03 if the name is in use.
+    /// is empty. `is_positioned` makes the cursor usable in WHERE CURRENT OF. Fails with 42P03 if the name is in use.
     virtual Result<std::string> open(PreparedPtr prepared, std::vector<Value> variables,
                                      std::string name, std::optional<bool> scroll,
                                      bool is_positioned) = 0;

@@ -38,8 +38,8 @@ struct Variable {
     bool is_record = false;
     bool is_constant = false;
     bool not_null = false;
-    std::uint32_t slot = 0;  // of a scalar
-    /// For a record: every shape that it has had. The shape of its declared type comes first.
+    std::uint32_t slot = 0;  // for a scalar: its index in Activation::values
+    /// For a record: every field layout (Shape) that it has had. That of its declared type comes first.
     std::vector<std::unique_ptr<Shape>> shapes;
     // For a bound cursor: its declaration.
     const Declaration* cursor = nullptr;
@@ -74,7 +74,8 @@ struct Program {
     std::map<std::string, std::uint32_t>
         trigger_variables;  // TG_* variables, if the body may use any
 
-    /// Returns the shape of `record` with these fields. Allocates slots for it if it is new.
+    /// Returns the field layout of the record variable number `record` for these `fields`. Allocates value slots for
+    /// the layout if it is new.
     const Shape& shape_of(std::uint32_t record, const std::vector<RowTypeField>& fields);
 };
 
@@ -91,9 +92,10 @@ class Step {
     virtual std::string_view name() const = 0;
     const int line;
 
-    /// Set by a step that only assigns a ScalarCode result to a slot. Loops then do that inline, without calling run().
+    /// Set by a step that only assigns a ScalarCode result to a variable's slot. Loops then do that inline, without
+    /// calling run().
     struct Shortcut {
-        std::uint64_t catalog = 0;  // valid only for this catalog number
+        std::uint64_t catalog = 0;  // valid only while Catalog::number() has this value
         std::shared_ptr<const ScalarCode> code;
         std::uint32_t slot = 0;
     } shortcut;
@@ -116,8 +118,8 @@ class Activation {
         return Flow::kNext;
     }
 
-    /// Runs the leading steps through their shortcuts, until one has no valid shortcut or fails. Returns the number of
-    /// steps completed.
+    /// Runs the leading steps inline through their Step::Shortcut, until one has no valid shortcut or fails. Returns
+    /// the number of steps completed.
     [[gnu::always_inline]] std::size_t take_shortcuts(const Steps& steps) {
         const std::uint64_t catalog = sql.catalog().number();
         for (const StepPtr& step : steps) {
@@ -132,7 +134,7 @@ class Activation {
     Status assign_row(std::uint32_t record, const std::vector<RowTypeField>& fields,
                       std::vector<Value> row);
     Status check_row(std::uint32_t record);
-    /// Returns the declared type, or for NEW and OLD the row type of the trigger's table.
+    /// Returns the declared type of a record variable, or for NEW and OLD the row type of the trigger's table.
     Type type_of(std::uint32_t record) const;
     /// Returns the value of a variable. A record is returned as one composite value.
     Value value_of(std::uint32_t variable) const;
@@ -148,7 +150,8 @@ class Activation {
     std::vector<const Shape*> shapes;  // current shape of each record; nullptr if unassigned
     const Step* current = nullptr;
     std::string_view doing;        // replaces the step's name in CONTEXT
-    bool reads_as_caller = false;  // the function is not volatile
+    // Use the calling statement's snapshot, because the function is not volatile.
+    bool reads_as_caller = false;
     bool in_procedure = false;
     std::string exit_label;
     std::uint64_t row_count = 0;
@@ -172,7 +175,7 @@ class EmbeddedSql {
     /// If `is_expression`, `text` starts with "SELECT ", which error messages omit.
     EmbeddedSql(std::string text, const Scope& scope, Type wanted = {}, bool is_expression = false)
         : text_(std::move(text)), scope_(scope), wanted_(wanted), is_expression_(is_expression) {}
-    /// A statement of a SQL-standard body.
+    /// Wraps a stored statement of a SQL-standard function body (BEGIN ATOMIC).
     EmbeddedSql(StoredTree statement, const Scope& scope) : EmbeddedSql(std::string(), scope) {
         stored_ = std::move(statement);
     }
@@ -184,13 +187,13 @@ class EmbeddedSql {
     const ScalarCode* code_into(Activation& function, Type type) const {
         return has_plain_code(function) && code_->type().oid == type.oid ? code_.get() : nullptr;
     }
-    /// Returns the compiled code if it reads no record, so that it stays valid until the catalog changes. Returns
-    /// nullptr otherwise.
+    /// Returns the compiled code if it reads no record variable, so that it stays valid until the catalog changes.
+    /// Returns nullptr otherwise.
     std::shared_ptr<const ScalarCode> record_independent_code() const {
         return records_.empty() ? code_ : nullptr;
     }
-    /// Computes an expression of exactly this type into `into`, if it has a compiled form that calls
-    /// no routine. Returns false, with nothing done, otherwise.
+    /// Evaluates the expression into `into` if it has exactly the type `type` and a compiled form that calls no
+    /// routine. Otherwise returns false and does nothing.
     Result<bool> evaluate_into(Activation& function, Type type, Value& into);
     /// If the expression is `variable || more`, appends to the variable in place and returns true. Returns false
     /// otherwise.
@@ -226,13 +229,14 @@ class EmbeddedSql {
     Type wanted_;
     bool is_expression_;
     PreparedPtr prepared_;
-    // The records that it reads, with their shapes
+    // The record variables that the SQL reads, with their field layouts at planning time.
     std::vector<std::pair<std::uint32_t, const Shape*>> records_;
     /// The transition tables at planning time. Triggers of several tables may share a function.
     std::vector<std::pair<std::string, std::vector<RowTypeField>>> tables_;
     std::shared_ptr<PreparedExpression> lone_;
     std::shared_ptr<const ScalarCode> code_;  // preferred over lone_ if set
-    std::uint64_t plain_in_ = 0;              // code_'s catalog number, if it calls no routine
+    // Catalog::number() for which code_ is valid, if it calls no routine
+    std::uint64_t plain_in_ = 0;
     /// For `variable || more`: the variable's slot, and the expression `more`.
     std::optional<std::uint32_t> appends_to_;
     std::shared_ptr<PreparedExpression> appended_;
@@ -244,8 +248,8 @@ using SqlPtr = std::unique_ptr<EmbeddedSql>;
 class QueryText {
   public:
     using Use = std::function<Status(EmbeddedSql& sql, Activation& values)>;
-    /// Calls `use` with the SQL and the values that it reads. If `leading` is given, a dynamic text
-    /// may have any number of statements, and `leading` gets all but the last.
+    /// Calls `use` with the query and the Activation that holds its parameter values. If `leading` is set, a dynamic
+    /// text may have any number of statements, and `leading` is called for all but the last.
     Status use(Activation& function, const Use& use, const Use& leading = nullptr) const;
 
     SqlPtr sql;  // the query, or the expression that yields its text
@@ -258,14 +262,15 @@ struct Place {
     std::uint32_t variable = 0;
     std::string field;
     std::vector<SqlPtr> subscripts;
-    // For a nested target, or one that plain subscripts cannot assign: `part` selects the target, and `changed`
-    // computes the whole new value from field v of the record variable `given`.
+    // Set for a nested target, or one that plain subscripts cannot assign. `part` is an expression that reads the
+    // target and so determines its type. The assigned value is stored in the field `v` of the hidden record variable
+    // `given`, from which `changed` computes the variable's whole new value.
     SqlPtr part, changed;
     std::uint32_t given = 0;
 
     Status assign(Activation& function, Value value) const;
-    /// Assigns `value` to an element of an array variable in place, if all of it can be done by
-    /// EmbeddedSql::evaluate_into(). Returns false, with no effect, otherwise.
+    /// Assigns `value` to an element of an array variable in place, if EmbeddedSql::evaluate_into() can evaluate the
+    /// value and the subscripts. Returns false, with no effect, otherwise.
     Result<bool> assign_element(Activation& function, EmbeddedSql& value) const;
 
   private:

@@ -28,7 +28,7 @@ class CursorRun {
     /// Returns up to `max_rows` rows, or an empty chunk at the end. Fails with 55000 if the plan has failed earlier or
     /// if the plan itself calls fetch(), and with 53000 if the node runs too many cursors.
     Result<Chunk> fetch(std::uint64_t max_rows);
-    /// Returns true while a fetch() is in progress, which means that the caller is inside the plan.
+    /// Returns true while a fetch() is in progress. Only code called by the plan itself can observe that.
     bool is_running() const { return is_running_; }
 
   private:

@@ -45,13 +45,14 @@ class DelayingClient final : public ForwardingClient {
     }
 
   private:
-    /// Holds copies, because the statement may be replanned before the description is sent.
+    /// The delayed RowDescription. Holds copies, because the statement may be replanned before it is sent.
     struct Columns {
         std::vector<ResultField> fields;
         std::vector<ValueFormat> formats;
     };
 
-    /// Ignores a send error: the forwarded call detects a disconnected client.
+    /// Sends the delayed RowDescription and returns the wrapped client. Ignores a send error, because the forwarded
+    /// call detects a disconnected client.
     Client& to() override {
         (void)flush_row_description();
         has_sent_output_ = true;

@@ -16,7 +16,7 @@ namespace aerolith {
 
 class PlanInstance;
 
-/// Describes a statement that the server wrote to enforce a constraint; see InternalQueries.
+/// Describes a statement that the server generated to enforce a constraint; see InternalQueries.
 struct GeneratedFor {
     std::vector<Oid> tables;  ///< empty for a user's statement
     /// True for a server-generated SELECT that the current role may run without privileges on `tables`.
@@ -40,20 +40,22 @@ struct Prepared {
     bool returns_rows = false;
     bool is_for_cursor = false;
     std::string declaration;      // text of its PREPARE or DECLARE, if any
-    std::vector<Oid> positioned;  // see BoundStatement
+    std::vector<Oid> positioned;  // tables that WHERE CURRENT OF can modify, for a cursor
     ast::StatementKind kind = ast::StatementKind::kSelect;
     PhysicalPlanPtr plan;                       // the generic plan
     std::shared_ptr<CustomPlans> custom_plans;  // null if parameter values cannot change the plan
     ParameterOrigin parameter_origin = ParameterOrigin::kPrepared;
-    /// The plan may be reused for other messages with the same text (QueryCache). Replanning clears this.
+    /// True if the QueryCache may reuse the plan for other query messages with the same text. Replanning clears this.
     bool is_reusable = false;
-    /// If set, the literals in `raw` may differ from those of the statement at this offset of `text`.
+    /// Set if `raw` was parsed from a text with other literals. Before replanning, the statement at this offset of
+    /// `text` must then be parsed again.
     std::optional<int> parse_again_at;
-    /// Parameter values may exclude partitions that the plan has; see plan_for_values().
+    /// `prunes_by_values` is true if parameter values may rule out some of the plan's partitions; see
+    /// plan_for_values().
     bool prunes_by_values = false, has_pruned_by_values = false;
     std::vector<Value> known_values;  ///< if not empty, the plan is valid only for these parameters
     std::int64_t generic_runs = 0, custom_runs = 0;
-    std::shared_ptr<PlanInstance> instance;  // from the last execution
+    std::shared_ptr<PlanInstance> instance;  // execution state kept from the last run
     std::vector<TableUse> tables;
     std::vector<RelationAccess> accesses;
     std::vector<ObjectAccess> objects;
@@ -67,7 +69,7 @@ struct Prepared {
     Variables* variables = nullptr;
     /// For a statement inside a function: the type to which its only column is converted.
     Type wanted;
-    std::uint64_t catalog_number = 0;  // of the catalog used for planning
+    std::uint64_t catalog_number = 0;  // Catalog::number() of the catalog used for planning
     std::uint64_t catalog_version = 0;
     std::vector<Oid> search_path;
     Oid role = kInvalidOid;
@@ -102,8 +104,8 @@ struct Portal {
     std::int64_t nanos = 0;    // execution time so far
     std::uint64_t number = 0;  // increases in order of creation
     std::int64_t creation_time = 0;
-    /// The current row's location in each table of `statement->positioned`, for WHERE CURRENT OF. nullopt if the cursor
-    /// is not on a row.
+    /// The current row's ctid in each table of `statement->positioned`, for WHERE CURRENT OF. nullopt if the cursor is
+    /// not on a row.
     std::optional<std::vector<Value>> places;
 
     /// Records the locations of the last row of `chunk` in `places`, removes the hidden location columns and returns

@@ -25,7 +25,7 @@ struct StatementFrame {
     bool is_sole_statement = false;   ///< the statement may commit midway
     /// The parameters for the query inside a utility statement: DECLARE CURSOR, EXPLAIN or CALL.
     std::span<const Value> parameters;
-    Embedding embedding;                    ///< the variables visible to that query
+    Embedding embedding;  ///< the routine variables that a utility statement's query sees
     const RawStatement* utility = nullptr;  ///< the running utility statement
     std::string_view utility_text;
     /// The snapshot for the STABLE functions that the statement calls. nullopt if no plan is running; they then take

@@ -33,14 +33,15 @@ class Fiber {
     Fiber(const Fiber&) = delete;
     Fiber& operator=(const Fiber&) = delete;
 
-    /// Returns the fiber's executor for immediate use. Undoes leave_loop(): the event loop can no longer be handed to
-    /// another thread. If it already has been, returns the `refuge` executor.
+    /// Returns the fiber's executor for immediate use. Undoes leave_loop(), so that the event loop can no longer be
+    /// handed to another thread. If it already has been, returns the fallback executor that was passed to leave_loop().
     FiberExecutor& executor();
     Clock& clock() const { return executor_->clock(); }
     /// Declares that the fiber starts CPU-bound work and will not use its executor until it calls executor(). If the
-    /// work takes long, another thread takes over the event loop and the fiber moves to `refuge`.
+    /// work takes long, another thread takes over the event loop, and the fiber moves to the fallback executor
+    /// `refuge`.
     void leave_loop(FiberExecutor& refuge);
-    /// Registers `seat` for the calling thread, which runs an event loop.
+    /// Registers `seat` as the object that tracks whether the calling thread still owns the event loop that it runs.
     static void set_thread_loop(LoopOwnership* seat);
 
     /// Suspends the fiber until unpark(). May return spuriously, so callers must recheck their condition in a loop. Use
@@ -56,10 +57,11 @@ class Fiber {
     bool slice_used();
     /// Returns the number of stack bytes left. The parser and the binder use it to limit their recursion.
     std::size_t stack_left() const;
-    /// Makes the reserve area below the stack accessible if the faulting `address` is inside it. Returns false if it is
-    /// not, or if the reserve is already open. Called from signal handlers.
+    /// Handles a stack overflow: makes the protected reserve area below the stack accessible if the faulting `address`
+    /// is inside it. Returns false if it is not, or if the area is already accessible. Called from signal handlers.
     bool open_reserve(const void* address);
-    /// Protects the reserve area again. Call it after the frames that overflowed the stack have been unwound.
+    /// Undoes open_reserve(): protects the reserve area below the stack again. Call it after the frames that overflowed
+    /// the stack have been unwound.
     void close_reserve();
 
   private:
@@ -75,7 +77,8 @@ class Fiber {
     FiberExecutor* next_executor_ = nullptr;
     FiberExecutor* refuge_ = nullptr;
     std::atomic<State> state_{State::kRunning};
-    std::int64_t slice_start_ = 0;  // first slice_used() since resuming; 0 if none
+    // Monotonic time of the first slice_used() call since the fiber was resumed, or 0 if there was none.
+    std::int64_t slice_start_ = 0;
 };
 
 }  // namespace aerolith

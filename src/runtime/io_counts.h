@@ -10,7 +10,7 @@ namespace aerolith {
 
 /// The component on whose behalf a file system call is made.
 enum class IoSource : std::uint8_t {
-    kRows,         ///< RocksDB, for statements and applying commits
+    kRows,  ///< RocksDB I/O for statements and for applying commits
     kMaintenance,  ///< RocksDB flushes and compactions
     kLog,
     kTemporary,  ///< sorts and hash tables that spill to disk

@@ -34,7 +34,8 @@ class IoExecutor : public FiberExecutor {
 
     boost::asio::io_context& io() { return io_; }
 
-    /// See SpinPolicy::spin_until(). The event loop runs nothing else meanwhile.
+    /// Busy-polls `has_come` briefly and returns whether it became true (see SpinPolicy::spin_until()). The event loop
+    /// runs nothing else meanwhile.
     bool poll_for(const std::function<bool()>& has_come);
 
     /// Hands the loop to a new thread if the same fiber has been computing since the previous call. Returns whether the
@@ -69,7 +70,8 @@ class IoExecutor : public FiberExecutor {
     std::unordered_map<TimerId, std::int64_t> timer_due_;
     TimerId next_timer_ = 1;
 
-    // The last one runs the loop. After start(), EventLoopWatchdog modifies this list.
+    // The threads started for this event loop; the last one currently runs it. After start(), EventLoopWatchdog
+    // modifies this list.
     std::list<Runner> runners_;
     std::uint64_t last_turn_ = 0;
     bool was_away_ = false;

@@ -34,7 +34,7 @@ struct JobRecord {
     JobState state = JobState::kRunning;
     std::int64_t started = 0, finished = 0;
     std::uint64_t done = 0;
-    std::uint64_t total = 0;  ///< 0 if unknown
+    std::uint64_t total = 0;  ///< units of work in the whole job; 0 if unknown
     std::string error;
 
     /// Sets the finish time, and sets the final state and error message from `outcome`.
@@ -62,10 +62,10 @@ class Job {
     /// Registers the token that Jobs::cancel() cancels.
     /// REQUIRES: `cancel` stays valid until the job has finished.
     void set_cancel_token(CancelToken& cancel);
-    /// Registers the callback through which Jobs::request_state() requests a new state, which the job must obey. `told` may run
-    /// on any thread and must not call Job or Jobs.
+    /// Registers the callback `told`, through which Jobs::request_state() asks the job to pause, continue or cancel.
+    /// The job must obey. `told` may run on any thread and must not call Job or Jobs.
     void set_state_listener(std::function<void(JobState)> told);
-    /// Adds `by` to the units of work done, and raises a known total if necessary.
+    /// Adds `by` to the units of work done. If the total is known and now too low, raises it to match.
     void advance(std::uint64_t by = 1);
     void progress(std::uint64_t done, std::uint64_t total);
     void finish(const Status& outcome = {});
@@ -129,7 +129,7 @@ auto run_as_job(std::string kind, std::string target, Work work)
     return result;
 }
 
-/// Like the overload above, and lets CANCEL JOB stop the work by cancelling `cancel`.
+/// Runs `work(job)` as a new job and returns its result. CANCEL JOB stops the work by cancelling `cancel`.
 template <class Work>
 auto run_as_job(std::string kind, std::string target, CancelToken& cancel, Work work) {
     return run_as_job(std::move(kind), std::move(target), [&](Job& job) {

@@ -13,7 +13,8 @@ class LoopOwnership {
     void leave() { change(kSitting, kAway); }
     /// Reclaims the loop. Returns false if another thread has taken it over.
     bool return_to() { return change(kAway, kSitting) || state_.load() == kSitting; }
-    /// Claims the loop for another thread. Returns false unless the owner has released it.
+    /// Takes the loop over from its owner on behalf of another thread. Returns false unless the owner has released it
+    /// with leave().
     bool take() { return change(kAway, kTaken); }
 
     bool is_away() const { return state_.load(std::memory_order_relaxed) == kAway; }

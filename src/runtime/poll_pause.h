@@ -13,8 +13,8 @@ class PollPause {
     /// Returns whether the thread should sleep instead of polling.
     bool holds(std::int64_t now) const { return now < until_; }
 
-    /// Records the duration of a yield. Only repeated slow yields suspend polling, because virtual machines stall
-    /// occasionally.
+    /// Records that a yield of the CPU lasted from `began` to `ended`. Only repeated slow yields suspend polling,
+    /// because virtual machines stall occasionally.
     void note_yield(std::int64_t began, std::int64_t ended) {
         const std::int64_t lost = ended - began;
         if (lost < kShortestSlice) return;

@@ -16,15 +16,18 @@ class SpinPolicy {
 
     /// The loop must call this when it has finished work that it found without sleeping.
     void note_work();
-    /// Like note_work(), after a sleep. If longer polling would have avoided the sleep, the next period is longer.
+    /// The loop must call this when it has finished work for which it was woken. If longer polling would have avoided
+    /// the sleep, the next polling period is longer, and longer still if the loop serves only one client.
     void note_wakeup(bool has_one_client);
     /// Yields the core and returns true if the loop should poll again. Returns false if it should sleep.
     bool spin();
-    /// Polls `is_ready` for up to two periods and returns its last result; false if the thread must not poll.
+    /// Polls `is_ready` for up to two polling periods and returns whether it became true. Returns false if polling is
+    /// currently not allowed.
     bool spin_until(const std::function<bool()>& is_ready);
 
   private:
-    /// Multiples of the period. The long ones outlast a sync of the log.
+    /// Polling times, as multiples of `period_`: for spin_until(), and the two extended ones of note_wakeup(), which
+    /// are longer than a sync of the log.
     static constexpr std::int64_t kDirectRead = 2, kLong = 4, kLongForOneClient = 12;
 
     bool yield_before(std::int64_t deadline);

@@ -44,7 +44,7 @@ class WorkerPool final : public FiberExecutor {
     bool stopping_ = false;
     std::string name_;
     std::vector<std::thread> threads_;
-    // Number of tasks started, now and at the last grow_if_stalled().
+    // The number of tasks started so far, and that number at the last grow_if_stalled().
     std::uint64_t begun_ = 0, begun_before_ = 0;
 
     std::mutex timer_mutex_;

@@ -6,8 +6,8 @@ class App;
 
 namespace aerolith {
 
-/// Each function registers its subcommands with `app`. A subcommand runs during parsing and sets `exit_code` to 1 if it
-/// fails.
+/// Registers the `start` subcommand with `app`. Like the other subcommands in this file, it runs during parsing and
+/// sets `exit_code` to 1 if it fails.
 void add_start_command(CLI::App& app, int& exit_code);
 void add_backup_commands(CLI::App& app, int& exit_code);
 void add_certificate_command(CLI::App& app, int& exit_code);

@@ -16,7 +16,7 @@ void configure_log(const SettingFiles& settings, const std::string& data_directo
 
 // Logs a message of the server itself, unless it is below the level given to start_log(). Thread-safe.
 void write_log(Severity severity, const std::string& text);
-/// Logs `record` regardless of that level. Thread-safe.
+/// Logs `record`, even if it is below the level given to start_log(). Thread-safe.
 void write_log_message(const LogMessage& record);
 
 }  // namespace aerolith

@@ -27,22 +27,29 @@ struct ServerOptions {
     std::string key_file;
     std::string client_authority_file;
     std::string log_level = "info";
-    std::uint64_t work_mem_bytes = 0;               // 0: the default of the setting
-    std::uint64_t write_memory_bytes = 0;           // 0: derived from the memory limit
-    std::uint64_t cache_bytes = 0;  // 0: a quarter of the memory limit
-    std::uint64_t memory_bytes = 0;                 // 0: four fifths of the machine's memory
-    std::optional<std::uint64_t> segment_bytes;  // nullopt: a quarter of the memory limit
-    std::optional<std::size_t> segment_disk_bytes;  // see NodeStorageOptions
+    std::uint64_t work_mem_bytes = 0;  // default of work_mem; 0: the built-in default
+    // Memory for the uncommitted writes of one transaction. 0 derives it from the memory limit.
+    std::uint64_t write_memory_bytes = 0;
+    std::uint64_t cache_bytes = 0;  // block cache; 0: a quarter of the memory limit
+    // The memory limit of the server. 0 means four fifths of the machine's memory.
+    std::uint64_t memory_bytes = 0;
+    // Memory for the columnar segments that speed up table scans. nullopt means a quarter of the memory limit.
+    std::optional<std::uint64_t> segment_bytes;
+    // Disk space for columnar segments that do not fit in memory. For the default, see NodeStorageOptions.
+    std::optional<std::size_t> segment_disk_bytes;
     /// The size at which a shard is split. 0 disables splitting by size.
     std::uint64_t shard_bytes = 512u
                                 << 20;
     std::uint64_t shard_writes = 0;  // writes per second at which a shard is split; 0: never
-    std::optional<std::size_t> commit_record_bytes;  // see PartSizes::record; for tests
-    int digest_seconds = 300;  // interval between digests of all rows; 0: only on request
-    int scrub_seconds = 7 * 24 * 3600;  // interval between scrubs; 0: only on request
+    // For tests: the size up to which a transaction's writes go into its commit record (PartSizes::record).
+    std::optional<std::size_t> commit_record_bytes;
+    // Interval between consistency checks, in which the nodes compare digests of all rows. 0 means only on request.
+    int digest_seconds = 300;
+    // Interval between scrubs, which check the stored data for corruption. 0 means only on request.
+    int scrub_seconds = 7 * 24 * 3600;
     int max_connections = 1000;
     bool tiny_storage = false;  // memtables and log segments of a few kB, for recovery tests
-    bool tiny_segments = false;  // see NodeStorageOptions
+    bool tiny_segments = false;  // columnar segments of 100 rows, for tests
     bool no_history = false;  // garbage-collect old row versions immediately, for tests
     int io_threads = 0;          // 0: one per core
 };

@@ -19,7 +19,8 @@ class CatalogCache {
     /// A cached catalog that may be out of date, and the keys needed to update it.
     struct Older {
         CatalogPtr catalog;  // nullptr if none is cached
-        /// Keys of the catalog rows changed since by commits that are visible or about to become visible.
+        /// Keys of the catalog rows changed since `catalog` was loaded, by commits that are visible or about to become
+        /// visible.
         std::vector<std::string> changed;
     };
     /// Returns the most recently cached catalog of `database`, even if it is out of date.

@@ -15,7 +15,7 @@ class DeferredChecks {
   public:
     /// The modes chosen by SET CONSTRAINTS. True means DEFERRED.
     struct Modes {
-        std::map<Oid, bool> deferred;  // by constraint
+        std::map<Oid, bool> deferred;  // by constraint OID
         std::optional<bool> all;
     };
     /// The state at a savepoint. See mark() and roll_back_to().
@@ -24,22 +24,24 @@ class DeferredChecks {
         Modes modes;
     };
 
-    /// `temp` takes the events that do not fit in memory, and must outlive this object.
+    /// Events that do not fit in memory spill to `temp`, which must outlive this object.
     explicit DeferredChecks(TempSpace& temp) : temp_(temp) {}
 
-    /// Returns whether `constraint` is deferred now. `initially` applies if no SET CONSTRAINTS covers it.
+    /// Returns whether `constraint` is deferred now. If no SET CONSTRAINTS covers it, returns `initially`, which is
+    /// true for INITIALLY DEFERRED.
     bool is_deferred(Oid constraint, bool initially) const;
     Modes& modes() { return modes_; }
 
     Status add(ForeignKeyEvent event);
     Status add(EventQueue events);
-    /// Calls `settle` in order for each unsettled event that `is_due` accepts, including events that `settle` itself
-    /// adds. Stops at the first error.
+    /// Processes, by calling `settle` in order, each pending event that `is_due` accepts, including events that
+    /// `settle` itself adds. Stops at the first error.
     Status settle_due(const std::function<bool(const ForeignKeyEvent&)>& is_due,
                       const std::function<Status(const ForeignKeyEvent&)>& settle);
-    /// Returns true if an unsettled event satisfies `matches`, or if the events cannot be read.
+    /// Returns true if an event that has not been processed yet satisfies `matches`, or if the spilled events cannot be
+    /// read.
     bool has_unsettled(const std::function<bool(const ForeignKeyEvent&)>& matches) const;
-    /// Discards the settled events. Does nothing when called from within settle_due().
+    /// Discards the events that have been processed. Does nothing when called from within settle_due().
     /// REQUIRES: roll_back_to() will not be called with any existing mark.
     Status discard_settled();
 
@@ -48,19 +50,20 @@ class DeferredChecks {
     void clear();
 
   private:
-    /// Consecutive events that were settled one after the other.
+    /// A range of positions in `events_` whose events were processed one after the other.
     struct SettledRun {
         std::size_t first, count;
     };
-    /// Calls `visit` with the position of each unsettled event and with the event, up to the first error.
+    /// Calls `visit` with each event that has not been processed yet and its position. Stops at the first error.
     Status for_each_unsettled(
         const std::function<Status(std::size_t position, const ForeignKeyEvent&)>& visit) const;
     void mark_settled(std::size_t position);
 
     TempSpace& temp_;
     EventQueue events_;
-    std::vector<bool> is_settled_;     // by position; may be shorter than events_
-    std::vector<SettledRun> settled_;  // in the order of settling
+    // Whether each event has been processed, by position. May be shorter than events_.
+    std::vector<bool> is_settled_;
+    std::vector<SettledRun> settled_;  // in the order of processing
     std::size_t settled_count_ = 0;
     Modes modes_;
     int settling_ = 0;  // nesting depth of settle_due()

@@ -58,8 +58,9 @@ class Instance {
     static Result<std::unique_ptr<Instance>> open(InstanceOptions options);
     ~Instance();
 
-    /// Waits for a leader, then cleans up after the previous server process. Until then, only superusers with read_from
-    /// = local can connect. Fails with 57P03 if `keep_waiting` returns false or no leader responds.
+    /// Waits until the cluster has a leader, then cleans up after the previous server process. Until then, only
+    /// superusers with `read_from = local` can connect. Fails with 57P03 if `keep_waiting` returns false or no leader
+    /// responds.
     Status join(const std::function<bool()>& keep_waiting);
 
     /// The attributes of a role that authentication needs.

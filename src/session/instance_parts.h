@@ -61,7 +61,7 @@ struct SessionEntry {
 struct Instance::Parts {
     InstanceOptions options;
 
-    // The node's threads use these until its storage is closed.
+    // The node's threads use this group of members until the storage is closed, so they are declared before `storage`.
     CatalogCache catalogs;
     NotificationHub notifications;
     std::mutex sessions_mutex;
@@ -83,7 +83,8 @@ struct Instance::Parts {
     std::unique_ptr<TableSizes> table_sizes;
     std::unique_ptr<TempDirectory> temp;
     std::unique_ptr<WorkerPool> workers;  // run parallel plans
-    /// Stops the plan fragments of other nodes before the members that they use are destroyed.
+    /// A deleter that stops the plan fragments running here for other nodes' queries, before the members that they use
+    /// are destroyed.
     struct FragmentsEnd {
         void operator()(FragmentService* fragments) const { fragments->stop(); }
     };
@@ -107,14 +108,15 @@ struct Instance::Parts {
     /// Loads the committed catalog of `database` as of `moment`, bypassing the cache.
     /// REQUIRES: the row versions at `moment` are protected from garbage collection.
     Result<std::shared_ptr<Catalog>> read_catalog(Oid database, Timestamp moment);
-    /// Waits until the initial catalog exists, and creates it on the founding node.
+    /// Waits until the initial catalog exists. The node that founds the cluster creates it.
     Status await_first_catalog();
     /// Returns true if this node is the cluster leader or runs in single-node mode.
     bool leads() const;
     /// Returns one sample for each local session that is executing a statement.
     std::vector<SessionSample> sample_sessions();
-    /// Waits until this node has applied all committed role changes, and returns false. If no leader is available,
-    /// returns true for a superuser who requested read_from = local, and fails for other clients.
+    /// Waits until this node has applied all committed role changes. Returns whether it gave up and the client must be
+    /// authenticated with possibly stale roles: this is allowed if no leader is available and the client is a superuser
+    /// who requested `read_from = local`. For other clients, fails if there is no leader.
     Result<bool> await_roles(const SessionOptions& asked);
     /// Fails with 57P03 if this node has been removed from its cluster.
     Status check_member() const;
@@ -126,8 +128,8 @@ struct Instance::Parts {
     Status bootstrap();
     /// Drops the table copies left by interrupted ALTER TABLE statements that will not be resumed.
     Status drop_abandoned_copies();
-    /// Calls drop_abandoned_copies() and closes the index pending lists that were left open. Ignores errors: VACUUM does the
-    /// remaining work.
+    /// Calls drop_abandoned_copies() and closes the pending lists of inverted (GIN) indexes that a crash left open.
+    /// Ignores errors: VACUUM does the remaining work.
     void clean_up_after_crash();
     std::int32_t new_process_id();
     /// Registers a session. It stays registered until its Backend is destroyed.

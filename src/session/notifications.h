@@ -25,7 +25,7 @@ struct Notification {
 class Mailbox {
   public:
     ~Mailbox() { take(); }
-    /// Returns the total size of all mailboxes in the process, as a fraction of 1 GiB.
+    /// Returns the total size of all mailboxes in the process, as a fraction of the limit of 1 GiB.
     static double usage() { return static_cast<double>(all_bytes_.load()) / kMaxBytes; }
 
     void add(const Notification& notification);
@@ -117,7 +117,7 @@ class PendingNotifications {
 
     std::vector<Action> actions_;
     std::set<std::pair<std::string, std::string>> sent_;  // suppresses duplicates
-    std::vector<std::string> listened_;                   // added by the commit in progress
+    std::vector<std::string> listened_;  // channels subscribed to by begin_commit()
 };
 
 }  // namespace aerolith

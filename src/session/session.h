@@ -55,8 +55,8 @@ class Session {
     /// Handles a Query message. Runs all statements in `sql`, in one implicit transaction unless they begin their own.
     virtual Status simple_query(std::string_view sql, Client& client) = 0;
 
-    /// Handles Parse, the first step of the extended query protocol. Here and below, an empty name means the unnamed
-    /// statement or portal.
+    /// Handles Parse, the first step of the extended query protocol. In all methods of this class, an empty name means
+    /// the unnamed statement or portal.
     virtual Status parse(std::string_view statement, std::string_view sql,
                          std::span<const Oid> parameter_types) = 0;
     struct ParameterValue {
@@ -90,7 +90,7 @@ class Session {
     /// failed since the last Sync. Returns the error of a failed commit.
     virtual Status sync(bool failed, Client& client) = 0;
 
-    /// Returns the meter that accounts for the memory allocated by the calls above.
+    /// Returns the meter that accounts for the memory allocated while the session handles a message.
     virtual StatementMeter& meter() = 0;
     /// Cleans up after a call was unwound by `failure`: a failed assertion, an exception or a resource limit. Undoes
     /// the call's work as a returned error would. Returns the error to send to the client.

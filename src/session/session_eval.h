@@ -87,7 +87,8 @@ class SessionEval final : public EvalContext {
     std::unique_ptr<ObjectNames> names_;
     FiberExecutor* pool_ = nullptr;
     Oid last_sequence_ = kInvalidOid;  // for lastval()
-    std::size_t sequence_calls_ = 1;  // calls certain to follow, including the next
+    // The number of nextval() calls that are certain to follow, including the next one.
+    std::size_t sequence_calls_ = 1;
 };
 
 }  // namespace aerolith

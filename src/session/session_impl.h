@@ -52,7 +52,7 @@ class SessionImpl final : public Session {
     }
 
   private:
-    // session_impl.cpp
+    // Defined in session_impl.cpp:
     /// Updates pg_stat_activity and starts statement_timeout, which runs until the result is destroyed.
     CancelTimer begin_message(std::string_view state, std::string_view query);
     void show_idle();
@@ -65,18 +65,21 @@ class SessionImpl final : public Session {
     Status check_block_not_failed() const;
     /// Like check_block_not_failed(), but allows statements that end the block or roll back to a savepoint.
     Status check_failed_block(const ast::Statement& statement) const;
-    /// Checks for cancellation after a statement's reads and writes, before success is reported. A session that is
-    /// being terminated may have read rows that a snapshot installation was replacing.
+    /// Checks for cancellation after a statement's reads and writes, before success is reported. This matters because
+    /// sessions are terminated when the node installs a Raft snapshot, and the statement may have read rows that were
+    /// being replaced.
     Status check_end();
-    /// Returns whether a statement that is a whole transaction may be retried after `runs` attempts.
+    /// Returns whether a statement that is a whole transaction may be retried after `error`: it is a serialization
+    /// failure, `answer` has sent nothing to the client yet, and the `runs` attempts so far are below the limit.
     bool can_retry_statement(const Error& error, const DelayingClient& answer, int runs);
 
-    // simple_query.cpp
+    // Defined in simple_query.cpp:
     Status run_string(std::string_view sql, CancelTimer& timer, Client& client);
     /// One statement of the query string `sql`.
     struct QueryStringStatement {
         const RawStatement& raw;
-        std::string_view parsed_text;  ///< `sql`, or the earlier text that a cached `raw` is from
+        /// The text from which `raw` was parsed: `sql`, or an earlier query string if `raw` comes from the QueryCache.
+        std::string_view parsed_text;
         std::string_view sql;
         std::optional<QueryCache::Lookup> lookup;
     };
@@ -85,14 +88,15 @@ class SessionImpl final : public Session {
     Status run_counted(QueryStringStatement& part, Client& client);
     Status run_last(QueryStringStatement& part, Client& client);
 
-    // extended_query.cpp
+    // Defined in extended_query.cpp:
     Result<PreparedPtr> prepare_text(std::string_view sql, std::span<const Oid> parameter_types,
                                      bool is_unnamed);
     Result<PortalPtr> make_portal(const PreparedPtr& prepared,
                                   std::span<const ParameterValue> parameters,
                                   std::span<const ValueFormat> result_formats);
     Status decode_parameters(std::span<const ParameterValue> parameters, Portal& portal);
-    /// The next three methods return true if the portal is suspended and may have more rows.
+    /// Like run_counted() and run_any_portal(), runs `portal` and returns true if it is suspended and may have more
+    /// rows.
     Result<bool> run_to_end(Portal& portal, std::uint64_t max_rows, bool ends, Client& client);
     Result<bool> run_counted(Portal& portal, std::uint64_t max_rows, Client& client);
     Result<bool> run_any_portal(Portal& portal, std::uint64_t max_rows, Client& client);
@@ -103,7 +107,8 @@ class SessionImpl final : public Session {
     SessionTransaction& transaction_ = backend_.transaction_state();
     Parser parser_;
     std::int32_t cancel_key_ = 0;
-    std::optional<std::uint64_t> executed_in_;  // count() of the last transaction that ran a portal
+    // The SessionTransaction::count() of the last transaction that ran a portal.
+    std::optional<std::uint64_t> executed_in_;
     PreparedPtr active_statement_;  // statement of the running or just failed Bind or Execute
 };
 

@@ -9,7 +9,8 @@ class Backend;
 /// The session state that is available to the row source of a system view.
 struct SystemViewContext {
     CatalogView& session;
-    /// For views of the session's own objects and of the node.
+    /// The whole session, for views that need more than the catalog: those that show its own objects or the node's
+    /// state.
     Backend& backend;
 };
 

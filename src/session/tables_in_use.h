@@ -18,7 +18,8 @@ class TablesInUse {
         plans_.push_back(context.running);
     }
 
-    /// Marks a table as in use without a plan. Holds must be destroyed in reverse order of creation.
+    /// Marks a table as in use for the lifetime of this object. Hold objects must be destroyed in reverse order of
+    /// creation.
     class Hold {
       public:
         Hold(TablesInUse& tables, Oid table) : tables_(tables) { tables_.held_.push_back(table); }
@@ -53,7 +54,7 @@ class TablesInUse {
 
     /// Marks `table` as in use by the current DDL statement. Returns false if another statement of this session uses
     /// it.
-    /// REQUIRES: a Reshaping scope is active.
+    /// REQUIRES: a DdlScope is active.
     bool take(Oid table) {
         const auto own = held_.begin() + static_cast<std::ptrdiff_t>(own_);
         if (std::find(held_.begin(), own, table) != own) return false;

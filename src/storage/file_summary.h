@@ -7,16 +7,17 @@
 namespace aerolith {
 
 /// A summary of one table (SST) file, recorded when the file was written. Garbage means entries that a compaction can
-/// remove once the GC horizon has passed them: all history entries, and the tombstones in the rows family.
+/// remove once the GC horizon has passed them: all superseded row versions, and the tombstones in the `rows` column
+/// family.
 struct FileSummary {
     struct Index {
         std::uint32_t index = 0;
         std::uint64_t entries = 0;
         std::uint64_t bytes = 0;  ///< this index's share of the file size
         KeySpan keys;
-        std::uint64_t garbage = 0;  ///< number of garbage entries
-        std::uint64_t newest_garbage = 0;  ///< highest timestamp of a garbage entry
-        KeySpan garbage_keys;  ///< valid only if garbage > 0
+        std::uint64_t garbage = 0;  ///< number of superseded row versions and tombstones
+        std::uint64_t newest_garbage = 0;  ///< highest timestamp among the `garbage` entries
+        KeySpan garbage_keys;  ///< key range of the garbage entries; valid only if garbage > 0
     };
 
     std::uint64_t bytes = 0;

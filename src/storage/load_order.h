@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-/// Tracks the last key of each family, to assert the precondition of StoreLoad::put().
+/// Tracks the last key of each column family, to assert that a bulk load (StoreLoad) adds its keys in ascending order.
 class LoadOrder {
   public:
     /// Records `key` and returns whether it is greater than the previous key of `family`.

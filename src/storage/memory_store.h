@@ -15,7 +15,8 @@ using FamilyMaps = std::array<std::map<std::string, std::string, std::less<>>, k
 /// The part of a MemoryStore that survives a simulated crash: its content at the last flush.
 struct MemoryStoreImage {
     FamilyMaps families;
-    std::map<StagingId, FamilyMaps> stagings;  ///< finished, and neither ingested nor discarded
+    /// Staged bulk loads (StoreStaging) that are finished, and neither ingested nor discarded.
+    std::map<StagingId, FamilyMaps> stagings;
     StagingId last_staging = 0;
 };
 

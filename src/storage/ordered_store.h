@@ -46,15 +46,17 @@ class StoreLoad {
 
 using StagingId = std::uint64_t;
 
-/// A load whose entries become part of the store only with OrderedStore::ingest().
+/// A staged load: a bulk load whose files are written first, and become part of the store only when
+/// OrderedStore::ingest() gives them a commit timestamp.
 struct StoreStaging {
     StagingId id = 0;
-    /// Every value must begin with this number (u64 LE), in place of the stamp that ingest() assigns.
+    /// Every value must begin with this number (u64 LE), which stands in for the commit timestamp that
+    /// OrderedStore::ingest() assigns.
     std::uint64_t placeholder = 0;
     std::unique_ptr<StoreLoad> load;
 };
 
-/// Whether the blocks that a read loads are kept in the cache (kKeep) or not (kNoFill).
+/// Whether the blocks that a read loads are kept in the block cache (kKeep) or not (kNoFill).
 enum class Caching : std::uint8_t {
     kKeep,
     kNoFill,
@@ -77,10 +79,10 @@ class StoreIterator {
     virtual std::string_view value() const = 0;
     struct Stamped {
         std::uint64_t stamp;     ///< the first eight bytes of value() (u64 LE); 0 if it is shorter
-        std::string_view value;  ///< as value(), but its first eight bytes are unspecified
+        std::string_view value;  ///< like value(), but the first eight bytes are unspecified
     };
-    /// Returns the value and its timestamp separately, which avoids the copy that value() makes for entries of a staged
-    /// load.
+    /// Returns the value and its leading timestamp separately. This avoids the copy that value() makes in order to fill
+    /// in the timestamp of an entry from a staged bulk load (StoreStaging).
     virtual Stamped stamped_value() const {
         const std::string_view bytes = value();
         return {bytes.size() < sizeof(std::uint64_t) ? 0 : load_little<std::uint64_t>(bytes.data()),
@@ -103,7 +105,8 @@ struct StoreStatistics {
     std::uint64_t memtable_bytes = 0;
     std::uint64_t block_cache_bytes = 0;
     std::uint64_t table_file_bytes = 0;
-    std::uint64_t blob_file_bytes = 0;  ///< large values of the state family
+    /// Size of the blob files, which hold the large values of Family::kState
+    std::uint64_t blob_file_bytes = 0;
 };
 
 struct StoreHooks {
@@ -126,14 +129,14 @@ class OrderedStore {
     /// Starts a bulk load. Concurrent loads must have disjoint keys.
     virtual std::unique_ptr<StoreLoad> new_load() = 0;
 
-    // --- Staged loads, for rows and history
+    // --- Staged loads: bulk loads of the `rows` and `history` families whose timestamp is assigned later
     virtual StoreStaging new_staging() = 0;
-    /// Flushes the store, then adds the entries of a finished staging with the timestamp `stamp`. This is atomic and
-    /// durable, and its duration depends only on the number of files. It is idempotent, also across a crash, as long as
-    /// nothing else has been flushed in between.
+    /// Flushes the store, then adds the entries of the finished staged load `id` (see StoreStaging) with the commit
+    /// timestamp `stamp`. This is atomic and durable, and its duration depends only on the number of files. It is
+    /// idempotent, also across a crash, as long as nothing else has been flushed in between.
     virtual Status ingest(StagingId id, std::uint64_t stamp) = 0;
     virtual void discard_staging(StagingId id) = 0;
-    /// Removes the stagings left by an earlier process. REQUIRES: no staging is in progress.
+    /// Removes the staged loads (StoreStaging) left by an earlier process. REQUIRES: no staged load is in progress.
     virtual void discard_all_stagings() = 0;
 
     /// Reads the value of `key` into `value`. Returns false if the key does not exist.
@@ -167,7 +170,7 @@ class OrderedStore {
     virtual Status drop_files(Family, std::string_view /*lower*/, std::string_view /*upper*/) {
         return {};
     }
-    /// Returns a summary of each file of the family. Reads nothing from disk.
+    /// Returns a summary of each table (SST) file of the column family. Reads nothing from disk.
     virtual Result<std::vector<FileSummary>> summarize_files(Family) {
         return std::vector<FileSummary>();
     }

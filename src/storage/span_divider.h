@@ -24,7 +24,7 @@ class SpanDivider {
     Result<std::vector<std::string>> divide(std::size_t parts);
 
   private:
-    /// Extends from `start` to the start of the next range. All its existing keys are in [low, high].
+    /// A key range that extends from `start` to the start of the next Range. All its existing keys are in [low, high].
     struct Range {
         std::string start, low, high;
         std::uint64_t bytes = 0;

@@ -26,8 +26,8 @@ struct SystemTableDef {
 std::span<const SystemTableDef> system_table_defs();
 /// Returns the system table or view with this OID, or nullptr if there is none.
 const SystemTableDef* find_system_table_def(Oid oid);
-/// Returns the column type that the catalog reports. In information_schema this is a domain over the type of the
-/// values.
+/// Returns the type that the catalog reports for `column`. For a column in information_schema, this is a domain over
+/// the type in which its values are produced.
 Type declared_type(const SystemTableDef& table, const SystemColumnDef& column);
 /// Returns whether a column of a system table is declared NOT NULL. Returns false for an unknown table or column.
 bool is_not_null(Oid table, std::string_view column);

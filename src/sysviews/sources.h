@@ -10,7 +10,7 @@ namespace aerolith {
 class CatalogView;
 
 /// Associates a system table with the function that produces its rows. The tables are defined in facts/tables.def. A
-/// table without a source is empty.
+/// table without a TableSource is empty.
 struct TableSource {
     std::string_view schema, table;
     Status (*produce)(SystemViewContext& context, const VirtualTable::Emit& emit);

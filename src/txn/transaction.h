@@ -31,8 +31,8 @@ struct Snapshot {
     CommandId visible_before = 0;
 };
 
-/// The tables that must be readable at a past timestamp. With kRetainedTables, only tables with a long enough retention
-/// must be; reading any other table then fails with 72000.
+/// Which tables must be readable at a past timestamp. With kRetainedTables, only tables with a long enough history
+/// retention must be; reading any other table then fails with 72000.
 enum class HistoryScope : std::uint8_t { kAllTables, kRetainedTables };
 
 struct TransactionOptions {
@@ -50,8 +50,9 @@ struct CommitOptions {
     bool lends_thread = false;
 };
 
-/// With kInsertNew the caller guarantees that the key has no live row, because latest() showed that under the row lock
-/// or the key is newly generated. Applying the write then needs no read.
+/// Whether Transaction::put() inserts or replaces a row. With kInsertNew the caller guarantees that the key has no live
+/// row, because Transaction::latest() showed that under the row lock or the key is newly generated. Applying the write
+/// then needs no read.
 enum class PutKind : std::uint8_t { kInsertNew, kReplace };
 
 /// The newest version of a key, regardless of any snapshot: either committed or written by this transaction.
@@ -59,8 +60,8 @@ struct LatestVersion {
     enum class Source : std::uint8_t { kNone, kCommitted, kOwn };
     Source source = Source::kNone;
     bool deleted = false;   ///< the newest version is a deletion
-    Timestamp commit;       ///< set for kCommitted
-    CommandId command = 0;  ///< set for kOwn
+    Timestamp commit;  ///< the commit timestamp; set for kCommitted
+    CommandId command = 0;  ///< the command that wrote the version; set for kOwn
     bool exists() const { return source != Source::kNone && !deleted; }
 };
 
@@ -147,11 +148,11 @@ class Transaction {
     /// Returns a cursor over the rows of `span` that are visible in the snapshot, including this transaction's writes.
     Result<std::unique_ptr<ScanCursor>> scan(const Snapshot& snapshot, KeySpan span,
                                              Direction direction = Direction::kForward);
-    /// Returns the first piece of `span` for a columnar scan; see SegmentStore. The piece has no cursor if this
-    /// transaction has written to it or if its rows are on other nodes.
+    /// Returns the leading subrange of `span` for a columnar scan (see SegmentPiece). It has no cursor, and must be
+    /// read with scan(), if this transaction has written to it or if its rows are on other nodes.
     SegmentPiece first_piece(const Snapshot& snapshot, const SegmentRequest& request,
                              const KeySpan& span);
-    /// Reports that `rows` rows of `span` were scanned without column segments, so that segments may be built for it.
+    /// Reports that `rows` rows of `span` were scanned without columnar segments, so that segments may be built for it.
     void missed_segments(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
     /// Splits `span` into consecutive ranges, in key order, with about the same size of committed rows each.
     Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts);
@@ -171,9 +172,11 @@ class Transaction {
     /// lock is also valid for the snapshot's version. REQUIRES: the row is visible in the snapshot.
     Result<bool> keys_kept_since(const Snapshot& snapshot, std::string_view key);
 
-    /// Starts a group of reads whose results the caller may protect with locks. Only has an effect in SERIALIZABLE.
+    /// Starts a group of reads, such as a constraint check, whose results the caller may protect with locks instead of
+    /// SSI validation. End it with end_guarded_reads(). Only has an effect in SERIALIZABLE.
     void begin_guarded_reads();
-    /// Ends the group. If `guarded` is true, locks protect the results, and the reads are not validated at commit.
+    /// Ends the group of reads that begin_guarded_reads() started. If `guarded` is true, locks protect their results,
+    /// and the reads are not validated at commit.
     void end_guarded_reads(bool guarded);
 
     /// Checks a SERIALIZABLE transaction after a statement. Returns 40001 if the commit is already certain to fail;
@@ -215,12 +218,12 @@ class Transaction {
         std::string_view key;
         RowLockMode mode;
     };
-    /// See LockManager::is_remote().
+    /// Returns whether locks may be managed by another node, so that lock_ahead() saves round trips.
     bool locks_are_remote() const;
-    /// Locks a batch of rows before lock_row() is called for each; see LockManager::lock_ahead(). Returns the number of
-    /// rows locked.
+    /// Locks, in one batch, rows for which lock_row() is about to be called. Does not wait: it stops at the first row
+    /// that is unavailable. Returns the number of rows locked.
     std::size_t lock_ahead(std::span<const RowToLock> rows);
-    /// See LockManager::held().
+    /// Returns all locks of the transaction. Fails with 54000 if this node no longer has the complete list.
     Result<std::vector<LockName>> held_locks();
     /// Returns whether the row is locked in any mode. May be false for old locks of a large transaction.
     bool has_locked(std::string_view key) const;
@@ -233,11 +236,11 @@ class Transaction {
         Oid relation;
         RelationLockMode mode;
     };
-    /// Locks the relations in order, blocking on each. The result may be passed as `newest` to a begin_statement() that
-    /// follows immediately.
+    /// Locks the relations in order, blocking on each. Returns the newest commit timestamp at the time when all were
+    /// held, if known. It may be passed as `newest` to a begin_statement() that follows immediately.
     Result<std::optional<Timestamp>> lock_relations(std::span<const RelationToLock> relations);
-    /// Locks any other object, identified by two numbers of the caller's choice. REQUIRES: `lock_class` is
-    /// LockClass::kObject.
+    /// Locks an object other than a row or relation, identified by two numbers of the caller's choice.
+    /// REQUIRES: `lock_class` is LockClass::kObject.
     Result<LockOutcome> lock_object(LockClass lock_class, std::uint32_t high, std::uint64_t low,
                                     RelationLockMode mode, WaitPolicy policy = WaitPolicy::kBlock);
 
@@ -301,11 +304,12 @@ class Transaction {
     /// Spills the writes if they take too much memory.
     Status bound_memory();
     Status spill();
-    /// Must precede every request for row locks.
+    /// Assigns the transaction id and spills row locks that take too much memory. Must precede every request for row
+    /// locks.
     Status before_row_locks();
     Status ensure_writable();
     bool locked_for_update(std::string_view key) const;
-    /// Adds the newest version of a row that was just locked to basis_.
+    /// Records the newest version of a row that was just locked, for the commit checks of byzantine mode (CommitBasis).
     Status note_locked_row(std::string_view key);
     bool publish_oldest_snapshot();
     /// Protects the versions visible at `moment`, and at the snapshots in use, from garbage collection.
@@ -331,7 +335,7 @@ class Transaction {
     bool active_ = true;
     bool has_snapshot_ = false;
     bool snapshot_fixed_ = false;
-    bool reads_retained_ = false;  // reads at a timestamp below the default horizon
+    bool reads_retained_ = false;  // reads at a timestamp below the default GC horizon
     std::optional<Timestamp> serializable_since_;
     std::int64_t start_wall_micros_ = 0;
     WriteMemory::Share memory_;
@@ -343,7 +347,7 @@ class Transaction {
     SavepointId next_savepoint_ = 1;
     std::vector<Timestamp> pinned_;
     std::vector<std::uint32_t> dropped_indexes_;
-    // For the commit
+    // Used by the commit: the transaction being prepared, or the id of the prepared transaction being ended
     const PreparedHold* prepares_ = nullptr;
     std::string ends_prepared_;
 };

@@ -23,8 +23,8 @@ class MvccStore;
 struct TransactionManagerOptions {
     /// Old versions stay readable (AS OF SYSTEM TIME) at least this long.
     std::chrono::milliseconds history_retention{10 * 60 * 1000};
-    /// Temporary disk space for writes that exceed its memory limit. If nullptr, all writes stay in memory. Must
-    /// outlive the manager.
+    /// Temporary disk space for the writes of transactions that exceed their memory limit. If nullptr, all writes stay
+    /// in memory. Must outlive the manager.
     SpillSpace* spill = nullptr;
     /// This node's id, which makes process and transaction ids differ between nodes; 0 in single-node mode.
     std::uint64_t node = 0;
@@ -40,17 +40,18 @@ struct TransactionManagerOptions {
 /// Describes one running transaction, for monitoring.
 struct TransactionInfo {
     std::int32_t process_id;
-    TransactionId transaction_id;  ///< 0: none assigned
+    TransactionId transaction_id;  ///< 0 if no id has been assigned
     std::int64_t start_wall_micros;
     IsolationLevel isolation;
-    Timestamp oldest_snapshot;  ///< 0: none
+    Timestamp oldest_snapshot;  ///< 0 if the transaction has no snapshot
     std::size_t write_bytes;
 };
 
 /// Describes one row of pg_locks.
 struct LockInfo {
     LockClass lock_class;
-    std::uint64_t high, low;  ///< for rows, the index id and the hash of the key
+    /// The locked object; for a row, the index id and the hash of the key.
+    std::uint64_t high, low;
     std::uint8_t mode;        ///< RowLockMode for rows, else RelationLockMode
     bool granted;
     bool fast_path;
@@ -102,8 +103,9 @@ class TransactionManager {
     /// Protects `snapshot` from garbage collection. Returns false if the horizon has already passed it. `oldest` is the
     /// minimum of `snapshot` and the slot's other snapshots.
     bool protect(SessionSlot& slot, Timestamp oldest, Timestamp snapshot);
-    /// Like protect(), for a past timestamp `moment`. It excludes a concurrent advance_horizon(), so it never fails
-    /// because of a tentative horizon. `oldest` is the minimum of `moment` and the slot's other snapshots.
+    /// Like protect(), for a past timestamp `moment`. It never runs concurrently with advance_horizon(), so it cannot
+    /// fail because of a horizon that is only tentative. `oldest` is the minimum of `moment` and the slot's other
+    /// snapshots.
     bool protect_past(SessionSlot& slot, Timestamp oldest, Timestamp moment, HistoryScope reach);
     /// Returns 53100 if the disk has no space for the transaction's commit (commit_admission.cpp).
     Status admit_commit(const Transaction& transaction) const;
@@ -121,7 +123,7 @@ class TransactionManager {
     std::atomic<std::uint64_t> horizon_{0};
     std::mutex sessions_mutex_;
     std::vector<SessionSlot*> sessions_;
-    std::vector<std::uint32_t> held_back_;  // indexes with a horizon of their own
+    std::vector<std::uint32_t> held_back_;  // indexes with a separate GC horizon
 };
 
 }  // namespace aerolith

@@ -43,7 +43,8 @@ struct ValueReference {
     };
     Form form = Form::kChunks;
     Compression compression = Compression::kNone;
-    std::uint64_t number = 0;  ///< unique within the table; part of the keys of the chunks
+    /// Identifies the value within its table, and appears in the keys of its chunks.
+    std::uint64_t number = 0;
     std::uint64_t size = 0;    ///< uncompressed size of the value in bytes
     std::string top = {};      ///< for kDocument, identifies the root chunk
 

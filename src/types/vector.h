@@ -47,8 +47,9 @@ struct VectorView {
 /// Describes numerics that a Vector stores as scaled integers: each value is its integer / 10^scale.
 struct DecimalForm {
     int scale = 0;
-    int bits =
-        0;  ///< Bound on the bit length of all magnitudes, NULL rows included. At most 63 (wide: 127).
+    /// An upper bound on the bit length of every integer's magnitude, including those in NULL rows. At most 63, or 127
+    /// for 128-bit integers.
+    int bits = 0;
 };
 
 /// One column of a batch of rows. A Vector is flat, a single constant, or a selection over another vector's values
@@ -105,11 +106,13 @@ class Vector final {
     /// Makes this numeric vector store `count` rows as scaled integers, and returns the array to fill in. Use it
     /// instead of data(). The numerics' byte encodings are produced lazily by view().
     std::int64_t* make_decimals(std::size_t count, DecimalForm form);
-    /// Returns the form of the 64-bit scaled integers, or nullopt if the vector has none.
+    /// Returns the scale and bit width of the numerics if they are stored as 64-bit scaled integers, and otherwise
+    /// nullopt.
     const std::optional<DecimalForm>& decimal_form() const { return buffer_->decimal_form; }
     /// Returns a view of the scaled integers as std::int64_t. REQUIRES: decimal_form() is set.
     VectorView decimals() const { return view_of(buffer_->decimals.get()); }
-    /// The __int128 counterparts of make_decimals(), decimal_form() and decimals().
+    /// Like make_decimals(), but stores the numerics as 128-bit scaled integers. Read them with wide_form() and
+    /// wide_decimals().
     __int128* make_wide_decimals(std::size_t count, DecimalForm form);
     const std::optional<DecimalForm>& wide_form() const { return buffer_->wide_form; }
     VectorView wide_decimals() const { return view_of(buffer_->wide_decimals.get()); }
@@ -150,7 +153,7 @@ class Vector final {
         std::size_t capacity;
         std::unique_ptr<std::uint64_t[]> nulls;
         bool nulls_in_use = false;
-        // The scaled integers are not yet encoded into `bytes`
+        // True while the scaled integers have not been encoded as numerics into `bytes`.
         std::atomic<bool> needs_encoding{false};
         std::optional<DecimalForm> decimal_form, wide_form;  // at most one is set
         std::size_t dictionary_size = 0, decimal_count = 0;

@@ -36,7 +36,8 @@ class Channel {
     virtual Result<std::optional<Frame>> buffered_frame() = 0;
     /// Returns the type of the message after the current one, if it has already arrived.
     virtual std::optional<char> next_type() = 0;
-    /// With `keep` set, keeps the current message valid across further reads, until keep_frame(false).
+    /// If `keep` is true, the current message stays valid while further messages are read, until keep_frame(false) is
+    /// called.
     virtual void keep_frame(bool keep) = 0;
 
     /// Moves the fiber back to the connection's I/O thread, after a statement that may have moved it to another thread.

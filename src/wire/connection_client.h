@@ -34,7 +34,8 @@ class ConnectionClient final : public Client {
     Status end_copy_out() override;
 
   private:
-    /// The first bytes of a result are sent early, because the rest may take a long time to produce.
+    /// A result's output is first sent at this many bytes, earlier than usual, because the rest may take long to
+    /// produce.
     static constexpr std::size_t kFirstOutput = 8 * 1024;
 
     Status send_when_full();

@@ -23,7 +23,8 @@ struct WireShared {
 
     WireOptions options;
     WireBackend& backend;
-    std::string mock_secret;  ///< derives fake SCRAM verifiers for unknown roles
+    /// Secret from which fake SCRAM verifiers for unknown roles are derived.
+    std::string mock_secret;
     std::atomic<int> connections{0};
     std::atomic<int> sessions{0};  // connections that have logged in
     std::atomic<bool> stopping{false};

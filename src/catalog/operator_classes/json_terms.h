@@ -21,10 +21,12 @@ using JsonPathHash = std::uint64_t;
 inline constexpr JsonPathHash kJsonRoot = 0;
 JsonPathHash json_child_path_hash(JsonPathHash place, std::string_view key);
 
-/// Returns the term of a scalar at `place`. `text` is the value of a number or string.
+/// Returns the inverted-index term of a JSON scalar at the path whose hash is `place`. `text` is the value of a number
+/// or string.
 JsonTerm json_scalar_term(JsonPathHash place, JsonKind kind, std::string_view text);
 JsonTerm json_key_term(std::string_view key);
-/// Returns a query for rows that contain the scalar at `place`, or at any path if `place` is nullopt.
+/// Returns an index query for the rows that contain the scalar at the path whose hash is `place`, or at any path if
+/// `place` is nullopt.
 TermQuery has_json_scalar(std::optional<JsonPathHash> place, JsonKind kind, std::string_view text);
 
 /// Returns the terms that a document must contain to satisfy `@? path`.

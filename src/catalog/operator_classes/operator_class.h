@@ -11,9 +11,9 @@ namespace aerolith {
 struct TermOperator {
     Oid oid = kInvalidOid;
     std::size_t side = 0;  ///< the indexed operand: 0 left, 1 right
-    /// Builds the term query from the bytes of the other operand.
+    /// Builds the index query from the bytes of the operand that is not indexed.
     Result<TermQuery> (*query)(std::string_view operand) = nullptr;
-    /// Identifies an extension's operator, which has no fixed OID.
+    /// For an extension's operator, which has no fixed OID: the OID of the function that implements it.
     Oid function = kInvalidOid;
     /// For an operator that compares with a threshold: the name of the setting that holds it. `query_at` is then used
     /// instead of `query`.
@@ -25,8 +25,8 @@ struct TermOperator {
 /// supports.
 struct OperatorClass {
     std::string_view name;
-    Oid oid = kInvalidOid;  ///< in pg_opclass
-    Oid type = kInvalidOid;  ///< anyarray: all arrays
+    Oid oid = kInvalidOid;  ///< the OID in pg_opclass
+    Oid type = kInvalidOid;  ///< the indexed type; anyarray accepts all arrays
     bool is_default = true;
     /// Appends the terms of a value, given its bytes, to `out`.
     Status (*terms)(std::string_view value, TermList& out) = nullptr;
@@ -43,12 +43,13 @@ Result<const OperatorClass*> operator_class_of(const IndexColumn& column);
 /// Returns the installed extension that provides the operator class of a column of any index, or null if there is none.
 const ExtensionDescriptor* extension_of_class(const IndexColumn& column,
                                               const DatabaseDescriptor& database);
-/// Like operator_class_of(), for an index that is being created in `database`. Also fails with 42704 if the class
-/// belongs to another access method or its extension is not installed.
+/// Returns the operator class of a column of an inverted index that is being created in `database`. Fails like
+/// operator_class_of(), and also with 42704 if the class does not belong to the access method `method` or its extension
+/// is not installed.
 Result<const OperatorClass*> operator_class_in(const DatabaseDescriptor& database,
                                                const IndexColumn& column, std::string_view method);
 
-// Each is defined in a *_ops.cpp file and listed in operator_class.cpp.
+// The built-in operator classes. Each is defined in a *_ops.cpp file and listed in operator_class.cpp.
 extern const OperatorClass kArrayOps, kJsonbOps, kJsonbPathOps, kTextOps, kTsVectorOps;
 
 }  // namespace aerolith

@@ -38,16 +38,18 @@ class TermList {
     char column_ = 0;
 };
 
-/// A Boolean query over terms that every row satisfying some condition must match.
+/// A Boolean query over the terms of an inverted index, derived from a SQL condition. Every row that satisfies the
+/// condition matches the query.
 struct TermQuery {
     enum class Kind : std::uint8_t { kTerm, kPrefix, kAnd, kOr, kAtLeast };
 
     Kind kind = Kind::kAnd;
-    std::string term;  ///< for kTerm; the prefix for kPrefix
-    std::vector<TermQuery> parts;  ///< for kAnd, kOr and kAtLeast
-    /// True if every row that matches the query satisfies the condition, so no recheck is needed.
+    std::string term;  ///< the term for kTerm, or the term prefix for kPrefix
+    std::vector<TermQuery> parts;  ///< the subqueries of kAnd, kOr and kAtLeast
+    /// True if every row that matches this query also satisfies the SQL condition, so no recheck is needed.
     bool is_exact = false;
-    std::size_t minimum = 0;  ///< For kAtLeast: the number of parts that must match, from 1 to all.
+    /// For kAtLeast: how many of the subqueries in `parts` must match, from 1 to all.
+    std::size_t minimum = 0;
 
     static TermQuery all_rows() { return {Kind::kAnd}; }
     static TermQuery no_rows() { return {Kind::kOr, {}, {}, true}; }
@@ -57,9 +59,9 @@ struct TermQuery {
     bool is_all_rows() const { return kind == Kind::kAnd && parts.empty(); }
     bool is_no_rows() const { return kind == Kind::kOr && parts.empty(); }
 
-    /// Combine this query with `other`: require() by AND, allow() by OR. Both simplify away all_rows() and no_rows()
-    /// operands.
+    /// Replaces this query by `*this AND other`, simplifying away all_rows() and no_rows() operands.
     void require(TermQuery other) { join(Kind::kAnd, std::move(other)); }
+    /// Replaces this query by `*this OR other`, simplifying away all_rows() and no_rows() operands.
     void allow(TermQuery other) { join(Kind::kOr, std::move(other)); }
     /// Prefixes every term of the query with the column number.
     void set_column(std::size_t column);

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Returns the prefix of the impact terms of a lexeme; one byte of fts::Impact follows it.
-/// kTsVectorOps adds such a term for each lexeme whose impact is above the minimum.
+/// Returns the prefix of the index terms that record how much `lexeme` can contribute to a row's rank. One byte of
+/// fts::Impact follows the prefix. kTsVectorOps adds such a term for each lexeme whose impact is above the minimum.
 std::string impact_prefix(std::string_view lexeme);
 
 }  // namespace aerolith

@@ -25,13 +25,15 @@ struct Extent {
 
 enum class SpatialFamily : std::uint8_t { kRange, kNetwork, kShape };
 
-/// Returns nullopt if values of the type cannot be keys of a spatial index.
+/// Returns the family (range, network or shape) of `type`, or nullopt if its values cannot be keys of a spatial index.
 std::optional<SpatialFamily> spatial_family(Oid type);
 
-/// Returns the extent of a non-NULL value. `type` must have a SpatialFamily or be the element type of a range.
+/// Returns the bounding interval or box of a non-NULL value. `type` must have a SpatialFamily or be the element type of
+/// a range.
 Extent extent_of(Oid type, Datum value);
 
-/// Returns a lower bound for the two-dimensional x or y values that map to `coordinate`.
+/// Converts a coordinate of a two-dimensional Extent back to geometric units. Returns a lower bound for the x or y
+/// values that map to `coordinate`.
 double plane_position(Coordinate coordinate);
 
 /// The relationship that an operator implies between the extent of an indexed value and the extent of the other
@@ -39,19 +41,20 @@ double plane_position(Coordinate coordinate);
 enum class SpatialTest : std::uint8_t {
     kOverlaps,
     kContains,
-    kWithin,  ///< or equal; an empty value can also pass
+    kWithin,  ///< the value lies within the operand or equals it; an empty value can also pass
     kLeft,    ///< the value starts at or before the end of the operand on the first axis
     kRight,
-    kBelow,  ///< like kLeft, on the second axis
+    kBelow,  ///< the value starts at or before the end of the operand on the second axis
     kAbove,
 };
 
-/// Returns the test for a built-in operator between an indexed value on `side` (0 is left) and an operand, or nullopt
-/// if a spatial index does not support the operator.
+/// Returns the SpatialTest that the built-in operator `name` implies, or nullopt if a spatial index does not support
+/// the operator. The indexed value has the type `indexed` and is on `side` (0 is left); the other operand has the type
+/// `operand`.
 std::optional<SpatialTest> spatial_test(std::string_view name, std::size_t side, Oid indexed,
                                         Oid operand);
 
-/// Describes the values that can pass a test: those whose extent intersects `window`, and empty values if
+/// A search of a spatial index. It selects the values whose extent intersects `window`, and also empty values if
 /// `includes_empty` is set.
 struct SpatialQuery {
     std::optional<Extent> window;

@@ -10,7 +10,8 @@
 /// intersects a window therefore starts at most 2^L before the window.
 namespace aerolith {
 
-/// Stored as `level u8 | position u128`, big-endian.
+/// The index key of a bounding interval or box. `level` is its size class (it is shorter than 2^level on every axis),
+/// and `position` is its low corner, in Z-order for two axes. Stored as `level u8 | position u128`, big-endian.
 struct SpatialKey {
     static constexpr std::size_t kBytes = 17;
     static constexpr std::uint8_t kEmptyLevel = 255;
@@ -19,7 +20,7 @@ struct SpatialKey {
     Coordinate position = 0;
 
     static SpatialKey of(const Extent& extent);
-    /// REQUIRES: `bytes` starts with a key.
+    /// Decodes the key at the start of `bytes`. REQUIRES: `bytes` has at least kBytes bytes.
     static SpatialKey read(std::string_view bytes);
     void append_to(std::string& out) const;
 };
@@ -28,15 +29,15 @@ struct PositionRange {
     Coordinate first, last;  ///< inclusive
 };
 
-/// Returns at most 16 ascending, disjoint ranges that cover the positions of all extents at `level` that can match
-/// `query`.
+/// Returns at most 16 ascending, disjoint ranges of SpatialKey::position that cover all keys of the size class `level`
+/// that can match `query`.
 std::vector<PositionRange> covering_ranges(const SpatialQuery& query, std::uint8_t level);
 
 /// Returns the smallest aligned block of Z-order positions that contains both positions.
 PositionRange common_block(Coordinate one, Coordinate other);
 
-/// Returns a lower bound for the distance from (x, y) to any shape of the level whose position is
-/// in the aligned block.
+/// Returns a lower bound for the distance from (x, y) to any shape whose SpatialKey has this `level` and a position in
+/// `block`, which is an aligned Z-order block (see common_block()).
 double min_distance(double x, double y, std::uint8_t level, const PositionRange& block);
 
 }  // namespace aerolith

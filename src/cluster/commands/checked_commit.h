@@ -9,15 +9,16 @@
 
 namespace aerolith {
 
-/// A table lock of the transaction. No transaction that held one of the modes in `conflicts` (bit n
-/// is mode n) may have committed after `since`. The commit is then recorded as the last holder of
-/// `mode`, with two exceptions for barriers (CommitBasis::barrier): mode 0 records nothing, and a
-/// condition without conflicts records `since` instead of the commit.
+/// A commit condition for one table lock: no transaction that held the table in one of the lock modes in `conflicts`
+/// (bit n is mode n) may have committed after `since`. If the commit succeeds, its timestamp is recorded as that of the
+/// last holder of `mode`.
+/// Two exceptions serve barriers, the empty commits that fence off conflicting transactions (CommitBasis::barrier):
+/// mode 0 records nothing, and a condition without conflicts records `since` instead of the commit timestamp.
 struct TableLockCondition {
     static constexpr std::uint8_t kModes = 8;
 
     std::uint32_t table = 0;
-    std::uint8_t mode = 1;  ///< at most kModes
+    std::uint8_t mode = 1;  ///< the table lock mode; at most kModes
     std::uint16_t conflicts = 0;
     Timestamp since;
 
@@ -37,7 +38,7 @@ struct ReadCondition {
 struct CommitConditions {
     CommitTicket ticket;
     std::vector<TableLockCondition> locks;
-    Timestamp snapshot;  ///< of `reads`
+    Timestamp snapshot;  ///< the snapshot at which the ranges in `reads` were read
     std::vector<ReadCondition> reads;
 
     /// Returns false if a lock mode is out of range or a read range is empty.
@@ -45,10 +46,10 @@ struct CommitConditions {
     void fields(auto& archive) { archive(ticket, locks, snapshot, reads); }
 };
 
-/// A commit in byzantine mode, which takes effect only if every replica finds that its conditions
-/// hold. CommitChecker applies it; it is never nested in another entry.
-///   body = node(u64) number(u64) conditions(u32 size, fields) inner
-/// `inner` is the entry of a WriteTransaction, a Notify or a CommitParts. It is empty if the origin
+/// A commit in byzantine mode, which takes effect only if every replica finds that its conditions hold. CommitChecker
+/// applies it; it is never nested in another entry.
+///   body = origin_node(u64) request_number(u64) conditions(u32 size, fields) inner
+/// `inner` is the log entry of a WriteTransaction, a Notify or a CommitParts. It is empty if the requesting node
 /// abandons the commit.
 struct CheckedCommit {
     static constexpr CommandKind kId = CommandKind::kCheckedCommit;
@@ -59,7 +60,7 @@ struct CheckedCommit {
 
     /// Returns the log entry.
     std::string entry() const;
-    /// Keeps a view into the entry. Returns an error if it is malformed or of another kind.
+    /// Decodes a log entry. The result holds a view into `entry`. Fails if the entry is malformed or of another kind.
     static Result<CheckedCommit> of_entry(std::string_view entry);
 };
 
@@ -71,12 +72,13 @@ inline bool is_checked_commit(std::string_view entry) {
 /// Returns the entry without its OriginatedCommand or CheckedCommit wrapper, if it has one.
 Result<std::string_view> without_origin(std::string_view entry);
 
-/// Hashes everything that the origin decides about a commit: all but its timestamp and the way the
-/// leader cuts its writes into parts. The keys of a transaction differ, so the order of its writes
-/// does not matter and they are hashed as a set.
+/// Hashes a commit as the requesting node sent it, so that this node can detect a leader that altered it. Excludes what
+/// the leader decides: the commit timestamp and the division of the writes into transaction parts (parts.h). The writes
+/// have distinct keys, so their order does not matter and they are hashed as a set.
 class CommitDigest {
   public:
-    /// `transaction`: the entry of a WriteTransaction or a Notify. Its writes are not added.
+    /// Starts a digest. `transaction` is the log entry of a WriteTransaction or a Notify; pass its writes to add()
+    /// separately.
     static Result<CommitDigest> begin(const Origin& origin, const CommitConditions& conditions,
                                       std::string_view transaction);
     /// Adds whole writes, encoded as in a WriteTransaction.

@@ -66,7 +66,7 @@ class ApplyContext {
     /// Returns nullptr if the node stores all rows.
     const Placement* placement() const { return placement_; }
 
-    /// Adds a row write to the batch. Skips user rows that are not placed on this node.
+    /// Adds a row write to the batch. Skips rows of user tables that only other nodes store.
     Status write(WriteEffect effect, std::string_view key, std::string_view row, Timestamp commit) {
         const std::uint32_t index =
             key.size() >= 4 ? load_big<std::uint32_t>(key.data()) : kFirstUserIndexId;
@@ -74,14 +74,16 @@ class ApplyContext {
         if (index >= kFirstUserIndexId && placement_ && !placement_->applies_to(key)) return {};
         return batch_.write(effect, key, row, commit);
     }
-    /// See ApplyBatch::ingest(). REQUIRES: the entry is the only one of its batch.
+    /// Commits a large transaction by ingesting its table files; see ApplyBatch::ingest().
+    /// REQUIRES: the log entry is the only one of its batch.
     Status ingest(const StagedCommit& staged, Timestamp commit) {
         return batch_.ingest(staged, commit);
     }
-    /// Returns nullptr if parts are to be applied write by write.
+    /// Returns the object that turns transaction parts (parts.h) into table files, or nullptr if their writes are to be
+    /// applied one by one.
     PartIngester* ingester() const { return ingester_; }
     void set_ingester(PartIngester& ingester) { ingester_ = &ingester; }
-    /// To be called now and then while a large entry is applied; may be empty.
+    /// Returns the callback to invoke periodically while a large log entry is applied. It may be empty.
     const std::function<void()>& on_progress() const { return on_progress_; }
     /// Returns the keys of the catalog rows written in this batch.
     const std::vector<std::string>& catalog_keys() const { return catalog_keys_; }
@@ -91,8 +93,8 @@ class ApplyContext {
     }
     void erase_state(std::string_view name) { batch_.erase_state(name); }
     void reclaim_erased_states() { batch_.reclaim_erased_states(); }
-    /// Returns a state value as it was before this batch, or `nullopt` if there is none. The view is valid until the
-    /// batch is written.
+    /// Returns the value of a key in the `state` column family as it was before this batch, or `nullopt` if there is
+    /// none. The view is valid until the batch is written.
     Result<std::optional<std::string_view>> read_state(std::string_view name) {
         std::string value;
         if (!TRY(batch_.get_state(name, value))) return std::optional<std::string_view>();
@@ -120,10 +122,10 @@ class ApplyContext {
         return std::exchange(shard_map_, std::nullopt);
     }
     void drop_prefix(std::string_view prefix) { batch_.drop_prefix(prefix); }
-    /// Records a new placement for a key range. REQUIRES: the entry is the last of its batch.
+    /// Records which nodes store a key range from now on. REQUIRES: the log entry is the last of its batch.
     void place(PlacedRange range) { placed_.push_back(std::move(range)); }
     std::vector<PlacedRange> take_placed() { return std::exchange(placed_, {}); }
-    /// Erases the placement of a key prefix whose rows have been dropped permanently.
+    /// Erases the records of which nodes store the keys under `prefix`, whose rows have been dropped permanently.
     void erase_placement(std::string_view prefix) {
         if (!placement_ || placement_->is_everywhere()) return;
         batch_.erase_states(state_names::placed(prefix));
@@ -132,10 +134,11 @@ class ApplyContext {
     /// Returns the newest commit timestamp of all entries up to this one.
     Timestamp newest_commit() const { return std::max(last_commit_, commit_before_); }
     void set_commit_before(Timestamp commit) { commit_before_ = commit; }
-    /// Requests digests of the rows as of this entry. REQUIRES: the entry is the last of its batch.
+    /// Requests checksums of this node's rows as of this log entry, for comparing replicas.
+    /// REQUIRES: the entry is the last of its batch.
     void take_digests() { takes_digests_ = true; }
     bool takes_digests() const { return takes_digests_; }
-    /// Records that the stored digests have changed.
+    /// Records that this batch stores a node's row digests (SetDigests).
     void has_digests() { has_digests_ = true; }
     bool digests_changed() const { return has_digests_; }
     /// Records a commit timestamp, which becomes visible once the batch is written.
@@ -143,12 +146,13 @@ class ApplyContext {
         if (timestamp > last_commit_) last_commit_ = timestamp;
     }
     Timestamp last_commit() const { return last_commit_; }
-    /// Records a closed timestamp and returns the highest one recorded in this batch.
+    /// Records that no later commit may have a timestamp at or below `mark`. Returns the highest such timestamp
+    /// recorded in this batch.
     Timestamp close(Timestamp mark) { return closed_ = std::max(closed_, mark); }
     /// Records that all locks of the node's sessions have been released.
     void drop_locks(std::uint64_t node) { dropped_.push_back(node); }
     const std::vector<std::uint64_t>& dropped_locks() const { return dropped_; }
-    /// Records the entry's origin, which is notified once the batch is visible.
+    /// Records which request produced this log entry, so that its waiter is woken once the batch is visible.
     void originated(const Origin& origin) { origins_.push_back({origin, index_}); }
     const std::vector<AppliedOrigin>& origins() const { return origins_; }
     /// Sets the log index of the entry that is applied next.

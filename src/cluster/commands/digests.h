@@ -7,15 +7,16 @@
 
 namespace aerolith {
 
-/// Makes every node compute digests of its rows as of this entry, following the plan (digests/digest_plan.h). Also
-/// erases earlier rounds that are no longer needed.
-///   body = forgotten(u32) index(u64)* members(u32) node(u64)* the plan
+/// Starts a digest round: every node computes checksums of its rows as of this log entry, so that the replicas can be
+/// compared. `plan` is an encoded DigestPlan (digests/digest_plan.h). Also erases earlier rounds that are no longer
+/// needed.
+///   body = round_count(u32) round_index(u64)* node_count(u32) node(u64)* plan
 struct TakeDigests {
     static constexpr CommandKind kId = CommandKind::kTakeDigests;
 
-    /// Log indexes of the rounds to erase.
+    /// Log indexes of the earlier TakeDigests entries whose plans and digests are to be erased.
     std::vector<std::uint64_t> forgotten;
-    /// The nodes that may have stored digests in those rounds.
+    /// The nodes that may have stored digests for the rounds in `forgotten`.
     std::vector<std::uint64_t> nodes;
     std::string_view plan;
 
@@ -57,8 +58,8 @@ struct TakeDigests {
     }
 };
 
-/// Stores one node's signed digests for the round at log index `index`. Body: index(u64) node(u64), then the encoded
-/// NodeDigests.
+/// Stores one node's signed row digests for the TakeDigests entry at log index `index`. Body: index(u64) node(u64),
+/// then the encoded NodeDigests.
 struct SetDigests {
     static constexpr CommandKind kId = CommandKind::kSetDigests;
 

@@ -11,8 +11,9 @@ namespace aerolith {
 // first appended to the logs of their groups. The transaction then commits through one entry in the system group's log,
 // which references the parts.
 
-/// Identifies a transaction part by its group and log index, and gives the size and digest of its writes.
-///   group(u64) index(u64) bytes(u32) digest(32 bytes) of the writes
+/// Identifies a transaction part (a batch of one transaction's writes) by its Raft group and log index. `bytes` and
+/// `digest` are the size and hash of those writes.
+///   encoding = group(u64) index(u64) bytes(u32) digest(32 bytes)
 struct PartRef {
     std::uint64_t group = 0;
     std::uint64_t index = 0;
@@ -46,48 +47,51 @@ struct StagePart {
     Status apply(ApplyContext& context) const;
 };
 
-/// The key ranges that a transaction's parts in one group write to.
+/// The key ranges that a transaction writes through its transaction parts in one Raft group.
 struct PartKeys {
     std::uint64_t group = 0;
     std::vector<KeySpan> spans;
 };
 
-/// Commits a transaction that has parts. Their writes take effect with the inner entry, at its timestamp. A write that
-/// does not fit into a part continues in the next part of the same group.
-///   body = count(u32; bit 31: with keys, bit 30: with sorted) part* [ keys ] [ sorted(u32) ]
-///          entry of a Notify or a WriteTransaction
+/// Commits a transaction whose writes were logged in advance as transaction parts (StagePart). The writes take effect
+/// with the inner entry, at its timestamp. A write that does not fit into a part continues in the next part of the same
+/// Raft group.
+///   body = count(u32; bit 31: has keys, bit 30: has sorted) PartRef* [ keys ] [ sorted(u32) ] inner
 ///   keys = count(u32) { group(u64) count(u32) { start(u32 size, bytes) end(u32 size, bytes) }* }*
+/// `inner` is the log entry of a Notify or a WriteTransaction.
 struct CommitParts {
     static constexpr CommandKind kId = CommandKind::kCommitParts;
 
     std::vector<PartRef> parts;
-    /// The key ranges for each group with parts; may be empty. They let a node skip the parts of a group if it stores
-    /// none of those rows.
+    /// The key ranges that the transaction writes in each Raft group; may be empty. They let a node skip a group's
+    /// transaction parts if it stores none of those rows.
     std::vector<PartKeys> keys;
     std::string_view inner;
-    /// The number of leading parts that together form complete writes in ascending key order, none of them to the
-    /// catalog. A replica ingests these as table files.
+    /// The number of leading elements of `parts` that together form complete writes in ascending key order, none of
+    /// them to the catalog. A replica ingests these as table files.
     std::uint32_t sorted = 0;
 
     void encode(ByteWriter& writer) const;
     static Result<CommitParts> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;
-    /// Calls `then` with the whole writes of each part from `first` on that the node needs, and
-    /// ApplyContext::write_so_far() after it. XX001 if a part is missing or has another digest.
+    /// For each transaction part that this node needs, starting at position `first` of `parts`, calls `then` with the
+    /// part's complete writes and then ApplyContext::write_so_far(). Fails with XX001 if a part is missing or does not
+    /// match its digest.
     Status for_each_part(ApplyContext& context,
                          const std::function<Status(std::string_view writes)>& then,
                          std::size_t first = 0) const;
 };
 
-/// Announces sorted parts of a transaction that has not committed yet, so that replicas can start on its table
-/// files (PartIngester). Has no effect on the state.
-///   body = 1(u32) first part, is last(u8), count(u32) part* keys
+/// Announces key-ordered transaction parts of a transaction that has not committed yet, so that replicas can start
+/// writing its table files (PartIngester). Does not change the replicated state.
+///   body = count(u32, always 1) first(PartRef) is_last(u8) count(u32) PartRef* keys(as in CommitParts)
 struct PrepareParts {
     static constexpr CommandKind kId = CommandKind::kPrepareParts;
 
-    PartRef first;  ///< the transaction's first part, which identifies it
+    PartRef first;  ///< identifies the transaction by its first transaction part
     std::vector<PartRef> parts;
-    std::vector<PartKeys> keys;  ///< of the parts so far, as in CommitParts
+    /// The key ranges written by the transaction parts announced so far; see CommitParts::keys
+    std::vector<PartKeys> keys;
     bool is_last = false;
 
     void encode(ByteWriter& writer) const;
@@ -96,7 +100,7 @@ struct PrepareParts {
 };
 
 /// Discards transaction parts that will never be committed.
-///   body = count(u32) part*
+///   body = count(u32) PartRef*
 struct DropParts {
     static constexpr CommandKind kId = CommandKind::kDropParts;
 
@@ -112,10 +116,12 @@ struct PendingPart {
     std::uint64_t group = 0, index = 0;
     std::uint64_t epoch = 0, number = 0;
 };
-/// Returns the pending parts of `group` in the store, or of all groups if `group` is 0.
+/// Returns the stored transaction parts of `group` that are neither committed nor dropped, or those of all groups if
+/// `group` is 0.
 Result<std::vector<PendingPart>> pending_parts(MvccStore& store, std::uint64_t group = 0);
 
-/// Returns the writes in the stored body of a part. XX001: they do not have the part's digest.
+/// Returns the writes in `body`, the stored StagePart of a transaction part. Fails with XX001 if they do not match
+/// `part.digest`.
 Result<std::string_view> verified_writes(const PartRef& part, std::string_view body);
 
 /// Returns whether the entry commits a transaction by ingesting table files.
@@ -128,11 +134,11 @@ bool prepares_parts(std::string_view entry);
 
 /// Returns whether the entry is a DropParts.
 bool drops_parts(std::string_view entry);
-/// Returns the parts that a CommitParts or DropParts entry references, looking through an origin wrapper. Returns an
-/// empty list for other entries.
+/// Returns the transaction parts that a CommitParts or DropParts entry references, also if the entry is wrapped with
+/// its Origin. Returns an empty list for other entries.
 Result<std::vector<PartRef>> referenced_parts(std::string_view entry);
-/// Like referenced_parts(), but returns only the parts that a node with this placement needs before it can apply the entry.
-/// `placement` is nullptr if the node stores all rows.
+/// Returns the transaction parts that a node with this placement must have before it can apply the log entry, a subset
+/// of referenced_parts(). `placement` is nullptr if the node stores all rows.
 Result<std::vector<PartRef>> needed_parts(std::string_view entry, const Placement* placement);
 
 }  // namespace aerolith

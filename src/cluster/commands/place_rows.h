@@ -7,7 +7,7 @@ namespace aerolith {
 
 /// Sets which nodes store, or are receiving, the rows of these key ranges. When a range is split, the entry lists all
 /// of its subranges.
-///   body = ranges(u32) { size(u32) range, see encode_range }*
+///   body = count(u32) { range(u32 size, bytes: see encode_range()) }*
 struct PlaceRows {
     static constexpr CommandKind kId = CommandKind::kPlaceRows;
 

@@ -6,8 +6,10 @@
 
 namespace aerolith {
 
-/// Sets the administrative state of a node. Body: node(u64) standing(u8, see encode_admin_state). The state key is never
-/// erased, because a node that installs a snapshot keeps its old value until the snapshot overwrites it.
+/// Sets the administrative state (draining, quarantined) of a node. Body: node(u64) flags(u8, see
+/// encode_admin_state()).
+/// The stored key is never erased, because a node that installs a snapshot keeps its old value until the snapshot
+/// overwrites it.
 struct SetAdminState {
     static constexpr CommandKind kId = CommandKind::kSetAdminState;
 

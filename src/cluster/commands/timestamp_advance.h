@@ -5,7 +5,8 @@
 
 namespace aerolith {
 
-/// Closes a timestamp so that it can be read at: every later commit has a higher timestamp. Body: high_water(u64).
+/// Closes the timestamp `high_water`: every later commit has a higher timestamp, so reads at it are repeatable. Body:
+/// high_water(u64).
 struct TimestampAdvance {
     static constexpr CommandKind kId = CommandKind::kTimestampAdvance;
 

@@ -9,8 +9,8 @@
 namespace aerolith {
 
 /// The effects of one committed transaction.
-///   body = commit timestamp(u64) dropped indexes(u32) index id(u32)* write*
-///   write = effect(u8) [version(u64)] key size(u32) key [row size(u32) row, not for a deletion]
+///   body  = commit_timestamp(u64) dropped_index_count(u32) index_id(u32)* write*
+///   write = effect(u8) [ version(u64) ] key(u32 size, bytes) [ row(u32 size, bytes); absent for a deletion ]
 /// A write has a version if kNamesVersion is set in its effect; see EncodedWrite::replaces.
 struct WriteTransaction {
     static constexpr CommandKind kId = CommandKind::kWriteTransaction;
@@ -40,7 +40,7 @@ struct EncodedWrite {
     /// a CheckedCommit enforces it.
     std::optional<Timestamp> replaces;
     std::string_view key, row;
-    std::string_view bytes;  ///< the whole write
+    std::string_view bytes;  ///< the complete encoding of the write
 };
 
 /// Reads the next write. Returns an error if it is truncated or has an unknown effect.
@@ -65,7 +65,7 @@ Status for_each_write(std::string_view writes, const auto& then) {
     return {};
 }
 
-/// The header of a write whose row may be truncated.
+/// The key and encoded size of a write, which are known even if its row is truncated.
 struct FirstWrite {
     std::string_view key;
     std::size_t bytes = 0;  ///< encoded size of the complete write

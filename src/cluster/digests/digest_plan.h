@@ -25,20 +25,21 @@ struct DigestBucket {
 /// Buckets that cover all keys, in key order. The first bucket starts at "".
 using DigestPlan = std::vector<DigestBucket>;
 
-/// Divides each shard into a limited number of buckets of about `bucket_bytes`. Ranges in `placed`, which only some
-/// nodes store, get buckets of their own.
+/// Divides each shard into a limited number of key ranges (buckets) of about `bucket_bytes`, each of which gets its own
+/// row digest. The ranges in `placed`, which only some nodes store, get separate buckets.
 Result<DigestPlan> plan_digests(const std::vector<Shard>& shards, const PlacedRanges& placed,
                                 MvccStore& store, std::uint64_t bucket_bytes);
 
-/// Whether a bucket's rows are stored on all nodes, on some including this one, or only on others.
+/// Whether the rows of a DigestBucket are stored on all nodes, on some including this one, or only on others.
 enum class BucketPlace { kEverywhere, kHere, kElsewhere };
-/// Returns the BucketPlace of each bucket. `has` returns whether this node has all rows of a placed range.
+/// Returns where the rows of each bucket of `plan` are stored. `placed` lists the key ranges that only some nodes
+/// store, and `has` returns whether this node has all rows of such a range.
 std::vector<BucketPlace> bucket_places(const DigestPlan& plan, const PlacedRanges& placed,
                                        const std::function<bool(const KeySpan&)>& has);
-/// The digest that a node reports for a bucket that it does not store.
+/// The digest that a node reports for a DigestBucket whose rows it does not store.
 inline constexpr Digest kNotHere{};
 
-/// count(u32) { shard(u64) start(u32 size, bytes) }*.
+/// Encodes a plan as count(u32) { shard(u64) start(u32 size, bytes) }*.
 std::string encode_plan(const DigestPlan& plan);
 /// Decodes a plan. Safe for untrusted input.
 Result<DigestPlan> decode_plan(std::string_view bytes);
@@ -49,9 +50,9 @@ std::vector<ShardId> shards_of(const DigestPlan& plan);
 /// checksum for each shard and each bucket of the plan (digest_scan.h). A shard's digest covers only the rows that all
 /// nodes store.
 struct NodeDigests {
-    RaftIndex index = 0;  ///< of the TakeDigests entry
+    RaftIndex index = 0;  ///< log index of the TakeDigests entry
     RaftNode node = 0;
-    Timestamp commit;  ///< the newest commit at `index`
+    Timestamp commit;  ///< the newest commit timestamp as of `index`
     std::uint64_t rows = 0;
     std::vector<Digest> shards;
     std::vector<Digest> buckets;
@@ -59,8 +60,8 @@ struct NodeDigests {
     bool operator==(const NodeDigests&) const = default;
 };
 
-/// index(u64) node(u64) commit(u64) rows(u64) shards(u32) digest(32 bytes)* buckets(u32)
-/// digest(32 bytes)* signature(64 bytes).
+/// Encodes the digests as index(u64) node(u64) commit(u64) rows(u64) shard_count(u32) digest(32 bytes)*
+/// bucket_count(u32) digest(32 bytes)* signature(64 bytes).
 std::string encode_digests(const NodeDigests& digests);
 /// Decodes the digests. Safe for untrusted input; does not verify the signature.
 Result<NodeDigests> decode_digests(std::string_view bytes);

@@ -15,13 +15,15 @@ namespace aerolith {
 /// versions and tombstones have been garbage-collected.
 class DigestScan {
   public:
-    /// Hashes the newest versions. REQUIRES: the walk and `rows` are created while no entry is being applied.
+    /// Creates a scan that hashes the newest row versions.
+    /// REQUIRES: this object and the iterator `rows` are created while no log entry is being applied.
     DigestScan(DigestPlan plan, std::unique_ptr<StoreIterator> rows);
     /// Hashes the rows as of `at`. REQUIRES: `history` was created after `rows`, and the GC horizon is not above `at`.
     DigestScan(DigestPlan plan, std::unique_ptr<StoreIterator> rows,
                std::unique_ptr<StoreIterator> history, Timestamp at);
 
-    /// Sets where each bucket is stored; the default is everywhere. REQUIRES: advance() has not been called.
+    /// Sets which nodes store each bucket of the plan; the default is all nodes. REQUIRES: advance() has not been
+    /// called.
     void set_places(std::vector<BucketPlace> places) {
         DEBUG_ASSERT(!started_);
         places_ = std::move(places);

@@ -21,7 +21,7 @@ struct DigestOptions {
     std::string cluster;
     /// nullptr on a standalone node, which signs nothing.
     std::shared_ptr<const Signatures> signatures;
-    /// Minimum interval between automatic rounds, which are skipped if nothing has changed. 0 disables them.
+    /// Minimum interval between automatic digest rounds, which are skipped if nothing has changed. 0 disables them.
     std::chrono::milliseconds interval{0};
     std::uint64_t bucket_bytes = 1u << 20;
     std::function<Leadership()> leadership;
@@ -29,7 +29,7 @@ struct DigestOptions {
     std::function<std::vector<Shard>()> shards;
     /// Returns the key ranges that only some nodes store, as currently applied.
     std::function<PlacedRanges()> placed = [] { return PlacedRanges(); };
-    /// Returns whether this node has all rows of a placed range as of the timestamp.
+    /// Returns whether this node has all rows, as of the timestamp, of a key range that only some nodes store.
     std::function<bool(const KeySpan&, Timestamp)> serves;
     /// nullptr on a standalone node. Must outlive the service.
     PeerNetwork* network = nullptr;
@@ -40,10 +40,10 @@ struct DigestOptions {
 };
 
 /// Detects diverging replicas. Computes and signs digests of this node's rows for each TakeDigests entry, submits them
-/// to the log through the leader, and compares them with those of the other nodes. Thread-safe.
-///   message = an encoded NodeDigests, for the leader to propose
-///   request = empty: start a round; response = index(u64) of its entry
-///           | any byte: see is_computing(); response = the result(u8)
+/// to the log through the leader, and compares them with those of the other nodes. Thread-safe. Its peer protocol:
+///   one-way message  = an encoded NodeDigests, for the leader to propose
+///   empty request    = starts a digest round; the response is the log index(u64) of its TakeDigests entry
+///   one-byte request = implements is_computing(); the response is the result(u8)
 class DigestService final : public PeerHandler {
   public:
     DigestService(DigestOptions options, MvccStore& store, Runtime& runtime);
@@ -59,22 +59,23 @@ class DigestService final : public PeerHandler {
 
     /// Reports that this node failed to read its own data. Errors other than XX001 are ignored.
     void report_corruption(const Error& damage);
-    /// Requests a round in the background. Has no effect unless this node is the leader.
+    /// Requests a digest round in the background. Has no effect unless this node is the leader.
     void request_round_async() { asked_for_.store(true); }
-    /// Starts a round on all nodes and returns its log index. Fails with 57P03 if there is no leader.
+    /// Makes all nodes compute their row digests, and returns the log index of the TakeDigests entry. Fails with 57P03
+    /// if there is no leader.
     Result<RaftIndex> begin_round(CancelToken& cancel);
     /// Like begin_round(), and waits until this node has reported and either a quorum agrees or all nodes have
     /// reported. Fails as DigestRoundMonitor::check() does.
     Result<RaftIndex> take(CancelToken& cancel);
-    /// Returns whether the node is computing digests or handing them to a leader; false if it does
-    /// not answer.
+    /// Returns whether `node` is computing row digests or submitting them to the leader; false if it does not respond.
     bool is_computing(RaftNode node, CancelToken& cancel);
 
     DigestQuorum jury() const { return options_.jury(); }
     std::vector<BucketPlace> places_of(const DigestPlan& plan, Timestamp at) const;
     RaftNode self() const { return options_.self; }
-    /// Returns the newest agreed round among those that this process has applied since its last snapshot installation,
-    /// or `nullopt`. The row versions of that round still exist unless the GC horizon has passed it.
+    /// Returns the newest digest round on which a quorum agrees, among those that this process has applied since its
+    /// last snapshot installation, or `nullopt`. The row versions of that round still exist unless the GC horizon has
+    /// passed it.
     Result<std::optional<DigestRound>> comparable_round() const;
 
     void received(RaftNode from, std::string_view message) override;
@@ -83,13 +84,13 @@ class DigestService final : public PeerHandler {
     void disconnected(RaftNode) override {}
 
   private:
-    /// Work per step, one step every kEvery. This uses at most a fifth of a core.
+    /// Limits on the rows hashed in one step. With one step every kEvery, hashing uses at most a fifth of a core.
     static constexpr std::size_t kRowsAtOnce = 4096;
     static constexpr std::size_t kBytesAtOnce = 1u << 20;
     static constexpr std::chrono::milliseconds kEvery{50};
     static constexpr std::int64_t kAgainNanos = 1'000'000'000;
 
-    /// Automatic rounds are spaced at least this many times the duration of the last one apart.
+    /// The pause between automatic digest rounds is at least this multiple of the last round's duration.
     static constexpr std::int64_t kRestPerWork = 10;
 
     struct Asked {
@@ -125,7 +126,7 @@ class DigestService final : public PeerHandler {
     mutable std::mutex mutex_;
     std::optional<Asked> next_;  // under mutex_
     std::set<RaftIndex> seen_;   // under mutex_
-    std::string damage_;         // under mutex_; empty if no corruption is known
+    std::string damage_;  // under mutex_; empty if no corruption is known
     std::atomic<bool> changed_{true};
     std::atomic<std::int64_t> planned_at_;
     std::int64_t took_ = 0;  // last round's duration in ns; service thread only

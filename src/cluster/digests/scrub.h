@@ -10,7 +10,8 @@ namespace aerolith {
 
 /// The progress of the running scrub, or the result of the last one.
 struct ScrubProgress {
-    /// kFailed: corruption was found. kIncomplete: the check could not be carried out.
+    /// kFiles, kDigests and kRows are the phases of a running scrub. kFailed means that corruption was found, and
+    /// kIncomplete that the check could not be carried out.
     enum class State : std::uint8_t {
         kNever,
         kFiles,
@@ -25,11 +26,12 @@ struct ScrubProgress {
     std::int64_t started_micros = 0;   ///< wall clock
     std::int64_t finished_micros = 0;  ///< 0 until the scrub ends
     std::uint64_t files = 0, files_checked = 0;
-    std::uint64_t bytes = 0, bytes_checked = 0;  ///< of files
-    RaftIndex index = 0;                         ///< of the digest round compared with
+    std::uint64_t bytes = 0, bytes_checked = 0;  ///< total and verified size of the files
+    RaftIndex index = 0;  ///< log index of the digest round that the rows are compared with
     std::uint64_t buckets = 0, buckets_checked = 0;
     std::uint64_t rows_checked = 0;
-    std::uint64_t differences = 0;  ///< number of differing buckets
+    /// Number of key ranges (DigestBucket) whose digest differs from the quorum's
+    std::uint64_t differences = 0;
     Diagnostic failure;             ///< set for kFailed and kIncomplete
 
     bool runs() const {
@@ -38,7 +40,7 @@ struct ScrubProgress {
 };
 
 struct ScrubOptions {
-    std::chrono::milliseconds interval{0};  ///< 0: only on request
+    std::chrono::milliseconds interval{0};  ///< time between automatic scrubs; 0 disables them
     std::function<void(Severity, const std::string&)> report = [](Severity, const std::string&) {};
 };
 
@@ -66,11 +68,12 @@ class Scrub {
     static constexpr std::size_t kRowsAtOnce = 4096;
     static constexpr std::size_t kBytesAtOnce = 1u << 20;
     static constexpr std::uint64_t kFileBytesPerSecond = 64u << 20;
-    /// Maximum number of digest rounds that a scrub requests when the rows of each are gone before it can read them.
+    /// Maximum number of digest rounds that one scrub requests. It requests another if a round's row versions are
+    /// deleted before it can read them.
     static constexpr unsigned kMaxRounds = 50;
 
-    /// The store as it was when `horizon` and `indexes_dropped_at` were read. The iterators keep
-    /// versions that are collected later.
+    /// A point-in-time view of the store, with its GC horizon and the log index of its last DropIndex. The iterators
+    /// pin the row versions against later garbage collection.
     struct PinnedRows {
         std::unique_ptr<StoreIterator> rows, history;
         Timestamp horizon;
@@ -107,9 +110,9 @@ class Scrub {
     std::vector<StoreFile> files_;
     std::int64_t not_before_ = 0;
     std::optional<DigestRoundMonitor> requested_;
-    std::optional<PinnedRows> pinned_;  // since the requested round began
+    std::optional<PinnedRows> pinned_;  // taken when the requested digest round began
     unsigned rounds_requested_ = 0;
-    Deadline leader_deadline_;  // while requests for a round fail
+    Deadline leader_deadline_;  // when to give up while requests for a digest round keep failing
     std::int64_t begun_at_;
     bool begins_ = false;
     DigestRound round_;

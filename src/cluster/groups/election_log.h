@@ -24,7 +24,7 @@ class ElectionLog {
 
     ReplicaGroups& groups_;
     const Report report_;
-    Leadership first_group_;                        // used by that group's thread
+    Leadership first_group_;  // used only by the system group's thread
     std::map<std::uint64_t, Leadership> reported_;  // by group, as of the last summary
     Deadline next_summary_{0};
 };

@@ -4,10 +4,10 @@
 
 namespace aerolith {
 
-/// Announces each group's leader and members to spares and to nodes that have not joined the group. These receive
-/// neither log entries nor heartbeats, but must be able to route requests to the group. run() is for one thread; hear()
-/// may be called from any.
-//   news = { group(u64) term(u64) members(u32 size, bytes: see encode_configuration) }*
+/// Announces each Raft group's leader and members to the nodes that keep no log of the group: its spares, and nodes
+/// that have not joined it. These nodes receive neither log entries nor heartbeats, but must be able to route requests
+/// to the group. Only one thread may call run(); any thread may call hear().
+// Message: { group(u64) term(u64) configuration(u32 size, bytes: see encode_configuration()) }*
 class LeaderAnnouncer {
   public:
     using Replicas = std::vector<std::shared_ptr<RaftReplica>>;

@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// Reconfigures the groups that this node leads to have the members they need (placement/log_members.h), one change at
-/// a time. Not thread-safe.
+/// Reconfigures the Raft groups that this node leads, one change at a time, so that each group's log goes to the nodes
+/// that need it (placement/log_members.h). Not thread-safe.
 class MemberChanges {
   public:
     /// Returns whether the node may be removed from the group now.
@@ -24,7 +24,8 @@ class MemberChanges {
   private:
     struct Group {
         std::shared_ptr<std::atomic<bool>> is_changing = std::make_shared<std::atomic<bool>>(false);
-        std::map<RaftNode, RaftIndex> unneeded;  ///< node -> index since which it needs no log
+        /// For each node that no longer needs the group's log, the system group's log index since which that holds
+        std::map<RaftNode, RaftIndex> unneeded;
     };
 
     const MayGo may_go_;

@@ -18,13 +18,14 @@ class NodeLiveness {
     /// `life` is an incarnation number that differs after each restart. A node is considered down after `silence`.
     NodeLiveness(std::uint64_t life, RaftMillis silence) : life_(life), silence_(nanos(silence)) {}
 
-    /// Returns this node's heartbeat message: life(u64).
+    /// Returns this node's heartbeat message, which consists of its incarnation number (u64).
     std::string beat() const;
     /// Records a heartbeat from `node`. Returns whether the node has restarted since its previous heartbeat.
     bool beats(RaftNode node, std::string_view beat, std::int64_t now);
     /// Records that a message, or a fragment of one, has arrived from `node`.
     void part(RaftNode node, std::int64_t now);
-    /// Returns when part() was last called for the node, or a time in the distant past if never.
+    /// Returns when a message or message fragment last arrived from the node, or a time in the distant past if none
+    /// has.
     std::int64_t part_at(RaftNode node) const;
     /// Returns the nodes that have timed out since the last call. A long gap between calls means that this node was
     /// stalled, and does not count against the others.

@@ -26,20 +26,21 @@ class PartLogs {
         /// Builds the log entry. Each attempt needs a distinct entry, because an unanswered attempt may still succeed.
         std::function<std::string()> entry;
     };
-    /// Appends the parts and returns their log indexes once they are committed. Fails with 57P03 if `go_on` returns
-    /// false or a group has no leader for too long; some parts may then be in their logs or still get there.
+    /// Appends the transaction parts to their groups' logs, and returns their log indexes once Raft has committed them.
+    /// `go_on` is polled while waiting. Fails with 57P03 if it returns false or a group has no leader for too long;
+    /// some parts may then be in their logs or still get there.
     virtual Result<std::vector<std::uint64_t>> stage(const std::vector<Part>& parts, bool sync,
                                                      const std::function<bool()>& go_on) = 0;
-    /// Asks the group's leader for its pending parts if this node is a spare of the group. Returns an empty list
-    /// otherwise, or if the request fails.
+    /// If this node keeps no log of `group` (it is a spare), asks the group's leader for the transaction parts that are
+    /// neither committed nor dropped. Returns an empty list otherwise, or if the request fails.
     virtual std::vector<PendingPart> remote_pending_parts(std::uint64_t group) = 0;
 };
 
-/// Implements PartLogs by forwarding each part to the leader of its group. Thread-safe.
-///   message  = propose: kind(u8) id(u64) group(u64) sync(u8) entry
-///            | placed: kind(u8) id(u64) index(u64; 0 on failure)
-///   request  = group(u64); asks for the group's pending parts
-///   response = { index(u64) epoch(u64) number(u64) }*
+/// Implements PartLogs by forwarding each transaction part to the leader of its Raft group. Thread-safe.
+///   message  = kPropose(u8) attempt_id(u64) group(u64) sync(u8) entry
+///            | kPlaced(u8) attempt_id(u64) log_index(u64; 0 on failure)
+///   request  = group(u64); asks for the group's pending transaction parts
+///   response = { log_index(u64) epoch(u64) number(u64) }*; see PendingPart
 class PartService final : public PeerHandler, public PartLogs {
   public:
     /// `life` seeds the request ids and must differ after each restart, because responses to requests from before a
@@ -68,8 +69,9 @@ class PartService final : public PeerHandler, public PartLogs {
         Event answered;
         std::uint64_t id = 0;
         Leadership asked;
-        std::atomic<std::uint64_t> index{0};  ///< 0 while pending or after a failure
-        /// In byzantine mode, the expected digest of the stored part.
+        /// The transaction part's log index; 0 while pending or after a failure
+        std::atomic<std::uint64_t> index{0};
+        /// In byzantine mode, the expected digest of the stored transaction part.
         std::optional<Digest> digest;
     };
     using AttemptPtr = std::shared_ptr<Attempt>;
@@ -89,10 +91,11 @@ class PartService final : public PeerHandler, public PartLogs {
     /// Waits for the attempt to succeed, replacing it with a new one whenever it fails.
     Status complete(const Part& part, AttemptPtr& current, bool sync,
                     const std::function<bool()>& go_on);
-    /// Returns whether the part is where the group's leader has reported it. In byzantine mode this
-    /// waits until this node has applied that entry, and deposes a leader that has lied.
+    /// Returns whether the transaction part is at the log index that the group's leader reported. In byzantine mode,
+    /// waits until this node has applied that entry, and stops following the leader if the report was false.
     bool is_staged(std::uint64_t group, const Attempt& attempt, const std::function<bool()>& go_on);
-    /// Sends the part to its group's leader. Returns nullptr if no leader is known or the service has stopped.
+    /// Sends the transaction part to its group's leader. Returns nullptr if no leader is known or the service has
+    /// stopped.
     AttemptPtr attempt(const Part& part, bool sync);
     void give_up(const AttemptPtr& attempt);
     static void settle(State& state, std::uint64_t id, std::uint64_t index);

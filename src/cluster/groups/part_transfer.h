@@ -12,14 +12,16 @@ namespace aerolith {
 // `applied` is an index of the system group's log. In a request it is the minimum that the responder must have applied;
 // in a response it is what the responder had applied after reading the parts.
 
-/// First byte of a request for parts. Snapshot requests use the same channel and start with a lower version number.
+/// First byte of a request for transaction parts. Snapshot requests use the same channel and start with a version
+/// number below this value.
 inline constexpr std::uint8_t kPartsRequestTag = 200;
 
-/// First byte of a request for the system group's entries after an index(u64). The response comes from
-/// RaftReplica::committed_after().
+/// First byte of a request for the system group's committed log entries after a given index(u64). The response comes
+/// from RaftReplica::committed_after().
 inline constexpr std::uint8_t kEntriesRequestTag = 201;
 
-/// Requests the pending parts of `group` with log indexes from `first` to `last`, inclusive.
+/// Requests the uncommitted transaction parts of `group` with log indexes from `first` to `last`, inclusive. The
+/// responder must have applied the system group's log up to `applied`.
 struct PartsRequest {
     std::uint64_t group = 0;
     RaftIndex first = 0, last = 0;
@@ -35,7 +37,7 @@ struct PartsResponse {
         std::string_view body;
     };
     RaftIndex applied = 0;
-    bool more = false;  ///< more parts follow the last one returned
+    bool more = false;  ///< more transaction parts follow those in `parts`
     std::vector<Part> parts;
 
     std::string encode() const;
@@ -48,8 +50,9 @@ using FindEntry = std::function<void(std::uint64_t group, RaftIndex index,
                                      std::function<void(Result<RaftBytes>)> then)>;
 using RespondWithParts = std::function<void(Result<std::string>)>;
 
-/// Responds with the requested parts that are still pending in the store. A request for a single part may also be
-/// served from the log. Fails with 57P03 if this node has not applied enough of either log.
+/// Responds to an encoded PartsRequest with the transaction parts that are still pending in the store. A request for a
+/// single part may also be served from the log. Fails with 57P03 if this node has not applied enough of the log of the
+/// system group or of the requested group.
 void serve_parts(MvccStore& store, const FindEntry& find_entry, std::string_view request,
                  const RespondWithParts& respond);
 

@@ -30,9 +30,9 @@ struct ReplicaGroupsOptions {
     const Placement* placement = nullptr;
     /// Returns whether the node has the only copy of some rows.
     std::function<bool(RaftNode)> has_only_copy = [](RaftNode) { return false; };
-    /// Checks that a node may be sent a snapshot, which erases its placed rows: the log must record that it no longer
-    /// holds any rows that it had up to index `applied`. Fails with 57P03 if that is not recorded yet, and with 55000
-    /// if the node has the only copy of some rows.
+    /// Checks that a node may be sent a snapshot, which erases its copies of the key ranges that only some nodes store.
+    /// The log must first record that the node no longer holds any such rows that it had up to index `applied`. Fails
+    /// with 57P03 if that is not recorded yet, and with 55000 if the node has the only copy of some rows.
     std::function<Status(RaftNode, RaftIndex applied)> may_lose_rows = [](RaftNode, RaftIndex) {
         return Status();
     };
@@ -54,7 +54,7 @@ class ReplicaGroups {
     /// Recovers the replicas of the groups recorded in the store. REQUIRES: called once, before start().
     Status open();
     void start();
-    /// See ReplicaGroupsOptions::has_only_copy.
+    /// Returns whether `node` has the only copy of some rows.
     bool has_only_copy(RaftNode node) const { return options_.has_only_copy(node); }
     /// Stops all replicas. Afterwards nothing is committed or applied, and no group is created.
     void stop();
@@ -84,8 +84,8 @@ class ReplicaGroups {
     /// Returns, by group, the index up to which the log may be deleted. Call after a flush of the store. `log_bytes` is
     /// the number of bytes written to the log since it was opened.
     Result<std::map<std::uint64_t, std::uint64_t>> droppable(std::uint64_t log_bytes);
-    /// Returns the voters of the system group that are members of every group. Any further roles are assigned to them
-    /// automatically.
+    /// Returns the nodes that are voters of the system group and members, in any role, of every other Raft group. Their
+    /// roles in those groups are adjusted automatically.
     std::set<RaftNode> members_of_all() const;
     /// Returns, by group, the applied index that is durable in the store.
     Result<std::map<std::uint64_t, RaftIndex>> durable() const;
@@ -93,7 +93,8 @@ class ReplicaGroups {
   private:
     using Replicas = std::map<std::uint64_t, std::shared_ptr<RaftReplica>>;
 
-    /// The system group has a thread of its own; the other groups share the rest.
+    /// Number of threads (ReplicaStepper) that run the replicas. The system group has its own; the other groups share
+    /// the rest.
     static constexpr std::size_t kSteppers = 3;
 
     std::shared_ptr<RaftReplica> make(std::uint64_t group);

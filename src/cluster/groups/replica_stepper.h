@@ -6,9 +6,9 @@
 
 namespace aerolith {
 
-/// Runs the turns of several replicas on one background service, with group commit across them. Each ready replica runs
-/// until it needs a log write; one append and one sync serve them all; then they continue. Their frames to the same
-/// node are combined into one message.
+/// Runs the event loops of several Raft replicas on one background service, with group commit across them. In each
+/// iteration (a *turn*), every ready replica runs until it needs a log write; one append and one sync serve them all;
+/// then they continue. Their frames to the same node are combined into one message.
 class ReplicaStepper {
   public:
     using Send = RaftReplica::Send;
@@ -16,15 +16,16 @@ class ReplicaStepper {
     ReplicaStepper(std::string name, LogStore& log, Runtime& runtime,
                    std::chrono::microseconds poll, Send send);
 
-    /// Starts running the replica's turns. Thread-safe.
+    /// Starts running the replica's event loop. Thread-safe.
     void add(RaftReplica& replica);
-    /// Removes the replica; none of its turns runs after this returns. Thread-safe, but must not be called from a turn.
+    /// Removes the replica, whose event loop does not run after this returns. Thread-safe, but must not be called from
+    /// the event loop of a replica.
     void remove(RaftReplica& replica);
-    /// Queues a frame for the next message to node `to`. REQUIRES: called from a replica's turn.
+    /// Queues a frame for the next message to node `to`. REQUIRES: called from a replica's event loop.
     void send(RaftNode to, std::uint64_t group, std::string_view frame);
-    /// Returns false if the stepper has been stuck in one turn for five seconds.
+    /// Returns false if the stepper has been stuck in one event loop iteration for five seconds.
     bool is_alive() const { return clock_.monotonic_nanos() - stepped_at_.load() < kHungNanos; }
-    /// Stops the service. No turn runs afterwards.
+    /// Stops the service. No replica's event loop runs afterwards.
     void stop() { service_.reset(); }
 
   private:
@@ -44,7 +45,7 @@ class ReplicaStepper {
     using EntryPtr = std::shared_ptr<Entry>;
 
     void wake(const EntryPtr& entry);
-    /// Runs a nested turn for a replica that is applying a large transaction.
+    /// Runs a nested event loop iteration for a replica that is busy applying a large transaction.
     void take_turn(const EntryPtr& entry);
     bool step();
     std::vector<EntryPtr> take_ready();
@@ -63,7 +64,7 @@ class ReplicaStepper {
     // Under turn_mutex_.
     std::map<std::uint64_t, EntryPtr> entries_;
     std::set<std::tuple<std::int64_t, std::uint64_t, EntryPtr>> timers_;
-    std::vector<EntryPtr> blocked_;  // their log write failed
+    std::vector<EntryPtr> blocked_;  // replicas whose log write failed and must be retried
     std::map<RaftNode, std::string> outbox_;
 
     std::atomic<std::int64_t> stepped_at_;

@@ -55,7 +55,7 @@ class SnapshotInstaller {
     std::mutex mutex_;
     bool wanted_ = false;                     // under mutex_
     std::optional<Job> job_;                  // under mutex_; progress counts chunks
-    std::optional<Status> outcome_;           // of import_; under mutex_
+    std::optional<Status> outcome_;  // the result of import_; under mutex_
     std::shared_ptr<SnapshotImport> import_;  // under mutex_
     std::atomic<bool> suspended_{false};
     // Accessed only on the service's thread.

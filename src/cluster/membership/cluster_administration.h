@@ -17,8 +17,9 @@ class ClusterAdministration {
     Result<bool> transfer_leadership(RaftNode node, CancelToken* cancel) {
         return transfer_leadership(kSystemGroup, node, cancel);
     }
-    /// Like the overload above, for any Raft group. Fails with 22023 if the group does not exist, and with 55000 if the
-    /// node is draining, quarantined or proven faulty.
+    /// Transfers leadership of Raft group `group` to `node`. Returns whether the node became the leader within 5 s.
+    /// Fails with 22023 if the node or the group does not exist, and with 55000 if the node is draining, quarantined or
+    /// proven faulty.
     Result<bool> transfer_leadership(std::uint64_t group, RaftNode node, CancelToken* cancel);
     /// Marks the node as draining until resume_node(): it gives up all leaderships and rejects new clients. Returns
     /// whether it gave them up within 10 s. Fails with 55000 if no other node could lead.
@@ -58,7 +59,7 @@ class ClusterAdministration {
     Status stand(RaftNode node, AdminStateChange change, CancelToken* cancel);
 
     ReplicaGroups& groups_;
-    RaftReplica& replica_;  // of the system group
+    RaftReplica& replica_;  // the system group's replica
     ClusterMembership& membership_;
 };
 

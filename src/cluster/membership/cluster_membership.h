@@ -11,15 +11,19 @@
 
 namespace aerolith {
 
-//   request = kind(u8) { kState: see snapshot_transfer.h
-//                      | kJoin: address(u32 size, bytes) begins empty(u8) labels(u32 size, bytes)
-//                      | kRemove: node(u64) | kHandOver: node(u64)
-//                      | kSetAdminStateRequest: node(u64) change(u8) | kTransferGroupLeadership: group(u64) node(u64)
-//                      | kAdminStates: nothing | kLabel: node(u64) changes(u32 size, bytes)
-//                      | kUpgrade: nothing(u64) | kReplicate: mode(u8)
-//                      | kPersistModeChange: see encode_mode_change() }
-//   answer  = kState: see snapshot_transfer.h | kAdminStates: applied index(u64) { node(u64)
-//             standing(u8) }* | the others: nothing
+// The kind of a membership request between nodes. A request is kind(u8) followed by:
+//   kState                    see snapshot_transfer.h, also for the response
+//   kJoin                     address(u32 size, bytes) begins_empty(u8) labels(u32 size, bytes)
+//   kRemove, kHandOver        node(u64)
+//   kSetAdminStateRequest     node(u64) change(u8)
+//   kTransferGroupLeadership  group(u64) node(u64)
+//   kAdminStates              nothing; response: applied_index(u64) { node(u64) admin_state(u8) }*
+//   kLabel                    node(u64) changes(u32 size, bytes)
+//   kUpgrade                  unused(u64)
+//   kReplicate                replication_mode(u8)
+//   kPersistModeChange        see encode_mode_change()
+//   kMembers                  nothing; response: { node(u64) address(u32 size, bytes) }*
+// All other responses are empty.
 enum class MemberRequest : std::uint8_t {
     kState = 1,
     kJoin = 2,
@@ -32,7 +36,7 @@ enum class MemberRequest : std::uint8_t {
     kUpgrade = 9,
     kReplicate = 10,
     kPersistModeChange = 11,
-    kMembers = 12  ///< returns the id and address of each member, as applied on the node
+    kMembers = 12  ///< requests the id and address of each cluster member known to the receiver
 };
 
 /// Callbacks through which ClusterMembership uses the rest of the server.
@@ -65,7 +69,7 @@ class ClusterMembership final : public PeerHandler {
 
     /// Runs one round of periodic membership work. May block on calls to other nodes.
     void run();
-    /// Returns the members and their addresses, as applied on this node.
+    /// Returns the cluster's nodes and their addresses, according to this node's applied state.
     Result<AddressBook> members() const;
     /// Returns whether `node` is the id of a removed node.
     Result<bool> was_removed(RaftNode node) const;
@@ -83,7 +87,8 @@ class ClusterMembership final : public PeerHandler {
     /// `to` is 0.
     Status request_leadership_transfer(RaftNode leader, RaftNode to, Deadline deadline,
                                        CancelToken* cancel);
-    /// Like the overload above, for any Raft group. Fails with 57P03 if `leader` does not lead the group.
+    /// Asks `leader` to start transferring leadership of Raft group `group` to `to`. Fails with 57P03 if `leader` does
+    /// not lead the group.
     Status request_leadership_transfer(std::uint64_t group, RaftNode leader, RaftNode to,
                                        Deadline deadline, CancelToken* cancel);
     /// Asks `leader` to change a node's administrative state. Fails with 57P03 if it is not the leader, and with 55000
@@ -97,7 +102,7 @@ class ClusterMembership final : public PeerHandler {
     /// Asks `leader` to change a node's labels. Fails with 57P03 if it is not the leader.
     Status request_label_change(RaftNode leader, RaftNode node, const NodeLabels& changes,
                                 Deadline deadline, CancelToken* cancel);
-    /// Returns the labels of every member, as applied on this node.
+    /// Returns the labels of every node of the cluster, according to this node's applied state.
     Result<LabelsOfNodes> labels() const;
     /// Returns the cluster version, as applied on this node; see cluster_version.h.
     Result<std::uint32_t> version() const;
@@ -154,16 +159,18 @@ class ClusterMembership final : public PeerHandler {
     Status replicate(ReplicationMode mode);
     Status change_replication(ReplicationMode mode);
     Status check_all_connected() const;
-    /// Runs on every node: waits until the mode change is applied, then makes it durable.
+    /// Waits until this node has applied the replication mode change, then makes it durable. Runs on every node.
     Status persist_mode_change(const ReplicationModeChange& order);
     std::optional<Replication> next_replication() const;
     void follow_replication();
     Status write_labels(RaftNode node, const NodeLabels& changes);
     Status check_drain(RaftNode node) const;
     std::vector<RaftNode> reachable_voters() const;
-    /// Updates the "joining" job, which lasts until a new node is a voter in all of its groups.
+    /// Updates the progress of the background job of kind "joining", which lasts until a new node is a voter in all of
+    /// its Raft groups.
     void follow_joining(const AddressBook& members);
-    // Used by a node that was offline while a quarantine ended.
+    // The administrative states that a peer has applied as of log index `index`. A node that was offline while a
+    // quarantine ended learns of the end this way.
     struct ReportedAdminStates {
         RaftIndex index = 0;
         NodeAdminStates standings;
@@ -178,22 +185,24 @@ class ClusterMembership final : public PeerHandler {
 
     const NodeConfiguration configuration_;
     ReplicaGroups& groups_;
-    RaftReplica& replica_;  // of the system group
+    RaftReplica& replica_;  // the system group's replica
     MvccStore& store_;
     PeerNetwork& network_;
     const MembershipHost host_;
     std::atomic<std::uint32_t> recorded_version_ = 0;
     std::string reported_;
-    Deadline joining_is_late_;  // never, unless attempts to join fail
+    // When to report that joining is overdue; never, unless attempts to join fail
+    Deadline joining_is_late_;
     std::atomic<bool> admitted_;
     std::optional<Job> joining_;
     AddressBook dialled_;
     AddressBook told_;  // members reported by the configured peers
     AddressBook kept_;
-    // Serializes changes, since each counts the remaining voters
+    // Serializes membership changes, because each must count the voters that would remain.
     std::atomic<bool> deciding_ = false;
     std::int64_t led_at_ = 0;  // when a leader was last known
-    /// Nodes whose quarantine has ended according to peers, in entries that this node has not applied yet.
+    /// Guards ended_: the nodes whose quarantine has ended according to peers, in log entries that this node has not
+    /// applied yet.
     mutable std::mutex ended_mutex_;
     std::set<RaftNode> ended_;  // under ended_mutex_
     RaftIndex ended_at_ = 0;    // under ended_mutex_

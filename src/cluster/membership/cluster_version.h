@@ -23,11 +23,11 @@ std::uint32_t newest_cluster_version();
 /// a rolling upgrade with one binary. Must be called before other threads start.
 void simulate_next_release();
 
-/// Returns 55000 unless this binary supports `version`. `subject` names the data in the message;
-/// `hint` explains how to move it.
+/// Fails with 55000 unless this binary supports the format `version`. `subject` names the versioned data in the error
+/// message, and `hint` becomes the error's hint on how to migrate that data.
 Status check_format_version(std::uint32_t version, std::string_view subject, std::string_view hint);
 
-/// Returns the cluster version that the node has applied. 55000: this binary does not support it.
+/// Returns the cluster version that the node has applied. Fails with 55000 if this binary does not support it.
 Result<std::uint32_t> read_cluster_version(MvccStore& store);
 
 }  // namespace aerolith

@@ -23,7 +23,7 @@ enum class AdminStateChange : std::uint8_t {
     kEndQuarantine = 4
 };
 
-/// Returns `standing` with `change` applied.
+/// Returns the administrative state that results from applying `change` to `standing`.
 NodeAdminState changed(NodeAdminState standing, AdminStateChange change);
 
 /// Administrative states by node. Nodes in the default state are omitted.

@@ -23,7 +23,7 @@ struct NodeConfiguration {
     Replication replication;
     /// The labels with which the node joins the cluster.
     NodeLabels labels;
-    /// Cluster version at which the founder creates the cluster; `nullopt`: the newest it supports.
+    /// The cluster version at which the first node creates the cluster; `nullopt` means the newest that it supports.
     std::optional<std::uint32_t> version;
     bool operator==(const NodeConfiguration&) const = default;
 };
@@ -32,12 +32,13 @@ struct NodeConfiguration {
 ///     cluster demo
 ///     node 1
 ///     founder yes
-///     replication crash           (byzantine 2 crash: after two changes, at first it was crash)
+///     replication crash
 ///     label region=eu
-///     version 20
+///     version 21
 ///     listen 127.0.0.1:7433
 ///     peer 2 127.0.0.1:7434
 ///     peer 3 127.0.0.1:7435
+/// After a mode change, `replication` also has the number of changes and the original mode: "byzantine 2 crash".
 std::string encode_node_configuration(const NodeConfiguration& configuration);
 /// Parses the text of node.conf. Fails with F0000 for an invalid, unknown or missing setting.
 Result<NodeConfiguration> decode_node_configuration(std::string_view text);

@@ -21,7 +21,7 @@ struct ReplicationModeChange {
     bool operator==(const ReplicationModeChange&) const = default;
 };
 
-/// mode(u8) changes(u32) in force(u8)
+/// Encodes the change as mode(u8) changes(u32) in_force(u8).
 void encode_mode_change(ByteWriter& writer, const ReplicationModeChange& order);
 Result<ReplicationModeChange> decode_mode_change(ByteReader& reader);
 /// Returns the latest mode change applied to the store, or `nullopt` if there has been none.

@@ -15,7 +15,8 @@ namespace aerolith {
 struct LogNeeds {
     std::set<RaftNode> nodes;  ///< all members of the cluster
     std::set<RaftNode> able;   ///< nodes eligible for new replicas
-    /// If empty or nullptr, every node stores all rows and receives all logs.
+    /// The key ranges that only some nodes store. If empty or nullptr, every node stores all rows and receives all
+    /// logs.
     std::shared_ptr<const PlacedRanges> ranges;
     std::shared_ptr<const std::vector<Shard>> shards;
 };
@@ -33,10 +34,10 @@ std::set<RaftNode> nodes_with_log(std::uint64_t group, const LogNeeds& needs,
 /// One step in reconfiguring a Raft group.
 struct MemberChange {
     enum class Kind : std::uint8_t {
-        kAdd,       ///< add the node as a spare
-        kPromote,   ///< make it a voter
-        kDemote,    ///< make it a standby, which gets the log but has no vote
-        kRetire,    ///< make it a spare, which gets no log
+        kAdd,  ///< add the node as a spare, which gets no log
+        kPromote,  ///< make the node a voter
+        kDemote,  ///< make the node a standby, which gets the log but has no vote
+        kRetire,  ///< make the node a spare, which gets no log
         kHandOver,  ///< transfer leadership to the node
         kRemove,
     };
@@ -45,9 +46,10 @@ struct MemberChange {
     bool operator==(const MemberChange&) const = default;
 };
 
-/// Returns the next step towards a configuration in which the nodes of `with_log` are voters and all others are spares,
-/// or `nullopt` if there is none now. `self` is the leader. `may_retire` returns whether a node has stored all it needs
-/// from the log. `may_go` returns whether a node that has left the cluster may be removed from the group.
+/// Returns the next step towards a Raft configuration in which the nodes of `with_log` are voters and all others are
+/// spares (members that get no log), or `nullopt` if no step is possible now. `self` is the leader. `may_retire`
+/// returns whether a node has stored all it needs from the log. `may_go` returns whether a node that has left the
+/// cluster may be removed from the group.
 std::optional<MemberChange> next_change(const RaftConfiguration& present, RaftNode self,
                                         const LogNeeds& needs, const std::set<RaftNode>& with_log,
                                         const std::function<bool(RaftNode)>& may_retire,

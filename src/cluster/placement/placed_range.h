@@ -17,11 +17,13 @@ inline constexpr RaftIndex kWhereApplied = UINT64_MAX;
 /// A node that holds a replica of a key range.
 struct RowHolder {
     RaftNode node = 0;
-    bool fills = false;  ///< backfilling: it applies new writes while it copies the existing rows
-    bool leaves = false;  ///< to be removed once enough other nodes have the rows
+    /// The node is backfilling: it applies new writes while it copies the existing rows
+    bool fills = false;
+    bool leaves = false;  ///< this replica is to be removed once enough other nodes have the rows
     /// The oldest snapshot that the node can serve. While `fills` is set, the snapshot that it is copying.
     Timestamp since;
-    RaftIndex applies = 0;  ///< the node applies the system group's entries after this index
+    /// The node applies writes to the range from the system group's log entries after this index
+    RaftIndex applies = 0;
     bool operator==(const RowHolder&) const = default;
 };
 
@@ -30,7 +32,7 @@ struct PlacedRange {
     KeySpan span;
     std::uint32_t replicas = 0;  ///< replication factor; 0: all eligible nodes
     std::vector<RowHolder> holders;
-    NodeLabels labels{};  ///< labels that a holder must have
+    NodeLabels labels{};  ///< labels that a node must have to store the range
 
     const RowHolder* find(RaftNode node) const;
     RowHolder* find(RaftNode node);
@@ -47,8 +49,8 @@ const PlacedRange* range_of(const PlacedRanges& ranges, std::string_view key);
 /// Inserts `range`, replacing the ranges that start within it.
 void put_range(PlacedRanges& ranges, PlacedRange range);
 
-/// start(u32 size, bytes) end(u32 size, bytes) replicas(u32) holders(u32) { node(u64) flags(u8: 1
-/// fills, 2 leaves) since(u64) applies(u64) }* labels(u32 size, bytes).
+/// Encodes the range as start(u32 size, bytes) end(u32 size, bytes) replicas(u32) holder_count(u32) holder* labels(u32
+/// size, bytes). Each RowHolder is node(u64) flags(u8: 1 for `fills`, 2 for `leaves`) since(u64) applies(u64).
 std::string encode_range(const PlacedRange& range);
 Result<PlacedRange> decode_range(std::string_view bytes);
 

@@ -87,8 +87,9 @@ class Placement {
 /// Returns `range` with kWhenApplied replaced by `now` and kWhereApplied by `index`.
 PlacedRange applied_at(PlacedRange range, Timestamp now, RaftIndex index);
 
-/// Deletes the rows of all placed ranges from a newly installed snapshot, since they are the source node's replicas.
-/// Records the applied index, so that this node backfills its own again. Call before completing the installation.
+/// Deletes from a newly installed snapshot the rows of all key ranges that only some nodes store, since they are the
+/// source node's replicas. Records the applied index, so that this node backfills its own replicas again. Call before
+/// completing the installation.
 Status drop_foreign_rows(MvccStore& store);
 
 }  // namespace aerolith

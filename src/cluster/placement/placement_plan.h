@@ -32,7 +32,8 @@ class PlacementPlan {
                              const NodeLabels& labels = {});
     /// Records that `node` has completed the backfill of `span` that started at log index `applies`.
     void filled(RaftNode node, const KeySpan& span, RaftIndex applies);
-    /// Restarts that backfill, because the snapshot it was copying is no longer available.
+    /// Restarts the backfill of `span` on `node` that started at log index `applies`, because the snapshot it was
+    /// copying is no longer available.
     void refill(RaftNode node, const KeySpan& span, RaftIndex applies);
     /// Records that `node` lost its copy of `span` at log index `at`, and starts a backfill.
     void lost(RaftNode node, const KeySpan& span, RaftIndex at);
@@ -54,7 +55,7 @@ class PlacementPlan {
   private:
     struct Site {
         std::string region, zone;
-        std::int64_t load = 0;  // see weight()
+        std::int64_t load = 0;  // the sum of weight() over the node's replicas
     };
     /// The cost of placing a replica on a node, compared lexicographically: the number of other holders in its region,
     /// the number in its zone, and its load.
@@ -63,7 +64,7 @@ class PlacementPlan {
         PlacedRange* range = nullptr;
         RaftNode from = 0, to = 0;
         Cost gain{};
-        std::size_t parts = 0;  // ranges of the same index held by `from`
+        std::size_t parts = 0;  // the number of key ranges of the same index that `from` stores
     };
 
     /// Returns the eligible nodes that have the labels.
@@ -84,8 +85,8 @@ class PlacementPlan {
     void even_out();
     Move best_move();
     Cost cost(const PlacedRange& range, RaftNode node, RaftNode instead_of = 0) const;
-    /// Returns the best node for an additional replica, or to replace `instead_of`; 0 if there is none. `has_all`
-    /// excludes lagging nodes, for rows that were stored on all nodes so far.
+    /// Returns the best node for an additional replica, or to replace `instead_of`; 0 if there is none. Set `has_all`
+    /// for rows that all nodes have stored so far: it excludes lagging nodes, whose copy may be incomplete.
     RaftNode best_candidate(const PlacedRange& range, RaftNode instead_of = 0,
                             bool has_all = false);
 

@@ -82,7 +82,7 @@ class LibraftCore final : public RaftCore {
     mutable raft raft_{};  // libraft's getters are not const
     RaftLog log_;
     RaftIndex commit_ = 0;
-    RaftIndex settled_ = 0;     // committed and reported to libraft
+    RaftIndex settled_ = 0;  // the last index that is committed and reported to libraft
     RaftIndex handed_out_ = 0;  // last index delivered for applying
     // Last commit index sent to each member
     std::map<RaftNode, std::pair<RaftTerm, RaftIndex>> told_commit_;

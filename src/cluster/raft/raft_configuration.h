@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Version(u8) count(u32) { id(u64) role(u8) }*
+/// Encodes the configuration as version(u8) count(u32) { id(u64) role(u8) }*.
 std::string encode_configuration(const RaftConfiguration& configuration);
 /// Decodes a configuration. Fails with XX001 for duplicate members, member id 0 or an unknown role.
 Result<RaftConfiguration> decode_configuration(std::string_view bytes);

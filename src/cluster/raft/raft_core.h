@@ -14,7 +14,8 @@ struct RaftOptions {
     RaftNode self = 0;
     RaftMillis election_timeout = 1000;  ///< randomized up to twice this value
     RaftMillis heartbeat = 100;
-    RaftMillis snapshot_timeout = 30'000;  ///< before a snapshot is resent
+    /// Time after which an unacknowledged snapshot is resent
+    RaftMillis snapshot_timeout = 30'000;
     /// Limit on entries in flight to a follower or to the local disk. Beyond it, proposals return kBusy.
     unsigned max_inflight_entries = 4096;
 };
@@ -39,9 +40,9 @@ struct RaftStatus {
     RaftTerm term = 0;
     RaftNode leader = 0;  ///< 0 if unknown
     RaftIndex commit = 0;
-    RaftIndex first_index = 1;  ///< of the log in memory
+    RaftIndex first_index = 1;  ///< the first index of the in-memory log
     RaftIndex last_index = 0;
-    RaftConfiguration configuration;  ///< the last in the log, committed or not
+    RaftConfiguration configuration;  ///< the latest configuration in the log, committed or not
     /// The term of the entry with `configuration` while it is not known to be committed; otherwise 0.
     RaftTerm uncommitted_configuration = 0;
 };
@@ -68,7 +69,7 @@ struct RaftCommitted {
 /// The actions that the host must take after an event, like etcd's Ready. Writes must be made in the order of the
 /// updates, and within one update in the order of its fields.
 struct [[nodiscard]] RaftUpdate {
-    RaftOutcome outcome = RaftOutcome::kOk;  ///< of the request that caused this update
+    RaftOutcome outcome = RaftOutcome::kOk;  ///< the outcome of the request that caused this update
     RaftIndex proposed = 0;                  ///< index of the first proposed entry
     /// Must be durable before any message of this or a later update is sent.
     std::optional<RaftHardState> hard_state;
@@ -104,11 +105,11 @@ class RaftCore {
     virtual RaftUpdate snapshot_taken(RaftSnapshot snapshot, RaftIndex trailing) = 0;
 
     /// Sends the commit index to up-to-date followers that may not know it yet. Otherwise they learn it with the next
-    /// entries or heartbeat. Call after processing the updates of a turn.
+    /// entries or heartbeat. Call after processing a batch of updates.
     virtual RaftUpdate announce_commit() = 0;
 
-    /// Returns whether this replica is the leader, its whole log is committed, and every member except spares has that
-    /// log and has been sent the commit index.
+    /// Returns whether this replica is the leader, its whole log is committed, and every voter and standby has that log
+    /// and has been sent the commit index.
     virtual bool all_caught_up() const = 0;
     /// Returns the highest index that `member` has acknowledged, or 0 if this replica is not the leader.
     virtual RaftIndex match_index(RaftNode member) const = 0;
@@ -121,10 +122,11 @@ class RaftCore {
     /// Proposes commands. kOk does not mean committed: a command is committed when an entry with its index and term is
     /// delivered, and lost when one with that index and another term is.
     virtual RaftUpdate propose(std::vector<RaftBytes> commands) = 0;
-    /// Adds a member, initially as a spare.
+    /// Adds a node to the Raft group, initially as a spare, which has no vote and receives no log.
     virtual RaftUpdate add_member(RaftNode id) = 0;
-    /// Changes a member's role. A future voter first catches up, which blocks other changes. A future spare must first
-    /// learn that it has lost its vote; until then this returns kNotNow and must be retried.
+    /// Changes a member's role. A future voter first catches up, which blocks other changes. A member that is to stop
+    /// receiving the log (kSpare) must first learn that it has lost its vote; until then this returns kNotNow and must
+    /// be retried.
     virtual RaftUpdate change_role(RaftNode id, RaftRole role) = 0;
     virtual RaftUpdate remove_member(RaftNode id) = 0;
     /// Starts a leadership transfer to `to`, or to the most up-to-date voter if `to` is 0.

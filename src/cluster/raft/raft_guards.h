@@ -63,8 +63,8 @@ class RaftGuards {
     std::optional<RaftIndex> implied_configuration(const AppendEntries& part, const RaftLog& log,
                                                    RaftIndex uncommitted) const;
     /// G11: the candidate's configuration decides who may vote, but libraft refuses to vote if its own, possibly older,
-    /// configuration lists it as a standby or spare. That can block elections forever. Returns whether to treat this
-    /// replica as a voter for a vote request.
+    /// configuration lists it as a non-voter. That can block elections forever. Returns whether to treat this replica
+    /// as a voter for a vote request.
     bool votes_as_voter(const RaftConfiguration& own, RaftNode self) const;
     /// G12: while sending a snapshot, libraft can move a follower's progress back to the snapshot's index, treat the
     /// later entries as in flight, and stop sending. Raises an acknowledged index to the highest one `known` from that

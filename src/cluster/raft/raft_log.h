@@ -36,7 +36,7 @@ class RaftLog {
     RaftIndex first_ = 1;
     std::deque<RaftEntry> entries_;
     RaftSnapshot snapshot_;
-    RaftTerm term_before_ = 0;  // of the entry before first_
+    RaftTerm term_before_ = 0;  // term of the entry before first_
 };
 
 }  // namespace aerolith

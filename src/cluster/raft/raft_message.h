@@ -67,7 +67,8 @@ struct RaftMessage {
     bool operator==(const RaftMessage&) const = default;
 };
 
-/// Version(u8) body(u8) group(u64) from(u64) to(u64) term(u64), then the body's fields in order.
+/// Encodes the message as version(u8) body_type(u8) group(u64) from(u64) to(u64) term(u64), then the body's fields in
+/// order.
 std::string encode_message(const RaftMessage& message);
 /// Decodes and validates a message. Safe for untrusted input: rejects decreasing entry terms, unknown entry kinds,
 /// invalid configurations and indexes that could overflow.

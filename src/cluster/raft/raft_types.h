@@ -19,7 +19,7 @@ using RaftBytes = std::shared_ptr<const std::string>;
 enum class RaftEntryKind : std::uint8_t {
     kCommand = 1,
     kBarrier = 2,  ///< a no-op; a leader commits one to learn the commit index
-    kConfiguration = 3  ///< data: an encoded RaftConfiguration
+    kConfiguration = 3  ///< the entry's data is an encoded RaftConfiguration
 };
 
 struct RaftEntry {

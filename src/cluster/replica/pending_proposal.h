@@ -12,14 +12,15 @@ namespace aerolith {
 /// still be applied after this object is destroyed. Not thread-safe.
 class PendingProposal {
   public:
-    /// Proposes the entry. `options.index` is replaced; see index().
+    /// Proposes the entry. Ignores `options.index`; call index() for the entry's log index.
     PendingProposal(Replica& replica, std::string entry, ProposeOptions options = {});
 
-    /// Waits for the outcome. Returns `nullopt` if it is still unknown two seconds after `cancel`
-    /// was cancelled, when the replica has lacked a quorum for five seconds, or when `go_on`
-    /// returns false. The delay keeps a cancellation from hiding an outcome that is about to come.
+    /// Waits for the outcome. Returns `nullopt` if it is still unknown two seconds after `cancel` was cancelled, when
+    /// the replica has lacked a quorum for five seconds, or when the polled callback `go_on` returns false. The two
+    /// seconds keep a cancellation from hiding an outcome that is about to arrive.
     std::optional<Status> await(CancelToken& cancel, const std::function<bool()>& go_on = {});
-    /// Like await(), but an unknown outcome is the error of `cancel`, or else 08006.
+    /// Like await(), but if the outcome is unknown, fails with the cancellation error if `cancel` has fired, and
+    /// otherwise with 08006.
     Status await_or_fail(CancelToken& cancel, const std::function<bool()>& go_on = {});
 
     bool is_decided() const;

@@ -13,9 +13,9 @@ namespace aerolith {
 /// no election as long as the leader's node is alive.
 enum class RaftQuiesce : std::uint8_t {
     kNone = 0,
-    kProposed = 1,  ///< leader to a follower that is fully caught up
+    kProposed = 1,  ///< the leader proposes quiescing to a follower that is fully caught up
     kAgreed = 2,    ///< the follower's acceptance of kProposed
-    kAwake = 3      ///< active follower to a leader that seems quiesced; the frame has no messages
+    kAwake = 3  ///< an active follower wakes a leader that seems quiesced; the frame has no messages
 };
 
 /// The envelope in which one replica sends Raft messages and related data to another replica of its group.
@@ -28,22 +28,22 @@ struct RaftFrame {
     /// The sender is transferring leadership and has given up its lease, so an election need not wait for it.
     bool released = false;
     std::vector<RaftMessage> messages;
-    /// The highest log index for which the sender knows a certificate.
+    /// The highest log index for which the sender knows a quorum certificate (signing/certificate.h).
     RaftIndex certified = 0;
     /// Signed attestations that authenticate `messages`.
     std::vector<SignedAttestation> statements;
     /// Encoded proofs that nodes are Byzantine; see signing/evidence.h.
     std::vector<std::string> evidence;
     RaftQuiesce rest = RaftQuiesce::kNone;
-    /// An encoded Backing. Used only in byzantine mode.
+    /// The quorum certificates and other proofs for `messages`, as an encoded Backing. Used only in byzantine mode.
     std::string backing;
     /// In byzantine mode: the sender no longer follows the leader of this term. 0: none.
     RaftTerm deposed = 0;
 };
 
-/// Version(u8) sent_at(i64) echo_term(u64) echo(i64) released(u8) count(u32) message(u32 size,
-/// bytes)* certified(u64) count(u32) statement* count(u32)
-/// evidence(u32 size, bytes)* rest(u8) backing(u32 size, bytes) [ deposed(u64) ].
+/// Encodes the frame as version(u8) sent_at(i64) echo_term(u64) echo(i64) released(u8) count(u32) message(u32 size,
+/// bytes)* certified(u64) count(u32) attestation* count(u32) evidence(u32 size, bytes)* quiesce_signal(u8) backing(u32
+/// size, bytes) [ deposed(u64), omitted if 0 ].
 std::string encode_frame(const RaftFrame& frame);
 /// Decodes a frame. Safe for untrusted input: returns an error if it is malformed.
 Result<RaftFrame> decode_frame(std::string_view bytes);

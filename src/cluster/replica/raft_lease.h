@@ -16,9 +16,11 @@ class RaftLease {
         : self_(self), span_(static_cast<std::int64_t>(election_timeout) * 900'000) {}
 
     // --- As a follower
-    /// Records that a frame from the leader of `term` was processed. `released` is the frame's flag.
+    /// Records that a frame from the leader of `term` was processed. `released` is true if that leader has given up its
+    /// lease.
     void heard(RaftNode leader, RaftTerm term, std::int64_t sent_at, bool released);
-    /// Returns the send time to echo in a frame to `member`, or 0 if it is not the known leader of `term`.
+    /// Returns the send time of the leader's last frame, to be echoed to `member` as a lease acknowledgement. Returns 0
+    /// if `member` is not the known leader of `term`.
     std::int64_t echo_to(RaftNode member, RaftTerm term) const;
     /// Returns whether the most recent leader has announced that it gave up its lease.
     bool leader_released() const { return heard_.released; }

@@ -12,7 +12,7 @@ class RaftProposals {
   public:
     void add(RaftIndex index, RaftTerm term, Replica::OnApplied done);
     /// Reports that the entry at `index` was applied. Completes the matching proposal, and fails those that can no
-    /// longer commit after an entry of `term`. `is_rejected` marks a checked commit that had no effect.
+    /// longer commit after an entry of `term`. `is_rejected` marks a CheckedCommit whose conditions did not hold.
     void applied(RaftIndex index, RaftTerm term, bool is_rejected = false);
     /// Fails all proposals up to index `last` with `error`, because their outcome can no longer be learned.
     void give_up(RaftIndex last, const Error& error);
@@ -29,7 +29,7 @@ class RaftProposals {
 
 /// Returns the error, 57P03, of a proposal that can no longer commit because the leader has changed.
 Error lost_proposal();
-/// Returns the error, 40001, of a checked commit that the replicas have rejected.
+/// Returns the error, 40001, for a byzantine-mode commit (CheckedCommit) whose conditions did not hold on the replicas.
 Error rejected_commit();
 
 }  // namespace aerolith

@@ -40,7 +40,7 @@ struct RaftReplicaOptions {
     std::function<void(RaftIndex last)> need_parts;
     /// Called on the replica's thread when a node is proven to be Byzantine.
     std::function<void(const Evidence&)> on_conviction;
-    /// Called on the replica's thread when it deposes a leader, at most once per term.
+    /// Called on the replica's thread when it stops following a leader that it considers faulty, at most once per term.
     std::function<void(std::uint64_t group, const Deposition&)> on_deposition;
     /// Returns when any bytes were last received from a node, in monotonic nanoseconds. This keeps a node that is
     /// sending a large message from being considered dead.
@@ -63,12 +63,12 @@ struct RaftReplicaOptions {
     std::function<RaftIndex()> retain_after = [] { return UINT64_MAX; };
     /// Bytes of entries to retain in memory and on disk for lagging followers.
     std::size_t kept_bytes = 32u << 20;
-    /// A transaction of at least this size is applied incrementally, with Raft turns in between.
+    /// A transaction of at least this many bytes is applied incrementally, and Raft messages are processed in between.
     std::uint64_t large_bytes = kLargeTransaction;
 };
 
 /// One replica of a Raft group: the consensus core, the log and the state machine. It has no thread of its own; a
-/// ReplicaStepper (groups/replica_stepper.h) drives it in turns.
+/// ReplicaStepper (groups/replica_stepper.h) runs its event loop, one iteration of which is called a *turn*.
 class RaftReplica final : public StoredReplica, public LeadershipSource {
   public:
     /// Sends an encoded frame (raft_frame.h) to another replica. May drop it, and must not block.
@@ -81,12 +81,13 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
 
     /// Restores the replica from its log and the store. REQUIRES: called once, before start().
     Status recover(RecoveredLog log);
-    /// Attaches the replica to its stepper. `wake` schedules a turn and must be thread-safe. `take_turn` runs a nested
-    /// turn immediately, within the current one.
+    /// Attaches the replica to its ReplicaStepper. `wake` schedules an iteration of the replica's event loop and must
+    /// be thread-safe. `take_turn` runs a nested iteration immediately, within the current one.
     void start(std::function<void()> wake, std::function<void()> take_turn);
     /// Stops accepting input and stops calling `wake`.
     void detach();
-    /// Fails all pending proposals with 57P01. REQUIRES: no turn is running or will run.
+    /// Fails all pending proposals with 57P01. REQUIRES: the replica's event loop is not running and will not run
+    /// again.
     void stop() override;
 
     // --- A turn is begin_turn(), then a loop of settle(), gather(), a log write and written() until settle() returns
@@ -97,7 +98,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void gather(std::vector<LogRecord>& records) const { storage_.gather(records); }
     void written();
     void end_turn();
-    /// Returns when the next turn is due if no input arrives, in monotonic nanoseconds.
+    /// Returns when the replica's event loop must next run if no input arrives, in monotonic nanoseconds.
     std::int64_t next_turn() const;
     /// Resends a leader's last heartbeats while its thread is busy with a large write or apply, so that followers do
     /// not start an election. Thread-safe.
@@ -115,16 +116,18 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void disconnected(RaftNode node);
     /// Returns whether the group is quiesced.
     bool is_quiesced() const { return quiesced_leader_.load() != 0; }
-    /// Returns whether this replica is a spare: it receives no log and learns the leader from on_leader_announcement().
+    /// Returns whether this replica is a spare: a group member that receives no log and learns the leader from
+    /// on_leader_announcement().
     bool is_spare() const { return is_spare_.load(); }
-    /// Delivers a leader's announcement to a spare. Thread-safe.
+    /// Tells a replica that receives no log (a spare) the group's current leader, term and configuration. Thread-safe.
     void on_leader_announcement(RaftNode leader, RaftTerm term, RaftConfiguration members);
     // --- Snapshot installation. Thread-safe.
     /// Stops applying entries, serving reads and voting until resume().
     void suspend();
     /// Reloads the state from the store and continues.
     void resume();
-    /// Reports that the parts requested through RaftReplicaOptions::need_parts have arrived.
+    /// Reports that the transaction parts up to log index `last`, requested through RaftReplicaOptions::need_parts, are
+    /// in the store.
     void on_parts_fetched(RaftIndex last);
     /// Reports that the entry at index `entry` cannot be applied here. Requests a snapshot that includes it.
     void need_state_with(RaftIndex entry);
@@ -153,16 +156,16 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     }
     /// Like hold(), but gives up after about 100 ms, as during a large apply. The result is then unlocked.
     std::unique_lock<std::mutex> try_hold_briefly();
-    /// Runs `request` in the next turn, then calls `done` on the replica's thread.
+    /// Runs `request` in the next iteration of the replica's event loop, then calls `done` on the replica's thread.
     void request(Request request, std::function<void(RaftOutcome)> done);
     /// Starts a leadership transfer to `to`, or to the most up-to-date voter if `to` is 0.
     void transfer_leadership(RaftNode to, std::function<void(RaftOutcome)> done);
     RaftStatus status() const;
     CertificateStatus certificate() const;
     ReplicationMode replication() const { return options_.signing.replication.mode; }
-    /// Builds a receipt for an applied entry and passes it to `then` on the replica's thread. Fails with 55000 if the
-    /// entry has left the in-memory log or the group is unsigned, and with 57P03 if too few acknowledgements are known
-    /// yet.
+    /// Builds a Receipt, a signed proof that an applied entry is in the log, and passes it to `then` on the replica's
+    /// thread. Fails with 55000 if the entry has left the in-memory log or the group is unsigned, and with 57P03 if too
+    /// few acknowledgements are known yet.
     void receipt(RaftIndex index, std::function<void(Result<Receipt>)> then);
     /// Passes the data of an applied entry to `then` on the replica's thread. Fails with 55000 if the entry is not
     /// applied or has left the in-memory log.
@@ -171,8 +174,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void find_commit(Timestamp commit, std::function<void(Result<RaftIndex>)> then);
     /// Returns the evidence against each node that this replica knows to be Byzantine.
     std::map<RaftNode, Evidence> evidence() const;
-    /// Returns the nodes convicted by evidence in the store, including evidence that this replica has not processed
-    /// yet. Skips evidence whose signers' keys are unknown. Thread-safe.
+    /// Returns the nodes that evidence in the store proves to be Byzantine, including evidence that this replica has
+    /// not processed yet. Skips evidence whose signers' keys are unknown. Thread-safe.
     Result<std::set<RaftNode>> accused() const;
     /// Treats the accused node as Byzantine. Thread-safe.
     /// REQUIRES: the evidence has been verified, possibly in another group.
@@ -182,11 +185,13 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// Stops following the leader of the term and asks the other members to do the same. Does nothing
     /// if that term is over. `reason` is for the server log.
     void depose(RaftTerm term, std::string reason);
-    /// Signs, as the leader of the term, that the entry at the index is the origin's commit.
+    /// Returns a signed attestation, as the leader of `term`, that the log entry at `index` is the commit requested by
+    /// `origin`.
     SignedAttestation attest_commit(RaftTerm term, RaftIndex index, const Origin& origin) const;
-    /// Convicts the signer if a log that it has signed contradicts the attestation.
+    /// Checks a leader's attest_commit() result against the log that the same leader has signed, and treats that leader
+    /// as Byzantine if they contradict each other.
     void dispute_commit(const SignedAttestation& attestation);
-    /// Returns an index at or above every entry whose certificate this member has confirmed.
+    /// Returns an upper bound on the log indexes whose quorum certificate this replica has stored and confirmed.
     RaftIndex certified_index() const { return certified_index_.load(); }
     AppliedPosition applied_position() const;
     /// `listener` runs on the replica's thread whenever applied_position() may have changed.
@@ -201,7 +206,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// Returns whether the replica started without any state: it is new to the group, or has lost its data.
     bool began_empty() const { return began_empty_; }
 
-    /// Schedules a turn, for example because the result of `ready` may have changed. Thread-safe.
+    /// Wakes the replica's event loop, for example because the result of RaftReplicaOptions::ready may have changed.
+    /// Thread-safe.
     void look_again();
     /// Sends the commit index to the followers without delay. Call before sending them a message that depends on a
     /// recent commit. Thread-safe.
@@ -256,15 +262,15 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
         std::vector<Proposal> proposals;
         std::vector<std::pair<RaftNode, RaftFrame>> frames;
         std::vector<std::function<void()>> requests;
-        /// Each follower's latest frame that needs no immediate turn; see can_wait().
+        /// Each follower's latest frame whose processing may be deferred; see can_wait().
         std::map<RaftNode, RaftFrame> late;
     };
 
     /// How long a replica that is busy with a large write or apply is still considered alive.
     static constexpr std::int64_t kBusyNanos = 5'000'000'000;
     static constexpr std::int64_t kGossipAgainNanos = 1'000'000'000;
-    /// Maximum delay before followers learn of a quiet commit. kAloneNanos applies instead if no other node has waited
-    /// for a commit within kInterestNanos.
+    /// Maximum delay before followers learn of a commit proposed with ProposeOptions::quiet. kAloneNanos applies
+    /// instead if no other node has waited for a commit within kInterestNanos.
     static constexpr std::int64_t kQuietNanos = 10'000'000;
     static constexpr std::int64_t kAloneNanos = 50'000'000;
     static constexpr std::int64_t kInterestNanos = 1'000'000'000;
@@ -280,8 +286,9 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// Limit on the log retained for offline nodes that have the only copy of some rows.
     static constexpr std::size_t kMaxKeptBytes = std::size_t{1} << 30;
     static constexpr std::size_t kApplyBytes = 1u << 20;
-    static constexpr std::size_t kLookAhead = 16;             // entries
-    static constexpr std::size_t kProposalBytes = 16u << 20;  // per call to the core
+    static constexpr std::size_t kLookAhead = 16;  // counted in log entries
+    // Limit per call to RaftCore::propose()
+    static constexpr std::size_t kProposalBytes = 16u << 20;
 
     Status apply_standalone_log(const RaftPersisted& persisted);
     Status found(RaftPersisted& persisted);
@@ -304,8 +311,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
         bool operator==(const AnnouncedLeader&) const = default;
     };
 
-    /// Fills `status` from the leader's announcement if this replica is a spare. Returns whether it is a spare or not
-    /// yet a member.
+    /// If this replica receives no log (it is a spare), fills `status` from the leader's announcement. Returns whether
+    /// the replica is a spare or not yet a member of the group.
     bool apply_leader_announcement(RaftStatus& status) const;
     void begin_install(RaftSnapshot snapshot);
     void ask_for_state();
@@ -375,7 +382,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     bool is_from_deposed(const RaftMessage& message) const;
     void complain();
     void dispute_timestamp(const CommitDecision& decision);
-    /// Returns the entries, in ascending order, with a segment of the term that covers them.
+    /// Returns evidence that the leader of `term` signed the log entries at `indexes`, which are in ascending order:
+    /// the entries and a kSegment attestation that covers them. Returns `nullopt` if this replica cannot provide that.
     std::optional<Evidence> evidence_of_entries(RaftTerm term,
                                                 const std::vector<RaftIndex>& indexes) const;
 
@@ -437,7 +445,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     RaftProposals proposals_;
     std::deque<Proposal> waiting_;
     std::map<RaftNode, std::vector<RaftMessage>> outbox_;
-    std::map<RaftNode, RaftMessage> unbacked_;  // snapshots that cannot be proven yet
+    // InstallSnapshot messages that wait for a proof (byzantine mode)
+    std::map<RaftNode, RaftMessage> unbacked_;
     bool failed_ = false;
     bool write_first_ = false;                             // write before sending the outbox
     std::vector<std::pair<RaftIndex, RaftTerm>> written_;  // last entry of each pending append
@@ -464,7 +473,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::set<RaftNode> quiesce_agreed_;               // followers that agreed to quiesce
     std::pair<RaftNode, RaftTerm> quiesce_proposed_;  // the leader that proposed quiescing
     std::optional<RaftSnapshot> installing_;
-    std::vector<RaftEntry> missed_;  // follow the applied index; see take_missed()
+    // Log entries after the applied index, collected by take_missed()
+    std::vector<RaftEntry> missed_;
     RaftIndex delivered_ = 0;        // last committed index delivered by the core
     RaftIndex compacted_to_ = 0;
     std::int64_t forget_from_ = 0;  // monotonic nanoseconds
@@ -474,7 +484,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::int64_t gossip_at_ = 0;
     std::int64_t gossip_again_at_ = 0;
     RaftTerm deposed_term_ = 0;
-    RaftNode banned_ = 0;            // the leader of that term
+    RaftNode banned_ = 0;  // the leader of deposed_term_
     std::int64_t banned_until_ = 0;  // monotonic nanoseconds
     std::int64_t complain_at_ = 0;
 

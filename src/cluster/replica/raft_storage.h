@@ -12,9 +12,10 @@ namespace aerolith {
 /// The records of one Raft group, as recovered from the node's shared log.
 struct RecoveredLog {
     RaftPersisted persisted;  ///< hard state and entries
-    /// The start of the entries' hash chain; `nullopt` if the log has no anchor.
+    /// The position and hash from which the entries' hash chain starts; `nullopt` if the log has no such record.
     std::optional<ChainAnchor> anchor;
-    std::string certificates;  ///< as passed to RaftStorage::put(); may be empty
+    /// The encoded quorum certificates passed to RaftStorage::put(); may be empty
+    std::string certificates;
 };
 
 /// Reads the shared log once and returns the records of every group, by group id.
@@ -27,7 +28,8 @@ class RaftStorage {
     RaftStorage(std::uint64_t group, LogStore& log) : group_(group), log_(log) {}
 
     // The put methods buffer records, which later become durable together.
-    /// Buffers the hard state. The anchor and certificates share its record, because the log always retains it.
+    /// Buffers the term and vote. The start of the hash chain (`anchor`) and the encoded quorum certificates go into
+    /// the same record, because log truncation always retains that record.
     void put(const RaftHardState& state, const ChainAnchor& anchor, std::string_view certificates);
     void put(RaftAppend append);
     /// Buffers a record that discards all entries and restarts the log after the snapshot at `anchor`.

@@ -41,7 +41,8 @@ class Replica {
     virtual Timestamp visible() const = 0;
     /// Calls `then` once visible() has reached `timestamp`: immediately, or later on a log thread.
     virtual void when_visible(Timestamp timestamp, std::function<void()> then) = 0;
-    /// Returns whether this replica is still writing table files for the transaction with that first part.
+    /// Returns whether this replica is still writing table files for the large transaction whose first transaction part
+    /// is `first`.
     virtual bool is_preparing(const PartRef& /*first*/) { return false; }
     /// Sets the registry to notify when an entry with an origin (OriginatedCommand) becomes visible.
     /// REQUIRES: the replica has not been started.

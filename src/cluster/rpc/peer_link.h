@@ -24,7 +24,8 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     void start();
     void stop();
 
-    /// This and the following public methods are thread-safe; see PeerNetwork for their contracts.
+    /// Returns whether the peer is connected. Thread-safe, like send(), call() and give_up(); see PeerNetwork for their
+    /// contracts.
     bool connected() const;
     /// Returns the newest cluster version that the connected peer's binary supports.
     std::uint32_t version() const { return version_.load(); }

@@ -21,7 +21,7 @@ enum class PeerService : std::uint8_t {
     kParts = 6,  ///< transaction parts sent to the leaders of their groups
     kDigests = 7,  ///< row digests sent to the leader
     kRows = 8,  ///< access to rows that only some nodes store
-    kReadQuorum = 9  ///< byzantine mode: how far the members' logs are certified
+    kReadQuorum = 9  ///< byzantine mode: asks up to which index a node's log has a quorum certificate
 };
 
 /// The reason why a node rejects a peer. Sent between nodes: never change or reuse a value.

@@ -90,12 +90,12 @@ struct PeerShared {
     std::map<RaftNode, std::shared_ptr<PeerCounters>> counters;  // under counters_mutex
     mutable std::mutex refusals_mutex;
     PeerRefusals refusals;                 // under refusals_mutex
-    std::set<RaftNode> refusals_reported;  // io thread
+    std::set<RaftNode> refusals_reported;  // accessed only on the I/O thread
     std::shared_ptr<TlsContext> tls;
     std::array<PeerHandler*, 16> handlers{};
     std::unique_ptr<char[]> scratch;
-    std::size_t running_requests = 0;  // io thread
-    // I/O thread; after stop(), called once no request is running
+    std::size_t running_requests = 0;  // accessed only on the I/O thread
+    // Called on the I/O thread once the network is stopping and no request is running any more.
     std::function<void()> requests_done;
     IoExecutor io;  // declared last: its pending tasks use the other members
 };

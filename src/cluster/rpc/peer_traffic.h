@@ -9,7 +9,7 @@ namespace aerolith {
 struct PeerTraffic {
     std::uint64_t frames_sent = 0, bytes_sent = 0;
     std::uint64_t frames_received = 0, bytes_received = 0;
-    std::uint64_t round_trip_micros = 0;  ///< of the last ping; 0 if there was none
+    std::uint64_t round_trip_micros = 0;  ///< round-trip time of the last ping; 0 if there was none
 };
 
 /// The live counters behind PeerTraffic. Updated by the network's threads and readable from any thread.

@@ -75,7 +75,7 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Keeper {
     boost::asio::ip::tcp::acceptor acceptor_;
     std::uint16_t port_ = 0;
     bool started_ = false;
-    bool stopping_ = false;  // io thread
+    bool stopping_ = false;  // accessed only on the I/O thread
 
     mutable std::shared_mutex links_mutex_;
     Links links_;

@@ -7,7 +7,7 @@ namespace aerolith {
 /// A request to start a shard at `key`, and how to choose the shard's Raft group.
 struct ShardStart {
     enum class Group : std::uint8_t {
-        kNew = 0,   ///< a dedicated group, unless the shard already exists
+        kNew = 0,  ///< a dedicated Raft group; an existing shard keeps its group
         kOwn = 1,   ///< a dedicated group, even for an existing shard that shares one
         kLike = 2,  ///< the group of the shard that contains the key `like`
         kSame = 3,  ///< the group of the shard being split; only marks the end of a range
@@ -27,7 +27,8 @@ struct ShardStart {
 Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
                                         std::span<const ShardStart> starts,
                                         bool is_automatic = false);
-/// Like place_shards(), with a dedicated group for each new shard. Existing boundaries are ignored.
+/// Returns `shards` split at `boundaries`, with a dedicated Raft group for each new shard. Ignores boundaries that
+/// already exist. Fails like place_shards().
 Result<std::vector<Shard>> split_shards(std::vector<Shard> shards,
                                         std::span<const std::string_view> boundaries);
 

@@ -19,8 +19,8 @@ std::vector<std::string> inner_boundaries(const std::vector<Shard>& shards,
 std::vector<std::string> colocated_boundaries(const std::vector<Shard>& shards,
                                               std::string_view key);
 
-/// Returns the positions of the ranges to merge into their predecessors so that `count` ranges remain. Greedily merges
-/// the adjacent pair with the lowest total weight.
+/// Given the weight of each of a run of adjacent key ranges, returns the positions of those to merge into their
+/// predecessors so that `count` ranges remain. Greedily merges the adjacent pair with the lowest total weight.
 std::vector<std::size_t> choose_merges(std::vector<std::uint64_t> weights, std::size_t count);
 
 /// Returns the map without the shards of a dropped index. The index's key range goes to the system group, or to a

@@ -10,28 +10,36 @@ namespace aerolith {
 
 /// What an attestation asserts. Sent between nodes and stored in proofs: never change a value.
 enum class AttestationKind : std::uint8_t {
-    kSegment = 1,    ///< by a leader: in this term, the log up to `index` has this head
-    kAck = 2,        ///< by a member: it has durably stored the log up to `index` with this head
-    kVote = 3,       ///< by a voter: it votes for `candidate`, and its log ends at `index`
-    kCertAck = 4,    ///< by a member: it has durably stored a certificate for `index` and `head`
-    kCommitted = 5,  ///< by a leader: the entry at `index` is the commit identified by `about`
+    /// Signed by a leader: in this term, the log up to `index` has the chain hash `head`
+    kSegment = 1,
+    /// Signed by a replica: it has durably stored the log up to `index`, with chain hash `head`
+    kAck = 2,
+    kVote = 3,  ///< signed by a voter: it votes for `candidate`, and its log ends at `index`
+    /// Signed by a replica: it has durably stored a quorum certificate for `index` and `head`
+    kCertAck = 4,
+    /// Signed by a leader: the entry at `index` is the commit identified by `about`
+    kCommitted = 5,
 };
 
-/// An attestation: a claim by a group member about its log in one term, for which its signature makes it accountable.
-/// `head` commits to all entries up to `index`, including the configurations.
+/// A statement by a Raft group member about its log in one term, for which its signature makes it accountable. `head`
+/// is the hash chain value (hash_chain.h) over all entries up to `index`, including the configurations.
 struct Attestation {
     AttestationKind kind = AttestationKind::kSegment;
     RaftNode signer = 0;
     RaftTerm term = 0;
     RaftIndex index = 0;
     Digest head{};
-    Digest configuration{};  ///< kAck, kCertAck: hash of the configuration at `index`
-    /// kAck: hash of the leader's segment at `index`, or zeros. kCommitted: see name_of_commit().
+    /// For kAck and kCertAck: the hash of the Raft configuration at `index`
+    Digest configuration{};
+    /// For kAck: the hash of the leader's kSegment attestation at `index`, or zeros. For kCommitted: the result of
+    /// name_of_commit().
     Digest about{};
-    RaftNode candidate = 0;         ///< kVote
-    RaftTerm certified_term = 0;    ///< kVote: term of the voter's highest certificate
-    RaftIndex certified_index = 0;  ///< kVote: index of that certificate
-    Digest certified_head{};        ///< kVote: head of that certificate
+    RaftNode candidate = 0;  ///< for kVote: the node that the signer votes for
+    RaftTerm certified_term = 0;  ///< for kVote: the term of the voter's highest quorum certificate
+    /// For kVote: the log index of the voter's highest quorum certificate
+    RaftIndex certified_index = 0;
+    /// For kVote: the chain hash in the voter's highest quorum certificate
+    Digest certified_head{};
     bool operator==(const Attestation&) const = default;
 };
 

@@ -12,14 +12,17 @@ namespace aerolith {
 /// Orders quorum certificates: by term, then by index.
 using CertificateRank = std::pair<RaftTerm, RaftIndex>;
 
-/// A quorum certificate: proof that a quorum has the log up to `index`. It consists of attestations of one term and
-/// kind. They may refer to longer logs, to whose heads `links` lead from `head`.
+/// A quorum certificate: proof that a quorum has the log up to `index`, whose chain hash is `head`. It consists of
+/// signed attestations of one term and kind. An attestation may cover a longer log; `links` then extend the hash chain
+/// from `head` to the hash that it signs.
 struct Certificate {
-    RaftTerm term = 0;  ///< of the attestations and of the entry at `index`; 0 if empty
+    /// The term of the attestations and of the entry at `index`; 0 for an empty certificate
+    RaftTerm term = 0;
     RaftIndex index = 0;
     Digest head{};
     std::vector<SignedAttestation> statements;
-    std::vector<ChainLink> links;  ///< follow `index`; their heads are not encoded
+    /// The hash chain links of the entries after `index`; ChainLink::head is not encoded
+    std::vector<ChainLink> links;
 
     CertificateRank rank() const { return {term, index}; }
 };
@@ -33,7 +36,7 @@ struct AttestationVerifier {
     /// Returns how many voters of `members` have a valid attestation of this kind in the certificate.
     std::size_t count_signers(const Certificate& certificate, AttestationKind kind,
                               const RaftConfiguration& members) const;
-    /// Returns whether those signers form a quorum of `members`.
+    /// Returns whether a quorum of `members` has a valid attestation of this kind in the certificate.
     bool certifies(const Certificate& certificate, AttestationKind kind,
                    const RaftConfiguration& members) const;
 };
@@ -46,18 +49,20 @@ struct NewTerm {
     std::vector<SignedAttestation> votes;
     Certificate base;
 };
-/// Returns whether a quorum of `members` voted for the leader without having a certificate above the base. Does not
-/// verify the base; the caller must do so with the configuration at its index.
+/// Returns whether a quorum of `members` voted for `new_term.leader`, none of them with a certificate that ranks above
+/// `new_term.base`. Does not verify that base certificate; the caller must do so with the configuration at its index.
 bool is_elected(const AttestationVerifier& judge, const NewTerm& new_term,
                 const RaftConfiguration& members);
 
 /// The proofs that accompany a RaftFrame in byzantine mode.
 struct Backing {
-    CertificateRank highest;  ///< of the sender's best certificate; unsigned, so only a hint
+    /// The rank of the sender's highest certificate; not signed, so only a hint
+    CertificateRank highest;
     std::vector<Certificate> certificates;
     std::optional<NewTerm> new_term;
-    std::optional<Certificate> snapshot;  ///< confirmations of the snapshot in the frame
-    std::string snapshot_members;         ///< the encoded configuration for verifying them
+    /// Proof that a quorum has confirmed the log up to the snapshot sent in the frame
+    std::optional<Certificate> snapshot;
+    std::string snapshot_members;  ///< the encoded Raft configuration for verifying `snapshot`
     /// The chain head at the prev_index of each AppendEntries in the frame. Index and term alone do not identify an
     /// entry of a Byzantine leader.
     std::vector<std::pair<RaftIndex, Digest>> previous;

@@ -15,19 +15,21 @@ struct Evidence {
     static constexpr std::size_t kMaxEntryBytes = 256u << 10;
 
     SignedAttestation first, second;
-    /// For two segments of different length: the chain head that the longer one implies at the shorter one's index.
-    /// `links` lead from there to the longer one's head.
+    /// Used if `first` and `second` are kSegment attestations of logs of different length: the chain hash that the
+    /// longer log has at the shorter one's last index. `links` extend the chain from there to the longer log's signed
+    /// hash.
     Digest implied{};
     std::vector<ChainLink> links;
-    /// Set if the fault is in the content of the log. Then `second` is a segment, `links` lead to it from `implied`,
-    /// and these are the data of entries among those links, starting with the first link. A single entry contradicts
-    /// the kCommitted attestation `first`; two entries have timestamps that do not increase.
+    /// The data of the offending log entries, if the fault is in the content of the log. Then `second` is a kSegment
+    /// attestation, `links` extend the hash chain from `implied` to its hash, and these entries are among those links,
+    /// starting with the first link. A single entry contradicts the kCommitted attestation `first`; two entries have
+    /// commit timestamps that do not increase.
     std::vector<std::string> entries{};
 
     RaftNode accused() const { return first.statement.signer; }
 };
 
-/// Returns Statement::about for the kCommitted attestation of a commit.
+/// Returns the hash that identifies a commit request, used as Attestation::about in a kCommitted attestation.
 Digest name_of_commit(const Origin& origin);
 
 /// Returns a description of the misbehaviour, or `nullopt` if the evidence shows none. Does not check signatures.

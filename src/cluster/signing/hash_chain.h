@@ -16,16 +16,17 @@ struct ChainLink {
     Digest head{};  ///< chain hash up to and including the entry
 };
 
-/// head(i) = H(head(i-1), i, term, kind, H(data)).
+/// Returns the chain hash at `index`, H(head, index, term, kind, content). `head` is the chain hash at the previous
+/// index, and `content` is the hash of the entry's data.
 Digest extend_chain(const Digest& head, RaftIndex index, RaftTerm term, RaftEntryKind kind,
                     const Digest& content);
 
-/// The hash chain over a group's log. The head at an index commits to every entry up to it, including all configuration
-/// changes. Covers the same range as the in-memory log. Not thread-safe.
+/// The hash chain over a Raft group's log. The *head* at an index is a hash that covers every entry up to it, including
+/// all configuration changes. Spans the same indexes as the in-memory log. Not thread-safe.
 class HashChain {
   public:
-    /// Returns the initial head of a group's chain. `index` precedes the first entry; it is not 0 if the founder had a
-    /// log before.
+    /// Returns the initial hash of a group's chain. `index` precedes the first entry; it is not 0 if the cluster's
+    /// first node had a log from running standalone.
     static Digest genesis(const Digest& context, RaftIndex index);
 
     /// Clears the chain and restarts it after `index`, with the given term and head.
@@ -39,7 +40,7 @@ class HashChain {
 
     RaftIndex base_index() const { return base_index_; }
     RaftIndex last_index() const { return base_index_ + links_.size(); }
-    /// Returns the head at an index from base_index() to last_index(); otherwise nullptr.
+    /// Returns the chain hash at an index from base_index() to last_index(); otherwise nullptr.
     const Digest* head_at(RaftIndex index) const;
     /// Returns the term at an index from base_index() to last_index(); otherwise 0.
     RaftTerm term_at(RaftIndex index) const;

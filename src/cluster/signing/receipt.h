@@ -16,13 +16,13 @@ struct Receipt {
     std::uint64_t group = 0;
     Replication replication;  ///< the mode at the time of signing
     RaftIndex index = 0;
-    ChainLink entry;   ///< its head is omitted and recomputed
+    ChainLink entry;  ///< the proven entry; its ChainLink::head is not stored but recomputed
     std::string data;  ///< the entry's data; empty if omitted
     Digest previous_head{};
     std::vector<ChainLink> links;  ///< the links after the entry
     RaftConfiguration members;
     std::vector<SignedAttestation> acknowledgements;
-    std::map<RaftNode, std::string> certificates;  ///< PEM
+    std::map<RaftNode, std::string> certificates;  ///< each signer's X.509 certificate, as PEM
     std::optional<RowProof> row;                   ///< set if the receipt is for one row
 };
 

@@ -17,8 +17,8 @@ struct RowProof {
     std::string key;
     /// The group whose transaction parts contain the row; 0 if the row is in the entry itself.
     std::uint64_t group = 0;
-    /// The concatenated parts of that group, from the transaction's first up to the row, because a part may start in
-    /// the middle of a write. The entry has their hashes.
+    /// The concatenated transaction parts of `group`, from the transaction's first part up to the row, because a part
+    /// may start in the middle of a write. The transaction's log entry has their hashes.
     std::string writes;
 };
 
@@ -30,8 +30,8 @@ struct RowWrite {
     std::string row;
 };
 
-/// Returns the write to `proof.key` by the entry's transaction. Fails if there is none or the parts do not match the
-/// entry. Safe for untrusted input.
+/// Returns the write to `proof.key` by the transaction in the log entry. Fails if there is none, or if `proof.writes`
+/// does not match the hashes in the entry. Safe for untrusted input.
 Result<RowWrite> proven_write(std::string_view entry, const RowProof& proof);
 /// Returns the commit timestamp of the entry's transaction, or `nullopt` if the entry is not a transaction.
 std::optional<Timestamp> commit_of(std::string_view entry);

@@ -25,7 +25,7 @@ struct ChainAnchor {
     Digest head{};
 };
 
-/// The index up to which a replica knows its log to be certified, and the nodes that signed it.
+/// The index up to which a replica has a quorum certificate for its log, and the nodes that signed that certificate.
 struct CertificateStatus {
     RaftIndex index = 0;
     RaftTerm term = 0;
@@ -36,7 +36,7 @@ struct CertificateStatus {
 };
 
 /// Adds signatures to Raft. It sits between a replica's RaftCore and the network: outgoing messages get signed
-/// attestations (Statement), and incoming messages reach the core only if their attestations are valid. See
+/// attestations (attestation.h), and incoming messages reach the core only if their attestations are valid. See
 /// docs/internals/signing.md.
 ///
 /// A leader signs a *segment* for the entries it sends, a follower an *acknowledgement* of its durable entries, and a
@@ -52,7 +52,8 @@ class SigningGate {
     SigningGate(SigningOptions options, std::uint64_t group, RaftNode self);
 
     // --- Tracking the local log
-    /// Restarts the hash chain with `entries` after `anchor`. The log up to `applied` counts as certified.
+    /// Restarts the hash chain with `entries`, which follow `anchor`. `members` is the Raft configuration from log
+    /// index `members_index`. The log up to `applied` is treated as having a quorum certificate.
     void begin(const ChainAnchor& anchor, const RaftConfiguration& members, RaftIndex members_index,
                std::span<const RaftEntry> entries, const ChainAnchor& applied);
     void set_term(RaftTerm term, bool leads);
@@ -63,7 +64,8 @@ class SigningGate {
     Status restore(std::string_view certificates);
     /// Returns the encoded certificates to persist with the term and vote; empty if there are none.
     std::string certificates_to_store();
-    /// Returns the index up to which this replica can prove to a new member that the log is confirmed.
+    /// Returns the index up to which this replica can prove to a new group member that a quorum has confirmed the log
+    /// (the second phase of byzantine mode).
     RaftIndex provable() const { return confirmation_.index; }
     /// Returns whether the highest certificate still has to be passed to certificates_to_store().
     bool wants_stored() const { return wants_stored_; }
@@ -81,10 +83,11 @@ class SigningGate {
     void take(const std::vector<SignedAttestation>& statements);
     /// Records that `member` claims to know a certificate up to `index`.
     void certified_at(RaftNode member, RaftIndex index) { told_[member] = index; }
-    /// Processes the encoded Backing of a frame. `bytes` may be empty.
+    /// Processes the quorum certificates and other proofs of a frame, an encoded Backing. `bytes` may be empty.
     void take_backing(RaftNode from, std::string_view bytes);
-    /// Returns whether the core may receive the message; false if its proof is invalid or it is held back. Lowers its
-    /// commit index to the certified index. REQUIRES: all appends of the core have been passed to appended().
+    /// Returns whether the Raft core may receive the message; false if its proof is invalid or it is held back. Caps
+    /// the message's commit index at the highest index with a quorum certificate.
+    /// REQUIRES: all appends of the core have been passed to appended().
     bool admit(RaftMessage& message);
     /// Returns the held-back messages that may now be passed to the core.
     std::vector<RaftMessage> released() { return std::exchange(released_, {}); }
@@ -108,27 +111,33 @@ class SigningGate {
     /// Appends to `statements` the signed attestations to send with the message.
     void accompany(const RaftMessage& message, std::vector<SignedAttestation>& statements) const;
 
-    /// Returns the encoded Backing for a frame with these messages, if any. Empty except in byzantine mode.
+    /// Returns the proofs (an encoded Backing) to send to node `to` with these messages. The result is empty if none
+    /// are needed, and always outside of byzantine mode.
     std::string backing(RaftNode to, std::span<const RaftMessage> messages);
-    /// Returns whether `member` needs a certificate or confirmation that no message has carried yet.
+    /// Returns whether `member` needs a quorum certificate, or a confirmation of one, that no message has carried yet.
     bool has_news_for(RaftNode member) const;
-    /// Appends this replica's confirmation, for its leader.
+    /// Appends this replica's signed confirmation that it has stored a quorum certificate (kCertAck), to send to its
+    /// leader.
     void add_confirmation(std::vector<SignedAttestation>& statements);
-    /// Returns false for a snapshot whose confirmation cannot be proven yet.
+    /// Returns false for an InstallSnapshot message while this replica cannot prove that a quorum has confirmed the log
+    /// up to the snapshot.
     bool may_send(const RaftMessage& message) const;
 
     /// Returns the highest index that may be applied; UINT64_MAX in an unsigned group.
     RaftIndex certified() const;
-    /// Returns the end of the highest certificate, which no quorum may have confirmed yet.
+    /// Returns the last log index covered by the highest quorum certificate, even if no quorum has confirmed that
+    /// certificate yet.
     RaftIndex highest_certified() const { return std::max(certified_, confirmed_); }
-    /// Returns evidence in which both attestations are a segment of `term` that ends at or after `last`, with the links
-    /// from index `first` to its end. Returns `nullopt` if this replica has no such segment.
+    /// Returns a proof that the leader of `term` signed the log entries from `first` to `last`. Both attestations in
+    /// the result are a kSegment attestation that ends at or after `last`, and the links run from `first` to its end.
+    /// Returns `nullopt` if this replica has no such attestation.
     std::optional<Evidence> signed_range(RaftTerm term, RaftIndex first, RaftIndex last) const;
     /// Returns recent attestations to gossip, so that other replicas can detect equivocation.
     std::vector<SignedAttestation> recent_attestations() const;
-    /// Verifies the evidence and, if it is valid, convicts the accused node.
+    /// Verifies the evidence and, if it is valid, marks the accused node as Byzantine and ignores its messages.
     void accuse(Evidence evidence);
-    /// Convicts the accused node. REQUIRES: the evidence has been verified.
+    /// Marks the accused node as Byzantine and ignores its messages from now on. REQUIRES: the evidence has been
+    /// verified.
     void convict(Evidence evidence);
     /// Returns the nodes proven to be Byzantine, whose messages are ignored.
     const std::map<RaftNode, Evidence>& convicted() const { return convicted_; }
@@ -172,7 +181,7 @@ class SigningGate {
     bool wants_own() const;
     bool wants_confirmation() const;
     bool may_acknowledge(RaftIndex index) const;
-    /// Returns the highest acknowledged index that may be reported to the core.
+    /// Returns the highest index up to which followers' acknowledgements may be passed to the Raft core.
     RaftIndex shown_limit() const;
     void release_results();
     bool hold_result(RaftMessage& message, AppendEntriesResult& result);
@@ -199,7 +208,8 @@ class SigningGate {
         return false;
     }
     void take_segment(const SignedAttestation& segment);
-    /// Convicts a leader whose segment contradicts a longer chain that it has also signed.
+    /// Marks a leader as Byzantine if `segment`, its attestation of a log prefix, contradicts a longer log that it has
+    /// also signed.
     void compare_with_chain(const SignedAttestation& segment);
     void note(const SignedAttestation& statement);
     void compare_with_votes(
@@ -227,11 +237,11 @@ class SigningGate {
     HashChain chain_;
     std::map<RaftIndex, RaftConfiguration> members_;  // by log index; never empty
     RaftTerm term_ = 0;
-    bool leads_ = false;  // in term_
+    bool leads_ = false;  // whether this replica is the leader in term_
     RaftIndex durable_ = 0;
     RaftIndex certified_ = 0;
-    RaftIndex confirmed_ = 0;  // byzantine mode
-    ChainAnchor applied_;      // as passed to begin()
+    RaftIndex confirmed_ = 0;  // byzantine mode: a quorum has confirmed the log up to here
+    ChainAnchor applied_;  // the applied position passed to begin()
     /// Links of received entries that are being verified and are not in chain_ yet.
     RaftIndex judged_from_ = 0;
     std::vector<ChainLink> judged_;
@@ -248,30 +258,33 @@ class SigningGate {
     std::uint64_t refused_ = 0;
 
     // Byzantine mode.
-    Certificate certificate_;  // the highest that matches the local log
+    Certificate certificate_;  // the highest quorum certificate that matches the local log
     bool wants_stored_ = false;
     bool is_storing_ = false;
     AttestationQuorum certacks_;
     std::optional<SignedAttestation> own_certack_;
     std::map<RaftTerm, RaftIndex> starts_;   // first index of each term
     std::map<RaftNode, Certificate> heard_;  // higher certificates that do not match the local log
-    /// By sender: the confirmations for an expected snapshot, and the encoded configuration for verifying them.
+    /// By sender: the proof that a quorum has confirmed an expected snapshot, and the encoded Raft configuration for
+    /// verifying that proof.
     std::map<RaftNode, std::pair<Certificate, std::string>> snapshots_;
     std::map<RaftNode, CertificateRank> highest_;
     std::optional<NewTerm> new_term_;  // received from a claimed leader; unverified
-    ChainAnchor accepted_;             // base of the verified NewTerm
-    Certificate base_;                 // base of this replica's own NewTerm
+    // The position of NewTerm::base in the current leader's verified election proof
+    ChainAnchor accepted_;
+    Certificate base_;  // NewTerm::base of this replica's own election proof
     RaftNode leader_ = 0;
     std::vector<RaftMessage> released_;
     std::map<RaftNode, RaftMessage> held_votes_;
     std::map<RaftNode, RaftMessage> held_results_;
-    std::map<RaftNode, RaftIndex> shown_;       // index last released to the core
+    // For each follower, the acknowledged index last passed to the Raft core
+    std::map<RaftNode, RaftIndex> shown_;
     std::map<RaftNode, CertificateRank> sent_;  // highest certificate sent to each member
     RaftIndex certack_sent_ = 0;
     Certificate confirmation_;              // quorum of confirmations for the last confirmed index
     std::map<RaftIndex, Digest> previous_;  // Backing::previous of the current frame
     RaftIndex matched_ = 0;                 // the log matches the leader's up to here
-    RaftTerm matched_in_ = 0;               // the term of that leader
+    RaftTerm matched_in_ = 0;  // the term of the leader that matched_ refers to
     std::vector<RaftMessage> forerunners_;
     std::vector<RaftMessage> replies_;
     bool is_replacing_ = false;

@@ -13,16 +13,16 @@ namespace aerolith {
 /// The position up to which a Raft group's log has been applied. Written atomically with each applied batch, under the
 /// key state_names::applied(group).
 struct AppliedState {
-    RaftIndex index = 0;  ///< of the last applied entry
+    RaftIndex index = 0;  ///< log index of the last applied entry
     Timestamp commit;  ///< the newest applied commit timestamp
-    RaftTerm term = 1;  ///< of the entry at `index`
+    RaftTerm term = 1;  ///< term of the entry at `index`
     RaftIndex configuration_index = 0;
     RaftConfiguration configuration;  ///< empty if the group is not replicated
     Digest head{};  ///< hash chain head at `index`, if the group is signed
 };
 
-/// index(u64) commit(u64) [ term(u64) configuration index(u64) configuration(u32 size, bytes)
-/// head(u32 size, bytes) ].
+/// Encodes the state as index(u64) commit(u64) [ term(u64) configuration_index(u64) configuration(u32 size, bytes)
+/// head(u32 size, bytes) ]. The bracketed fields are omitted if the group is not replicated.
 std::string encode_applied(const AppliedState& applied);
 Result<AppliedState> decode_applied(std::string_view bytes);
 

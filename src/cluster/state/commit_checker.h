@@ -12,13 +12,13 @@ namespace aerolith {
 
 class OriginRegistry;
 
-/// Returns the ticket that the next entry in this slot of the node has to present.
+/// Returns the CommitTicket that the node's next CheckedCommit in commit slot `slot` must carry to be valid.
 Result<CommitTicket> next_ticket(MvccStore& store, std::uint64_t node, std::uint32_t slot);
 
 /// Returns the highest timestamp that a TimestampAdvance has closed; 0 if there was none.
 Result<Timestamp> closed_timestamp(MvccStore& store);
 
-/// Returns whether the lock condition holds in the store now. Once false, it stays false.
+/// Returns whether the table lock condition of a commit holds in the store now. Once false, it stays false.
 Result<bool> still_holds(MvccStore& store, const TableLockCondition& lock);
 
 /// Applies the CheckedCommit entries of one batch: it checks the conditions of each, and writes the
@@ -34,23 +34,24 @@ class CommitChecker {
                   SigningGuards guards)
         : store_(store), context_(context), origins_(origins), guards_(guards) {}
 
-    /// Returns whether the entry must be alone in its batch, because its check reads parts or
-    /// ranges of rows from the store.
+    /// Returns whether the entry must be alone in its apply batch, because its check reads transaction parts or ranges
+    /// of rows from the store.
     static bool needs_own_batch(std::string_view entry);
 
-    /// Applies the entry at context.index(). A failed check is a verdict; an error means that the
-    /// entry is malformed or the store has failed.
+    /// Checks and applies the CheckedCommit at context.index(). A condition that does not hold is reported in
+    /// CommitDecision::verdict; an error means that the entry is malformed or the store has failed.
     Result<CommitDecision> apply(std::string_view entry, std::uint64_t term);
 
-    /// By lock mode, from 1: the last commit of a transaction that held the table in that mode.
+    /// For each table lock mode (element 0 is mode 1): the commit timestamp of the last transaction that held the table
+    /// in that mode.
     using LastHolders = std::array<Timestamp, TableLockCondition::kModes>;
 
   private:
     /// The entry's transaction, decoded.
     struct Content {
-        CommitParts parts;  ///< none if all writes are in the entry
+        CommitParts parts;  ///< the transaction parts; none if all writes are in the entry
         Timestamp commit;
-        std::string_view writes;  ///< those that are not in parts
+        std::string_view writes;  ///< the writes in the log entry itself
     };
 
     static Result<Content> content_of(std::string_view inner);
@@ -72,7 +73,8 @@ class CommitChecker {
     // The state as the batch has left it so far; the store does not have it yet.
     std::map<std::string, std::uint64_t> slots_;
     std::map<std::uint32_t, LastHolders> tables_;
-    boost::unordered_flat_map<std::string_view, Timestamp> versions_;  // 0: deleted
+    // By row key: the newest commit timestamp, or 0 if the row was deleted
+    boost::unordered_flat_map<std::string_view, Timestamp> versions_;
     std::optional<Timestamp> closed_;
     RowBuffer row_;
 };

@@ -21,22 +21,24 @@ struct CommitTicket {
 /// The outcome of checking a CheckedCommit on the replicas. Only kCommitted changes rows.
 enum class CommitVerdict : std::uint8_t {
     kCommitted,
-    kAbandoned,        ///< the entry has no transaction and only uses up the ticket
-    kTicketUsed,       ///< an earlier entry has used up the ticket
-    kTimestampTooLow,  ///< not above every earlier commit and every closed timestamp
+    kAbandoned,  ///< the entry has no transaction and only invalidates its CommitTicket
+    kTicketUsed,  ///< an earlier entry has already used the same CommitTicket
+    /// The commit timestamp is not above every earlier commit and closed timestamp
+    kTimestampTooLow,
     kRowChanged,       ///< a write names a version that is not the newest
     kTableLocked,      ///< a transaction with a conflicting table lock has committed meanwhile
     kReadChanged,      ///< a range that a serializable transaction has read has changed
 };
 
-/// The result of applying a CheckedCommit. Whatever the verdict, the ticket is used up afterwards.
+/// The result of applying a CheckedCommit. Whatever the verdict, its CommitTicket cannot be used again.
 struct CommitDecision {
     Origin origin;
     CommitTicket ticket;
-    std::uint64_t index = 0;  ///< of the log entry
-    std::uint64_t term = 0;   ///< of the log entry
+    std::uint64_t index = 0;  ///< index of the log entry
+    std::uint64_t term = 0;  ///< term of the log entry
     CommitVerdict verdict = CommitVerdict::kCommitted;
-    /// See CommitDigest. Computed only for kCommitted, and only at the node that awaits the entry.
+    /// The CommitDigest of the applied commit. Computed only for kCommitted, and only on the node that awaits the
+    /// entry.
     Digest digest{};
 };
 

@@ -25,7 +25,7 @@ class OriginRegistry {
         std::atomic<bool> missed{false};  ///< a snapshot was installed, which may include the entry
         // Used only for a CheckedCommit.
         std::optional<CommitTicket> ticket;
-        /// Set once an entry with this origin has taken effect or has used up the ticket.
+        /// Set once a log entry for this request has taken effect or has invalidated `ticket`.
         Event decided;
         CommitDecision decision;  ///< valid once `decided` is set
     };
@@ -37,11 +37,12 @@ class OriginRegistry {
     void forget(std::uint64_t number);
     bool is_expected(const Origin& origin);
 
-    /// Records log indexes. The replica calls this before the entries become visible.
+    /// Records the log index of each tracked request. The replica calls this before the entries become visible.
     void placed(std::span<const AppliedOrigin> origins);
     /// Wakes the waiters. The replica calls this after the entries have become visible.
     void applied(std::span<const AppliedOrigin> origins);
-    /// Records verdicts. The replica calls this once the effects of the CheckedCommit entries are visible.
+    /// Records whether each CheckedCommit passed its checks. The replica calls this once the effects of those entries
+    /// are visible.
     void decided(std::span<const CommitDecision> decisions);
     /// Marks all tracked requests as missed, because a snapshot has replaced entry-by-entry application.
     void missed();

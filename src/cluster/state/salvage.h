@@ -11,7 +11,7 @@ struct SalvagedLog {
     RaftIndex index = 0;
     RaftTerm term = 0;
     Timestamp commit;
-    /// Not applied, because the first of them needs a missing transaction part
+    /// The number of log entries that were not applied, because the first of them needs a missing transaction part.
     std::uint64_t entries_left = 0;
     std::vector<KeySpan> missing;  ///< key ranges that this node lacked, fully or in part
 };

@@ -10,11 +10,11 @@
 namespace aerolith {
 
 // Snapshot transfer. A node that is too far behind to catch up from the log pulls the contents of another node's store,
-// one chunk (`part`) per request.
-//   request = version(u8) transfer(u64, 0: a new one) part(u32) count(u32)
-//             { group(u64) least applied index(u64) }*
-//   answer  = version(u8) transfer(u64) last(u8)
-//             { family(u8) key(u32 size, bytes) value(u32 size, bytes) }*
+// one chunk per request.
+//   request  = version(u8) transfer_id(u64; 0 starts a new transfer) chunk_number(u32) count(u32)
+//              { group(u64) min_applied_index(u64) }*
+//   response = version(u8) transfer_id(u64) is_last(u8)
+//              { column_family(u8) key(u32 size, bytes) value(u32 size, bytes) }*
 
 /// Sends a snapshot request to another node. The callback runs on any thread, with the response or an error.
 using FetchState = std::function<void(RaftNode from, std::string request,
@@ -23,7 +23,7 @@ using FetchState = std::function<void(RaftNode from, std::string request,
 /// The minimum applied index that a snapshot must have, by group id.
 using MinAppliedIndexes = std::map<std::uint64_t, RaftIndex>;
 
-/// Fails with 57P03 if any group in the store is behind its index in `least`.
+/// Fails with 57P03 if the store's applied index of any Raft group is below the minimum given in `least`.
 Status check_applied(MvccStore& store, const MinAppliedIndexes& least);
 
 /// A point-in-time snapshot of the store, served in chunks of about 1 MB.
@@ -83,8 +83,8 @@ Result<RaftIndex> applied_before_install(MvccStore& store);
 class SnapshotImport : public std::enable_shared_from_this<SnapshotImport> {
   public:
     using Done = std::function<void(Status)>;
-    /// Stops all reading and applying before the store is erased. Returns an error if a snapshot at `least` is no
-    /// longer sufficient.
+    /// Stops all reading and applying before the store is erased. Returns an error if a snapshot with the applied
+    /// indexes `least` is no longer recent enough.
     using Begin = std::function<Status(const MinAppliedIndexes& least)>;
 
     SnapshotImport(MvccStore& store, FetchState fetch, RaftNode from, MinAppliedIndexes least,

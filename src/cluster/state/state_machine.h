@@ -28,7 +28,8 @@ struct DigestHooks {
     std::function<void()> changed;
 };
 
-/// A transaction of at least this many bytes is applied part by part, so that it need not fit in memory.
+/// A transaction of at least this many bytes is applied one transaction part at a time, so that it need not fit in
+/// memory.
 inline constexpr std::uint64_t kLargeTransaction = 16u << 20;
 
 /// Applies a Raft group's log entries to the node's store, in order and exactly once. One thread applies entries; const
@@ -45,7 +46,7 @@ class StateMachine {
     /// Returns the applied state that would survive a crash.
     Result<AppliedState> durable() const;
 
-    /// Makes no commit visible until the next load().
+    /// Resets visible() to 0, so that no commit is visible until the next load().
     void hide() {
         visible_.store(0);
         told_.store(0);
@@ -65,7 +66,7 @@ class StateMachine {
     /// stops the node, which recovers by replaying the log at its restart.
     void apply_or_stop(std::span<const LogRecord> entries, const HeadOf& head_of = {});
 
-    /// Returns, in log order, the checked commits that were rejected since the last call.
+    /// Returns, in log order, the CheckedCommit entries whose conditions have failed since the last call.
     std::vector<CommitDecision> take_rejections() { return std::exchange(rejections_, {}); }
 
     /// Calls `then` once every commit at or below `timestamp` is visible and its notifications have been delivered to
@@ -107,11 +108,12 @@ class StateMachine {
         DEBUG_ASSERT(applied_.index == 0);
         placement_ = placement;
     }
-    /// See Replica::is_preparing(). Thread-safe.
+    /// Returns whether table files are still being written for the large transaction whose first transaction part is
+    /// `first`. Thread-safe.
     bool is_preparing(const PartRef& first) { return ingester_.is_busy(first); }
     /// Ends the background work. REQUIRES: nothing is applied afterwards.
     void stop() { ingester_.stop(); }
-    /// See Replica::set_origins.
+    /// Sets the registry to notify when a log entry with an Origin becomes visible.
     void set_origins(OriginRegistry* origins) { origins_ = origins; }
 
   private:
@@ -132,7 +134,7 @@ class StateMachine {
     PartIngester ingester_;
     AppliedState applied_;
     std::vector<CommitDecision> rejections_;
-    bool has_applied_ = false;  // any entry since construction
+    bool has_applied_ = false;  // whether any entry has been applied since construction
     OriginRegistry* origins_ = nullptr;
     Placement* placement_ = nullptr;
     CatalogHooks catalog_hooks_;

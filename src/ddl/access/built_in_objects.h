@@ -14,9 +14,9 @@ struct BuiltInObject {
     std::string name;
 };
 
-/// Returns the function, type or language, or nullopt if the name is not that of a built-in one.
-/// Fails with 42501 without USAGE on its schema, 42725 if the name is ambiguous, and 42704 or 42809
-/// for an unknown or untrusted language.
+/// Returns the built-in function, type or language that `reference` names, or nullopt if it names none. Fails with
+/// 42501 without USAGE on its schema, 42725 if the name is ambiguous, and 42704 or 42809 for an unknown or untrusted
+/// language.
 Result<std::optional<BuiltInObject>> find_built_in(ast::ObjectType type,
                                                    const ast::ObjectReference& reference,
                                                    StatementContext& context);

@@ -8,12 +8,12 @@ namespace aerolith {
 /// Values of StatementContext::role_restriction().
 inline constexpr std::string_view kRestrictedOperation = "security-restricted operation",
                                   kDefinerFunction = "security-definer function";
-/// The role_restriction() value for a restricted operation in which the server generates the statements that DROP ...
-/// CASCADE runs.
+/// The StatementContext::role_restriction() value while the server runs the statements that it generates for DROP ...
+/// CASCADE. Counts as a security-restricted operation.
 inline constexpr std::string_view kCascadedDrop = "cascaded drop";
 
-/// Fails with 42501 inside a security-restricted operation (see ScopedRoleSwitch), which must not leave objects in the caller's
-/// session. `action` completes the message "cannot ...".
+/// Fails with 42501 inside a security-restricted operation (see ScopedRoleSwitch), which must not leave objects in the
+/// caller's session. `action` completes the message "cannot ...".
 inline Status check_unrestricted(std::string_view action, StatementContext& context) {
     const std::string_view reason = context.role_restriction();
     if (reason != kRestrictedOperation && reason != kCascadedDrop) return {};
@@ -39,7 +39,7 @@ class ScopedRoleSwitch {
     }
     ScopedRoleSwitch(const ScopedRoleSwitch&) = delete;
 
-    /// Replaces the caller's search path for the lifetime of this object.
+    /// Sets search_path to "pg_catalog, pg_temp" for the lifetime of this object.
     Status use_safe_search_path() const {
         TRY(context_.eval().set_setting("search_path", "pg_catalog, pg_temp", true));
         return {};

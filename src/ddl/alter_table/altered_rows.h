@@ -11,7 +11,7 @@ namespace aerolith {
 /// The expression that computes a column's new value from the old row.
 struct NewValue {
     ExprPtr value;
-    bool is_old = false;  ///< the value is unchanged; only the type is wider
+    bool is_old = false;  ///< true if the value is unchanged and only its type is wider
 };
 using NewValues = std::map<std::int16_t, NewValue>;  ///< keyed by column number
 
@@ -19,12 +19,14 @@ using NewValues = std::map<std::int16_t, NewValue>;  ///< keyed by column number
 /// already enforced on the same values.
 class AlteredRows {
   public:
-    /// Creates a converter from `before` to `after`. `values` must have an entry for every new or retyped column.
+    /// Creates a converter from the table definition `before` to `after`. `values` must have an entry for every new or
+    /// retyped column.
     static Result<std::unique_ptr<AlteredRows>> make(const RelationPtr& before,
                                                      const RelationPtr& after,
                                                      const NewValues& values,
                                                      StatementContext& context);
-    /// Converts rows with the live columns of `before` to rows with the live columns of `after`.
+    /// Converts rows with the live (not dropped) columns of the old definition to rows with those of the new
+    /// definition.
     Result<Chunk> convert(const Chunk& rows) const;
     bool has_checks() const { return !required_.empty() || !checks_.empty(); }
     /// Validates converted rows. Fails for the first invalid row with 23502 (NOT NULL) or 23514 (CHECK).
@@ -44,7 +46,7 @@ class AlteredRows {
     Error violation_of(const ConstraintDescriptor& constraint) const;
 
     struct Source {
-        std::size_t position = 0;  // among the old columns
+        std::size_t position = 0;  // position among the old definition's columns
         EvaluatorPtr value;  // if set, used instead of `position`
     };
     struct Generated {

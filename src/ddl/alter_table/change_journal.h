@@ -8,13 +8,13 @@
 
 namespace aerolith {
 
-/// Reads the journal in which writers record the keys of rows that they change while the table is being copied. See
-/// RowCopy.
+/// Reads the change journal of an online ALTER TABLE, in which writers record the keys of the rows that they change
+/// while the table is being copied. See RowCopy.
 class ChangeJournal {
   public:
     using Keys = std::vector<std::string>;
 
-    /// `journal` is the index that holds the journal entries for the rows in `storage`.
+    /// `journal` is the key prefix of the journal's entries, and `storage` that of the table's rows.
     ChangeJournal(IndexId journal, IndexId storage);
 
     /// Calls `each` with ordered batches of the keys of rows changed between the snapshots `since` and `until`. If

@@ -28,7 +28,8 @@ class OnlineAlterTable {
 
   private:
     struct Progress {
-        IndexId storage = 0, places = 0;  // of the copy; see TableCopy
+        // Key prefixes of the copied rows, and of the index that maps source row keys to their copies' keys.
+        IndexId storage = 0, places = 0;
         std::string renewed;              // the encoded descriptor of the copy
         TableCopy::Position position;
 
@@ -37,7 +38,8 @@ class OnlineAlterTable {
 
     Result<bool> plan();
     Status begin_copy();
-    /// Continues the copy from the last checkpoint and the state in the table's descriptor.
+    /// Continues the copy from the last checkpoint and the state in the table's descriptor. `shape` is the encoded
+    /// definition that the table had when the job began, and must still have.
     Status continue_copy(const std::string& shape);
     /// Returns true if a new column gets a sequence, which cannot be used until the statement commits.
     bool makes_sequence() const;

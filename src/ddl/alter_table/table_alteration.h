@@ -30,16 +30,17 @@ class TableAlteration {
     static Status propagate_to_partitions(const RelationDescriptor& table, RelationLockMode mode,
                                           StatementContext& context);
 
-    // --- Used by OnlineAlterTable, which copies the rows itself while the table accepts writes.
-    /// Changes only the definition and leaves the rows alone. REQUIRES: changes_shards() is false for every subcommand.
+    // --- For OnlineAlterTable, which copies the rows itself while the table accepts writes.
+    /// Applies the statement to the table's definition only and leaves the rows alone.
+    /// REQUIRES: changes_shards() is false for every subcommand.
     Status define(const ast::AlterTableStatement& statement);
     /// Returns true if the changes so far require a table rewrite.
     bool writes_rows() const { return writes_rows_; }
     const NewValues& values() const { return values_; }
     /// Returns the altered descriptor with newly allocated storage to copy the rows into.
     Result<RelationDescriptor> renewed();
-    /// Switches the table to the storage of `renewed`, which already holds the rows converted to this definition, and
-    /// verifies foreign keys.
+    /// Switches the table to the storage of `renewed`, a result of renewed() into which the converted rows have been
+    /// copied, and verifies foreign keys.
     Status adopt(const RelationDescriptor& renewed);
 
   private:
@@ -67,7 +68,8 @@ class TableAlteration {
     static void mark_dropped(RelationDescriptor& table, std::int16_t number);
     Status remove_index(RelationDescriptor& table, Oid oid);
     Status alter_type(const ast::AlterTableCommand& command);
-    /// Adapts checks, indexes and foreign keys to the new types, once all columns have theirs.
+    /// Adapts CHECK constraints, indexes and foreign keys to changed column types. Called after all type changes of the
+    /// statement have been applied.
     Status finish_types();
     Status drop_column_statistics(std::int16_t column);
     /// Returns the foreign keys that include `column` on the referencing or the referenced side.
@@ -104,28 +106,27 @@ class TableAlteration {
     Status store_shard_count(const std::vector<RelationPtr>& tables, std::size_t count);
     Status require_cluster();
     Status set_options(const ast::AlterTableCommand& command);
-    // alter_details.cpp
     Status set_statistics(const ast::AlterTableCommand& command);
     Status set_storage(const ast::AlterTableCommand& command);
     Status set_compression(const ast::AlterTableCommand& command);
-    /// Supports only the option `compression`, the form in which pg_dump prints zstd and none.
+    /// Implements ALTER COLUMN ... SET (...). Supports only the option `compression`, which is how pg_dump prints the
+    /// methods zstd and none.
     Status set_column_options(const ast::AlterTableCommand& command);
     Status enable_triggers(const ast::AlterTableCommand& command);
-    // alter_inheritance.cpp
     /// Rejects a command that would make the table, or with ONLY its children, inconsistent with the inherited
     /// definition.
     Status check_inherited(const ast::AlterTableCommand& command, bool only) const;
-    /// Applies to this descendant the effects of a command that was executed on `root`.
+    /// Propagates a command that was executed on the ancestor table `root` to this table. `only` is true for ALTER
+    /// TABLE ONLY.
     Status follow(const ast::AlterTableCommand& command, const RelationDescriptor& root, bool only);
     Status follow_columns(const ast::AlterTableCommand& command, const RelationDescriptor& root);
-    /// Handles inherited columns and constraints that no parent has any more: makes them local if `keeps` is true, and
-    /// drops them otherwise.
+    /// Handles inherited columns and constraints that no parent table has any more: makes them local if `keeps` is
+    /// true, and drops them otherwise.
     Status resolve_orphans(bool keeps, ast::DropBehavior behavior);
     /// Implements ADD CONSTRAINT for a CHECK that the table already inherits, by also marking it as local.
     Status adopt_check(const ast::Constraint& syntax);
     Status add_parent(const ast::AlterTableCommand& command);
     Status drop_parent(const ast::AlterTableCommand& command);
-    // alter_partitions.cpp
     Status check_partitioning(const ast::AlterTableCommand& command, bool only) const;
     /// Marks new indexes of ALTER TABLE ONLY on a partitioned table invalid, until every partition has one attached.
     Status leave_indexes_invalid();
@@ -133,16 +134,12 @@ class TableAlteration {
     Status sync_with_parent();
     Status follow_triggers(const ast::AlterTableCommand& command);
     Status attach_partition(const ast::AlterTableCommand& command);
-    // detach_partition.cpp
     Status detach_partition(const ast::AlterTableCommand& command);
     Status detach_concurrently(const ast::RelationName& name);
     /// Detaches this partition from its parent, making it a standalone table.
     Status detach_from_parent();
-    // cluster.cpp
     Status set_clustered(const ast::AlterTableCommand& command);
-    // rule.cpp
     Status enable_rule(const ast::AlterTableCommand& command);
-    // policy.cpp
     Status set_row_security(const ast::AlterTableCommand& command);
     /// Changes the owner of the table and of the sequences that its columns own.
     Status change_owner(const ast::AlterTableCommand& command);

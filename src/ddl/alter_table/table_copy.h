@@ -21,20 +21,20 @@ class TableCopy {
         void fields(auto& archive) { archive(key, rows); }
     };
 
-    /// `values` is as for AlteredRows. `places` is the id of an index that maps each source row's key to the key of its
-    /// copy. `from_position` may come from an earlier copy into the same storage, in which case follow() must be called
-    /// for all journals of that copy.
+    /// Copies from the table definition `from` to `to`. `values` computes each new or retyped column. `places` is the
+    /// id of an index that maps each source row's key to the key of its copy. `from_position` may come from an earlier
+    /// copy into the same storage, in which case follow() must be called for all change journals of that copy.
     TableCopy(const RelationPtr& from, const RelationPtr& to, const NewValues& values,
               IndexId places, Position from_position, StatementContext& context, DurableJob& job);
 
-    /// Adds a journal that writers are about to use. By the next catch_up(), they must use no other journal.
+    /// Adds a change journal that writers are about to use. By the next catch_up(), they must use no other journal.
     void follow(IndexId journal);
     /// Prepares to copy from the current position. Call it before the first row and whenever the statement has started
     /// a new transaction.
     Status resume();
-    /// Replays the changes made since the previous call. Returns the number of changed rows.
+    /// Applies to the copy the concurrent writes made since the previous call. Returns the number of changed rows.
     Result<std::size_t> catch_up();
-    /// Returns true if the current journal has grown so long that a new one should be started.
+    /// Returns true if the current change journal has grown so long that a new one should be started.
     bool has_long_journal() const { return noted_ > kMaxNoted; }
     /// Copies further rows for about five seconds, calling `reached` after each committed batch. REQUIRES: catch_up()
     /// has been called.
@@ -64,7 +64,7 @@ class TableCopy {
     const NewValues& values_;
     IndexId places_;
     StatementContext& context_;
-    const Oid caller_ = context_.current_role();  // the author of USING and the new defaults
+    const Oid caller_ = context_.current_role();  // the role that wrote USING and the new defaults
     DurableJob& job_;
     AutonomousTransactions side_;
     std::unique_ptr<AlteredRows> rows_;

@@ -36,10 +36,11 @@ Status decode_live(const TableFormat& format, const KeyValueBatch& rows, const S
 /// Calls `each` with batches of the table's latest rows (live columns only) and their storage keys. REQUIRES: a table
 /// lock that blocks writers, unless the caller can tolerate missing rows.
 Status scan_rows(const RelationPtr& table, StatementContext& context, const RowVisitor& each);
-/// Like the overload above, but only for rows whose storage keys are in `span`.
+/// Calls `each` with batches of the table's latest rows whose storage keys are in `span`. Has the same precondition as
+/// the overload without `span`.
 Status scan_rows(const RelationPtr& table, KeySpan span, StatementContext& context,
                  const RowVisitor& each);
-/// Like the overload above, but reads at `snapshot`.
+/// Calls `each` with batches of the rows that are visible at `snapshot` and whose storage keys are in `span`.
 Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapshot,
                  Transaction& transaction, EvalContext& eval, const RowVisitor& each);
 /// Copies the rows of `from` into the separate storage of `to`. `convert` computes the new rows' live columns from the
@@ -52,8 +53,8 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
                         const RelationPtr& to, StatementContext& context);
 /// Drops the storage of the table, its indexes and any unfinished online copy when the transaction commits.
 void drop_storage(const RelationDescriptor& table, StatementContext& context);
-/// Allocates storage for large values. Returns false if the table needs none or
-/// already has it. REQUIRES: no other transaction uses the table.
+/// Allocates the table's storage for large out-of-line values (like a TOAST table). Returns false if the table needs
+/// none or already has it. REQUIRES: no other transaction uses the table.
 Result<bool> ensure_overflow_storage(RelationDescriptor& table, StatementContext& context);
 /// Allocates new, empty storage for a table and its indexes, and creates its shards.
 Status allocate_new_storage(RelationDescriptor& table, StatementContext& context);

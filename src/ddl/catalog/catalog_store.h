@@ -81,8 +81,8 @@ class CatalogStore {
     /// 40001. Returns nullopt if there was no conflict since the previous call.
     std::optional<Timestamp> take_conflict() { return std::exchange(conflict_, std::nullopt); }
 
-    /// Reserves `name` for the object `oid`. Returns false if another object has that name. Waits for any transaction
-    /// that is reserving or releasing the same name.
+    /// Reserves `name` for the object `oid` within `parent`, such as its schema. Returns false if another object has
+    /// that name. Waits for any transaction that is reserving or releasing the same name.
     Result<bool> claim_name(ObjectClass object_class, Oid parent, std::string_view name, Oid oid);
     Status release_name(ObjectClass object_class, Oid parent, std::string_view name);
 
@@ -96,7 +96,8 @@ class CatalogStore {
     }
     Status put(Oid table, const TableStatistics& statistics);
     Status erase(ObjectClass object_class, Oid oid);
-    /// Keys of the descriptors that were put or erased, in that order, undone ones included.
+    /// Returns the keys of the descriptors that were put or erased, in order of the calls. Includes changes that have
+    /// since been rolled back.
     std::span<const std::string> changes() const { return changes_; }
 
     /// Returns the key span that holds this database's descriptors of `object_class`.

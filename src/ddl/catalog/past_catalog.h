@@ -10,8 +10,9 @@ namespace aerolith {
 /// Indexes that are missing from `then` are marked `too_new`, so that they are not read.
 CatalogPtr catalog_for_older_snapshot(const CatalogPtr& newest, const Catalog& then);
 
-/// Like catalog_for_older_snapshot(), but for a read-only statement. Tables that were truncated or rewritten after `then` point
-/// to their old storage, unless `has_written` reports that the transaction has written to them.
+/// Like catalog_for_older_snapshot(), but for a read-only statement. Tables that were truncated or rewritten since the
+/// older catalog `then` point to their old storage, unless `has_written` reports that the transaction has written to
+/// them.
 CatalogPtr catalog_as_of(const CatalogPtr& newest, const Catalog& then,
                          const std::function<bool(const RelationDescriptor&)>& has_written);
 

@@ -17,6 +17,6 @@ inline constexpr SequenceOptions kRowIdOptions{.increment = 4096};
 /// The sequence that stores the backup timeline number returned by timeline_of().
 inline constexpr SequenceId kTimelineSequence{3, 0};
 
-// Sequence 4 holds the history floor (txn/cleanup/history_floor.h).
+// Sequence 4 is reserved for the history floor; see txn/cleanup/history_floor.h.
 
 }  // namespace aerolith

@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// Handles DROP for objects that do not exist or are built in. Fails, or with IF EXISTS sends a notice for each missing
-/// object, and returns the command tag.
+/// Handles DROP for `objects` that do not exist or are built in. Fails, except that IF EXISTS turns the error for a
+/// missing object into a notice. Returns the command tag.
 Result<std::string> drop_absent(const ast::DropStatement& statement,
                                 ast::List<ast::ObjectReference> objects, StatementContext& context);
 

@@ -20,13 +20,14 @@ class DropPlan {
     void add_schema(const SchemaDescriptor& schema);
     void add_column(const RelationPtr& table, std::int16_t column);
     void add_object(const SchemaObject& object);
-    /// Adds every object whose stored expressions or queries use `used`. `on` describes `used` in messages.
+    /// Adds every object whose stored expressions or queries use `used`. `on` is the description of `used` for the
+    /// message "... depends on ...".
     void add_readers(ObjectUse used, const std::string& on);
     bool is_empty() const { return items_.empty(); }
 
-    /// Checks the plan for dependent objects. If there are any, fails with 2BP01 without `cascade`, and lists them in a
-    /// notice with it. `what` describes the dropped object in the message, and is empty if the statement names several
-    /// objects.
+    /// Checks whether the plan contains objects that the statement did not name. If so, fails with 2BP01 unless
+    /// `cascade` is set, in which case a notice lists them. `what` describes the dropped object in the message, and is
+    /// empty if the statement names several objects.
     Status check_dependents(bool cascade, std::string_view what);
     /// Drops everything in the plan. The caller drops the schema or column passed to add_schema() or add_column().
     Status execute();
@@ -38,12 +39,15 @@ class DropPlan {
   private:
     struct Item {
         RelationPtr relation;
-        std::int16_t column = 0;  // > 0: this column's default; < 0: see foreign_key_part()
+        // If positive, the item is the default of this column. If negative, it is a foreign key; see
+        // foreign_key_part().
+        std::int16_t column = 0;
         Oid oid = kInvalidOid;
         bool named = false;  // named by the statement, or part of such an object
         std::string text, on;
         std::optional<SchemaObject> object = {};  // set for non-relations, e.g. a function or type
-        /// The SQL statement that drops this item, if the item is part of a relation that may remain.
+        /// The SQL statement that drops this item, if the item belongs to a relation that is not necessarily dropped
+        /// itself.
         std::string removal = {};
         Oid owner = kInvalidOid;  ///< the role that runs `removal` if `relation` is null
     };
@@ -59,7 +63,8 @@ class DropPlan {
                            std::vector<Item>& found) const;
     Status check_no_new_children();
     Status execute_parts();
-    /// Finds the views, routines, domains and parts of relations whose stored trees use `used`.
+    /// Finds the views, routines, domains and table components (such as indexes) whose stored expressions or queries
+    /// use `used`.
     void find_readers(ObjectUse used, const std::string& on, std::vector<Item>& found) const;
     std::optional<Item> reader_item(const RelationPtr& relation, const OwnedTree& owned,
                                     ObjectUse used, const std::string& on) const;

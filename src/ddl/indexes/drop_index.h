@@ -7,8 +7,8 @@ namespace aerolith {
 
 /// Executes DROP INDEX. With CONCURRENTLY, waits for transactions that use the table without blocking new ones.
 Status drop_indexes(const ast::DropStatement& statement, StatementContext& context);
-/// Concurrently drops indexes of `table` that new statements no longer read. REQUIRES: the transaction has no
-/// uncommitted changes.
+/// Drops indexes of `table` as DROP INDEX CONCURRENTLY does, once they have been hidden from new statements.
+/// REQUIRES: the transaction has no uncommitted changes.
 Status drop_unread_indexes(Oid table, const std::vector<Oid>& indexes, StatementContext& context);
 
 }  // namespace aerolith

@@ -5,23 +5,26 @@
 
 namespace aerolith {
 
-/// Fills an empty inverted index with a single sorted run. REQUIRES: the table has no concurrent writers.
+/// Fills an empty inverted (GIN) index with a single sorted run of postings. REQUIRES: the table has no concurrent
+/// writers.
 Status build_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context, Job& job);
 
-/// Rebuilds an inverted index online: replaces everything of the index that the transaction's snapshot sees with one
-/// run built from the rows at that snapshot. Takes no row locks and allows concurrent writes. Terms that a row gains
-/// after the snapshot are in the index's tail, and any such tail key erased here is covered by the run.
+/// Rebuilds an inverted (GIN) index online: replaces all index entries that the transaction's snapshot sees with one
+/// sorted run built from the rows at that snapshot. Takes no row locks and allows concurrent writes. Terms that a row
+/// gains after the snapshot are in the index's tail (the postings stored one per key), and any such key erased here is
+/// covered by the run.
 /// REQUIRES: every transaction that writes to the table after the snapshot maintains the index, and no pending-list
 /// merge runs concurrently.
 Status rebuild_inverted(const RelationPtr& table, const IndexDescriptor& index,
                         StatementContext& context, Job& job);
 
-// The next functions do the work of rebuild_inverted() in steps of one transaction each, for an index that is not read
-// yet. The last step is merge_runs().
+// clear_inverted(), add_inverted_run() and finally merge_runs() do the work of rebuild_inverted() in steps of one
+// transaction each, for an index that queries do not read yet.
 /// Erases the index entries visible at the snapshot. Returns false if entries remain and another call is needed.
 Result<bool> clear_inverted(const IndexDescriptor& index, StatementContext& context);
-/// Adds one run for the rows in `span`. REQUIRES: the snapshot is later than the commit of the previous step.
+/// Adds to the inverted index one sorted run with the postings of the rows in `span`.
+/// REQUIRES: the snapshot is later than the commit of the previous clear_inverted() or add_inverted_run().
 Status add_inverted_run(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
                         StatementContext& context, Job& job);
 

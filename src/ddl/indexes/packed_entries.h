@@ -24,8 +24,8 @@ class PackedEntries {
     /// Passes every entry to `visit` and leaves this object empty.
     void drain(const std::function<void(std::string_view key, std::string_view value)>& visit);
 
-    /// Sorts the entries of all `parts` into one run and empties `parts`. Returns nullptr and leaves `parts` unchanged
-    /// if there are no entries, or if they differ in size or in more than 128 bits.
+    /// Sorts the entries of all per-thread buffers in `parts` into one run and empties `parts`. Returns nullptr and
+    /// leaves `parts` unchanged if there are no entries, or if they differ in size or in more than 128 bits.
     static Result<std::unique_ptr<SortedRun>> sort(std::deque<PackedEntries>& parts,
                                                    const WorkerGroup& crew);
 

@@ -35,7 +35,8 @@ class IndexEntryBuffer {
 /// the CPU cache, so no merge is needed. Input memory is freed as the sort proceeds.
 class SortedEntries final : public SortedRun {
   public:
-    /// Sorts the entries of `parts`, consuming them. Must be called only once.
+    /// Sorts the entries of the per-thread buffers `parts` on the threads of `crew`, consuming them. Must be called
+    /// only once.
     Status sort(std::deque<IndexEntryBuffer> parts, const WorkerGroup& crew);
 
     Status read(const Reader& visit) const override;

@@ -20,13 +20,13 @@ class IndexRowConsumer {
     /// Called at the end of a key range. Later rows belong to a different range.
     virtual void end_part() {}
 };
-/// Creates the gatherer of one thread. `threads` is the total number of threads.
+/// Creates the IndexRowConsumer of one thread. `threads` is the total number of threads.
 using MakeRowConsumer = std::function<std::unique_ptr<IndexRowConsumer>(const IndexedTable& table,
                                                                         std::size_t threads)>;
 
-/// Scans the rows of `span` that are visible at `snapshot` and passes each to one gatherer. Scans in parallel with
-/// maintenance_workers(), unless the index's expressions must run on the session's thread. Columns that the index does not
-/// use may be passed as NULL.
+/// Scans the rows of `span` that are visible at `snapshot` and passes each to one of the consumers that `make` creates,
+/// one per thread. Scans in parallel with maintenance_workers(), unless the index's expressions must run on the
+/// session's thread. Columns that the index does not use may be passed as NULL.
 Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
                    const Snapshot& snapshot, StatementContext& context, Job& job,
                    const MakeRowConsumer& make);

@@ -14,7 +14,7 @@ class SegmentCursor;
 
 /// One column value of a sampled row.
 struct SampledValue {
-    Value value;            // also NULL if too wide to keep
+    Value value;  // the value; NULL also if it is too wide to keep
     std::size_t width = 0;  // in bytes; 0 for SQL NULL
 };
 
@@ -22,7 +22,8 @@ struct SampledValue {
 /// only the sampled rows. Needs no locks, and uses no session state except default_statistics_target.
 class RowSample {
   public:
-    /// `job` receives progress. If it is nullptr, term statistics for inverted indexes are not computed either.
+    /// Progress is reported to `job`. If `job` is nullptr, there are no progress reports, and no term statistics are
+    /// computed for inverted indexes.
     RowSample(RelationPtr table, EvalContext& eval, Job* job);
 
     /// Makes the scan resumable: restores the checkpoint of `job`, unless the table was altered since, and saves

@@ -6,8 +6,7 @@
 /// Helpers shared by the DDL statements for aggregates, operators and casts.
 namespace aerolith {
 
-// definitions.cpp. Option values may be written as names or as strings.
-/// Returns the option's value as text. Fails with 42601 if it has no value.
+/// Returns the option's value, written as a name or a string, as text. Fails with 42601 if it has no value.
 Result<std::string> option_value(const ast::Option& option);
 /// Returns the option's Boolean value, or true if it has no value. Fails with 42601 for any other value.
 Result<bool> option_boolean(const ast::Option& option);
@@ -40,20 +39,17 @@ Result<const ScalarFunction*> exact_function(const QualifiedName& name,
 /// role may not execute it.
 Status check_usable(const ScalarFunction& function, StatementContext& context);
 
-// routine.cpp
 Result<std::vector<FunctionParameter>> make_parameters(ast::List<ast::RoutineParameter> parameters,
                                                        StatementContext& context);
 /// Stores a routine. A new routine gets a new OID and owner. A replacement keeps those of the routine it replaces.
 Status put_routine(FunctionDescriptor& function, bool replace, StatementContext& context);
 
-// operator.cpp
 /// Returns the operator with exactly these operand types, or nullptr if there is none.
 const OperatorSpec* exact_operator(const QualifiedName& name, Oid left, Oid right,
                                    StatementContext& context);
 Result<std::optional<SchemaObject>> find_operator_object(const ast::ObjectReference& reference,
                                                          StatementContext& context);
 
-// cast.cpp
 Result<std::optional<SchemaObject>> find_cast_object(const ast::ObjectReference& reference,
                                                      StatementContext& context);
 Status require_owner_of_cast(const CastSpec& cast, StatementContext& context);

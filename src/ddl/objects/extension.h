@@ -16,7 +16,8 @@ Status put_extensions(std::vector<ExtensionDescriptor> extensions, StatementCont
 /// "function f()".
 Status check_not_of_extension(Oid object, std::string_view described, StatementContext& context);
 
-/// Drops an extension and its members. Fails with 42704 if it is not installed, unless `if_exists` is true.
+/// Drops an extension and the objects that belong to it. Fails with 42704 if it is not installed, unless `if_exists` is
+/// true.
 Status drop_extension(std::string_view name, bool if_exists, bool cascade,
                       StatementContext& context);
 Status move_extension(std::string_view name, Oid schema, StatementContext& context);

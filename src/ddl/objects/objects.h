@@ -14,8 +14,9 @@ namespace aerolith {
 struct SchemaObject {
     ObjectClass object_class = ObjectClass::kFunction;
     ObjectHead head;
-    std::string_view kind;  // "function"
-    std::string name;       // "f(integer)", qualified where the search path would not find it
+    std::string_view kind;  // object kind for messages, e.g. "function"
+    // Name for messages, e.g. "f(integer)". Schema-qualified if the search path would not find it.
+    std::string name;
     std::string key;  // its key in the catalog's name index
 
     /// Returns the description for messages, e.g. "function f(integer)".

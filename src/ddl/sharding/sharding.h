@@ -16,7 +16,8 @@ Status adopt_colocation(RelationDescriptor& table, StatementContext& context);
 /// single-node mode. `catalog` must contain the table that `table` is colocated with, if any.
 Status create_table_shards(const RelationDescriptor& table, const Catalog& catalog,
                            StatementContext& context);
-/// Shards a table's new storage like its old storage `before`, with the same boundaries and Raft groups.
+/// Creates the shards of a rewritten table, with the same boundaries and Raft groups as those of its old storage ID
+/// `before`.
 Status shard_rewritten_table(const RelationDescriptor& table, IndexId before,
                              StatementContext& context);
 /// Returns `table` followed by all tables colocated with it, which share its Raft groups.

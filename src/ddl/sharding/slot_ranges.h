@@ -17,21 +17,21 @@ class SlotRanges {
     explicit SlotRanges(StatementContext& context);
 
     bool has_cluster() const;
-    /// Returns true if a shard starts at the first key of `storage`.
+    /// Returns true if a shard starts at the first key of the table or index with the key prefix `storage`.
     bool begins_at(IndexId storage) const;
-    /// Plans `count` equal slot ranges for a new table, each in its own Raft group.
+    /// Plans `count` shards with equal ranges of hash slots for a new table, each in its own Raft group.
     void plan_even_shards(const RelationDescriptor& table, std::size_t count);
-    /// Plans shards for a new table with the same boundaries and Raft groups as the storage `other`. A table that is
-    /// not hash-sharded goes entirely into the group of the first shard of `other`.
+    /// Plans shards for a new table with the same boundaries and Raft groups as the table with the storage ID `other`.
+    /// A table that is not hash-sharded goes entirely into the Raft group of the first shard of `other`.
     void plan_shards_like(const RelationDescriptor& table, IndexId other);
-    /// Plans to halve the widest slot ranges of the first table until it has `count` shards, and to split the other
-    /// tables at the same slots. Returns the resulting number of shards.
+    /// Plans to halve the widest hash slot ranges of the first table until it has `count` shards, and to split the
+    /// other tables at the same slots. Returns the resulting number of shards.
     std::size_t divide(const std::vector<RelationPtr>& tables, std::size_t count);
     /// Asks the leader to create the planned shards.
     Status place();
 
   private:
-    /// Returns the first slot of each shard of `storage`. Always includes 0.
+    /// Returns the first hash slot of each shard of `storage`. Always includes 0.
     std::vector<std::uint32_t> slots_of(IndexId storage) const;
     std::uint64_t group_of(IndexId storage) const;
     std::string_view key_of(IndexId storage, std::uint32_t slot);

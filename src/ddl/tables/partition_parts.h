@@ -27,7 +27,8 @@ Status check_same_persistence(const RelationDescriptor& partition, const Relatio
 Result<bool> index_matches(const IndexDescriptor& own, const RelationDescriptor& partition,
                            const IndexDescriptor& index, const RelationDescriptor& parent,
                            CatalogView& session);
-/// Attaches the partition's index `own` to the parent's `index`, and likewise their constraints.
+/// Attaches the partition's index `own` to the parent's `index`. If they back constraints, attaches the constraints
+/// too.
 void attach_index(IndexDescriptor& own, RelationDescriptor& partition,
                   const IndexDescriptor& index);
 /// Propagates the parent's valid indexes, foreign keys and row triggers to `partition`. Attaches an equivalent one if

@@ -7,8 +7,8 @@
 /// Comparison, rebinding and dependency checks of stored expression trees (catalog/bound_tree.h), for DDL statements.
 namespace aerolith {
 
-/// Returns options for SQL that the server parses again: user-defined objects are qualified, and
-/// constants have the standard formats.
+/// Returns the options for printing SQL that the server will parse again: names of user-defined objects are
+/// schema-qualified, and constants use the standard formats.
 PrintOptions portable_sql(CatalogView& session);
 
 /// Returns true if two expressions of different tables are equivalent when columns are matched by name. Either tree may

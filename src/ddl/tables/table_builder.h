@@ -35,10 +35,8 @@ class TableBuilder {
     Status add_identity(ColumnDescriptor& column, const ast::Constraint& syntax);
     Result<std::string_view> sequence_name(const ast::Option& option) const;
     Status add_check(const ast::Constraint& syntax);
-    // table_indexes.cpp
     Status add_key(const ast::Constraint& syntax, std::string_view column);
     Status add_exclusion(const ast::Constraint& syntax);
-    // foreign_key.cpp
     Status add_foreign_key(const ast::Constraint& syntax, std::string_view column);
     Status check_key_types(const ConstraintDescriptor& constraint,
                            const RelationDescriptor& referenced);
@@ -49,7 +47,8 @@ class TableBuilder {
     Result<bool> is_constant(const ast::Expr& syntax);
     /// Returns the numbers of the columns that the index's keys, expressions and predicate read, in ascending order.
     Result<std::vector<std::int16_t>> columns_read_by(const IndexDescriptor& index);
-    /// Validates the indexes that read the columns, which have new types, as CREATE INDEX would.
+    /// Validates, as CREATE INDEX would, the indexes that read `columns` after their types have changed. If
+    /// `rewrites_rows` is true, also chooses the indexes' key encodings again.
     Status retype_indexes(std::span<const std::int16_t> columns, bool rewrites_rows);
     /// Creates the sequence of a serial or identity column, owned by that column, and makes it the column's default.
     Result<RelationPtr> add_owned_sequence(ColumnDescriptor& column,
@@ -71,7 +70,7 @@ class TableBuilder {
     const IndexDescriptor* find_same_key(const IndexDescriptor& index,
                                          const ast::Constraint& syntax) const;
     Status remove_same_key(const IndexDescriptor& index, const ast::Constraint& syntax);
-    /// Checks that the index can have the column, and stores the operator class if it is not the default.
+    /// Checks that `part` may be a key column of the index, and stores its operator class if that is not the default.
     Status accept_column(IndexColumn& part, const IndexDescriptor& index,
                          std::string_view operator_class);
     /// Returns the exclusion operator of each column, or an empty list if the index does not belong to an exclusion
@@ -94,8 +93,9 @@ class TableBuilder {
     bool is_new() const { return !context_.catalog().relation(table_.oid); }
     /// Returns the environment for binding the table's own expressions, which are analyzed but not executed.
     BindEnvironment expression_environment() const;
-    /// Send PostgreSQL's DEBUG messages about implicitly created indexes and sequences.
+    /// Sends PostgreSQL's DEBUG message about an implicitly created index.
     void report_implicit_index(std::string_view constraint, std::string_view index);
+    /// Sends PostgreSQL's DEBUG message about an implicitly created sequence.
     void report_implicit_sequence(std::string_view sequence, std::string_view column);
 
     RelationDescriptor& table_;
@@ -108,7 +108,7 @@ class TableBuilder {
     std::vector<RelationDescriptor> sequences_;
     std::vector<Oid> unnamed_keys_;  // indexes of keys that got a generated name
     std::vector<std::int16_t> null_defaults_;
-    int own_columns_ = 0;  // placed so far
+    int own_columns_ = 0;  // number of columns added by place_column() so far
 };
 
 /// Returns the table's live columns for binding expressions outside a plan. Each column's id is its column number.

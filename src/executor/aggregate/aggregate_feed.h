@@ -28,7 +28,8 @@ class AggregateFeed {
     Status filter(Input& input) const;
     Status evaluate_arguments(Input& input) const;
     static void drop_nulls(Input& input);
-    /// Keeps only the rows whose values are new to their group. Once frozen, new values go to the sorter.
+    /// Keeps only the rows whose values are new to their group. After freeze(), rows with new values go to the sorter
+    /// instead.
     Status drop_duplicates(Input& input);
     Status sort_later(const Input& input, const Selection& rows);
     Status update(const std::vector<Vector>& arguments, const std::vector<std::uint32_t>& groups,

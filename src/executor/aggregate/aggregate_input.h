@@ -19,7 +19,8 @@ class AggregateInput {
     const std::vector<Type>& row_types() const { return row_types_; }
     const KeyEncoder& encoder() const { return encoder_; }
     std::size_t group_count() const { return groups_.size(); }
-    /// Returns the values of the group keys, and extends rows of the child to row_types().
+    /// Evaluates and returns the group keys of the child's `rows`. Keys that are not plain columns are also appended to
+    /// `rows`, which then has row_types().
     Result<std::vector<Vector>> group_values(Chunk& rows) const;
     /// Adds a chunk of the child's rows to `table`. `keys` is scratch space.
     Status add(Chunk& rows, GroupTable& table, KeyBatch& keys) const;

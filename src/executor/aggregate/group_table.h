@@ -16,8 +16,8 @@ class GroupTable final : public KeyedTarget {
                const std::vector<std::uint32_t>& value_slots, int level, ExecContext& context);
 
     Result<bool> push(Chunk& rows, const KeyBatch& keys) override;
-    /// Like push(), but takes the values of the group keys and encodes them only where the GroupCache misses. `keys` is
-    /// scratch space.
+    /// Like push(), but takes the unencoded `values` of the group keys, and encodes them only for rows that miss the
+    /// GroupCache. `keys` is scratch space.
     Result<bool> push_values(Chunk& rows, std::vector<Vector> values, const KeyEncoder& encoder,
                              KeyBatch& keys);
     std::uint64_t wanted() const override { return UINT64_MAX; }

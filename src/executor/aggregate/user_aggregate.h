@@ -13,7 +13,8 @@ class UserAggregate {
     /// Returns nullptr if `function` is built in. Errors in resolving the call are deferred until it is executed.
     static std::shared_ptr<const UserAggregate> of(const AggregateFunction& function,
                                                    const Expr& call, const ExecContext& context);
-    /// The spec shared by all user-defined aggregates. Use initialise() below in place of its `initialise`.
+    /// The AggregateSpec shared by all user-defined aggregates. States must be set up with UserAggregate::initialise()
+    /// instead of AggregateSpec::initialise.
     static const AggregateSpec kSpec;
     void initialise(std::byte* state) const;
 

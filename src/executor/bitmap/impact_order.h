@@ -13,33 +13,37 @@
 namespace aerolith {
 
 /// Splits a ranked full-text search with a LIMIT into stages, one per combination of the impacts that the query's
-/// lexemes have in the index. Stages run in descending order of their highest possible rank, and stop once no remaining
-/// stage can reach the current top N (Fagin's threshold algorithm). Rows pass through this object on their way to the
-/// sort, so that it can track the top ranks.
+/// lexemes have in the index. An impact (fts::Impact) is an upper bound on a lexeme's contribution to a row's rank.
+/// Stages run in descending order of their highest possible rank, and stop once no remaining stage can reach the
+/// current top N (Fagin's threshold algorithm). Rows pass through this object on their way to the sort, so that it can
+/// track the top ranks.
 class ImpactOrder final : public PushTarget {
   public:
-    /// Returns nullptr if staging does not apply or would not pay off.
+    /// Returns nullptr if the search cannot be split into stages by rank, or if that would not pay off.
     static Result<std::unique_ptr<ImpactOrder>> open(const BitmapSearch& search,
                                                      const PostingParts& index,
                                                      ExecContext& context, PushTarget& target);
 
-    /// Advances to the next stage and returns the additional terms that its rows must have, or nullopt if no stage is
-    /// left to run.
+    /// Advances to the search stage with the next highest possible rank, and returns the additional index terms that
+    /// its rows must have. Returns nullopt if no stage is left to run.
     std::optional<std::vector<IndexSearchResult::ExtraTerm>> next_stage();
-    /// Returns true if rows outside the stages run so far could still be in the result. Call after the last stage.
+    /// Returns true if rows outside the search stages run so far could still be in the top N. Call after the last
+    /// stage.
     bool wants_others() const {
         return is_full() || !is_out_of_reach(stages_[next_].rank_upper_bound);
     }
-    /// Returns true if the set of seen rows has used up work_mem. The current stage must then be abandoned.
+    /// Returns true if the set of seen rows has used up work_mem. The current search stage must then be abandoned.
     bool is_full() const { return room_ == 0; }
-    /// If all rows of the stage tie in rank, returns the number of rows that will probably suffice; otherwise nullopt.
+    /// If all rows of the current search stage have the same rank, returns the number of rows that will probably
+    /// satisfy the LIMIT. Returns nullopt otherwise.
     std::optional<std::uint64_t> likely_enough() const {
         return tied_rank_ ? std::optional(most_) : std::nullopt;
     }
-    /// Returns true if the remaining rows of the stage would lose the tie against rows already pushed.
+    /// Returns true if the remaining rows of the current search stage can at best tie with the top N rows already
+    /// pushed, and need not be read.
     bool has_enough() const { return unbeaten_ >= most_; }
-    /// Returns the keys that have not been seen before, valid until the next call. If `notes` is true, marks them as
-    /// seen.
+    /// Returns the row keys among `keys` that have not been seen before, valid until the next call. If `notes` is true,
+    /// marks them as seen.
     std::span<const std::string_view> unseen(std::span<const std::string_view> keys, bool notes);
 
     Result<bool> push(Chunk& chunk) override;
@@ -62,8 +66,8 @@ class ImpactOrder final : public PushTarget {
     std::vector<IndexSearchResult::ExtraTerm> terms_;  // per lexeme, without the impact byte
     std::vector<Stage> stages_;  // the last stage matches any impact and is never returned
     std::size_t next_ = 0;
-    /// If all rows of the stage have the same rank: a value slightly below that rank. `unbeaten_` counts the rows that
-    /// have reached it.
+    /// Set if all rows of the current search stage have the same rank, to a value slightly below that rank. `unbeaten_`
+    /// counts the rows that have reached it.
     std::optional<double> tied_rank_;
     std::uint64_t unbeaten_ = 0;
     std::priority_queue<float, std::vector<float>, std::greater<>> highest_;

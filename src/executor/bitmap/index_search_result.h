@@ -25,7 +25,8 @@ class IndexSearchResult {
     /// Returns the subset of the rows that also have the terms `more`. This object must outlive the result. REQUIRES:
     /// the search consists of inverted-index terms only.
     Result<std::unique_ptr<IndexSearchResult>> narrowed(std::span<const ExtraTerm> more);
-    /// Returns the inverted index if narrowed() is cheap, otherwise nullptr. Has the same precondition as narrowed().
+    /// Returns the inverted index if narrowed() is cheap, otherwise nullptr.
+    /// REQUIRES: the search consists of inverted-index terms only.
     const PostingParts* index_to_narrow() const;
 
     static constexpr Timestamp kAlways{UINT64_MAX};
@@ -56,7 +57,7 @@ class IndexSearchResult {
     RowKeys keys_;
     std::size_t room_;
     std::list<Terms> terms_;  // referenced by the cursors
-    PostingListCache kept_;   // for narrowed()
+    PostingListCache kept_;  // posting lists cached for narrowed()
     RowCursorPtr rows_;       // null when exhausted
     bool are_all_ = false, is_costly_ = false;
     std::optional<Timestamp> exact_through_;

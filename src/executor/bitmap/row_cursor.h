@@ -49,7 +49,7 @@ class RowCursor {
   protected:
     std::string_view row_;
 };
-/// A null pointer stands for all rows of the table.
+/// Owns a RowCursor. A null pointer stands for a search that matches all rows of the table.
 using RowCursorPtr = std::unique_ptr<RowCursor>;
 
 /// Returns the intersection of the cursors.

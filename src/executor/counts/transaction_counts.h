@@ -28,7 +28,8 @@ class TransactionCounts {
     /// Returns the number of rows recorded by wrote() for `table` and `change` in this transaction.
     std::int64_t written(Oid table, Count change) const;
     std::int64_t all_written() const;
-    /// Returns by how many rows this node's committed transactions have grown the table since it was counted.
+    /// Returns the net number of rows that this node's committed transactions have added to the table since the row
+    /// count in its statistics was last updated.
     std::int64_t growth(Oid table) const { return node_.read({database_, table})[Count::kGrowth]; }
 
     /// Records an ANALYZE of the table. `by_itself` is true for an automatic one.
@@ -53,7 +54,7 @@ class TransactionCounts {
     struct Effect {
         void follow_with(const Effect& later);
 
-        CountSet resets = 0;  // applied before the two deltas
+        CountSet resets = 0;  // counters to zero before `growth` and `changed` are added
         std::int64_t growth = 0, changed = 0;
     };
 

@@ -23,9 +23,9 @@ struct FragmentHost {
     CountTable* counts = nullptr;
 };
 
-/// Executes a fragment of another node's plan, one part (key range or partition) at a time. It reads at the snapshot of
-/// the originating statement, which is protected from garbage collection while the fragment is open. Thread-safe; must
-/// be called on fibers.
+/// Executes a fragment of another node's plan, one work unit (scan range or join partition) at a time. It reads at the
+/// snapshot of the originating statement, which is protected from garbage collection while the fragment is open.
+/// Thread-safe; must be called on fibers.
 class FragmentRun {
   public:
     static Result<std::shared_ptr<FragmentRun>> create(RaftNode owner, OpenFragment request,
@@ -36,15 +36,15 @@ class FragmentRun {
     /// Decodes the plan and builds its hash joins. Blocks until the snapshot is visible on this node. Call once, before
     /// run().
     Status prepare(CancelToken& cancel);
-    /// Runs one part to completion, buffers its rows and returns the first batch.
+    /// Runs one work unit (scan range or join partition) to completion, buffers its rows and returns the first batch.
     Result<PartRows> run(const RunPart& request, CancelToken& cancel);
-    /// Returns the next batch of rows of a part that has been run.
+    /// Returns the next batch of buffered rows of the work unit numbered `part`, which run() has completed.
     Result<PartRows> fetch(std::uint32_t part);
-    /// Returns the rows kept on this node if the fragment is one side of a partitioned join.
+    /// Returns the hash-partitioned rows kept on this node, if the fragment is one input of a partitioned join.
     const std::shared_ptr<ExchangeRows>& exchange_rows() const { return exchange_rows_; }
     /// Interrupts all running and waiting calls. Does not wait for them to return.
     void cancel();
-    /// Returns the parent trace span of the fragment's parts, if any.
+    /// Returns the trace span under which the fragment's work is traced, if any.
     TraceContext trace() {
         const std::lock_guard lock(mutex_);
         return trace_;
@@ -89,7 +89,8 @@ class FragmentRun {
 
     std::mutex mutex_;
     TraceContext trace_;
-    std::map<std::uint32_t, std::shared_ptr<Part>> parts_;  // parts with unfetched rows
+    // Work units with unfetched rows, by number
+    std::map<std::uint32_t, std::shared_ptr<Part>> parts_;
 };
 
 }  // namespace aerolith

@@ -15,12 +15,12 @@ class FragmentService final : public PeerHandler {
     /// Cancels and closes all open fragments and waits for running requests.
     void end_all();
 
-    /// Lets other nodes fetch the exchange rows that this node has produced for its own fragment `number`, until
-    /// withdraw().
+    /// Lets other nodes fetch `rows`, the partitioned join input that this node has produced for its own plan fragment
+    /// `number`, until withdraw().
     void publish(RaftNode self, std::uint64_t number, std::shared_ptr<ExchangeRows> rows);
     void withdraw(RaftNode self, std::uint64_t number);
-    /// Returns the exchange rows that this node has produced for fragment `number` of node `owner`. Fails with SQLSTATE
-    /// 08P01 if there is no such fragment.
+    /// Returns the partitioned join input that this node has produced for plan fragment `number` of the coordinator
+    /// `owner`. Fails with SQLSTATE 08P01 if there is no such fragment.
     Result<std::shared_ptr<ExchangeRows>> exchange_rows(RaftNode owner, std::uint64_t number) const;
 
     void received(RaftNode from, std::string_view message) override;

@@ -44,7 +44,8 @@ class KeyFilter {
 
 /// How one side of a partitioned join uses Bloom filters.
 struct KeyFiltering {
-    KeyFilter partners;            ///< rows that fail this filter are dropped; empty: none are
+    /// Rows whose keys fail this filter are dropped. An empty filter keeps all rows.
+    KeyFilter partners;
     std::size_t filter_bytes = 0;  ///< size of the filter to build from the kept rows; 0: none
 };
 

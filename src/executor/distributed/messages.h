@@ -14,17 +14,18 @@ namespace aerolith {
 // kind(u8) followed by its fields in order. Never change or reuse a kind; changing fields requires a new version.
 //
 // Rows are pulled: a response holds at most about kAnswerBytes of rows and indicates whether more remain. This provides
-// flow control. Unfetched rows stay on the node that produced them, in memory up to work_mem and on disk beyond.
-// Several parts are in flight per node to keep it and the network busy.
+// flow control. Unfetched rows stay on the node that produced them, in memory up to work_mem and on disk beyond. A
+// fragment runs once per work unit (`part`): a scan range or a join partition. Several work units are in flight per
+// node to keep it and the network busy.
 //
 // The input rows of a partitioned join stay on the nodes that produced them. The node that joins a partition fetches it
 // from all of them.
 
 enum class FragmentRequest : std::uint8_t {
-    kOpen = 1,   ///< sends the plan and the state shared by its parts
-    kRun = 2,    ///< runs the plan over one part
-    kFetch = 3,  ///< fetches the next rows of a part
-    kClose = 4,  ///< cancels running parts; has no response
+    kOpen = 1,  ///< sends the plan and the state shared by its work units
+    kRun = 2,  ///< runs the plan over one scan range or join partition
+    kFetch = 3,  ///< fetches the next rows that a kRun has buffered
+    kClose = 4,  ///< cancels the fragment's running work; has no response
     kFetchPartition = 5,
     kFetchKeys = 6,
     kTrace = 7,  ///< sets the parent trace span; has no response
@@ -33,7 +34,7 @@ enum class FragmentRequest : std::uint8_t {
 inline constexpr std::uint8_t kFragmentVersion = 3;
 inline constexpr std::size_t kAnswerBytes = 1 << 20;
 
-/// The parts of one join input whose rows are stored on one node.
+/// The work units (scan ranges or join partitions) of one join input whose output rows are stored on `node`.
 struct ExchangeShare {
     std::uint64_t node = 0;
     std::vector<std::uint32_t> parts;
@@ -54,11 +55,12 @@ struct OpenFragment {
     std::int32_t process_id = 0;  ///< of the coordinating session
     std::string plan;
     std::uint64_t row_bound = 0;  ///< row limit if the plan's root is a sort
-    std::string parameters;
+    std::string parameters;  ///< the statement's encoded parameter values
     std::vector<std::string> shipped;  ///< build-side rows of each join in the plan
-    std::vector<ExchangeSide> sides;   ///< left and right, if the plan's source is a join
-    /// If the plan's root is an exchange: an encoded KeyFilter that rows must pass to be kept. `filter_bytes` is the
-    /// size of the filter to build from the keys of the kept rows.
+    /// Locations of the left and right input rows, if the plan reads from a partitioned join.
+    std::vector<ExchangeSide> sides;
+    /// If the plan's root is an exchange (PhysicalExchange): an encoded Bloom filter (KeyFilter) that rows must pass to
+    /// be kept. `filter_bytes` is the size of the filter to build from the keys of the kept rows.
     std::string partners;
     std::uint64_t filter_bytes = 0;
     std::uint64_t work_mem = 0;
@@ -88,7 +90,7 @@ struct OpenFragment {
 struct RunPart {
     static constexpr FragmentRequest kKind = FragmentRequest::kRun;
     std::uint64_t fragment = 0;
-    std::uint32_t part = 0;  ///< id of the key range, or the partition number
+    std::uint32_t part = 0;  ///< number of the scan range or join partition to run
     std::string start, end;
     void fields(auto& archive) { archive(fragment, part, start, end); }
 };
@@ -116,7 +118,8 @@ struct PartitionRows {
     void fields(auto& archive) { archive(next_block, rows); }
 };
 
-/// Requests the Bloom filter of the rows that an exchange fragment has kept. The response is FetchKeysResponse.
+/// Requests the Bloom filter over the join keys of the rows that a fragment has partitioned and kept on its node. The
+/// response is FetchKeysResponse.
 struct FetchKeys {
     static constexpr FragmentRequest kKind = FragmentRequest::kFetchKeys;
     std::uint64_t fragment = 0;
@@ -140,7 +143,7 @@ struct TraceFragment {
     void fields(auto& archive) { archive(fragment, parent); }
 };
 
-/// EXPLAIN ANALYZE statistics of one plan node for one part.
+/// EXPLAIN ANALYZE statistics of one plan node for one work unit (scan range or join partition).
 struct NodeMeasurement {
     std::uint64_t rows = 0, loops = 0;
     std::int64_t nanoseconds = 0, first_row_nanoseconds = 0;
@@ -151,9 +154,9 @@ struct NodeMeasurement {
 struct PartRows {
     bool last = false;
     std::string rows;                           ///< encode_rows() batches
-    std::uint64_t kept = 0;                     ///< rows that an exchange kept on the node
-    std::int64_t nanoseconds = 0;               ///< run time of the part; only for kRun
-    std::vector<NodeMeasurement> measurements;  ///< in pre-order; only if `last`
+    std::uint64_t kept = 0;  ///< number of rows partitioned for a join and kept on the node
+    std::int64_t nanoseconds = 0;  ///< run time of the work unit; only for kRun
+    std::vector<NodeMeasurement> measurements;  ///< one per plan node, in pre-order; only if `last`
     void fields(auto& archive) { archive(last, rows, kept, nanoseconds, measurements); }
 };
 

@@ -24,7 +24,8 @@ Result<std::vector<RowRun>> take_share(RaftNode owner, std::uint64_t fragment,
                                        const ExchangeShare& share, std::size_t partition,
                                        const std::vector<Type>& types, ExecContext& context);
 
-/// The partition source of a fragment that runs for another node. The request lists where the rows are stored.
+/// The PartitionSource of a plan fragment that runs for another node. `sides` lists the nodes that store the rows of
+/// each join input.
 class RemotePartitions final : public PartitionSource {
   public:
     RemotePartitions(RaftNode owner, const PhysicalNode& join, std::vector<ExchangeSide> sides)
@@ -39,7 +40,8 @@ class RemotePartitions final : public PartitionSource {
     const std::vector<ExchangeSide> sides_;
 };
 
-/// Fetches the Bloom filter of the rows that `node` has kept for one of this node's fragments.
+/// Fetches the Bloom filter over the join keys of the rows that `node` has kept for `fragment`, a plan fragment that
+/// this node coordinates.
 Result<KeyFilter> fetch_keys(RaftNode node, std::uint64_t fragment, ExecContext& context);
 
 }  // namespace aerolith

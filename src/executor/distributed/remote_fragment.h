@@ -12,7 +12,7 @@
 
 namespace aerolith {
 
-/// A serialized request to open a fragment, identical for all nodes that run it.
+/// A serialized request to open a plan fragment, identical for all nodes that run it.
 struct EncodedFragment {
     std::uint64_t fragment = 0;
     std::string request;      // an encoded OpenFragment
@@ -37,7 +37,7 @@ EncodedFragment encode_fragment(FragmentParts parts, ExecContext& context);
 /// another node.
 bool is_node_failure(const Error& error);
 
-/// The coordinator's handle to a fragment on one other node. Several fibers may call run() concurrently.
+/// The coordinator's handle to a plan fragment on one other node. Several fibers may call run() concurrently.
 class RemoteFragment {
   public:
     RemoteFragment(const EncodedFragment& order, RaftNode node, ExecContext& context);
@@ -50,15 +50,16 @@ class RemoteFragment {
         std::uint64_t rows = 0, bytes = 0;
         std::int64_t nanoseconds = 0;
     };
-    /// Runs one part on the node and appends its rows to `rows`. Opens the fragment on first use.
+    /// Runs the work unit numbered `part` (the scan range `span`, or a join partition) on the remote node and appends
+    /// its rows to `rows`. Opens the fragment on first use.
     Result<PartResult> run(std::size_t part, const KeySpan& span, RowSpool& rows,
                            EvalContext& eval);
-    /// Returns an empty spool for the rows of one part.
+    /// Returns an empty RowSpool to pass to run().
     RowSpool new_spool() const;
     /// Returns true if the node is unreachable or unable to run the fragment. An error from run() is then not an error
     /// of the query.
     bool lost() const { return lost_.load(std::memory_order_relaxed); }
-    /// Closes the fragment on the node, which cancels its running parts.
+    /// Closes the fragment on the remote node, which cancels its running work.
     void stop();
     RaftNode node() const { return node_; }
 

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Produces the rows that the coordinator sent along with a fragment.
+/// Produces the build-side rows of a hash join that the coordinator sent along with a plan fragment.
 class ShippedRows final : public Operator {
   public:
     ShippedRows(const PhysicalShippedRows& node, ExecContext& context)

@@ -9,7 +9,8 @@
 namespace aerolith {
 
 /// Chooses how many rows an operator evaluates at once. Volatile functions must not be called for rows that the target
-/// will not consume, nor, with ExecContext::in_turn, before the side effects of the preceding rows have happened.
+/// will not consume. If ExecContext::in_turn is set, they must also not be called before the side effects of the
+/// preceding rows have happened.
 class BatchSizer {
   public:
     BatchSizer(bool is_volatile, const ExecContext& context)
@@ -22,14 +23,14 @@ class BatchSizer {
                      context) {}
 
     bool is_volatile() const { return is_volatile_; }
-    /// Returns the size of the next batch, between 1 and `left`. REQUIRES: left > 0.
+    /// Returns the size of the next batch, between 1 and `left`, the number of remaining rows. REQUIRES: left > 0.
     std::size_t next(const PushTarget& target, std::size_t left) const {
         if (!is_volatile_) return left;
         return in_turn_ ? 1
                         : static_cast<std::size_t>(std::min<std::uint64_t>(target.wanted(), left));
     }
-    /// Returns whether `failure` of a batch of `rows` may come from a row that the target will not
-    /// take, as after LIMIT. The caller then retries with fewer rows.
+    /// Returns true if `failure`, raised while evaluating a batch of `rows` rows, may come from a row that the target
+    /// will never consume, for example because of a LIMIT. The caller then retries with fewer rows.
     bool should_retry(const Error& failure, const PushTarget& target, std::size_t rows) const {
         return !is_volatile_ && rows > 1 && target.wanted() < rows && is_data_exception(failure);
     }

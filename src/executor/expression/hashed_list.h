@@ -5,18 +5,19 @@
 
 namespace aerolith {
 
-/// Returns the type under which equal values of the two types have equal keys, or kInvalidOid.
+/// Returns the type to encode values of both types as, so that equal values get equal hash keys. Returns kInvalidOid if
+/// there is no such type.
 Oid hashed_key_type(Oid left, Oid right);
 
 /// Evaluates `x = ANY (array)` and `x <> ALL (array)` with a hash table of the elements.
 class HashedList {
   public:
-    /// Returns null unless the kAnyAll expression is one of the two, with a built-in equality.
+    /// Returns nullptr unless `any_all` is `x = ANY (array)` or `x <> ALL (array)` with a built-in equality operator.
     static std::unique_ptr<HashedList> make(const Expr& any_all);
     HashedList(Oid key_type, bool is_negated);
 
-    /// Writes the result for the first `count` values to `out`. Returns false, with nothing written,
-    /// as long as comparing with each element costs less than hashing the array.
+    /// Writes the result for the first `count` of `values` to `out`. Returns false, with nothing written, if the array
+    /// has been searched too rarely so far to pay for hashing it. The caller then compares with each element.
     Result<bool> evaluate(const Vector& values, std::size_t count, const Vector& array, Vector& out,
                           EvalContext& eval);
 

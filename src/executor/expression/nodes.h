@@ -4,11 +4,12 @@
 
 namespace aerolith {
 
-/// Like make_evaluators(), for a parent that keeps no pointer into its arguments after evaluation. A large variable,
-/// such as a PL/pgSQL array, is then not copied for each evaluation.
+/// Like make_evaluators(), for the arguments of an expression that keeps no pointer into their values after evaluation.
+/// A large variable, such as a PL/pgSQL array, is then not copied for each evaluation.
 std::vector<EvaluatorPtr> make_argument_nodes(const std::vector<ExprPtr>& exprs,
                                               ExecContext& context);
-/// One factory per expression kind follows. make_evaluator() dispatches to them.
+/// Creates the evaluator of a constant. There is one such factory per expression kind, and make_evaluator() dispatches
+/// to them.
 EvaluatorPtr make_constant_node(const Expr& expr);
 EvaluatorPtr make_slot_node(const Expr& expr);
 EvaluatorPtr make_parameter_node(const Expr& expr, ExecContext& context);
@@ -18,7 +19,8 @@ EvaluatorPtr make_logic_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_boolean_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_distinct_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_case_node(const Expr& expr, ExecContext& context);
-/// Returns null unless the CASE compares one value with many constants.
+/// Returns an evaluator that finds the branch of a CASE by hash lookup, or nullptr unless the CASE compares one value
+/// with many constants.
 EvaluatorPtr make_hashed_case_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_coalesce_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_min_max_node(const Expr& expr, ExecContext& context);

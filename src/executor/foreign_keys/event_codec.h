@@ -7,8 +7,9 @@
 
 namespace aerolith {
 
-/// Converts queued events to bytes and back, within one process. Only keys and rows become bytes. The rest of
-/// an event, its *shape*, is shared by many events and stays in the codec.
+/// Serializes queued foreign key and trigger events for spilling, and reads them back in the same process. Only keys
+/// and rows are serialized. The remaining fields of an event, its *shape*, are shared by many events and stay in the
+/// codec.
 class EventCodec {
   public:
     void encode(const ForeignKeyEvent& event, ByteWriter& writer);
@@ -16,7 +17,8 @@ class EventCodec {
     Result<ForeignKeyEvent> decode(ByteReader& reader) const;
 
   private:
-    /// The addresses stay unique, because the shape keeps their objects alive.
+    /// Identifies the fields that many events share. Its pointers stay unique, because `shapes_` keeps their objects
+    /// alive.
     using ShapeKey = std::tuple<ForeignKeyEvent::Kind, const void*, const void*, const void*,
                                 std::uint64_t, std::uint64_t, std::vector<std::int16_t>>;
     std::uint32_t shape_of(const ForeignKeyEvent& event);
@@ -25,7 +27,7 @@ class EventCodec {
     std::vector<ForeignKeyEvent> shapes_;
 };
 
-/// Returns the size of the value's data. REQUIRES: it is not NULL.
+/// Returns the size of the value's data in bytes. REQUIRES: the value is not NULL.
 std::size_t encoded_value_bytes(const Value& value);
 
 }  // namespace aerolith

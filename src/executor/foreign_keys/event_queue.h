@@ -21,7 +21,7 @@ class EventQueue {
     bool empty() const { return size() == 0; }
     std::size_t size() const { return spilled_count_ + recent_.size(); }
 
-    /// Callers must call bound_memory() at least once for each chunk of rows.
+    /// Appends an event. Callers must call bound_memory() at least once for each chunk of rows.
     void add(ForeignKeyEvent event);
     /// Writes the events in memory to disk if they take more than `bytes`. `temp` must outlive the queue.
     Status bound_memory(TempSpace& temp, std::size_t bytes) {

@@ -25,7 +25,7 @@ class ForeignKeyEventCollector {
     }
     /// Returns the referenced columns, numbered as in the modified table.
     std::vector<std::int16_t> referenced_columns(const ForeignKeyUse& use) const;
-    /// `after` is null for deleted rows.
+    /// Queues the events for changed rows whose keys `use` may reference. `after` is null for deleted rows.
     void add_referenced(const ForeignKeyUse& use, const Chunk& before, const Chunk* after);
     Status add_referencing(const ForeignKeyUse& use, std::vector<Value> key);
 

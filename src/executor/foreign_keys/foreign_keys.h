@@ -28,14 +28,14 @@ class InternalQueries {
   public:
     virtual ~InternalQueries() = default;
     virtual const Catalog& catalog() = 0;
-    /// Returns an expression of `table` as SQL for these queries.
+    /// Returns `tree`, a stored expression of `table`, as SQL text for use in a generated statement.
     virtual Result<std::string> sql_of(const BoundTree& tree, const RelationDescriptor& table) = 0;
     /// Locks the constraint's tables, waiting for concurrent DDL, and refreshes the descriptors in `use`. Returns false
     /// if the constraint has been dropped.
     virtual Result<bool> hold(ForeignKeyUse& use) = 0;
-    /// Runs a check or an action of a foreign key as the owner of `table`, with that role's
-    /// privileges, on all rows of the table. Returns the number of rows returned or changed. Sees
-    /// everything committed and all writes so far. Only pg_catalog is searched for names.
+    /// Runs `sql`, a foreign key's check or referential action, as the owner of `table`, with that role's privileges
+    /// and on all rows of the table. Returns the number of rows returned or changed. Sees all committed data and the
+    /// transaction's own writes. Only pg_catalog is searched for names.
     virtual Result<std::uint64_t> run_as_owner(const RelationDescriptor& table,
                                                std::string_view sql,
                                                std::vector<Value> parameters) = 0;
@@ -43,9 +43,9 @@ class InternalQueries {
     /// only rows visible in the transaction's snapshot count.
     virtual Result<bool> finds_and_locks(const RelationDescriptor& table, std::string_view sql,
                                          std::vector<Value> parameters) = 0;
-    /// Runs a SELECT that validates a constraint, as the current role. It may read all of `tables`;
-    /// any other object is checked as usual. Returns the number of rows. The caller must not show
-    /// `first_row` to a role that may not read it.
+    /// Runs a SELECT that validates a constraint, as the current role, and returns its number of rows. The query may
+    /// read `tables` without privileges; any other object is checked as usual. `first_row`, if set, receives the first
+    /// row, which the caller must not show to a role that may not read it.
     virtual Result<std::uint64_t> inspect(std::vector<Oid> tables, std::string_view sql,
                                           std::vector<Value> parameters,
                                           std::vector<Value>* first_row = nullptr) = 0;
@@ -53,8 +53,9 @@ class InternalQueries {
     /// none of the transaction's writes.
     virtual Status run_past(const HistoricalQuery& query, const ExecContext& outer,
                             PushTarget& target) = 0;
-    /// Calls `work`. Inside the action of a foreign key whose owner the caller cannot become, only
-    /// pg_catalog is searched meanwhile, so that the caller's functions cannot run as the owner.
+    /// Calls `work`. If a foreign key action is running as a table owner that the invoking role cannot SET ROLE to, the
+    /// search path is restricted to pg_catalog meanwhile, so that the invoking role's functions cannot run as the
+    /// owner.
     virtual Status with_safe_search_path(const std::function<Status()>& work) = 0;
     /// Locks `key` until the end of the transaction, waiting for any other transaction that holds it.
     virtual Status claim(std::string_view key) = 0;
@@ -70,16 +71,19 @@ class InternalQueries {
     virtual Status defer(ForeignKeyEvent event) = 0;
     /// Returns true if an error message may reveal the values of these columns to the current user.
     virtual bool may_show(Oid relation, std::span<const std::int16_t> columns) = 0;
-    /// Calls the trigger's function if its WHEN holds.
+    /// Calls the trigger's function if its WHEN condition holds.
     virtual Result<TriggerOutcome> fire(const TriggerCall& call) = 0;
-    /// Implements Triggers::before_rows_batched(). Uses the rows `before` and `after`, not those in `call`.
+    /// Fires a BEFORE ROW trigger for many rows at once, on behalf of Triggers::before_rows_batched(). Takes the old
+    /// and new rows from `before` and `after`, not from `call`.
     virtual Chunk fire_batched(const TriggerCall& call, const Chunk* before,
                                const Chunk& after) = 0;
     virtual bool is_deferred(const TriggerDescriptor& trigger) = 0;
 
-    /// The changes of the statement whose foreign key actions run now; the actions add to them.
+    /// The changes, as triggers see them, of the statement whose foreign key actions are running. The actions add their
+    /// own changes.
     std::shared_ptr<StatementChanges> trigger_state;
-    /// The batch of the outermost statement whose triggers are firing. Null on the leader.
+    /// The sequence values reserved for the AFTER triggers of the outermost statement whose triggers are firing. Null
+    /// on the leader node.
     TriggerBatch* trigger_batch = nullptr;
 };
 

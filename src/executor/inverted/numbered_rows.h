@@ -17,8 +17,8 @@ struct PostingListCache {
     std::map<std::string, std::optional<std::vector<std::uint64_t>>> rows = {};
 };
 
-/// Like open_term_rows(), but several times faster for integer row keys: lists are decoded and merged a block at a
-/// time. `width` is the result of row_number_bytes(). `kept` may be null.
+/// Like open_term_rows(), but several times faster for integer row keys: posting lists are decoded and merged a block
+/// at a time. `width` is the result of row_number_bytes(). `kept` caches the posting lists and may be null.
 /// REQUIRES: the query has no prefix term and is neither all_rows() nor no_rows().
 Result<RowCursorPtr> open_numbered_rows(const TermQuery& query, const PostingParts& index,
                                         std::size_t width, PostingListCache* kept,

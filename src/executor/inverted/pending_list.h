@@ -8,12 +8,12 @@
 
 namespace aerolith {
 
-// While an index receives many single-row inserts, each row is written as one key in the pending list instead of one
-// key per term in the tail. The list is continuously merged into runs (pending_merge.h). Entries belong to an epoch, so
-// that readers need not scan the tombstones of merged entries.
+// While an inverted index receives many single-row inserts, each row is written as one key in the pending list instead
+// of one key per term. The list is continuously merged into sorted runs (pending_merge.h). The list is divided into
+// numbered generations, called epochs, so that readers need not scan the tombstones of merged entries.
 
-/// The persistent state of an index's pending list.
-/// On disk, as varints: first_epoch end_epoch is_open { number exact_through postings }*
+/// The persistent state of an inverted index's pending list, which is divided into numbered generations (epochs).
+/// On disk, as varints: first_epoch end_epoch is_open, then for each run: number exact_through postings.
 struct PendingState {
     struct Run {
         std::uint64_t number;
@@ -25,7 +25,8 @@ struct PendingState {
     std::uint64_t first_epoch = 0, end_epoch = 0;
     /// True if the last epoch accepts new entries.
     bool is_open = false;
-    /// The runs created by merges, oldest first. They have no kRunEntry keys.
+    /// The sorted runs created by merging the pending list, oldest first. They are registered only here, not with
+    /// PostingKind::kRunEntry keys.
     std::vector<Run> runs;
 
     std::uint64_t end_of_closed() const { return end_epoch - is_open; }
@@ -34,7 +35,8 @@ struct PendingState {
     static Result<PendingState> decode(std::string_view bytes);
     /// Reads the latest state, regardless of the transaction's snapshot.
     static Result<PendingState> latest(IndexId storage, Transaction& transaction);
-    /// Returns the epoch that accepts new entries in the latest state, or nullopt if the list is closed.
+    /// Returns the pending-list epoch that accepts new entries in the latest state, or nullopt if the list accepts
+    /// none.
     static Result<std::optional<std::uint64_t>> open_epoch(IndexId storage,
                                                            Transaction& transaction);
     /// Locks the state's key. Required for changing the state or its runs.
@@ -42,7 +44,7 @@ struct PendingState {
     Status put(IndexId storage, Transaction& transaction) const;
 };
 
-/// Returns the key range of the entries of the epochs in [first_epoch, end_epoch).
+/// Returns the key range of the pending-list entries of the epochs in [first_epoch, end_epoch).
 KeySpan pending_span(IndexId storage, std::uint64_t first_epoch, std::uint64_t end_epoch);
 
 /// Adds a row with its terms to the pending list.
@@ -50,7 +52,7 @@ KeySpan pending_span(IndexId storage, std::uint64_t first_epoch, std::uint64_t e
 Status put_pending(IndexId storage, std::uint64_t epoch, std::string_view row,
                    const TermList& terms, ExecContext& context);
 
-/// An in-memory copy of the pending-list entries of some epochs. Not thread-safe.
+/// An in-memory copy of a range of an inverted index's pending list. Not thread-safe.
 class PendingPostings {
   public:
     static Result<std::shared_ptr<PendingPostings>> read(KeySpan epochs, Transaction& transaction,
@@ -59,7 +61,7 @@ class PendingPostings {
     std::size_t size() const { return postings_.size(); }
     Timestamp exact_through() const { return exact_through_; }
     /// Replaces `out` with the postings whose terms start with `beginning`, sorted and without duplicates. They have
-    /// the format of tail keys and values, without the index prefix.
+    /// the key and value format of PostingKind::kTail (see posting_keys.h), without the index prefix.
     void find(std::string_view beginning, KeyValueBatch& out);
     /// Deletes the pending-list entries that this object was read from.
     Status erase_keys(Transaction& transaction) const;

@@ -9,9 +9,9 @@
 
 namespace aerolith {
 
-/// Background service that manages the pending lists of inverted indexes (pending_merge.h). It opens a list when this
-/// node's sessions insert many rows one by one, merges it into runs periodically, and closes it when the load ends.
-/// Thread-safe.
+/// Background service that manages the pending lists of inverted indexes (pending_merge.h). It enables an index's
+/// pending list when this node's sessions insert many rows one by one, merges it into sorted runs periodically, and
+/// disables it when the inserts subside. Thread-safe.
 class PendingListMerger {
   public:
     struct Node {
@@ -27,8 +27,9 @@ class PendingListMerger {
         auto operator<=>(const Index&) const = default;
     };
 
-    /// A list stays open while at least `busy` postings arrive per round. The next round starts after `every`, or as
-    /// soon as `folded` postings have arrived, because every search reads the whole list.
+    /// Thresholds for merging a pending list. The list stays in use while at least `busy` postings arrive per merge
+    /// round. The next round starts after `every`, or as soon as `folded` postings have arrived, because every search
+    /// reads the whole list.
     struct Pace {
         std::size_t busy = 4'096, folded = 32'768;
         std::chrono::milliseconds every{1000};
@@ -37,11 +38,11 @@ class PendingListMerger {
     PendingListMerger(Node node, Pace pace, Runtime& runtime);
     ~PendingListMerger();
 
-    /// Reports a new row with `postings` terms, and returns true if it may go to the pending list. The list never holds
-    /// more than `most` postings from this node, however far merging lags.
+    /// Reports a new row with `postings` terms, and returns true if it may go to the index's pending list. The list
+    /// never holds more than `most` postings from this node, however far merging lags.
     bool admits(const Index& index, std::size_t postings, std::size_t most);
-    /// Schedules the database's pending lists to be closed. Call at startup: the node may have stopped while they were
-    /// open.
+    /// Schedules the pending lists of the database's inverted indexes to be merged and disabled. Call at startup: the
+    /// node may have stopped while they were in use.
     void close_leftover_lists(Oid database, const Catalog& catalog);
     /// Returns the number of merges since startup.
     std::uint64_t folds() const { return folds_.load(std::memory_order_relaxed); }

@@ -11,17 +11,20 @@
 
 namespace aerolith {
 
-// A block holds about 1 KB of postings, sorted by term and row. This is an on-disk format: never change it.
+// A block holds about 1 KB of postings, sorted by term and row key. This is an on-disk format: never change it. Numbers
+// are varints (7 bits per byte) unless a type is given.
 //
-//   block = size first-row group*                      numbers are varints, 7 bits per byte
-//   group = shared size rest-of-term size row*         shared: prefix length common with the previous term
-//   row   = zigzag(difference) << 1                    the previous row, with `difference` added to the number
-//                                                      in its last 7 bytes
-//         | shared << 1 | 1, size, rest-of-row
-//         | 00 count (u8) bits (u8) least lows highs   never first: a pack of up to 64 rows, each a step
-//                                                      (delta) above the previous one
-// In a pack, the steps minus `least` are Rice-coded: `lows` holds the low `bits` bits of each, and `highs` holds the
-// rest in unary (zeros followed by a one). Both are padded to whole bytes and filled from the lowest bit.
+//   block = first_row_size first_row group*
+//   group = shared suffix_size term_suffix rows_size row*   the rows of one term
+//   row   = zigzag(difference) << 1                         the previous row key, with `difference` added
+//                                                           to the number in its last 7 bytes
+//         | (shared << 1 | 1) suffix_size row_suffix        any other row key
+//         | 00 count (u8) bits (u8) min_delta lows highs    a pack of up to 64 rows; never first in a group
+//
+// `shared` is the length of the prefix in common with the previous term or row key. In a pack, each row is a delta
+// above the previous one. The deltas minus `min_delta` are Rice-coded: `lows` holds the low `bits` bits of each, and
+// `highs` holds the rest in unary (zeros followed by a one). Both are padded to whole bytes and filled from the lowest
+// bit.
 // A group's first row is encoded relative to the block's first row, so groups can be skipped without decoding. Rows
 // with an integer key take about one byte.
 
@@ -67,7 +70,7 @@ class PostingBlockReader {
     /// Creates a reader with no postings.
     PostingBlockReader() = default;
     void open(std::string_view block);
-    /// Opens a virtual block that contains only this posting.
+    /// Makes the reader iterate over just this one posting instead of an encoded block.
     void open_single(std::string_view term, std::string_view row);
 
     /// Moves to the next term, before its first row. Returns false at the end of the block.
@@ -85,14 +88,15 @@ class PostingBlockReader {
 
   private:
     bool fail();
-    /// Decodes a pack from `rows_` into `out`. Returns its number of rows, or 0 if it is corrupt.
+    /// Decodes a pack (up to 64 Rice-coded row deltas) from `rows_` into `out`. Returns its number of rows, or 0 if it
+    /// is corrupt.
     std::size_t unpack(std::uint64_t before, std::uint64_t* out);
-    /// Moves to the given row of the pack, counted from 1.
+    /// Moves to the given row, counted from 1, among those that unpack() has decoded.
     void step_to(std::size_t row);
 
     std::string_view rest_, rows_, first_row_;
     std::string term_, row_;
-    std::array<std::uint64_t, 1 + kRowsOfPack> sums_;  // prefix sums of the pack's steps
+    std::array<std::uint64_t, 1 + kRowsOfPack> sums_;  // prefix sums of the decoded row deltas
     std::size_t step_at_ = 0, step_count_ = 0;
     bool is_single_ = false, is_at_first_row_ = false, is_damaged_ = false;
 };

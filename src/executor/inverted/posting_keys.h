@@ -9,8 +9,10 @@
 
 namespace aerolith {
 
-// An inverted index is a set of postings, each a term and a row that contains it. `row` is the row's key without the
-// table prefix. All keys below are ordinary MVCC keys. This is an on-disk format: never change it.
+// An inverted index is a set of postings, each a term and a row that contains it. It has three components: the tail,
+// with one key per posting; immutable sorted runs of compressed blocks; and the pending list, with one key per new row.
+// `storage` is the index's key prefix, and `row` is the row's key without the table prefix. All keys below are ordinary
+// MVCC keys. This is an on-disk format: never change it.
 //
 //   storage 00 run (u64 BE)           -> timestamp (u64 LE)            registers a run
 //   storage 00 FF..FF                 -> PendingState                  see pending_list.h
@@ -29,10 +31,11 @@ std::string posting_prefix(IndexId storage, PostingKind kind);
 
 class PendingPostings;
 
-/// One component of an inverted index: the tail, a run, or an in-memory copy of the pending list.
+/// One component of an inverted index: the tail (one key per posting), a compressed sorted run, or an in-memory copy of
+/// the pending list.
 struct PostingPart {
     std::string prefix;
-    bool is_tail = false;  ///< one key per posting, not per block
+    bool is_tail = false;  ///< true if each key holds one posting rather than a block
     std::shared_ptr<PendingPostings> pending = {};
 
     static PostingPart tail(IndexId storage);
@@ -41,8 +44,8 @@ struct PostingPart {
 
 /// The components of an inverted index at a snapshot.
 struct PostingParts {
-    std::vector<PostingPart> parts;  ///< the tail first
-    /// Rows last written at or before this timestamp have no stale postings. nullopt: no row has any.
+    std::vector<PostingPart> parts;  ///< the tail (one key per posting) comes first
+    /// Rows last written at or before this timestamp have no stale postings. nullopt if no row has stale postings.
     std::optional<Timestamp> exact_through;
 
     /// Fails with SQLSTATE XX002 if the index is corrupt.
@@ -50,7 +53,9 @@ struct PostingParts {
                                      const Snapshot& snapshot);
 };
 
-/// Registers a run. REQUIRES: no row was written between `exact_through` and the creation of the run.
+/// Writes the key that makes the sorted run `number` a component of the inverted index `storage`. Readers trust the run
+/// without a recheck for rows last written at or before `exact_through`.
+/// REQUIRES: no row was written between `exact_through` and the creation of the run.
 Status put_run_entry(IndexId storage, std::uint64_t number, Timestamp exact_through,
                      Transaction& transaction);
 
@@ -59,14 +64,15 @@ Status put_blocks(const PostingPart& run, std::vector<PostingBlock> blocks, Exec
 /// some may remain.
 Result<bool> erase_postings(KeySpan keys, ExecContext& context, std::size_t most = SIZE_MAX);
 
-/// Adds and erases individual postings in the tail of an index.
+/// Adds and erases individual postings in the tail of an inverted index, the component that has one key per posting.
 class TailWriter {
   public:
     TailWriter(IndexId storage, Transaction& transaction);
-    /// REQUIRES: the row did not have the term.
+    /// Adds the posting of `term` for `row`. REQUIRES: the row did not have the term.
     Status add(std::string_view term, std::string_view row);
     Status erase(std::string_view term, std::string_view row);
-    /// Returns true if the latest version of the tail has the posting. REQUIRES: the row is locked.
+    /// Returns true if the posting's key exists in its latest version, regardless of the snapshot. REQUIRES: the row is
+    /// locked.
     Result<bool> has(std::string_view term, std::string_view row);
 
   private:

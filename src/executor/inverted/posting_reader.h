@@ -6,22 +6,23 @@
 
 namespace aerolith {
 
-/// Reads the postings of one index component whose terms start with a given prefix, at the statement's snapshot.
-/// Batches grow while they are being used, and long skips seek in storage. Holds no storage cursor between batches, so
-/// a query may have thousands of readers.
+/// Reads the postings whose terms start with a given prefix from one component of an inverted index, at the statement's
+/// snapshot. Fetches keys in batches that grow as long as their contents are used, and seeks in storage for long skips.
+/// Holds no storage cursor between batches, so a query may have thousands of readers.
 class PostingReader {
   public:
-    /// `part` and `term` must outlive the reader.
+    /// `term` is the prefix of the terms to read. `part` and `term` must outlive the reader.
     PostingReader(const PostingPart& part, std::string_view term, ExecContext& context)
         : part_(part), term_(term), context_(context) {}
 
     /// Moves to the next posting. Returns false at the end.
     Result<bool> next() { return next_from({}); }
-    /// Moves to the next posting whose row is >= `row`. REQUIRES: the prefix is a complete term.
+    /// Moves to the next posting whose row is >= `row`. REQUIRES: the reader was created for a complete term, not a
+    /// prefix.
     Result<bool> next_from(std::string_view row);
-    /// Bulk alternative to the other methods for row keys that all have the length of `row`, at most 8 bytes. Appends
-    /// the next batch of rows as integers; rows below `row` may be omitted. Returns false at the end. REQUIRES: the
-    /// prefix is a complete term.
+    /// Bulk alternative to next_from() for row keys that all have the length of `row`, at most 8 bytes. Appends the
+    /// next batch of rows as integers; rows below `row` may be omitted. Returns false at the end.
+    /// REQUIRES: the reader was created for a complete term, not a prefix.
     Result<bool> next_numbers(std::string_view row, std::vector<std::uint64_t>& out);
     /// Skips to the first posting of the next term. Returns false at the end. REQUIRES: the reader is at a posting.
     Result<bool> next_term();

@@ -15,8 +15,8 @@ namespace aerolith {
 /// which are merged at the end.
 class RunBuilder {
   public:
-    /// `memory` limits the current piece, in bytes. If `overflow` is set, finished pieces spill to it when they exceed
-    /// 1/`builders` of its memory limit. Builders that are combined must share the same `overflow`.
+    /// `memory` limits the batch of postings being collected, in bytes. If `overflow` is set, finished batches spill to
+    /// it when they exceed 1/`builders` of its memory limit. Builders that are combined must share the same `overflow`.
     explicit RunBuilder(std::size_t memory, std::shared_ptr<SortedBatches> overflow = nullptr,
                         std::size_t builders = 1);
     /// Returns one builder's share of maintenance_work_mem, in bytes.
@@ -24,7 +24,8 @@ class RunBuilder {
 
     /// Adds the terms of a row. REQUIRES: each row is added only once.
     Status add(const TermList& terms, std::string_view row);
-    /// Finishes the current piece. Call before switching to another key range: disjoint pieces merge faster.
+    /// Sorts and compresses the current batch of postings. Call before switching to another key range: batches with
+    /// disjoint rows merge faster.
     void end_piece();
     /// Takes over the postings of another builder.
     void add(RunBuilder&& other);
@@ -36,10 +37,11 @@ class RunBuilder {
     using Visitor =
         std::function<Status(std::string_view term, std::span<const std::string_view> rows)>;
     Status read(const Visitor& visit);
-    /// Writes the postings as a new run of the index. See put_run_entry() for `exact_through`.
+    /// Writes the postings as a new sorted run of the index. Readers trust the run without a recheck for rows last
+    /// written at or before `exact_through`; see put_run_entry().
     Status write_run(IndexId storage, Timestamp exact_through, ExecContext& context,
                      const WorkerGroup& crew = {});
-    /// Writes the postings to the index's tail. REQUIRES: the rows are new.
+    /// Writes the postings to the index's tail, one key per posting. REQUIRES: the rows are new.
     Status write_tail(IndexId storage, Transaction& transaction);
 
   private:
@@ -79,7 +81,7 @@ class RunBuilder {
     Status write_spilled_run(PostingPart part, ExecContext& context);
     bool has_spilled() const { return overflow_ && !overflow_->empty(); }
     void sort_rows();
-    /// Finishes the current piece and sorts all pieces by their first row.
+    /// Finishes the current batch of postings (Piece) and sorts all batches by their first row.
     void end_pieces();
     /// Returns up to `count` terms that split the postings into ranges of about equal size.
     std::vector<std::string_view> dividing_terms(std::size_t count) const;

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// Returns the bytes of a run's next block, valid until the next call, or an empty view at the end.
+/// Returns the bytes of the next posting block of a sorted run, valid until the next call, or an empty view at the end.
 using BlockSource = std::function<Result<std::string_view>()>;
 BlockSource blocks_in_memory(std::vector<PostingBlock> blocks);
 

@@ -16,7 +16,8 @@ Result<RowCursorPtr> open_term_rows(TermQuery& query, const PostingParts& index,
                                     const RelationDescriptor& table, std::size_t& room,
                                     ExecContext& context, PostingListCache* kept = nullptr);
 
-/// Returns whether the query has a part that only cursors over row keys can answer.
+/// Returns true if the query contains a prefix term or an "at least N of" node, which open_numbered_rows() cannot
+/// evaluate.
 bool needs_row_keys(const TermQuery& query);
 
 }  // namespace aerolith

@@ -36,8 +36,8 @@ class HashJoinProbe final : public KeyedTarget {
     HashJoinProbe(const HashJoinPlan& plan, HashJoinTable& table, PushTarget& target)
         : plan_(plan), table_(table), target_(target) {}
 
-    /// Declares the partitions from `resident` on as spilled. Left rows of those partitions go to `waiting` if the
-    /// partition has right rows in `build`.
+    /// Declares that the partitions numbered `resident` and higher were spilled to disk. A left row of such a partition
+    /// is spilled to `waiting` if the partition has right rows in `build`.
     void divide(std::size_t resident, const std::vector<RowRun>& build, Partitions& waiting) {
         resident_ = resident;
         build_ = &build;

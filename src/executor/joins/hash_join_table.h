@@ -64,8 +64,8 @@ class HashJoinTable {
     std::vector<std::uint32_t> heads_;      // first row of each bucket
 };
 
-/// Builds a HashJoinTable within `hash_mem_bytes`. On overflow, the partitions from resident() on are spilled to disk,
-/// and resident() shrinks as more rows arrive.
+/// Builds a HashJoinTable within `hash_mem_bytes`, as in a hybrid hash join. On overflow, the partitions numbered
+/// resident() and higher are spilled to disk, and resident() shrinks as more rows arrive.
 class HashJoinBuild final : public KeyedTarget {
   public:
     /// `level` is the recursion depth of spilling. `keep_incomplete` keeps rows with a NULL key, for RIGHT and FULL

@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// Caches the rows of the inner side of a nested loop by the values of its parameters. When the
-/// cache exceeds the memory of one hash table, it is emptied.
+/// Caches the rows of the inner side of a nested loop by the values of its parameters, like PostgreSQL's Memoize. The
+/// cache is emptied when it exceeds `hash_mem_bytes`.
 class MemoizedRows {
   public:
     /// `inner` must return the same rows whenever its parameters are the same.

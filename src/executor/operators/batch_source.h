@@ -21,10 +21,11 @@ class BatchSource {
   public:
     enum class Batch : std::uint8_t {
         kEnd,
-        kMatching,  ///< all its rows meet the conditions
+        kMatching,  ///< all rows of the batch meet the conditions
         /// The conditions have not been evaluated yet. They are evaluated only for as many rows as the target needs.
         kUnchecked,
-        /// Like kUnchecked, and the rows have references to large values that must be read first.
+        /// The conditions have not been evaluated yet, and the rows refer to out-of-line values that must be read
+        /// first.
         kWithReferences,
     };
 

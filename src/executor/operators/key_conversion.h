@@ -11,7 +11,8 @@ struct ConvertedBound {
     int beyond = 0;  ///< -1 or 1 if the bound is below or above every value of the key's type
 };
 
-/// Converts an integer of another width exactly. Other values need no conversion.
+/// Converts `datum` of `type` to the index key's type `key_type`. An integer of another width is converted exactly.
+/// Other values need no conversion.
 ConvertedBound convert_key(Oid key_type, Oid type, Datum datum);
 
 /// Like convert_key(), for the lower (`is_low`) or upper end of a range. Between date, timestamp and timestamptz, the

@@ -15,7 +15,7 @@ namespace aerolith {
 /// DISTINCT and sorts all use this format.
 class KeyEncoder {
   public:
-    /// Values of narrower integer and float types are widened to the column's.
+    /// The type and sort order of one key column. Values of narrower integer and float types are widened to `type`.
     struct Column {
         Oid type;
         bool descending = false;
@@ -57,7 +57,7 @@ class KeyTable {
         return full ? find(key, hash) : insert(key, hash).id;
     }
     std::size_t size() const { return keys_.size(); }
-    /// The result is valid until the next insertion.
+    /// Returns the key with this id, valid until the next insertion.
     std::string_view key(std::uint32_t id) const { return keys_[id].bytes(); }
     std::size_t bytes() const {
         return arena_.bytes_reserved() + slots_.size() * sizeof(Slot) +

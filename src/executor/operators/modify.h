@@ -18,8 +18,8 @@ class PartitionRouter;
 /// list apply to the routed rows.
 struct RowOrigin {
     ModifyBase& change;
-    /// True if an UPDATE is moving the row here from another partition. `extra` then holds the additional input columns
-    /// of RETURNING.
+    /// True if an UPDATE is moving the row here from another partition. `extra` then holds the input columns that
+    /// RETURNING reads besides the table's own.
     bool is_moved = false;
     const Chunk* extra = nullptr;
     std::optional<Chunk> arrived = {};  // the moved row as it was written
@@ -36,9 +36,9 @@ class ModifyBase {
 
   protected:
     using Change = TriggerDescriptor;  // kInsert, kUpdate, kDelete
-    /// Support for operator reuse; see ReusableOperator. begin_statement() does nothing if a statement is already in
-    /// progress.
+    /// Returns true if the table allows this operator to be reused for another statement; see ReusableOperator.
     bool can_reuse_for_table() const;
+    /// Sets up the per-statement state. Does nothing if a statement is already in progress.
     void begin_statement();
     void end_statement();
     /// Declares the columns that the statement's updates assign, by attnum.
@@ -52,7 +52,7 @@ class ModifyBase {
     Result<bool> admit_change(Triggers::Operation operation, std::string_view key,
                               CommandId seen_at, const Chunk& before, Chunk* after);
     /// Like admit_change(), for an update that may change the row's partition. If it does, this function moves the row
-    /// (delete, insert and RETURNING) and returns false.
+    /// (delete, insert and RETURNING) and returns false. For `extra`, see push_returning().
     Result<bool> admit_update(std::string_view key, const Chunk& before, Chunk& after,
                               const Chunk* extra, PushTarget& target);
     /// Sets the generated columns of proposed rows to NULL, which is what BEFORE triggers see.
@@ -88,7 +88,7 @@ class ModifyBase {
     CommandId command_{};
     std::int32_t deleter_ = 0;  // the xmax of written rows
     const BatchSizer pace_{true, context_};
-    std::unique_ptr<PartitionRouter> router_;  // if the node has a route
+    std::unique_ptr<PartitionRouter> router_;  // set if rows are routed to partitions
     /// Runs the checks of the relation named in the statement, which for a routed row is not this partition.
     Status check_for_target_relation(RowCheck::Kind kind, Triggers::Operation operation,
                                      const Chunk& rows) const;
@@ -96,7 +96,7 @@ class ModifyBase {
   private:
     Status move_row(std::string_view key, const Chunk& before, const Chunk& after,
                     const Chunk* extra, PushTarget& target);
-    /// Returns the loader of large values for the error detail about a row of this operation.
+    /// Returns the callback that loads a row's out-of-line values for an error's detail message.
     RowChecks::Loader loader_for(Triggers::Operation operation) const;
     Status check_partition(Triggers::Operation operation, const Chunk& rows) const;
     Status push_returned(Chunk input, std::vector<Vector> system, const Chunk* extra,
@@ -114,7 +114,8 @@ class ModifyBase {
 
 /// Returns one row of `rows` as a chunk of flat vectors.
 Chunk row_at(const Chunk& rows, std::size_t row);
-/// Extracts the columns of a row mark from a child's chunk, in table order.
+/// Extracts from a child's `chunk` the columns of the table that `mark` locks or modifies. `row` lists their attnums in
+/// table order.
 Chunk old_rows_of(const Chunk& chunk, const PhysicalRowMark& mark,
                   const std::vector<std::int16_t>& row);
 

@@ -29,7 +29,8 @@
 
 namespace aerolith {
 
-/// One factory per plan node kind. make_operator_tree() in list.cpp dispatches to them.
+/// Creates the operator for a plan node. There is one such factory per node kind, and make_operator_tree() in list.cpp
+/// dispatches to them.
 OperatorPtr make_empty(const PhysicalEmpty& node, ExecContext& context);
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_commands(const PhysicalCommands& node, ExecContext& context);

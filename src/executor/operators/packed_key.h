@@ -38,7 +38,7 @@ class PackedKey {
     PackedKey kept_in(Arena& arena) const {
         return is_inline() ? *this : PackedKey(arena.copy(bytes()));
     }
-    /// For an inline key, the result is valid only as long as this object.
+    /// Returns the key's bytes. For an inline key, the result is valid only as long as this object.
     std::string_view bytes() const {
         if (is_inline()) return {reinterpret_cast<const char*>(this), high_ >> 56};
         return {reinterpret_cast<const char*>(low_), high_ << 8 >> 8};

@@ -16,15 +16,15 @@ class PartitionRouter {
 
     /// Inserts the rows and pushes RETURNING to `target`. Fails with SQLSTATE 23514 if a row fits no partition.
     Status insert(const Chunk& rows, PushTarget& target);
-    /// Inserts a row that an UPDATE has removed from its old partition. For `extra`, see push_returning(). Returns the
-    /// row as written, or nullopt if a trigger skipped it.
+    /// Inserts a row that an UPDATE has removed from its old partition. `extra`, if set, holds the input columns that
+    /// RETURNING reads besides the table's own. Returns the row as written, or nullopt if a trigger skipped it.
     Result<std::optional<Chunk>> move(const Chunk& row, const Chunk* extra, PushTarget& target);
 
   private:
-    /// A table in the partition tree. Its members are created when the first row arrives.
+    /// The routing state of one table in the partition tree. It is initialized when the first row arrives.
     struct Stop;
 
-    /// Sets found[row] to the leaf partition of each row in `some`.
+    /// Sets found[row] to the leaf partition, at or below `stop`, of each row whose position is in `some`.
     Status find(Stop& stop, const Chunk& rows, Selection some, std::vector<Stop*>& found);
     /// Groups the rows by the position of their likely partition, or under SIZE_MAX if there is none.
     Result<std::map<std::size_t, Selection>> guess_partitions(Stop& stop, const Chunk& rows,

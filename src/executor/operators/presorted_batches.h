@@ -17,7 +17,7 @@ class PresortedBatches final : public PushTarget {
         virtual Status add(Chunk& rows) = 0;
         /// Pushes the result of the rows since the last call. Returns false if no more are wanted.
         virtual Result<bool> finish_batch() = 0;
-        /// Returns whether the batch must end with the current key.
+        /// Returns true if the batch is full, and must end as soon as the sort key changes.
         virtual bool is_full() const { return false; }
     };
 

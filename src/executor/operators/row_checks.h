@@ -14,8 +14,8 @@ Error outside_partition(const RelationDescriptor& partition, const Chunk& rows, 
 /// security policies and the check options of views.
 class RowChecks {
   public:
-    /// For routed rows, `named` holds the checks of the table named in the statement; otherwise it is null. Error
-    /// details then use that table's column order and privileges.
+    /// If the rows were routed to a partition, `named` holds the checks of the table named in the statement, whose
+    /// column order and privileges error details then use. Otherwise `named` is null.
     RowChecks(const PhysicalModify& node, ExecContext& context, const RowChecks* named);
 
     /// Returns one of `rows`, which have the live columns of `layout`, with its out-of-line values loaded. Pass a null

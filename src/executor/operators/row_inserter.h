@@ -24,7 +24,8 @@ class RowInserter : protected ModifyBase {
     /// their number.
     Result<std::size_t> insert_batched(const Chunk& proposed, PushTarget& target);
     Result<bool> write(const Chunk& rows, PushTarget& target);
-    /// Row by row, since a row may collide with one before it in the same statement.
+    /// Inserts the rows with ON CONFLICT handling. Works row by row, because a row may conflict with an earlier one of
+    /// the same statement.
     Result<bool> insert_or_resolve(Chunk& rows, PushTarget& target);
     /// Returns the conflicting row, if any. Locks it for ON CONFLICT DO UPDATE.
     Result<std::optional<TableWriter::Conflict>> find_and_lock(const Chunk& one);

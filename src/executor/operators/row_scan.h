@@ -119,7 +119,8 @@ class RowScan final : public BatchSource {
         PrefetchedRows ahead;
         std::vector<RowBuffer> buffers;  // hold the rows fetched last
     };
-    /// Small, because most scans that stop early stop within the first batch.
+    /// The number of rows in a scan's first batch. Small, because most scans that stop early stop within the first
+    /// batch.
     static constexpr std::size_t kFirstBatch = 64;
 
     /// Returns the first batch size of a scan that is expected to stop early. Each index entry costs a row lookup.
@@ -138,7 +139,7 @@ class RowScan final : public BatchSource {
         return {};
     }
 
-    /// Returns false at the end of the span.
+    /// Reads the next rows or index entries into batch_. Returns false at the end of the span.
     Result<bool> read_batch() {
         if (rows_read_ >= max_rows_) {
             span_.start = KeySpan::of_key(batch_.key(batch_.size() - 1)).end;
@@ -177,7 +178,7 @@ class RowScan final : public BatchSource {
         return request_remote_rows();
     }
 
-    /// Returns null if all entries of the batch pass.
+    /// Returns the positions of the batch's index entries that pass the scan's entry filter, or null if all do.
     Result<SelectionPtr> passing_entries() {
         if (scan_.entry_filter.empty() || may_have_reused_keys(*scan_.table, context_))
             return SelectionPtr();
@@ -276,7 +277,8 @@ class RowScan final : public BatchSource {
     std::optional<PendingRowFetch> behind_;
     std::size_t wanted_ = 0, rows_read_ = 0, max_rows_ = SIZE_MAX, max_fetched_ = kVectorSize;
     bool was_full_ = false;
-    bool has_stored_rows_ = false;  // last chunk is from rows, which may hold references
+    // The last chunk was decoded from table rows, which may refer to out-of-line values.
+    bool has_stored_rows_ = false;
 };
 
 }  // namespace aerolith

@@ -11,8 +11,8 @@ SegmentRequest segment_request(const RelationPtr& table);
 /// Returns the request for the columnar segments that a scan needs, or nullopt if it must use the row store.
 std::optional<SegmentRequest> segment_request(const PhysicalScan& scan, const ExecContext& context);
 
-/// Reads segments for a scan. Blocks whose zone maps rule them out are skipped; the others have a
-/// column decoded when a condition or the output needs it, for the rows that are left by then.
+/// Reads columnar segments for a scan. Skips the blocks that their zone maps rule out. In the other blocks, a column is
+/// decoded only when a condition or the output needs it, and only for the rows that have passed the conditions so far.
 class SegmentScan final : public BatchSource {
   public:
     explicit SegmentScan(const ScanRequest& request);
@@ -51,10 +51,10 @@ class SegmentScan final : public BatchSource {
     std::vector<std::vector<std::uint32_t>> slots_;  // the slots each condition reads
     std::vector<Bound> bounds_;
     ScanFilters runtime_filters_;
-    std::vector<Vector> undecoded_;  // by slot: a constant NULL
+    std::vector<Vector> undecoded_;  // per output slot: a constant NULL as a placeholder
     SegmentBatch batch_;
     SegmentCursor* cursor_ = nullptr;  // set during run()
-    bool has_references_ = false;  // in the decoded columns of the batch
+    bool has_references_ = false;  // the batch's decoded columns refer to out-of-line values
 };
 
 }  // namespace aerolith

@@ -24,7 +24,7 @@ class SetOpCounter {
     KeyedTarget& left() { return left_; }
     bool stopped() const { return stopped_; }
 
-    /// A pair of spilled partitions, to be processed at the next level.
+    /// The spilled left and right rows of one partition, to be processed in a later pass.
     struct Part {
         RowRun left, right;
     };

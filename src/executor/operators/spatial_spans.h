@@ -12,7 +12,7 @@ class SpatialEntries {
     /// `prefix` is the entries' common key up to the spatial column.
     SpatialEntries(std::string prefix, ExecContext& context);
 
-    /// Returns the levels that have entries in the statement's snapshot, ascending.
+    /// Returns, in ascending order, the size classes (SpatialKey::level) that have entries in the statement's snapshot.
     Result<std::vector<std::uint8_t>> levels() const;
     KeySpan span_of(std::uint8_t level, const PositionRange& positions) const;
     /// Returns the span of the entries whose value is NULL.

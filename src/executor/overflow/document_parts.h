@@ -9,8 +9,8 @@
 
 namespace aerolith {
 
-/// Describes which parts of a jsonb value a query needs: all of it, or parts of some of its members. Initially only the
-/// value's kind is needed.
+/// Describes which parts of a jsonb value a query needs: all of it, or parts of some of its object members or array
+/// elements. Initially only the value's JSON type is needed.
 class DocumentParts {
   public:
     static const DocumentParts& whole();
@@ -36,7 +36,7 @@ class DocumentParts {
             return compare_jsonb_keys(left, right) < 0;
         }
     };
-    /// These return the node at which the path continues.
+    /// Returns the node for the object member or array element at which a path continues.
     DocumentParts& member(std::string_view key_or_index);
     DocumentParts& key(std::string_view key);
     DocumentParts& follow(const Value& operand);

@@ -24,21 +24,22 @@ namespace aerolith {
 
 inline constexpr std::size_t kPieceNameBytes = 20;
 
-/// Returns whether the piece with this name refers to other pieces.
+/// Returns true if the jsonb document piece with this name (content hash) refers to other pieces.
 inline bool is_inner_piece(std::string_view name) {
     return (name.back() & 1) != 0;
 }
 
-/// The pieces of one document by name. `top` is the name of the root piece.
+/// The pieces (Merkle tree nodes) of one large jsonb document, keyed by their names, which are content hashes. `top` is
+/// the name of the root piece.
 struct DocumentPieces {
     std::string top;
     std::map<std::string, std::string, std::less<>> by_name;
 };
 
-/// Splits a document into pieces. The result depends only on the document's content.
+/// Splits a jsonb document into the pieces of a Merkle tree. The result depends only on the document's content.
 DocumentPieces split_document(JsonbView document);
 
-/// Supplies the pieces of a document by name.
+/// Supplies the pieces (Merkle tree nodes) of a large jsonb document by their names, which are content hashes.
 class PieceSource {
   public:
     virtual ~PieceSource() = default;
@@ -53,7 +54,7 @@ class PieceSource {
 Status join_document(std::string_view top, const DocumentParts& parts, PieceSource& source,
                      std::string& out);
 
-/// Appends the names of the pieces that `piece` refers to, as views into `piece`.
+/// Appends the names (content hashes) of the document pieces that `piece` refers to, as views into `piece`.
 Status append_piece_names(std::string_view piece, std::vector<std::string_view>& names);
 
 }  // namespace aerolith

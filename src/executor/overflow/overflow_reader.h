@@ -11,29 +11,31 @@ namespace aerolith {
 /// reader of stored rows must use it, and must not pass it values from any other source.
 class OverflowReader {
   public:
-    /// `numbers`: the attnum of each slot. The columns in `unread` keep their references. The
-    /// table's descriptor must outlive the reader.
+    /// `numbers` holds the attnum of each column (slot) of the chunks to read. The columns in `unread` keep their
+    /// references. The table's descriptor must outlive the reader.
     OverflowReader(const TableFormat& format, std::span<const std::int16_t> numbers,
                    Transaction& transaction, std::span<const std::int16_t> unread = {});
 
-    /// Leaves the references of one slot in place.
+    /// Stops loading the out-of-line values of the chunk column `slot`, which then keeps its references.
     void skip(std::size_t slot);
-    /// From now on, reads only these parts of the slot's documents.
+    /// From now on, loads only these `parts` of the jsonb documents in the chunk column `slot`.
     void want(std::size_t slot, DocumentParts parts) { parts_[slot] = std::move(parts); }
 
-    /// Returns whether the slot has references that read() would replace.
+    /// Returns true if the chunk column `slot` has references to out-of-line values that read() would load.
     bool has_references(const Chunk& rows, std::size_t slot) const;
     bool has_references(const Chunk& rows) const;
-    /// Return the number of values, and of document pieces, read so far.
+    /// Returns the number of out-of-line values read so far.
     std::uint64_t values_read() const { return values_read_; }
+    /// Returns the number of pieces of large jsonb documents read so far.
     std::uint64_t pieces_read() const { return pieces_read_; }
 
     /// Receives a batch of the rows, starting at row `first`. Returns false to stop.
     using Taker = std::function<Result<bool>(Chunk& rows, std::size_t first)>;
-    /// Loads the values at `snapshot` and passes the rows to `take` in batches of about kVectorBytes. Returns false if
-    /// `take` does.
+    /// Loads the out-of-line values at `snapshot` and passes the rows to `take` in batches of about kVectorBytes.
+    /// Returns false if `take` does.
     Result<bool> read(const Chunk& rows, const Snapshot& snapshot, const Taker& take);
-    /// Loads the values of all rows at once. `versions` holds the result of Transaction::latest() for each row.
+    /// Loads the out-of-line values of all rows at once. `versions` holds the result of Transaction::latest() for each
+    /// row.
     Status read_latest(Chunk& rows, std::span<const LatestVersion> versions);
 
   private:

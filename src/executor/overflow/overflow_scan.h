@@ -16,9 +16,9 @@ class OverflowScan {
                  const Predicate& filter, ExecContext& context);
 
     const OverflowReader& reader() const { return reader_; }
-    /// Like Predicate::push(), for stored rows that may contain references.
+    /// Like Predicate::push(), for stored rows that may contain references to out-of-line values.
     Result<bool> push(Chunk& rows, PushTarget& target);
-    /// Like push(), for rows without references, such as those decoded from index entries.
+    /// Like push(), for rows without references to out-of-line values, such as those decoded from index entries.
     Result<bool> push_values(Chunk& rows, PushTarget& target) { return filter_.push(rows, target); }
 
   private:

@@ -7,39 +7,40 @@
 
 namespace aerolith {
 
-/// Writes and erases the out-of-line values of a table's rows. An unchanged value is not written
-/// again; of a changed document, only the pieces that differ are. Chunks hold the live columns.
+/// Writes and erases the out-of-line values of a table's rows. An unchanged value is not written again, and for a
+/// changed jsonb document only the pieces that differ are written. Chunks hold the live (not dropped) columns.
 /// REQUIRES: the rows are locked.
 class OverflowWriter {
   public:
     OverflowWriter(const TableFormat& format, ExecContext& context)
         : format_(format), context_(context) {}
 
-    /// Declares the columns in which updated and erased rows have references. `unread` must
-    /// outlive the writer.
+    /// Declares the columns in which updated and erased rows hold references to out-of-line values instead of the
+    /// values. `unread` must outlive the writer.
     void expect(const UnreadValues& unread) { unread_ = &unread; }
 
     /// Like TableFormat::encode_row(), but stores large values out of line. `before` is the stored
     /// row that `after` replaces, or null.
     Status encode_row(const IndexedRow* before, const IndexedRow& after, std::string& out);
-    /// Erases the values of a row that is still stored.
+    /// Erases the out-of-line values of a row. Call it before the row itself is erased.
     Status erase(const IndexedRow& row);
 
   private:
-    /// The references in a stored row, by attnum, and a snapshot that shows their values.
+    /// The references to out-of-line values in a stored row, by attnum, and a snapshot in which those values are
+    /// visible.
     struct OldValues {
         std::map<std::int16_t, ValueReference> references;
         Snapshot snapshot;
     };
     Result<OldValues> old_values(const IndexedRow* row);
-    /// Stores a new value if necessary, and returns its reference; `nullopt` if the row is to have
-    /// `value` itself. Removes the column from `old` if its keys are still in use.
+    /// Stores `value` out of line if necessary and returns its reference, or `nullopt` if the value stays inline.
+    /// Removes the column from `old` if the old value's keys are still in use.
     Result<std::optional<ValueReference>> place(const TableFormat::LargeColumn& column,
                                                 std::string_view value, const IndexedRow* before,
                                                 OldValues& old);
     Result<Compression> compression_of(const ColumnDescriptor& column);
     Status write_chunks(std::string_view value, ValueReference& reference);
-    /// Replaces the pieces of the document `old`, which has none if its `top` is empty.
+    /// Replaces the stored pieces of the jsonb document `old` with `pieces`. `old` has no pieces if its `top` is empty.
     Status replace_pieces(const ValueReference& old, const Snapshot& snapshot,
                           const DocumentPieces& pieces);
     Status erase_all(const OldValues& old);

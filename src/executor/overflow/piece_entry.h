@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Values nested deeper than this in a document are not split.
+/// Values nested deeper than this in a large jsonb document are not split into pieces.
 inline constexpr int kMaxPieceLevels = 64;
 inline constexpr int kSplitValue = 0x80;
 
@@ -13,13 +13,14 @@ inline Error corrupt_piece() {
     return Error(SqlState::kDataCorrupted, "a piece of a large jsonb document is corrupt");
 }
 
-/// One decoded entry of a piece. See document_pieces.h for the format.
+/// One decoded entry in a piece of a large jsonb document: either a member, or a reference to another piece. See
+/// document_pieces.h for the format.
 struct PieceEntry {
     static constexpr char kMember = 0, kPiece = 1;
 
     bool is_member = true;
-    std::string_view key;    ///< for a piece entry: its last key
-    std::string_view value;  ///< for a piece entry: its name
+    std::string_view key;  ///< for a reference: the last key in the referenced piece
+    std::string_view value;  ///< for a reference: the name of the referenced piece
     std::uint64_t members = 1;
 
     /// Parses and removes the first entry of `list`. Returns false if it is malformed. REQUIRES: !list.empty().

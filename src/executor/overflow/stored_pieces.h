@@ -10,30 +10,32 @@
 
 namespace aerolith {
 
-// A table stores its large values out of line (like TOAST) in its overflow storage, as ordinary MVCC keys. The row
-// holds a ValueReference, and the transaction that changes the row writes the keys. On disk, big endian:
+// A table stores its large values out of line (like TOAST) as ordinary MVCC keys. The row holds a ValueReference, and
+// the transaction that changes the row writes the keys. `overflow` is the table's key prefix for such values, and
+// `number` identifies the value. On disk, big endian:
 //
 //   overflow(u32) number(u64) position(u32)  -> frame of a chunk of kValueChunkBytes
 //   overflow(u32) number(u64) name           -> frame of a piece of a document (document_pieces.h)
 //
-// compression.h describes frames. A key has the same content at all times: a changed value gets a
-// new number, except for a document, whose pieces are named by their content. Values share no keys.
+// compression.h describes frames. A key has the same content at all times: a changed value gets a new number, except
+// for a document, whose pieces are named by their content. Values share no keys.
 
 inline constexpr std::size_t kValueChunkBytes = 128 * 1024;
 /// A jsonb value of this size or more is stored as a tree of pieces.
 inline constexpr std::size_t kLargeDocumentBytes = 32 * 1024;
 
-/// Returns whether stored rows can have references in the column, which may be a dropped one.
+/// Returns true if stored rows can refer to out-of-line values in the column, which may be a dropped one.
 bool may_have_references(const ColumnDescriptor& column);
 
-/// Returns whether the snapshot shows any out-of-line value of the table.
+/// Returns true if any out-of-line value of the table is visible in the snapshot.
 Result<bool> has_large_values(const RelationDescriptor& table, Transaction& transaction,
                               const Snapshot& snapshot);
 
-/// Reads the chunks or pieces of one value. Fails with XX001 if one is missing or corrupt.
+/// Reads the fixed-size chunks or jsonb document pieces of one out-of-line value. Fails with XX001 if one is missing or
+/// corrupt.
 class StoredPieces final : public PieceSource {
   public:
-    /// `snapshot` must show the row.
+    /// `number` identifies the out-of-line value. The row that refers to it must be visible in `snapshot`.
     StoredPieces(const RelationDescriptor& table, std::uint64_t number, Transaction& transaction,
                  const Snapshot& snapshot);
 
@@ -43,7 +45,7 @@ class StoredPieces final : public PieceSource {
     /// Returns the number of calls of piece().
     std::size_t read_so_far() const { return read_.size(); }
 
-    /// Returns the names of the chunks of a value of `size` bytes, in their order.
+    /// Returns the key suffixes of the chunks of an out-of-line value of `size` bytes, in order.
     static std::vector<std::string> chunk_names(std::uint64_t size);
     /// Replaces `out` with a value of `size` bytes that is stored in chunks.
     Status join_chunks(std::uint64_t size, std::string& out);

@@ -23,7 +23,7 @@ class PartitionedSide {
     Result<std::vector<RowRun>> take(std::size_t partition, ExecContext& context);
     /// Returns the Bloom filter of all keys. It is empty if none was requested or a node did not supply its filter.
     KeyFilter keys();
-    /// Returns which node currently holds the rows of each part.
+    /// Returns which node currently holds the output rows of each work unit (scan range or join partition).
     ExchangeSide places() const;
     void report();
 
@@ -41,7 +41,7 @@ class PartitionedSide {
     bool divided_ = false;
 
     mutable std::mutex mutex_;
-    std::vector<RaftNode> holders_;  // the node that holds each part
+    std::vector<RaftNode> holders_;  // the node that holds the rows of each work unit
     FiberMutex recompute_mutex_;
 };
 

@@ -9,42 +9,44 @@
 
 namespace aerolith {
 
-/// Describes the subtree of a plan that a ParallelPipeline runs once per part.
+/// Describes the subtree of a plan that a ParallelPipeline runs once per work unit (scan range or join partition).
 struct ParallelSpec {
     const PhysicalNode& pipeline;
     const Parallelism& division;
     /// The subtree that other nodes run: `pipeline` or its parent. If that is a sort, `bound` is the number of rows
-    /// needed from each part.
+    /// needed from each work unit.
     const PhysicalNode& fragment;
     std::uint64_t bound = UINT64_MAX;
     std::uint64_t number = new_fragment_number();
-    KeyFiltering filtering{};   ///< used if `fragment` is an exchange
-    std::size_t min_parts = 0;  ///< for callers that buffer a whole part
+    KeyFiltering filtering{};  ///< Bloom filters, used if `fragment` is an exchange
+    /// Minimum number of work units, for callers that buffer all rows of one.
+    std::size_t min_parts = 0;
 };
 
 class PartitionedSides;
 
-/// Runs a subtree of a plan in parallel, on the pool's threads and on other nodes, while the statement's fiber waits.
-/// The unit of work is a *part*: a key range of a scan, or a partition of a join whose inputs were partitioned
-/// beforehand in the same way. The hash tables of other joins in the subtree are built first by the statement's fiber,
-/// shared by the threads and sent to the other nodes. The parts of a failed node are retried elsewhere.
+/// Runs a subtree of a plan in parallel, on the pool's threads and on other nodes, while the statement's fiber waits. A
+/// work unit (`part`) is a key range of a scan, or a partition of a join whose inputs were partitioned beforehand in
+/// the same way. The hash tables of other joins in the subtree are built first by the statement's fiber, shared by the
+/// threads and sent to the other nodes. The work units of a failed node are retried elsewhere.
 class ParallelPipeline {
   public:
-    /// Either one thread's copy of the operators, or one slot for concurrent requests to another node. Has its own
-    /// ExecContext.
+    /// Runs one work unit at a time, either locally with its own copy of the operators or by sending requests to
+    /// another node. Has its own ExecContext.
     struct Worker {
         Worker(ParallelPipeline& pipeline, RemoteFragment* remote);
-        /// Runs one part and pushes its rows to `target`. A remote worker pushes the output of `ParallelSpec::fragment`.
+        /// Runs the work unit (scan range or join partition) numbered `part` and pushes its rows to `target`. A remote
+        /// worker pushes the output of `ParallelSpec::fragment`.
         Status run(std::size_t part, PushTarget& target);
 
         ParallelPipeline& pipeline;
-        RemoteFragment* const remote;  // null: this node
+        RemoteFragment* const remote;  // null if the worker runs on this node
         WorkerEval eval;
         std::map<const PhysicalNode*, ExecContext::NodeStatistics> statistics;
         ExecContext context;
         OperatorPtr tree;
         std::function<Status(std::size_t part)> work;
-        /// True once rows of the current part may have been pushed, so that it cannot be retried.
+        /// True once rows of the current work unit may have been pushed, so that it cannot be retried.
         bool passes_rows = false;
         struct Counted {
             std::uint64_t parts = 0, rows = 0, bytes = 0, given_up = 0;
@@ -66,8 +68,9 @@ class ParallelPipeline {
     std::size_t parts() const { return parts_.size(); }
     std::vector<std::unique_ptr<Worker>>& workers() { return workers_; }
 
-    /// Calls the workers' `work` for all parts, staying at most `ahead` parts ahead of `done`. `done` is called on this
-    /// fiber in part order, and returns false to stop early. All workers have stopped on return.
+    /// Calls Worker::work for all work units (scan ranges or join partitions), staying at most `ahead` units ahead of
+    /// `done`. `done` is called on this fiber for each finished unit in order, and returns false to stop early. All
+    /// workers have stopped on return.
     Status run(std::size_t ahead, const std::function<Result<bool>(std::size_t part)>& done);
     /// Adds the workers' counters to the statement's statistics, and returns the EXPLAIN ANALYZE lines about workers
     /// and nodes.
@@ -81,12 +84,13 @@ class ParallelPipeline {
         Status status;
     };
     std::vector<RaftNode> helper_nodes() const;
-    /// Returns false if the input is too small to split or a hash table does not fit in memory.
+    /// Splits the input into about `wanted` work units. Returns false if it is too small to split or a hash table does
+    /// not fit in memory.
     Result<bool> divide(std::size_t wanted);
     Status build_joins(const PhysicalNode& node, bool& fits);
     void create_remote_fragments(const std::vector<RaftNode>& nodes);
     void start_parts(std::size_t limit);
-    /// Takes an idle worker, preferably one on a node that stores the part's rows.
+    /// Takes an idle worker, preferably one on a node that stores the rows of the scan range numbered `part`.
     Worker& take_idle(std::size_t part);
     void start_part(Worker& worker, std::size_t part);
     void run_part(Worker& worker, std::size_t part);
@@ -110,7 +114,7 @@ class ParallelPipeline {
     std::mutex mutex_;
     std::vector<Worker*> idle_;
     std::size_t next_part_ = 0;
-    std::vector<std::size_t> again_;  // parts of failed nodes, to retry
+    std::vector<std::size_t> again_;  // work units of failed nodes, to retry
     std::size_t running_ = 0;
     Event* waiting_ = nullptr;
 };

@@ -36,7 +36,8 @@ struct WorkerGroup {
     /// Returns a group of 1 + max_parallel_maintenance_workers threads, limited by the number of cores.
     static WorkerGroup for_maintenance(WorkerPool& pool, const ExecContext& statement);
 
-    /// Calls `work` for each part in [0, parts) and waits. Returns the first error. See run_parts_on().
+    /// Calls `work` for each work item number in [0, parts) on the group's threads, and waits. Returns the first error.
+    /// See run_parts_on().
     Status run(std::size_t parts, const std::function<Status(std::size_t part)>& work) const;
 };
 

@@ -5,8 +5,9 @@
 
 namespace aerolith {
 
-/// Returns true if the transaction may have reused keys that its transaction-level snapshot still shows on rows deleted
-/// by others. Its own keys then hide the old ones, independently in each index.
+/// Returns true if the transaction may have written a key of `table` that its REPEATABLE READ or SERIALIZABLE snapshot
+/// still shows on a row that another transaction has deleted. The new key then hides the old one, independently in each
+/// index.
 inline bool may_have_reused_keys(const RelationDescriptor& table, const ExecContext& context) {
     return context.transaction.fixed_snapshot() &&
            context.transaction.has_written_in(KeySpan::of_prefix(index_prefix(table.storage)));
@@ -39,7 +40,7 @@ class EntryRows {
     }
     Snapshot without_own_writes() const { return {snapshot_.timestamp, 0}; }
 
-    /// Appends the row that had this unique key before the transaction reused it.
+    /// Appends the key of the row that had the unique index key `entry` before this transaction reused it.
     Status append_hidden(std::string_view entry, std::string_view row,
                          std::vector<std::string>& rows) {
         if (!TRY(transaction_.get(without_own_writes(), entry, old_))) return {};

@@ -22,15 +22,16 @@ class IndexKeys {
     Result<Values> compute(const IndexDescriptor& index, const Chunk& rows, std::size_t row);
     /// Returns true if compute() no longer needs the session for this index, so that it can run on any thread.
     bool is_parallel_safe(const IndexDescriptor& index);
-    /// While the returned guard exists, compute() needs no EXECUTE privilege. It then only locates the entries of a
-    /// deleted row, for which PostgreSQL calls no function.
+    /// While the returned guard exists, compute() does not check the EXECUTE privilege. Use it only to locate the index
+    /// entries of a deleted row, for which PostgreSQL would call no function.
     [[nodiscard]] ScopedValue<bool> for_deleted_row() { return {is_deleted_, true}; }
     /// While the returned guard exists, compute() ignores the predicate, to locate an entry that once satisfied it.
     [[nodiscard]] ScopedValue<bool> without_predicate() { return {ignores_predicate_, true}; }
 
   private:
     struct Index {
-        std::optional<Error> denial;  // the current role may not call one of its functions
+        // Set if the current role may not call one of the index's functions
+        std::optional<Error> denial;
         Oid oid = kInvalidOid;
         bool calls_routines = false;
         std::vector<ExprPtr> exprs;

@@ -19,10 +19,11 @@ class OrderedWriter final : public IndexWriter {
     Error duplicate(const IndexedRow& row, const std::vector<Value>& computed) const;
 
   private:
-    /// The key is empty if the index has no entry for the row.
+    /// A row's index entry and the values of its key expressions. The key is empty if the index has no entry for the
+    /// row.
     struct Entry : TableFormat::Entry {
         std::vector<Value> computed;
-        bool is_unknown = false;  // see IndexKeys::Values
+        bool is_unknown = false;  // an index expression failed; see IndexKeys::Values
     };
     Result<Entry> entry_of(const IndexedRow* row);
     Result<bool> is_stored(const Entry& entry, std::string_view row_key);
@@ -34,7 +35,8 @@ class OrderedWriter final : public IndexWriter {
     UniqueKeyChecker claims_;
     RowBuffer buffer_;
     StaleEntries stale_;
-    bool key_may_change_ = false, predicate_may_change_ = false;  // see may_change_result()
+    // Whether may_change_result() holds for the index's key expressions and for its predicate.
+    bool key_may_change_ = false, predicate_may_change_ = false;
 };
 
 }  // namespace aerolith

@@ -29,8 +29,8 @@ class RowLocker {
           context_(context) {}
 
     /// Locks the rows. Removes from `chunk` those that were deleted, skipped (SKIP LOCKED) or fail the recheck, and, if
-    /// `once`, those already seen in this statement. `strengths` gives a lock strength per row; if empty, the mark's
-    /// applies.
+    /// `once`, those already seen in this statement. `strengths` gives a lock strength per row; if it is empty, that of
+    /// the PhysicalRowMark applies.
     Status lock(Chunk& chunk, bool once, std::span<const RowLockStrength> strengths = {});
 
     enum class Fate : std::uint8_t { kSame, kChanged, kMoved, kGone };

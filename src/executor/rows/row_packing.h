@@ -17,8 +17,8 @@ inline void repeat_entry(std::string_view entry, std::size_t count, std::string&
     while (out.size() < count * entry.size()) out.append(out, 0, count * entry.size() - out.size());
 }
 
-// An entry is a key followed by its row. It is packed into a number: a u64, or a u128 if more than 64 bits vary. Each
-// byte's mask selects the low bits that are stored in the number. The last byte maps to the number's lowest bits.
+// An entry is a key followed by its row. It is packed into an integer: a u64, or a u128 if more than 64 bits vary. For
+// each byte of the entry, a mask selects the low bits that are stored. The last byte maps to the integer's lowest bits.
 
 /// Maps the varying bits of fixed-size entries to the bits of an integer. All other bits are equal in all entries, so
 /// the integers sort like the entries.

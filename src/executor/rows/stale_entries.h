@@ -8,9 +8,9 @@
 
 namespace aerolith {
 
-/// Returns whether the tree, which may be null, can give another result for an unchanged row. A
-/// user-defined function can be declared IMMUTABLE and still depend on a setting, a table, an enum
-/// label or another function; a whole-row value changes with the table's columns.
+/// Returns true if the stored expression `tree`, which may be null, can yield a different result for an unchanged row.
+/// A user-defined function can be declared IMMUTABLE and still depend on a setting, a table, an enum label or another
+/// function; a whole-row value changes with the table's columns.
 bool may_change_result(const StoredTree& tree);
 /// Returns true if may_change_result() holds for any key expression of the index.
 bool keys_may_change(const IndexDescriptor& index);

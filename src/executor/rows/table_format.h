@@ -32,7 +32,7 @@ class TableFormat {
     /// Returns the attnums of the live (not dropped) columns, in the order that chunks have them.
     const std::vector<std::int16_t>& live_columns() const { return live_; }
 
-    /// A column whose large values are in the table's overflow storage.
+    /// A column whose large values are stored out of line, as with TOAST.
     struct LargeColumn {
         std::int16_t number;
         std::optional<std::size_t> position;  // among live columns; nullopt if dropped
@@ -53,7 +53,8 @@ class TableFormat {
     /// expression columns in order.
     Entry index_entry(const IndexDescriptor& index, const Chunk& chunk, std::size_t row,
                       std::string_view row_key, const std::vector<Value>& computed) const;
-    /// Like the above, but reuses the memory of `entry`.
+    /// Stores the index entry of a row in `entry`, reusing its memory. Otherwise like the overload that returns an
+    /// Entry.
     void index_entry(const IndexDescriptor& index, const Chunk& chunk, std::size_t row,
                      std::string_view row_key, const std::vector<Value>& computed,
                      Entry& entry) const;
@@ -100,7 +101,7 @@ void append_key_value(Oid type, Datum value, std::string& out);
 /// Appends a key column: the NULL marker and the value, in the column's sort direction.
 void append_key_column(const KeyColumnFormat& format, Oid type, bool is_null, Datum value,
                        std::string& out);
-/// Like append_key_column(), applying the index column's IndexColumn::Form.
+/// Like append_key_column(), but encodes the value in the key form (IndexColumn::Form) that the index column specifies.
 void append_index_column(const IndexColumn& column, Oid type, bool is_null, Datum value,
                          std::string& out);
 /// Returns the prefix of every key of the index: its id in big-endian order.

@@ -22,11 +22,12 @@ class TableWriter {
     TableWriter(const TableWriter&) = delete;
 
     const TableFormat& format() const { return *format_; }
-    /// Also appends every row inserted or updated from now on to `rows`.
+    /// Makes the writer append every row that it inserts or updates from now on to `rows`.
     void record(std::vector<WrittenRow>& rows) { written_ = &rows; }
     /// Counts written rows in `counts`. Used for DML statements, not for table rewrites.
     void count_in(TransactionCounts* counts) { counts_ = counts; }
-    /// See OverflowWriter::expect().
+    /// Declares the columns in which updated and erased rows hold references to out-of-line values instead of the
+    /// values. `unread` must outlive the writer.
     void expect(const UnreadValues& unread) { overflow_.expect(unread); }
 
     /// A uniqueness conflict: the violated index and the storage key of the existing row.
@@ -54,7 +55,8 @@ class TableWriter {
     /// Replaces the row with storage key `old_key`. REQUIRES: that row is locked.
     Status update(std::string_view old_key, const Chunk& old_rows, const Chunk& new_rows,
                   std::size_t row);
-    /// Deletes a row and its index entries. For `moved_to`, see Transaction::erase().
+    /// Deletes a row and its index entries. `moved_to` tells waiting transactions where an update has moved the row;
+    /// see Transaction::erase().
     Status erase(std::string_view key, const Chunk& rows, std::size_t row,
                  std::string_view moved_to = {});
     /// Starts a bulk load; see IndexWriter::begin_load().
@@ -68,15 +70,17 @@ class TableWriter {
     /// Returns the storage keys of new rows, as views into key_bytes_.
     Result<std::vector<std::string_view>> new_keys(const Chunk& rows);
     Result<bool> all_new(const std::vector<std::string_view>& keys);
-    /// If the key of the row is from a block of the TriggerBatch, locks the keys of the whole block.
+    /// If the row's key comes from a block of sequence values that the TriggerBatch has reserved, locks the keys of the
+    /// whole block at once.
     void lock_reserved_keys(Chunk row, std::string_view key);
     /// Returns true if it pays to lock this many rows in one batch.
     bool locks_ahead(std::size_t rows) const;
-    /// Temporarily takes share locks on the leading keys that are free, and calls `inspect` with their number.
+    /// Temporarily takes share locks on the leading `keys` that can be locked without waiting, and calls `inspect` with
+    /// their number.
     void while_shared(const std::vector<std::string_view>& keys,
                       const std::function<void(std::size_t)>& inspect);
     void find_taken(const std::vector<std::string_view>& keys);
-    /// prelock_conflicts() for a unique index other than the table's key.
+    /// Implements prelock_conflicts() for a unique index other than the one that the rows are keyed by.
     Status prelock_entry_conflicts(const Chunk& rows, const IndexDescriptor& index,
                                    std::optional<RowLockMode> others);
     Status change_entries(const IndexedRow* before, const IndexedRow* after);

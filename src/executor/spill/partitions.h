@@ -13,7 +13,7 @@ namespace aerolith {
 class Partitions {
   public:
     static constexpr std::size_t kCount = 32;
-    /// Partitioning beyond this level does not help: the remaining keys are equal.
+    /// The maximum recursion depth of partitioning. Going deeper does not help, because the remaining keys are equal.
     static constexpr int kMaxLevel = 6;
 
     Partitions(TempSpace& temp, int level, std::size_t memory)
@@ -42,7 +42,8 @@ class Partitions {
     std::uint64_t disk_bytes_ = 0;
 };
 
-/// Returns true if a partition that received `rows` of its parent's `of` rows should be partitioned again.
+/// Returns true if a spilled partition should be partitioned again. It received `rows` rows out of the `of` rows that
+/// were partitioned at recursion depth `level`.
 inline bool worth_repartitioning(std::uint64_t rows, std::uint64_t of, int level) {
     return level < Partitions::kMaxLevel && rows < of - of / 10;
 }

@@ -32,7 +32,8 @@ class RowSpool {
     /// Pushes the rows in insertion order. Returns false if `target` stopped early.
     Result<bool> read(PushTarget& target, EvalContext& eval) const;
 
-    /// Random access, after finish(). Pages are numbered in row order, and the first pages_in_memory() are in memory.
+    /// Returns the number of pages, the units of random access. Call after finish(). Pages are numbered in row order,
+    /// and the first pages_in_memory() are in memory.
     std::size_t pages() const { return page_begins_.size(); }
     std::size_t pages_in_memory() const { return chunks_.size(); }
     std::size_t page_of(std::uint64_t row) const;

@@ -11,7 +11,7 @@ namespace aerolith {
 /// threads, and returns all entries in order. Equal keys are kept.
 class SortedBatches {
   public:
-    /// `space` may be null: then memory_limit() is never reached.
+    /// `space` holds the spilled entries. If it is null, memory_limit() is unlimited.
     SortedBatches(SpillSpace* space, const StopRequest& cancel);
 
     /// Returns how much memory all threads together may use for entries that they have not yet passed to add().
@@ -20,7 +20,7 @@ class SortedBatches {
     /// REQUIRES: their keys ascend, and all keys of all batches have the same first four bytes.
     Status add(const std::function<Status(const SortedRun::Reader&)>& produce);
 
-    // --- REQUIRES: no add() is running
+    // empty() and read() require that no add() is running.
     bool empty() const { return !entries_; }
     Status read(const SortedRun::Reader& visit) const;
 

@@ -10,8 +10,8 @@ namespace aerolith {
 /// The old and new rows that AFTER triggers read as transition tables.
 struct TransitionRows;
 
-/// One operation on one table, by a statement and its foreign key actions together. Statement
-/// triggers fire once for it, with the rows of all of them.
+/// The rows that a statement and its foreign key actions together insert, update or delete in one table; there is one
+/// TableChange per operation. Statement-level triggers fire once per TableChange, with all of its rows.
 struct TableChange {
     std::shared_ptr<TransitionRows> rows;
     bool has_begun = false;    ///< the BEFORE STATEMENT triggers have fired
@@ -42,14 +42,16 @@ class Triggers {
   public:
     using Operation = std::uint8_t;  // TriggerDescriptor::kInsert ...
 
-    /// `row` gives the attnum of each chunk column. For `root`, see LogicalModify.
+    /// `row` gives the attnum of each chunk column. `root` is the table named in the statement if its transition tables
+    /// must capture the rows of its child tables, and otherwise null.
     Triggers(const RelationPtr& table, std::vector<std::int16_t> row, ExecContext& context,
              RelationPtr root = nullptr);
 
     bool empty() const { return triggers_.empty(); }
     /// Sets the assigned columns. Generated columns that read them count as updated too.
     void set_updated(std::vector<std::int16_t> columns);
-    /// Returns whether an UPDATE can change the column: it counts as updated, or a BEFORE trigger runs.
+    /// Returns true if an UPDATE can change the column, because it was passed to set_updated(), is generated from such
+    /// a column, or a BEFORE trigger runs.
     bool may_change(std::int16_t column) const;
     /// Returns true if a BEFORE ROW trigger fires for the operation, so rows must be processed one at a time.
     bool fires_before(Operation operation) const;
@@ -58,9 +60,9 @@ class Triggers {
     Result<bool> before_row(Operation operation, const Chunk* before, Chunk* after);
     /// Returns true if before_rows_batched() is worth trying for this many rows.
     bool may_batch(std::size_t rows) const { return rows > 1 && is_quiet_; }
-    /// Fires the BEFORE ROW triggers for many rows at once, as long as they are *quiet*: they only compute a new row
-    /// and have no side effects, so they cannot observe that earlier rows are still unwritten. Returns the resulting
-    /// leading rows. The caller must pass the remaining rows to before_row().
+    /// Fires the BEFORE ROW triggers for many rows at once, as long as the triggers only compute a new row: they have
+    /// no side effects and cannot observe that earlier rows are still unwritten. Returns the resulting rows for the
+    /// leading rows that could be handled this way. The caller must pass the remaining rows to before_row().
     Chunk before_rows_batched(Operation operation, const Chunk* before, const Chunk& after);
     /// Queues the AFTER ROW triggers for the end of the statement. The rows are added to the transition tables of
     /// operation `of_statement`.
@@ -85,7 +87,7 @@ class Triggers {
     ExecContext& context_;
     std::vector<const TriggerDescriptor*> triggers_;  // those that are enabled
     std::vector<std::int16_t> updated_;
-    bool is_quiet_ = true;  // no batch has been cut short yet
+    bool is_quiet_ = true;  // before_rows_batched() has never had to stop early
 };
 
 const TriggerDescriptor& trigger_of(const TriggerEvent& event);

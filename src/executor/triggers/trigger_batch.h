@@ -18,7 +18,7 @@ struct TriggerBatch {
         std::int64_t used = 0;  ///< values used from this and earlier blocks
     };
 
-    /// The number of remaining events of the firing trigger, including the current one.
+    /// The number of queued events that remain for the trigger being fired, including the current one.
     std::int64_t events_left = 0;
     std::map<SequenceId, Block> blocks;
 };

@@ -14,7 +14,7 @@ class WindowPartition {
     /// `types` are the child's columns, followed by the values that the operator computes for each row.
     WindowPartition(const std::vector<Type>& types, ExecContext& context);
 
-    /// Appends rows.
+    /// Appends rows to the partition.
     Status add(const Chunk& rows) { return rows_.add(rows); }
     /// Starts a new peer group at `row`, the next row of the partition.
     Status start_group(std::size_t row);
@@ -24,7 +24,7 @@ class WindowPartition {
 
     std::size_t size() const { return static_cast<std::size_t>(rows_.rows()); }
     std::size_t groups() const { return group_count_; }
-    /// REQUIRES: finish() has been called.
+    /// Returns the partition's rows. REQUIRES: finish() has been called.
     SpoolPages& rows() { return *row_pages_; }
     /// Returns the first row of each peer group, followed by size(). REQUIRES: finish() has been called.
     SpoolPages& group_starts() { return *group_pages_; }
@@ -46,7 +46,8 @@ struct RowRange {
 /// A window frame: up to three row ranges, because EXCLUDE can cut holes. Empty ranges come last.
 using Frame = std::array<RowRange, 3>;
 
-/// The partition columns that hold the sort key and the limit compared by a RANGE bound.
+/// The columns of a WindowPartition that a RANGE frame bound compares: each row's sort key, and the key value at which
+/// that row's frame starts or ends.
 struct RangeColumns {
     std::size_t key = 0, limit = 0;
 };

@@ -12,10 +12,10 @@ float trigram_similarity(std::string_view left, std::string_view right);
 /// Returns the greatest similarity between `word` and a run of consecutive trigrams of `text`.
 float word_similarity(std::string_view word, std::string_view text);
 
-/// Like word_similarity(), but considers only runs that consist of whole words.
+/// Returns the greatest trigram similarity between `word` and a run of whole words of `text`.
 float strict_word_similarity(std::string_view word, std::string_view text);
 
-/// Names of the settings that hold the thresholds of the three measures.
+/// Names of the settings that hold the thresholds for similarity, word similarity and strict word similarity.
 inline constexpr std::string_view kSimilarityThreshold = "pg_trgm.similarity_threshold",
                                   kWordThreshold = "pg_trgm.word_similarity_threshold",
                                   kStrictWordThreshold = "pg_trgm.strict_word_similarity_threshold";

@@ -27,7 +27,7 @@ struct NumericSum {
         ++count;
         add_any(decode_numeric(bytes), arena);
     }
-    /// Adds `value`, which is itself the sum of `values` input values.
+    /// Adds `value`, a partial sum, and counts it as `values` input rows.
     void add_decimals(WideNumeric value, std::int64_t values, Arena& arena) {
         count += values;
         __int128 total;

@@ -37,7 +37,8 @@ enum class DateField {
 
 /// Looks up a field by name or abbreviation, ignoring case. Returns nullopt if the name is unknown.
 std::optional<DateField> find_date_field(std::string_view name);
-/// Returns the error for an invalid unit: 0A000 ("not supported") if `known`, otherwise 22023 ("not recognized").
+/// Returns the error for a date/time unit that `type_name` does not accept: 0A000 ("not supported") if the unit is a
+/// `known` one, otherwise 22023 ("not recognized").
 Error bad_date_field(std::string_view unit, bool known, std::string_view type_name);
 
 /// An ISO 8601 week number (1 to 53) and the week-numbering year it belongs to.

@@ -58,12 +58,12 @@ struct TemplatePart {
     bool is_field = false;
     TemplateField field = TemplateField::kDay;
     std::string_view name;  // the pattern as written, for error messages
-    int width = 0;  // digits of a numeric field or of an FF1-FF6 fraction
+    int width = 0;  // digit count of a numeric field or of an FF1-FF6 fraction
     bool is_number = false;
     enum class Case : std::uint8_t { kUpper, kCapital, kLower } letters = Case::kUpper;
-    bool fill = false;        // FM
-    char ordinal = 0;         // 'T' for TH, 't' for th
-    bool translated = false;  // TM
+    bool fill = false;  // has the FM prefix, which suppresses padding
+    char ordinal = 0;  // ordinal suffix: 'T' for TH, 't' for th, 0 for none
+    bool translated = false;  // has the TM prefix (localized names)
     std::string text;  // the literal character, if not a field
     bool quoted = false;
 };

@@ -33,12 +33,13 @@ struct NumberPart {
 struct NumberTemplate {
     std::vector<NumberPart> parts;
     int before = 0, after = 0;  // digits before and after the point
-    int multiplier = 0;  // digits after V: a power of ten
-    int zero_start = 0, zero_end = 0;  // 1-based positions of the first and last 0
+    int multiplier = 0;  // number of digits after V; the value is multiplied by 10^multiplier
+    int zero_start = 0, zero_end = 0;  // 1-based digit positions of the first and last `0` pattern
     bool has_zero = false, has_point = false, fill = false, brackets = false, roman = false,
          exponent = false, blank = false;
     bool sign = false, plus = false, minus = false, scaled = false;
-    int before_sign = -1;  // digits before S; -1 if S follows the point
+    // Number of digits before the sign pattern S; -1 if S follows the decimal point.
+    int before_sign = -1;
 };
 
 /// Parses a number template. Fails with 42601 if its patterns conflict.

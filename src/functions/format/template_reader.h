@@ -17,7 +17,7 @@ struct TemplateDateTime {
                  seconds_of_day = 0;
     std::int64_t zone_hours = 0, zone_minutes = 0;
     int year_digits = 0;
-    int precision = -1;  // digits of FF1 ... FF6
+    int precision = -1;  // fractional digits requested by FF1 to FF6; -1 if unspecified
     bool bc = false, afternoon = false, twelve_hours = false, iso = false, has_zone = false,
          zone_negative = false;
 };

@@ -15,8 +15,8 @@ class QueryReader {
     /// Returns the cached result of TsQuery::lexemes().
     const std::vector<const QueryNode*>& terms() const { return terms_; }
 
-    /// Decodes an encoded tsvector into found(). Unless `counts` is set, it may stop after the last lexeme that the
-    /// query uses.
+    /// Decodes an encoded tsvector into found(). If `counts` is true, also computes length(). Otherwise it may stop
+    /// after the last lexeme that the query uses.
     Status read(std::string_view vector, bool counts = false);
     /// Returns a subset of the last tsvector that includes all lexemes that the query uses.
     const TsVector& found() const { return found_; }

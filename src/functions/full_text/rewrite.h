@@ -20,7 +20,7 @@ class QueryRewriter {
     void normalise();
     TsQuery query() const;
 
-    /// An operator with any number of operands, the rightmost first.
+    /// A tsquery in tree form. An operator node may have any number of operands, which are stored rightmost first.
     struct Tree {
         QueryNode node;
         std::vector<Tree> operands;

@@ -37,7 +37,7 @@ enum class TokenKind : std::uint8_t {
 /// A row of ts_token_type().
 struct TokenType {
     std::string_view alias, description;
-    /// REQUIRES: this object is an element of kTokenTypes.
+    /// Returns the TokenKind that this entry describes. REQUIRES: this object is an element of kTokenTypes.
     TokenKind kind() const;
 };
 inline constexpr TokenType kTokenTypes[] = {

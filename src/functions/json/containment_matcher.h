@@ -13,7 +13,7 @@ class ContainmentMatcher {
             members_.push_back({object.key(at), object.member(at)});
     }
 
-    /// Returns true if `document` contains the object.
+    /// Returns true if `document` contains (@>) the object passed to the constructor.
     [[gnu::flatten]] bool are_in(JsonbView document) {
         if (!document.is_object()) return false;
         for (Member& wanted : members_) {

@@ -28,7 +28,8 @@ struct JsonQueryOptions {
         kFalse = 'f',
         kEmptyArray = 'a',
         kEmptyObject = 'o',
-        kDefault = 'd',  // passed as an argument, ON EMPTY's first
+        // The DEFAULT expression, passed as a function argument. That of ON EMPTY precedes that of ON ERROR.
+        kDefault = 'd',
     };
     enum class Wrapper : char { kNone = '-', kConditional = 'c', kAlways = 'w' };
 
@@ -36,7 +37,8 @@ struct JsonQueryOptions {
     Wrapper wrapper = Wrapper::kNone;
     bool omits_quotes = false;
     std::string column;  // The JSON_TABLE column name, or empty.
-    std::vector<std::string> names;  // Names of the PASSING values, which are the next arguments.
+    // Names of the PASSING variables, whose values are the arguments that follow the options.
+    std::vector<std::string> names;
 
     /// Returns the SQL keywords of `behavior`, such as "EMPTY ARRAY".
     static std::string_view words(Behavior behavior);

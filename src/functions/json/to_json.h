@@ -12,9 +12,9 @@ Result<JsonTree> bounded_tree(JsonbView value);
 /// Converts a SQL value to JSON by the rules of PostgreSQL's to_jsonb: numbers, booleans and arrays map to their JSON
 /// counterparts, dates and times to ISO 8601 strings, json to itself, and other scalars to their text.
 Result<JsonTree> tree_of_datum(const FormatSettings& settings, Oid type, Datum value);
-/// Like tree_of_datum(), for one row of a vector. SQL NULL becomes JSON null.
+/// Converts one row of `vector` to JSON by the rules of to_jsonb (see tree_of_datum()). SQL NULL becomes JSON null.
 Result<JsonTree> tree_of(const FormatSettings& settings, const Vector& vector, std::size_t row);
-/// Like tree_of(), but appends json text as to_json does, which keeps the original text of json values.
+/// Appends one row of `vector` to `out` as JSON text, as to_json does. json values keep their original text.
 Status json_text_of(const FormatSettings& settings, const Vector& vector, std::size_t row,
                     std::string& out);
 /// Converts a value to an object key. Fails with 22023 if it is an array, a composite or JSON.

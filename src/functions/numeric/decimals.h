@@ -15,7 +15,8 @@ bool add_decimals(std::span<const Vector> operands, std::size_t count, Vector& o
 bool subtract_decimals(std::span<const Vector> operands, std::size_t count, Vector& out);
 bool multiply_decimals(std::span<const Vector> operands, std::size_t count, Vector& out);
 
-/// Casts a vector of integers to numeric in the scaled-integer form. Returns false if the rows must be cast one by one.
+/// Casts a vector of integers to numeric, stored as scaled integers (Vector::make_decimals()). Returns false if the
+/// rows must be cast one by one instead.
 bool widen_to_decimals(const Vector& integers, std::size_t count, Vector& out);
 
 }  // namespace aerolith

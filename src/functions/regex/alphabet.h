@@ -19,14 +19,16 @@ class RegexAlphabet {
     /// `sets` must outlive the alphabet.
     explicit RegexAlphabet(const std::vector<CharacterSet>& sets);
 
-    /// Returns the number of letters. The alphabet is unusable if this exceeds kMaxLetters.
+    /// Returns the number of character equivalence classes (letters). The alphabet is unusable if this exceeds
+    /// kMaxLetters.
     std::size_t size() const { return samples_.size() + 1; }
     Letter outside() const { return static_cast<Letter>(samples_.size()); }
-    /// Returns whether the character set with index `set` contains the characters of `letter`.
+    /// Returns whether the character set with index `set` contains the characters of the equivalence class `letter`.
     bool has(int set, Letter letter) const;
 
     const std::array<Letter, 128>& ascii() const { return ascii_; }
-    /// Returns the letter of the character at byte offset `at`, and advances `at` past the character.
+    /// Returns the equivalence class (letter) of the character at byte offset `at`, and advances `at` past the
+    /// character.
     Letter next(std::string_view text, std::size_t& at) {
         auto byte = static_cast<unsigned char>(text[at]);
         if (byte >= 0x80) return of(next_character(text, at));

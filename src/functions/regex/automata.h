@@ -5,14 +5,14 @@
 
 namespace aerolith {
 
-/// A cache of the automata for the nodes of a DivisionPlan. Automata are built on demand, and all are dropped when they
-/// use too much memory.
+/// A cache of the DFAs for the subexpressions of one pattern (the nodes of a DivisionPlan). They are built on demand,
+/// and all are dropped when they use too much memory.
 class RegexAutomata {
   public:
     RegexAutomata(const DivisionPlan& plan, RegexAlphabet& alphabet)
         : alphabet_(alphabet), automata_(plan.divisions.size()) {}
 
-    /// Returns the automaton for `part`. The reference is valid until the next call.
+    /// Returns the DFA for the subexpression `part`. The reference is valid until the next call.
     RegexAutomaton& of(const Division& part);
     /// Returns the memory usage of the cached automata in bytes.
     std::size_t memory() const;

@@ -14,8 +14,8 @@ class LookaroundEvaluator {
     virtual bool holds(const RegexNode& look, std::size_t at) = 0;
 };
 
-/// A lazy DFA that reads a text letter by letter and reports where a subpattern can end. States are built when the text
-/// first reaches them, and are all discarded when they use too much memory.
+/// A lazy DFA that reads a text as letters (the character classes of a RegexAlphabet) and reports where a subpattern
+/// can end. States are built when the text first reaches them, and are all discarded when they use too much memory.
 ///
 /// Assertions such as word boundaries depend on the characters on both sides, so a match that ends at a position is
 /// only detected when the next letter is read.
@@ -27,17 +27,19 @@ class RegexAutomaton {
     using Move = std::int32_t;
     static constexpr State kDead = 0;
     static constexpr Move kUnknown = -1;
-    static constexpr Move kEndsHere = 1;  // a match ends just before this letter
-    static constexpr Move kFresh = 2;  // no match that began at or before this letter can continue
+    static constexpr Move kEndsHere = 1;  // flag: a match ends just before the character read
+    // Flag: no match that began at or before the character read can continue.
+    static constexpr Move kFresh = 2;
     static State after(Move move) { return move >> 2; }
 
     /// If `anywhere` is set, the search is unanchored: a match may begin at any position.
     RegexAutomaton(const RegexNode& pattern, RegexAlphabet& alphabet, bool anywhere);
 
-    /// Returns the start state for a position that is preceded by the letter `behind`.
+    /// Returns the start state for a position whose preceding character is in the class `behind`.
     State begin(RegexAlphabet::Letter behind);
     const Move* moves() const { return moves_.data(); }
-    /// Returns the transition from `state` on the letter `next` at byte offset `at`, computing it if it is not cached.
+    /// Returns the transition from `state` on the character class `next` at byte offset `at`, computing it if it is not
+    /// cached. `looks` evaluates any lookaround constraints.
     Move move(State state, RegexAlphabet::Letter next, std::size_t at, LookaroundEvaluator& looks) {
         Move known = moves_[static_cast<std::size_t>(state) + next];
         return known != kUnknown ? known : find_move(state, next, at, looks);
@@ -46,19 +48,19 @@ class RegexAutomaton {
     /// caller holds.
     std::uint64_t generation() const { return generation_; }
     std::size_t memory() const { return memory_; }
-    /// Returns the number of NFA steps visited so far to build states.
+    /// Returns the number of NFA states visited so far to build DFA states.
     std::uint64_t work() const { return work_; }
 
   private:
     static constexpr int kNone = -1;
     struct Step {
         enum class Kind : std::uint8_t { kRead, kSplit, kEdge, kLook, kEnd } kind;
-        int next = -1, other = -1;        // kSplit has both
-        int set = -1;                     // kRead
-        const RegexNode* node = nullptr;  // kEdge, kLook
+        int next = -1, other = -1;  // successor steps; only kSplit uses `other`
+        int set = -1;  // for kRead: index of the character set to match
+        const RegexNode* node = nullptr;  // for kEdge and kLook: the assertion
     };
-    /// The key of a DFA state: the sorted NFA steps that are waiting for the next letter. Element 0 is the preceding
-    /// letter if an assertion needs it, and kNoPrecedingLetter otherwise.
+    /// The key of a DFA state: the sorted NFA states that are waiting for the next character. Element 0 is instead the
+    /// class of the preceding character if an assertion needs it, and kNoPrecedingLetter otherwise.
     using Steps = std::vector<std::int32_t>;
     static constexpr std::int32_t kNoPrecedingLetter = -1;
     struct Hash {
@@ -89,7 +91,7 @@ class RegexAutomaton {
 
     std::vector<Move> moves_;
     std::unordered_map<Steps, State, Hash> states_;
-    std::vector<const Steps*> steps_of_;  // indexed by row number
+    std::vector<const Steps*> steps_of_;  // the key of each DFA state, by its row in `moves_`
     std::vector<State> begins_;           // start states, indexed by the preceding letter
     std::size_t memory_ = 0;
     std::uint64_t generation_ = 0, work_ = 0;

@@ -15,11 +15,11 @@ class RegexDivider {
           ignore_case_(syntax.ignore_case),
           groups_(static_cast<std::size_t>(syntax.groups) + 1) {}
 
-    /// Assigns the groups within `part`, whose automaton has matched the text in [begin, end). Can only fail to match
-    /// because of back references, which the automata over-approximate. In that case it clears the part's groups and
-    /// returns false. Also returns false if the scanner has stopped.
+    /// Assigns the capture groups within the subexpression `part`, whose DFA has matched the text in [begin, end). The
+    /// DFA only approximates back references, so they may turn out not to match; the function then clears these groups
+    /// and returns false. Also returns false if the scanner has stopped.
     bool divide(const Division& part, std::size_t begin, std::size_t end);
-    /// Clears the captures of all groups within `part`.
+    /// Clears the captures of all groups within the subexpression `part`.
     void forget(const Division& part);
     /// Returns the captures, indexed by group number. Element 0 is unused.
     std::vector<RegexSpan>& groups() { return groups_; }
@@ -31,7 +31,8 @@ class RegexDivider {
     bool divide_choice(const Division& choice, std::size_t begin, std::size_t end);
     bool divide_rounds(const Division& rounds, std::size_t begin, std::size_t end);
     std::size_t first_middle(const Division& row, std::size_t begin, std::size_t end);
-    /// Returns the offsets at which `part` can end, in the order that its greediness prefers.
+    /// Returns the offsets up to `limit` at which a match of the subexpression `part` from `begin` can end, in the
+    /// order that its greediness prefers.
     std::vector<std::size_t> ends(const Division& part, std::size_t begin, std::size_t limit);
     std::vector<std::size_t> ends_of_copies(const Division& reference, std::size_t begin,
                                             std::size_t limit) const;

@@ -16,12 +16,12 @@ namespace aerolith {
 /// matched by a single automaton.
 struct Division {
     enum class Kind : std::uint8_t {
-        kPlain,      // needs no dividing
-        kRow,        // parts[0], then parts[1]
-        kChoice,     // one of the parts
-        kRounds,     // parts[0], min to max times
+        kPlain,  // a subexpression that one automaton matches as a whole
+        kRow,  // concatenation: parts[0], then parts[1]
+        kChoice,  // alternation: one of `parts`
+        kRounds,  // repetition: parts[0], `min` to `max` times
         kGroup,      // parts[0], captured as group `number`
-        kReference,  // the text of group `number`, min to max times
+        kReference,  // back reference: the text of group `number`, `min` to `max` times
     };
     /// The greediness of a subexpression and the features that it contains.
     struct Traits {
@@ -36,7 +36,8 @@ struct Division {
 
     Kind kind = Kind::kPlain;
     Traits traits;
-    // What the automaton matches; a superset if there are back references
+    // The subexpression from which this node's automaton is built. With back references, it matches a superset of the
+    // real matches.
     const RegexNode* language = nullptr;
     int number = 0;
     int min = 1, max = 1;
@@ -44,7 +45,7 @@ struct Division {
     std::vector<const Division*> parts = {};
 };
 
-/// Owns the Division tree of one pattern.
+/// The plan for dividing a match among the subexpressions of one pattern. Owns the Division nodes.
 struct DivisionPlan {
     RegexNodes nodes;
     std::deque<Division> divisions;

@@ -39,7 +39,8 @@ class RegexIterationSplitter {
 
     std::size_t begin_ = 0, end_ = 0;
     int round_ = 1;  // the iteration whose end is being searched
-    /// For each offset, the iteration number from which on the end is known to be unreachable from there.
+    /// Memoizes failed searches. For each offset, holds the lowest iteration number for which the rest of the text is
+    /// known not to match from there.
     std::vector<std::uint8_t> dead_ends_;
 };
 

@@ -20,8 +20,9 @@ class PerlMatcher {
     ~PerlMatcher();
 
     enum class Answer : std::uint8_t { kMatch, kNoMatch, kUnknown };
-    /// Searches for a match that begins at or after `from`. Returns kUnknown if it gives up, in which case no match
-    /// begins before the updated `from`. A non-empty `spans` receives the whole match and as many groups as fit.
+    /// Searches for a match that begins at or after byte offset `from`. If backtracking takes too long, returns
+    /// kUnknown and advances `from` past the offsets that it has ruled out. A non-empty `spans` receives the whole
+    /// match and as many groups as fit.
     Result<Answer> match(EvalContext& context, const RegexText& searched, std::size_t& from,
                          std::span<RegexSpan> spans) const;
 

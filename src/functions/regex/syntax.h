@@ -34,9 +34,9 @@ enum class Greediness : signed char { kShortest = -1, kNone = 0, kLongest = 1 };
 /// A node of a parsed regular expression.
 struct RegexNode {
     enum class Kind : std::uint8_t {
-        kSet,        // one character out of `set`
-        kSequence,   // concatenation of the parts
-        kChoice,     // one of the parts
+        kSet,  // one character from RegexSyntax::sets[set]
+        kSequence,  // concatenation of `parts`
+        kChoice,  // alternation: one of `parts`
         kRepeat,     // parts[0], min to max times
         kGroup,      // parts[0], captured as group `number` unless that is 0
         kReference,  // back reference to group `number`; parts[0] is that group's body
@@ -46,8 +46,8 @@ struct RegexNode {
     static constexpr int kNoLimit = std::numeric_limits<int>::max();
 
     Kind kind = Kind::kSequence;
-    Greediness length_preference = Greediness::kNone;  // kRepeat
-    bool ahead = true, negated = false;                // kLook
+    Greediness length_preference = Greediness::kNone;  // for kRepeat
+    bool ahead = true, negated = false;  // for kLook
     int set = 0, number = 0;
     int min = 1, max = 1;
     std::uint64_t size = 0;  // approximate number of NFA states

@@ -16,7 +16,7 @@ namespace aerolith::antlr_glue {
 /// all threads share one instance.
 class LexerTables {
   public:
-    /// `make` must construct the generated lexer over the given stream.
+    /// `make` is a function that constructs the generated ANTLR lexer over the stream that it is given.
     explicit LexerTables(std::unique_ptr<antlr4::Lexer> (*make)(antlr4::CharStream*));
     ~LexerTables();
 

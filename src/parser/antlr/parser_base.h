@@ -21,7 +21,8 @@ class ParserBase : public antlr4::Parser {
     explicit ParserBase(antlr4::TokenStream* input)
         : Parser(input), _input(static_cast<SqlTokenStream*>(input)), _errHandler{_input} {}
 
-    /// Resets the parser to the first token and discards the nodes of the previous parse.
+    /// Resets the parser to the first token and discards the nodes of the previous parse. `guard` limits the recursion
+    /// depth.
     void begin(const StackGuard& guard) {
         _tracker.arena.clear();
         nodes_.clear();

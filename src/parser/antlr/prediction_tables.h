@@ -18,8 +18,8 @@ class PredictionTables {
   public:
     PredictionTables(std::size_t decisions, std::size_t token_types);
 
-    /// Returns a new simulator that uses these tables, to replace `stock` in `parser`. The parser takes ownership of
-    /// it.
+    /// Returns a new prediction simulator that uses these tables, to replace `stock`, ANTLR's default simulator in
+    /// `parser`. The parser takes ownership of the result.
     antlr4::atn::ParserATNSimulator* attach(antlr4::Parser* parser,
                                             antlr4::atn::ParserATNSimulator* stock);
 

@@ -9,7 +9,7 @@ namespace aerolith {
 /// A token: its type and its byte range in the SQL text.
 struct SqlToken {
     static constexpr std::uint32_t kEnd = UINT32_MAX;
-    std::uint32_t type = 0;  ///< A token type from sql_symbols.h, or kEnd.
+    std::uint32_t type = 0;  ///< A token type from the generated sql_symbols.h, or kEnd.
     std::uint32_t begin = 0;
     std::uint32_t length = 0;
     char unicode_escape = '\\';  ///< The character given in U&'...' UESCAPE 'c'.

@@ -52,7 +52,7 @@ class SqlTokenStream final : public antlr4::TokenStream {
         advance();
         furthest_ = std::max(furthest_, position_);
     }
-    /// Resets furthest() to the current position.
+    /// Makes the current position the furthest one that ANTLR's prediction has reached; see furthest().
     void reset_furthest() { furthest_ = position_; }
     /// Returns the furthest position that prediction reached. If prediction fails, the syntax error is reported at that
     /// token.

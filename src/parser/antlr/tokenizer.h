@@ -28,9 +28,9 @@ class Tokenizer {
     /// BAD token, so that an earlier syntax error is reported first, as in PostgreSQL. If `escapes` is true,
     /// backslashes in plain strings start escapes (standard_conforming_strings = off).
     void run(std::string_view text, bool escapes = false);
-    /// Returns and clears the warnings: one for the first backslash escape in each plain string.
+    /// Returns and clears the warnings of run(): one for the first backslash escape in each plain string literal.
     std::vector<Error> take_warnings() { return std::exchange(warnings_, {}); }
-    /// Returns the error that caused the BAD token. REQUIRES: run() produced a BAD token.
+    /// Returns the lexical error for which run() emitted a token of type BAD. REQUIRES: there is such a token.
     Error take_error() { return std::move(*error_); }
 
   private:

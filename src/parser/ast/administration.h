@@ -19,7 +19,7 @@ enum class AdministrationVerb : std::uint8_t {
     kMoveReplica,  ///< Moves the shard's replica from `node` to `to_node`.
     // ALTER CLUSTER
     kSetReplication,
-    kUpgrade,  ///< Upgrades the cluster to the newest version.
+    kUpgrade,  ///< Raises the cluster version to the newest one.
 };
 
 /// ALTER NODE, ALTER SHARD and ALTER CLUSTER.
@@ -28,7 +28,7 @@ struct AdministrationStatement : StatementOf<StatementKind::kAdministration> {
     std::int64_t node = 0;
     std::int64_t shard = 0;
     std::int64_t to_node = 0;  ///< Destination node for kMoveReplica.
-    List<Option> labels;  ///< Used by kSetLabels and kResetLabels.
+    List<Option> labels;  ///< The node labels for kSetLabels and kResetLabels.
     std::string_view mode;  ///< Replication mode for kSetReplication.
     /// Location of the node or shard number, or of `mode`, for error reports.
     int target_location = -1;

@@ -10,40 +10,42 @@ namespace aerolith::ast {
 enum class AlterTableKind : std::uint8_t {
     kAddColumn,
     kDropColumn,
-    kAlterColumnType,  ///< definition: type, collation; expr: USING
-    kSetDefault,       ///< expr
+    kAlterColumnType,  ///< `definition` has the type and collation; `expr` is USING.
+    kSetDefault,  ///< `expr` is the new default.
     kDropDefault,
     kSetNotNull,
     kDropNotNull,
     kDropExpression,
-    kAddIdentity,  ///< constraint
-    kSetIdentity,  ///< options
+    kAddIdentity,  ///< `constraint` is the GENERATED ... AS IDENTITY clause.
+    kSetIdentity,  ///< `options` are the changed identity options.
     kDropIdentity,
-    kSetStatistics,     ///< number
-    kSetStorage,        ///< name2
-    kSetCompression,    ///< name2
-    kSetColumnOptions,  ///< options
+    kSetStatistics,  ///< `number` is the statistics target.
+    kSetStorage,  ///< `name2` is the storage mode.
+    kSetCompression,  ///< `name2` is the compression method.
+    kSetColumnOptions,  ///< `options` are the column options to set.
     kResetColumnOptions,
-    kAddConstraint,  ///< constraint
+    kAddConstraint,  ///< `constraint` is the new constraint.
     kDropConstraint,
-    kAlterConstraint,  ///< constraint: name and deferrability
+    kAlterConstraint,  ///< `constraint` has the name and the new deferrability.
     kValidateConstraint,
-    kChangeOwner,    ///< owner
-    kSetTablespace,  ///< name
+    kChangeOwner,  ///< `owner` is the new owner.
+    kSetTablespace,  ///< `name` is the new tablespace.
     kSetLogged,
     kSetUnlogged,
-    kSetAccessMethod,  ///< name
-    kSetOptions,       ///< options
+    kSetAccessMethod,  ///< `name` is the new access method.
+    kSetOptions,  ///< `options` are the storage parameters to set.
     kResetOptions,
-    kReplicaIdentity,  ///< name2: default, full, nothing, index; name: the index
-    kClusterOn,        ///< name
+    /// `name2` is "default", "full", "nothing" or "index"; for "index", `name` is the index.
+    kReplicaIdentity,
+    kClusterOn,  ///< `name` is the index to cluster on.
     kSetWithoutCluster,
     kSetWithoutOids,
-    kInherit,  ///< relation
+    kInherit,  ///< `relation` is the parent table.
     kNoInherit,
-    kOf,  ///< type
+    kOf,  ///< `type` is the composite type of OF type_name.
     kNotOf,
-    kEnableTrigger,  ///< name2: "", always, replica; name may be all, user
+    /// `name` is the trigger, "all" or "user". `name2` is "always", "replica" or empty.
+    kEnableTrigger,
     kDisableTrigger,
     kEnableRule,
     kDisableRule,
@@ -51,17 +53,19 @@ enum class AlterTableKind : std::uint8_t {
     kDisableRowSecurity,
     kForceRowSecurity,
     kNoForceRowSecurity,
-    kAttachPartition,  ///< relation, bound
-    kDetachPartition,  ///< relation; number 1: CONCURRENTLY, 2: FINALIZE
-    kSplitAt,          ///< query: VALUES
-    kSplitInto,        ///< number
-    kMergeInto,        ///< number
+    kAttachPartition,  ///< `relation` is the partition and `bound` its bound.
+    /// `relation` is the partition. `number` is 1 for CONCURRENTLY and 2 for FINALIZE.
+    kDetachPartition,
+    kSplitAt,  ///< `query` is the VALUES list of the keys at which to split the table's shards.
+    kSplitInto,  ///< `number` is the number of shards to split into.
+    kMergeInto,  ///< `number` is the number of shards to merge into.
 };
 
 /// One subcommand of ALTER TABLE. `kind` determines which fields are set.
 struct AlterTableCommand {
     AlterTableKind kind = AlterTableKind::kAddColumn;
     std::string_view name;  ///< Name of the column, constraint or other affected object.
+    /// A second word operand, such as a storage mode. Its meaning depends on `kind`.
     std::string_view name2;
     const ColumnDefinition* definition = nullptr;
     const Constraint* constraint = nullptr;

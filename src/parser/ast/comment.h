@@ -8,7 +8,7 @@ namespace aerolith::ast {
 struct CommentStatement : StatementOf<StatementKind::kComment> {
     ObjectType object_type = ObjectType::kTable;
     ObjectReference object;
-    bool is_null = false;  ///< IS NULL removes the comment.
+    bool is_null = false;  ///< True for COMMENT ... IS NULL, which removes the comment.
     std::string_view text;
 };
 

@@ -57,18 +57,18 @@ struct Constraint {
     bool nulls_not_distinct = false;
     List<Option> with_options;
     std::string_view tablespace;
-    std::string_view index_name;  ///< USING INDEX name
+    std::string_view index_name;  ///< The existing index named in USING INDEX.
 
-    std::string_view access_method;  ///< EXCLUDE USING method
+    std::string_view access_method;  ///< The index method in EXCLUDE USING.
     List<ExclusionElement> exclusions;
-    const Expr* where = nullptr;  ///< EXCLUDE ... WHERE
+    const Expr* where = nullptr;  ///< The predicate in EXCLUDE ... WHERE; null if none.
 
     RelationName referenced;
     List<Identifier> referenced_columns;
     MatchKind match = MatchKind::kSimple;
     ReferentialAction on_delete = ReferentialAction::kNoAction;
     ReferentialAction on_update = ReferentialAction::kNoAction;
-    List<Identifier> set_columns;  ///< ON DELETE SET NULL (columns)
+    List<Identifier> set_columns;  ///< The column list of ON DELETE SET NULL (columns).
 };
 
 }  // namespace aerolith::ast

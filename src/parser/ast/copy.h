@@ -10,7 +10,7 @@ namespace aerolith::ast {
 struct CopyStatement : StatementOf<StatementKind::kCopy> {
     RelationName relation;
     List<Identifier> columns;
-    const Statement* query = nullptr;  ///< COPY (query) TO
+    const Statement* query = nullptr;  ///< The query of COPY (query) TO; otherwise null.
     bool is_from = false;
     bool is_program = false;
     bool is_stdio = false;  ///< True for STDIN or STDOUT; otherwise `file` is set.

@@ -8,7 +8,7 @@ namespace aerolith::ast {
 
 struct CreateDatabaseStatement : StatementOf<StatementKind::kCreateDatabase> {
     std::string_view name;
-    /// Options such as owner, template and encoding. The value DEFAULT is Option::Type::kNone.
+    /// Options such as owner, template and encoding. An option set to DEFAULT has the type Option::Type::kNone.
     List<Option> options;
 };
 

@@ -28,10 +28,10 @@ struct AlterOperatorStatement : StatementOf<StatementKind::kAlterOperator> {
 };
 
 struct CreateCastStatement : StatementOf<StatementKind::kCreateCast> {
-    ObjectReference types;  ///< `argument_types` holds the source and target type.
-    char method = 'f';      ///< pg_cast.castmethod
+    ObjectReference types;  ///< `types.argument_types` holds the source and target type.
+    char method = 'f';  ///< Encoded as in pg_cast.castmethod.
     ObjectReference function;
-    char context = 'e';  ///< pg_cast.castcontext
+    char context = 'e';  ///< Encoded as in pg_cast.castcontext.
 };
 
 }  // namespace aerolith::ast

@@ -14,7 +14,8 @@ struct AssignmentTarget {
 
 struct Assignment {
     AssignmentTarget target;
-    const Expr* value = nullptr;  ///< May be SetToDefault or MultiAssign.
+    /// The assigned expression, which may be a SetToDefault or MultiAssign node.
+    const Expr* value = nullptr;
 };
 
 /// A key of an index or of an ON CONFLICT target: either a column or an expression.
@@ -33,7 +34,7 @@ struct IndexElement {
 struct OnConflict {
     List<IndexElement> arbiter;
     const Expr* arbiter_where = nullptr;
-    std::string_view constraint;  ///< ON CONSTRAINT name
+    std::string_view constraint;  ///< The name in ON CONFLICT ON CONSTRAINT; empty if none.
     bool do_update = false;
     List<Assignment> assignments;
     const Expr* where = nullptr;
@@ -58,7 +59,7 @@ struct UpdateStatement : StatementOf<StatementKind::kUpdate> {
     const RelationRef* relation = nullptr;
     List<Assignment> assignments;
     List<const TableRef*> from;
-    const Expr* where = nullptr;  ///< May be CurrentOf.
+    const Expr* where = nullptr;  ///< A CurrentOf node for WHERE CURRENT OF.
     List<Target> returning;
 };
 
@@ -66,7 +67,7 @@ struct DeleteStatement : StatementOf<StatementKind::kDelete> {
     const WithClause* with = nullptr;
     const RelationRef* relation = nullptr;
     List<const TableRef*> using_tables;
-    const Expr* where = nullptr;  ///< May be CurrentOf.
+    const Expr* where = nullptr;  ///< A CurrentOf node for WHERE CURRENT OF.
     List<Target> returning;
 };
 

@@ -18,10 +18,12 @@ struct ColumnRef : ExprOf<ExprKind::kColumnRef> {
 struct Constant : ExprOf<ExprKind::kConstant> {
     enum class Type : std::uint8_t {
         kNull,
-        kBoolean,    ///< `integer` is 0 or 1
-        kInteger,  ///< `integer`: a value that fits in int4
-        kNumeric,    ///< `text`: wider integers and fractions; the binder chooses int8 or numeric
-        kString,     ///< `text`, escapes resolved; type unknown until resolved
+        kBoolean,  ///< TRUE or FALSE; `integer` is 1 or 0.
+        kInteger,  ///< An integer that fits in int4; the value is in `integer`.
+        /// A fraction or an integer too wide for int4, as digits in `text`. The binder chooses int8 or numeric.
+        kNumeric,
+        /// A string, in `text` with escapes decoded. Its SQL type is unknown until the binder resolves it.
+        kString,
         kBitString,  ///< `text` is 'b' or 'x' followed by the digits
     };
     Type type = Type::kNull;
@@ -41,17 +43,18 @@ struct TypeCast : ExprOf<ExprKind::kTypeCast> {
 };
 
 enum class OperatorKind : std::uint8_t {
-    kPlain,  ///< `left` is null for a prefix operator
+    kPlain,  ///< An ordinary operator; `left` is null for a prefix operator.
     kAny,          ///< left op ANY (array)
     kAll,          ///< left op ALL (array)
-    kDistinct,     ///< IS DISTINCT FROM, name "="
-    kNotDistinct,  ///< IS NOT DISTINCT FROM, name "="
-    kNullIf,       ///< NULLIF(left, right), name "="
-    kIn,           ///< left [NOT] IN (list); name "=" or "<>"
-    kLike,         ///< name "~~" or "!~~"
-    kILike,        ///< name "~~*" or "!~~*"
-    kSimilar,      ///< name "~" or "!~"; right is a call of similar_to_escape
-    kBetween,      ///< list holds the two bounds
+    kDistinct,  ///< IS DISTINCT FROM; the operator name is "=".
+    kNotDistinct,  ///< IS NOT DISTINCT FROM; the operator name is "=".
+    kNullIf,  ///< NULLIF(left, right); the operator name is "=".
+    kIn,  ///< left [NOT] IN (list); the operator name is "=" or "<>".
+    kLike,  ///< [NOT] LIKE; the operator name is "~~" or "!~~".
+    kILike,  ///< [NOT] ILIKE; the operator name is "~~*" or "!~~*".
+    /// [NOT] SIMILAR TO; the operator name is "~" or "!~", and `right` is a call of similar_to_escape().
+    kSimilar,
+    kBetween,  ///< BETWEEN; Operator::list holds the two bounds.
     kNotBetween,
     kBetweenSymmetric,
     kNotBetweenSymmetric,
@@ -61,7 +64,7 @@ enum class OperatorKind : std::uint8_t {
 /// left-deep tree, so code that must handle thousands of terms should iterate over `left` instead of recursing.
 struct Operator : ExprOf<ExprKind::kOperator> {
     OperatorKind op_kind = OperatorKind::kPlain;
-    ObjectName name;  ///< OPERATOR(schema.op) has more than one part.
+    ObjectName name;  ///< Qualified if written as OPERATOR(schema.op).
     const Expr* left = nullptr;
     const Expr* right = nullptr;  ///< For LIKE ... ESCAPE, a call of like_escape().
     ExprList list;  ///< The elements of IN, or the two bounds of BETWEEN.
@@ -101,7 +104,7 @@ struct CaseWhen {
 };
 
 struct CaseExpr : ExprOf<ExprKind::kCase> {
-    const Expr* operand = nullptr;  ///< Null for the searched form.
+    const Expr* operand = nullptr;  ///< The x in CASE x WHEN ...; null if omitted.
     List<CaseWhen> whens;
     const Expr* otherwise = nullptr;
 };
@@ -128,7 +131,7 @@ struct FunctionCall : ExprOf<ExprKind::kFunctionCall> {
     const Expr* filter = nullptr;
     const WindowDefinition* over = nullptr;
     bool within_group = false;
-    bool star = false;  ///< count(*)
+    bool star = false;  ///< True for a call such as count(*).
     bool distinct = false;
     bool variadic = false;  ///< The last argument is VARIADIC.
     /// True if the call was written in special SQL syntax, such as EXTRACT, SUBSTRING or AT TIME ZONE. `name` is then
@@ -209,7 +212,7 @@ struct SetToDefault : ExprOf<ExprKind::kSetToDefault> {};
 /// assignment point to the same `source`.
 struct MultiAssign : ExprOf<ExprKind::kMultiAssign> {
     const Expr* source = nullptr;
-    int column = 0;  ///< 1-based.
+    int column = 0;  ///< 1-based position in the list of assigned columns.
     int count = 0;
 };
 

@@ -5,7 +5,7 @@
 
 namespace aerolith::ast {
 
-/// FORMAT JSON [ENCODING name]
+/// The clause FORMAT JSON [ENCODING name] of an SQL/JSON value.
 struct JsonFormat {
     bool is_given = false;
     std::string_view encoding;
@@ -31,7 +31,7 @@ struct JsonCall : ExprOf<ExprKind::kJsonCall> {
     };
     Form form = Form::kContainer;
     const Expr* call = nullptr;
-    JsonFormat format;  ///< Used by Form::kFormat.
+    JsonFormat format;  ///< The FORMAT JSON clause, if `form` is Form::kFormat.
     JsonReturning returning;
 };
 
@@ -49,7 +49,7 @@ struct JsonBehavior {
         kDefault,
     };
     Kind kind = Kind::kNone;
-    const Expr* value = nullptr;  ///< The expression of Kind::kDefault.
+    const Expr* value = nullptr;  ///< The expression of DEFAULT expr; otherwise null.
     int location = -1;
 };
 
@@ -70,8 +70,8 @@ struct JsonQuery : ExprOf<ExprKind::kJsonQuery> {
     std::string_view column;  ///< Name of the JSON_TABLE column, for error messages.
 };
 
-/// A row path of JSON_TABLE with its columns and NESTED paths. `document` is null in all of `columns`; in a FOR
-/// ORDINALITY column, `path` is null as well.
+/// A row path of JSON_TABLE with its columns and NESTED paths. Each column is a JsonQuery whose `document` is null; for
+/// a FOR ORDINALITY column, its `path` is null as well.
 struct JsonTablePath {
     const Expr* path = nullptr;
     std::string_view name;

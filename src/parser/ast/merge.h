@@ -11,10 +11,11 @@ struct MergeWhen {
     bool matched = false;
     const Expr* condition = nullptr;
     Action action = Action::kNothing;
-    List<Assignment> assignments;  ///< Used by kUpdate.
-    List<AssignmentTarget> columns;  ///< Used by kInsert.
+    List<Assignment> assignments;  ///< The SET list, if the action is kUpdate.
+    List<AssignmentTarget> columns;  ///< The column list, if the action is kInsert.
     Overriding overriding = Overriding::kNone;
-    ExprList values;  ///< Empty for DEFAULT VALUES. An element may be SetToDefault.
+    /// The VALUES row of INSERT; empty for DEFAULT VALUES. An element may be SetToDefault.
+    ExprList values;
 };
 
 struct MergeStatement : StatementOf<StatementKind::kMerge> {

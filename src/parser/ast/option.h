@@ -9,13 +9,13 @@ namespace aerolith::ast {
 struct Option {
     enum class Type : std::uint8_t {
         kNone,     ///< Only the name was given.
-        kString,   ///< 'quoted', or a word (true, on, csv)
-        kInteger,  ///< `integer`
-        kNumeric,  ///< `text`
-        kBoolean,  ///< `integer` is 0 or 1, implied by keywords (NOLOGIN, NO CYCLE)
-        kType,     ///< AS bigint
-        kName,     ///< `names`: OWNED BY a.b, FORCE_QUOTE (a, b)
-        kStar,     ///< FORCE_QUOTE *
+        kString,  ///< A quoted string or a word (true, on, csv), in `text`.
+        kInteger,  ///< An integer, in `integer`.
+        kNumeric,  ///< Any other number, as written, in `text`.
+        kBoolean,  ///< A keyword such as NOLOGIN or NO CYCLE; `integer` is 0 or 1.
+        kType,  ///< A type, as in AS bigint, in `type_name`.
+        kName,  ///< Names, as in OWNED BY a.b or FORCE_QUOTE (a, b), in `names`.
+        kStar,  ///< An asterisk, as in FORCE_QUOTE *.
     };
     std::string_view name;
     std::string_view name_space;  ///< The prefix, such as toast in toast.autovacuum_enabled.

@@ -14,8 +14,8 @@ struct PolicyStatement : StatementOf<StatementKind::kPolicy> {
     bool permissive = true;
     char command = '*';  ///< Encoded as in pg_policy.polcmd.
     List<RoleSpec> roles;  ///< Empty if there is no TO clause.
-    const Expr* visible = nullptr;   ///< USING
-    const Expr* writable = nullptr;  ///< WITH CHECK
+    const Expr* visible = nullptr;  ///< The USING expression; null if omitted.
+    const Expr* writable = nullptr;  ///< The WITH CHECK expression; null if omitted.
 };
 
 }  // namespace aerolith::ast

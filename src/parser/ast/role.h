@@ -30,7 +30,7 @@ struct AlterRoleStatement : StatementOf<StatementKind::kAlterRole> {
 struct AlterRoleSetStatement : StatementOf<StatementKind::kAlterRoleSet> {
     bool all_roles = false;
     RoleSpec role;
-    std::string_view database;  ///< IN DATABASE
+    std::string_view database;  ///< The name in IN DATABASE; empty if omitted.
     const SetStatement* set = nullptr;
 };
 

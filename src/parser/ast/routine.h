@@ -5,7 +5,8 @@
 
 namespace aerolith::ast {
 
-enum class ParameterMode : char {  ///< pg_proc.proargmodes
+/// The mode of a routine parameter, encoded as in pg_proc.proargmodes.
+enum class ParameterMode : char {
     kIn = 'i',
     kOut = 'o',
     kInOut = 'b',
@@ -31,19 +32,19 @@ struct RoutineParameter {
 /// The options of CREATE and ALTER FUNCTION. The comment on an enumerator lists the fields of RoutineOption that hold
 /// its value.
 enum class RoutineOptionKind : std::uint8_t {
-    kAs,  ///< text: the body; text2: the link symbol, if any
+    kAs,  ///< `text` is the body; `text2` is the link symbol, if any.
     kLanguage,
     kTransform,
     kWindow,
-    kVolatility,  ///< text: immutable, stable, volatile
-    kLeakproof,   ///< flag
-    kStrict,      ///< flag
-    kSecurity,    ///< flag: DEFINER
-    kCost,        ///< text: the number
+    kVolatility,  ///< `text` is "immutable", "stable" or "volatile".
+    kLeakproof,  ///< `flag` is false for NOT LEAKPROOF.
+    kStrict,  ///< `flag` is false for CALLED ON NULL INPUT.
+    kSecurity,  ///< `flag` is true for SECURITY DEFINER.
+    kCost,  ///< `text` is the number after COST.
     kRows,
     kSupport,
-    kParallel,  ///< text
-    kSetting,   ///< set: SET or RESET
+    kParallel,  ///< `text` is the word after PARALLEL.
+    kSetting,  ///< `set` is the SET or RESET clause.
 };
 
 struct RoutineOption {

@@ -16,7 +16,8 @@ struct Target {
 struct GroupItem {
     enum class Kind : std::uint8_t { kExpr, kEmpty, kRollup, kCube, kSets };
     Kind kind = Kind::kExpr;
-    /// For kExpr. A RowExpr without the ROW keyword is a set of columns.
+    /// The grouping expression, if `kind` is kExpr. A parenthesized list (a RowExpr without the ROW keyword) means
+    /// several grouping columns.
     const Expr* expr = nullptr;
     List<GroupItem> items;
     int location = -1;
@@ -116,7 +117,7 @@ struct SelectStatement : StatementOf<StatementKind::kSelect> {
     const IntoClause* into = nullptr;
     List<Target> targets;
     List<const TableRef*> from;
-    const Expr* as_of = nullptr;  ///< FROM ... AS OF SYSTEM TIME expr
+    const Expr* as_of = nullptr;  ///< The time in AS OF SYSTEM TIME; null if omitted.
     const Expr* where = nullptr;
     List<GroupItem> group_by;
     bool group_distinct = false;
@@ -126,11 +127,12 @@ struct SelectStatement : StatementOf<StatementKind::kSelect> {
     // Clauses that apply to all three forms.
     const WithClause* with = nullptr;
     List<SortItem> order_by;
-    const Expr* limit = nullptr;  ///< LIMIT ALL and LIMIT NULL are a null Constant.
+    const Expr* limit = nullptr;  ///< For LIMIT ALL and LIMIT NULL, a Constant of type kNull.
     const Expr* offset = nullptr;
     bool with_ties = false;
     List<LockingClause> locking;
-    /// Hash of a subquery's source text, including its parentheses; 0 if unknown.
+    /// Hash of a subquery's source text, including its parentheses; 0 if unknown. The binder uses it to recognize a
+    /// repeated subquery.
     std::size_t text_hash = 0;
 };
 

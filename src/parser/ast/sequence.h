@@ -4,8 +4,9 @@
 
 namespace aerolith::ast {
 
-/// CREATE SEQUENCE. The options are as (a type), cache, cycle (a boolean), increment, maxvalue, minvalue, owned_by
-/// (names), start and restart. NO MAXVALUE, NO MINVALUE and RESTART without a value have Option::Type::kNone.
+/// CREATE SEQUENCE. The option names are "as" (a type), "cache", "cycle" (a boolean), "increment", "maxvalue",
+/// "minvalue", "owned_by" (names), "start" and "restart". NO MAXVALUE, NO MINVALUE and RESTART without a value have
+/// Option::Type::kNone.
 struct CreateSequenceStatement : StatementOf<StatementKind::kCreateSequence> {
     RelationName sequence;
     Persistence persistence = Persistence::kPermanent;

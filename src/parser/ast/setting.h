@@ -14,14 +14,14 @@ enum class SetKind : std::uint8_t {
     kResetAll,
     kTransaction,  ///< SET TRANSACTION modes
     kSessionCharacteristics,
-    kTransactionSnapshot,  ///< SET TRANSACTION SNAPSHOT 'id': `values[0]`
+    kTransactionSnapshot,  ///< SET TRANSACTION SNAPSHOT 'id'; the id is in `values[0]`.
 };
 
 /// One value in a SET statement: a word, a string, a number, or INTERVAL '...' (in which case `type` is set).
 struct SettingValue {
     const Constant* constant = nullptr;
     bool is_word = false;  ///< True for an identifier or keyword: on, utf8, "quoted name".
-    const TypeName* type = nullptr;  ///< SET TIME ZONE INTERVAL '...'
+    const TypeName* type = nullptr;  ///< The type in SET TIME ZONE INTERVAL '...'; else null.
     int location = -1;
 };
 
@@ -40,7 +40,7 @@ struct TransactionModes {
     bool read_only = false;
     bool deferrable_given = false;
     bool deferrable = false;
-    const Expr* as_of = nullptr;  ///< AS OF SYSTEM TIME expr
+    const Expr* as_of = nullptr;  ///< The time in AS OF SYSTEM TIME; null if omitted.
 };
 
 /// SET and RESET. The special forms SET NAMES, ROLE, SESSION AUTHORIZATION, TIME ZONE and SCHEMA are translated into
@@ -48,7 +48,7 @@ struct TransactionModes {
 struct SetStatement : StatementOf<StatementKind::kSet> {
     SetKind set_kind = SetKind::kValue;
     bool is_local = false;
-    std::string_view name;  ///< Lower case, dots included.
+    std::string_view name;  ///< The setting's name in lower case, including any dots.
     List<SettingValue> values;
     TransactionModes modes;
 };

@@ -84,7 +84,7 @@ struct FunctionRef : TableRefOf<TableRefKind::kFunction> {
     bool rows_from = false;
     bool lateral = false;
     bool with_ordinality = false;
-    List<ColumnDefinitionItem> columns;  ///< AS t(a int, b text)
+    List<ColumnDefinitionItem> columns;  ///< The column definition list in AS t(a int, b text).
 };
 
 enum class JoinKind : std::uint8_t { kInner, kLeft, kRight, kFull };
@@ -97,7 +97,7 @@ struct JoinRef : TableRefOf<TableRefKind::kJoin> {
     const TableRef* right = nullptr;
     const Expr* on = nullptr;
     List<Identifier> using_columns;
-    std::string_view using_alias;  ///< USING (...) AS alias
+    std::string_view using_alias;  ///< The alias in USING (...) AS alias; empty if none.
 };
 
 }  // namespace aerolith::ast

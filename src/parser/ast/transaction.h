@@ -21,7 +21,7 @@ enum class TransactionKind : std::uint8_t {
 struct TransactionStatement : StatementOf<StatementKind::kTransaction> {
     TransactionKind transaction = TransactionKind::kBegin;
     std::string_view name;  ///< Savepoint name, or identifier of the prepared transaction.
-    bool chain = false;     ///< AND CHAIN
+    bool chain = false;  ///< True for COMMIT or ROLLBACK AND CHAIN.
     TransactionModes modes;
 };
 

@@ -17,21 +17,21 @@ struct CreateTriggerStatement : StatementOf<StatementKind::kCreateTrigger> {
     bool replace = false;
     TriggerTiming timing = TriggerTiming::kBefore;
     TriggerEvents events;
-    List<Identifier> columns;  ///< UPDATE OF
+    List<Identifier> columns;  ///< The column list of UPDATE OF.
     RelationName table;
     bool each_row = false;
     const Expr* when = nullptr;
     std::string_view when_text;  ///< Source text of `when`.
     ObjectName function;
     List<std::string_view> arguments;
-    std::string_view old_table, new_table;  ///< REFERENCING
+    std::string_view old_table, new_table;  ///< The transition table names from REFERENCING.
     bool is_constraint = false;
     RelationName referenced;
     bool deferrable = false, initially_deferred = false;
 };
 
 struct CreateEventTriggerStatement : StatementOf<StatementKind::kCreateEventTrigger> {
-    /// WHEN variable IN (values)
+    /// One condition of an event trigger: WHEN variable IN (values).
     struct Filter {
         std::string_view variable;
         List<std::string_view> values;
@@ -45,7 +45,7 @@ struct CreateEventTriggerStatement : StatementOf<StatementKind::kCreateEventTrig
 /// ALTER EVENT TRIGGER ... ENABLE or DISABLE.
 struct AlterEventTriggerStatement : StatementOf<StatementKind::kAlterEventTrigger> {
     ObjectReference trigger;
-    char enabled = 'O';  ///< pg_event_trigger.evtenabled
+    char enabled = 'O';  ///< Encoded as in pg_event_trigger.evtenabled.
 };
 
 }  // namespace aerolith::ast

@@ -23,14 +23,15 @@ struct CreateDomainStatement : StatementOf<StatementKind::kCreateDomain> {
 /// The actions of ALTER TYPE and ALTER DOMAIN. The comment on an enumerator lists the fields of AlterTypeAction that
 /// hold its operands.
 enum class AlterTypeKind : std::uint8_t {
-    kAddValue,  ///< text: the new label; text2: the BEFORE or AFTER label; after
-    kRenameValue,  ///< text: the old label; text2: the new label
+    /// `text` is the new enum label. `text2` is the label after BEFORE or AFTER, and `after` tells which.
+    kAddValue,
+    kRenameValue,  ///< `text` is the old enum label and `text2` the new one.
     kRenameAttribute,
-    kAddAttribute,   ///< definition
-    kDropAttribute,  ///< text
+    kAddAttribute,  ///< `definition` is the new attribute.
+    kDropAttribute,  ///< `text` is the attribute's name.
     kChangeAttribute,
     // ALTER DOMAIN only:
-    kSetDefault,  ///< constraint.expr, which is null for DROP DEFAULT
+    kSetDefault,  ///< `constraint.expr` is the new default; null for DROP DEFAULT.
     kSetNotNull,
     kDropNotNull,
     kAddConstraint,
@@ -42,7 +43,7 @@ enum class AlterTypeKind : std::uint8_t {
 struct AlterTypeAction {
     AlterTypeKind kind = AlterTypeKind::kAddValue;
     std::string_view text, text2;
-    bool missing_ok = false;  ///< IF EXISTS or IF NOT EXISTS
+    bool missing_ok = false;  ///< True if the action has IF EXISTS or IF NOT EXISTS.
     bool after = false;
     ColumnDefinition definition;
     Constraint constraint;

@@ -176,7 +176,7 @@ class TreeBuilder {
     const ast::SelectStatement* query_in_parenthesis(Cursor parenthesis);
     Cursor only_parenthesis(Cursor primary, std::uint32_t token);
 
-    // calls.cpp
+    // calls.cpp, sql_functions.cpp
     const ast::Expr* call(ast::ObjectName name, Cursor tail, int location);
     ast::FunctionCall* plain_call(ast::ObjectName name, Cursor arguments, int location);
     ast::FunctionArgument argument(Cursor c, bool& variadic);
@@ -341,7 +341,7 @@ class TreeBuilder {
     ast::RoleOption role_word(std::string_view text, int location);
     bool with_data(Cursor& c);
 
-    // alter_table.cpp, alter.cpp
+    // alter_table.cpp, alter.cpp, administration.cpp, backup.cpp, job.cpp
     const ast::Statement* alter(Cursor c);
     const ast::Statement* alter_table(Cursor c);
     const ast::Statement* alter_node(Cursor c, int location);
@@ -373,7 +373,7 @@ class TreeBuilder {
     const ast::Statement* alter_role(Cursor c);
     const ast::Statement* alter_group(Cursor c);
 
-    // routines.cpp: functions, procedures, triggers
+    // routines.cpp, foreign.cpp: functions, procedures, triggers, foreign data
     const ast::Statement* create_routine(Cursor c);
     ast::RoutineType routine_type(Cursor c);
     ast::RoutineParameter routine_parameter(Cursor c);
@@ -392,7 +392,7 @@ class TreeBuilder {
     const ast::Statement* alter_foreign_object(Cursor c);
     ast::List<ast::Option> foreign_options(Cursor& c);
 
-    // definitions.cpp: aggregates, operators, casts
+    // definitions.cpp, text_search.cpp: aggregates, operators, casts, text search
     const ast::Statement* text_search(Cursor c, bool creates);
     const ast::Statement* create_aggregate(Cursor c);
     const ast::Statement* create_operator(Cursor c);
@@ -404,7 +404,7 @@ class TreeBuilder {
     /// Builds a reference to an operator or cast, which is identified by its two types.
     ast::ObjectReference reference_by_types(Cursor c);
 
-    // policies.cpp
+    // policies.cpp, rules.cpp
     const ast::Statement* create_policy(Cursor c);
     void reject_linguistic_collation(const ast::ObjectName& collation);
     const ast::Statement* create_rule(Cursor c);
@@ -421,7 +421,7 @@ class TreeBuilder {
     ast::AlterTypeAction attribute_action(Cursor c);
     ast::AlterTypeAction domain_action(Cursor& c);
 
-    // objects.cpp: DROP, TRUNCATE, GRANT, COMMENT
+    // objects.cpp, grants.cpp: DROP, TRUNCATE, GRANT, COMMENT
     const ast::Statement* drop(Cursor c);
     const ast::Statement* drop_objects(Cursor c);
     const ast::Statement* drop_on_relation(Cursor c);
@@ -482,7 +482,8 @@ class TreeBuilder {
     std::vector<ParsedLiteral> literals_;
     StackGuard guard_;
     bool escapes_ = false;
-    /// Index of the token at which a column's type was first found missing, or 0.
+    /// Index of the token where the first column without a type should have had one; 0 if all columns have types. Only
+    /// some forms of CREATE TABLE allow such columns.
     std::uint32_t untyped_column_ = 0;
 };
 

@@ -16,21 +16,21 @@ enum class JsonPathKind : std::uint8_t {
     kNull,
     kTrue,
     kFalse,
-    kNumber,  // text: the literal as written, including its sign
-    kString,    // text
-    kVariable,  // text: its name
+    kNumber,  // `text` is the literal as written, including its sign
+    kString,  // `text` is the string's value
+    kVariable,  // $name; `text` is the name
     kRoot,      // $
     kCurrent,   // @
     kLast,
     // Accessors.
-    kKey,         // text
+    kKey,  // .key; `text` is the key
     kAnyKey,      // .*
     kAnyElement,  // [*]
-    kElements,    // left: the first subscript
-    kSubscript,  // [left to right], or [left] if right is 0; next: the following subscript
-    kLevels,  // .**{left to right}; both are nesting depths, kLastLevel for `last`
-    kFilter,      // left: the condition
-    kMethod,      // text: its name; left, right: its arguments
+    kElements,  // [subscript, ...]; `left` is the first kSubscript node
+    kSubscript,  // [left to right], or [left] if `right` is 0; `next` is the next subscript
+    kLevels,  // .**{left to right}; `left` and `right` are nesting depths, or kLastLevel for `last`
+    kFilter,  // ? (condition); `left` is the condition
+    kMethod,  // .method(); `text` is its name, `left` and `right` its arguments
     // Arithmetic.
     kAdd,
     kSubtract,
@@ -52,7 +52,7 @@ enum class JsonPathKind : std::uint8_t {
     kIsUnknown,
     kExists,
     kStartsWith,
-    kLikeRegex,  // left: the operand; text: the pattern; right: JsonPathFlags
+    kLikeRegex,  // `left` like_regex `text`; `right` is a mask of JsonPathFlags
 };
 
 /// The flags of like_regex, with the letter that selects each.

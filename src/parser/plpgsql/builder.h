@@ -80,12 +80,13 @@ class Builder {
     bool is_name(std::uint32_t token) const;
     int line_of(std::uint32_t token) const;
     Sql sql_of(Range range) const;
-    /// Like sql_of(), but raises "missing expression" at token `next` if `range` is empty.
+    /// Returns the tokens of `range` as SQL text. If `range` is empty, throws "missing expression" at token `next`.
     Sql needed_sql(Range range, std::uint32_t next) const;
     /// Returns the first token outside parentheses and brackets that has one of `types`, or `range.end` if there is
     /// none.
     std::uint32_t find(Range range, std::initializer_list<std::uint32_t> types) const;
-    /// Returns the tokens before the token that find() locates, and advances `range` past that token.
+    /// Returns the tokens before the first one outside parentheses and brackets that has one of `types`, and advances
+    /// `range` past that token.
     Range take_until(Range& range, std::initializer_list<std::uint32_t> types) const;
     std::vector<Range> split(Range range) const;
     std::vector<Sql> list(Range range) const;

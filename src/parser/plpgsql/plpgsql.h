@@ -8,7 +8,7 @@
 namespace aerolith {
 
 /// Parses the body of a PL/pgSQL function. Errors match PostgreSQL's, and their positions are byte offsets into `body`.
-/// Embedded SQL is not parsed here, but on first execution or by check_plpgsql().
+/// Embedded SQL is kept as text and is not parsed here.
 Result<plpgsql::Function> parse_plpgsql(std::string_view body);
 
 }  // namespace aerolith

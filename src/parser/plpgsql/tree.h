@@ -23,7 +23,7 @@ struct Sql {
 struct Target {
     std::vector<std::string> name;
     std::vector<Sql> subscripts;  ///< set only for a plain array element (no slice or field)
-    Sql part;  // all text after the name: [1], [2:3], [1].field
+    Sql part;  // all text after the variable's name, such as [1], [2:3] or [1].field
     int line = 0;
     int position = -1;
 };
@@ -39,12 +39,12 @@ struct Declaration {
     std::string name;
     int line = 0;
     int position = -1;
-    Sql type;  // x integer, x t.a%TYPE, x t%ROWTYPE
+    Sql type;  // the declared type, such as integer, t.a%TYPE or t%ROWTYPE
     std::string collation;
     bool is_constant = false;
     bool not_null = false;
     Sql value;
-    std::vector<std::string> alias_of;  // x ALIAS FOR $1
+    std::vector<std::string> alias_of;  // the name after ALIAS FOR, such as $1
     // Fields of a bound cursor:
     bool is_cursor = false;
     std::optional<bool> scroll;
@@ -92,7 +92,7 @@ struct ForRange {
 struct Query {
     Sql text;
     bool is_dynamic = false;
-    std::vector<Sql> arguments;  // USING
+    std::vector<Sql> arguments;  // the expressions of EXECUTE ... USING
 };
 struct ForQuery {
     std::vector<Target> targets;

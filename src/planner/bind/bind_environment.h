@@ -18,8 +18,9 @@ struct PartitionChoice;
 /// Specifies where a statement may use AS OF SYSTEM TIME.
 enum class AsOfMode : std::uint8_t {
     kNone,
-    kQueries,  ///< Each query with the clause runs separately; see HistoricalQuery.
-    /// Like kQueries, but the clause of the outermost query sets the read timestamp of the whole statement.
+    kQueries,  ///< Each query with AS OF SYSTEM TIME runs separately; see HistoricalQuery.
+    /// AS OF SYSTEM TIME on the outermost query sets the read timestamp of the whole statement. A nested query with the
+    /// clause runs separately.
     kStatement,
 };
 
@@ -48,7 +49,7 @@ struct BindEnvironment {
     std::function<double(const RelationDescriptor&)> stored_bytes = {};
     /// The variables of the function that contains the SQL; null outside a function.
     Variables* variables = nullptr;
-    /// The node's memory budget for column segments, in bytes.
+    /// The node's memory budget for column segments (cached columnar copies of table rows), in bytes.
     double segment_bytes = 0;
     /// The functions that are currently being inlined, outermost first.
     std::vector<Oid> inlined = {};
@@ -61,14 +62,16 @@ struct BindEnvironment {
     /// Controls whether partitions that are being detached concurrently are included. Constraint checks must not rely
     /// on their rows.
     DetachPolicy detaching = DetachPolicy::kBySnapshot;
-    /// Unless this is kNone, the syntax tree must outlive all executions of the plan.
+    /// Where AS OF SYSTEM TIME is allowed. Unless this is kNone, the syntax tree must outlive all executions of the
+    /// plan.
     AsOfMode as_of_mode = AsOfMode::kNone;
     /// The table that CREATE TABLE is defining. It is not in the catalog yet, but a regclass
     /// constant can name it.
     const RelationDescriptor* new_table = nullptr;
-    /// Null if the plan is not cached for reuse with other literals.
+    /// The literals to bind as parameters, so that the plan can be reused with other values. Null keeps them constants.
     LiteralParameters* literals = nullptr;
-    PartitionChoice* partitions = nullptr;  ///< Null to expand tables to all their partitions.
+    /// Limits the partitions that are bound; null expands tables to all their partitions.
+    PartitionChoice* partitions = nullptr;
 };
 
 }  // namespace aerolith

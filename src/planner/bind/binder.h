@@ -28,7 +28,8 @@ class Binder {
     /// expression. If `row` is empty, the expression cannot reference any column.
     Result<ExprPtr> bind_table_expression(const ast::Expr& expr, const RelationDescriptor* table,
                                           const std::vector<ScanColumn>& row, ExprPlace place);
-    /// Binds a stored expression over the columns `row` of `table`. See the free function bind_stored().
+    /// Binds an expression stored in the catalog, such as a CHECK constraint, over the columns `row` of `table`. See
+    /// bind_stored() in stored/stored_trees.h.
     Result<ExprPtr> bind_stored(const BoundTree& tree, const RelationDescriptor* table,
                                 const std::vector<ScanColumn>& row);
     using BoundCall = aerolith::BoundCall;

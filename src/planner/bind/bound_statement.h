@@ -15,7 +15,7 @@ struct ResultField {
     std::string name;
     Type type;
     ColumnId id = 0;
-    Oid table = kInvalidOid;  // set only for a plain column reference
+    Oid table = kInvalidOid;  // the source table; set only for a plain column reference
     std::int16_t attribute = 0;
     std::string collation = {};  // empty for the type's default collation
 };
@@ -32,8 +32,8 @@ struct RelationAccess {
     Oid relation = kInvalidOid;
     /// The owner of the view through which the relation is accessed; kInvalidOid for the current user.
     Oid role = kInvalidOid;
-    Privileges needed = 0;  // in addition to those implied by the column sets
-    std::set<std::int16_t> selected, inserted, updated;  // column numbers
+    Privileges needed = 0;  // privileges needed besides those that the column sets below imply
+    std::set<std::int16_t> selected, inserted, updated;  // attnums of the columns read and written
 };
 
 /// A function that a statement calls or a schema that it names. Privileges on it are checked for the current user, even

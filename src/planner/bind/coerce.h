@@ -46,11 +46,14 @@ struct CatalogScope {
     /// Called for each function that an expression will call. Keeps the function alive as long as the expression, and
     /// returns an error if the call is not permitted.
     std::function<Status(const ScalarFunction&)> use;
-    Symbols* symbols = nullptr;                     ///< null outside the binder
-    const RelationDescriptor* new_table = nullptr;  ///< see BindEnvironment
+    /// Records or replays the names of a stored definition; null outside the binder
+    Symbols* symbols = nullptr;
+    /// The table that CREATE TABLE is defining, if any
+    const RelationDescriptor* new_table = nullptr;
 };
 
-/// Returns a CatalogScope::use for conversions outside of a statement's binding.
+/// Returns a callback for CatalogScope::use, for conversions outside the binder. It appends each user-defined function
+/// to `routines`, to keep it alive, and checks that `role` may execute the function.
 inline auto make_routine_retainer(std::vector<RoutinePtr>& routines, AccessChecker authority,
                                   Oid role) {
     return [&routines, authority, role](const ScalarFunction& function) {
@@ -89,7 +92,8 @@ class Coercer {
     Result<ExprPtr> coerce_to_common(ExprPtr expr, Oid type, std::string_view context) const;
     /// Coerces a literal or parameter of unknown type to text. Returns other expressions unchanged.
     Result<ExprPtr> resolve_unknown(ExprPtr expr) const;
-    /// Like resolve_unknown(), but leaves a parameter unknown so that another use can determine its type.
+    /// Coerces a literal of unknown type to text. Leaves a parameter unknown, so that another use can determine its
+    /// type.
     Result<ExprPtr> resolve_unknown_literal(ExprPtr expr) const;
     /// Applies the type modifier of `to`, for example by truncating or padding, unless `expr` already has it.
     Result<ExprPtr> apply_typmod(ExprPtr expr, Type to, bool is_explicit) const;

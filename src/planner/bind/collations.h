@@ -25,14 +25,14 @@ class Collations {
     /// 42P22 if a required collation is indeterminate.
     Status apply(LogicalOp& plan);
     Status apply(ExprPtr& expr);
-    /// Returns the collation name of a column already processed, or an empty string for the default collation.
+    /// Returns the collation name that apply() derived for `column`, or an empty string for the default collation.
     std::string name_of(ColumnId column) const;
 
   private:
     struct Derived {
         const Collation* collation = nullptr;  // null for the default collation
         bool is_explicit = false;
-        bool is_undecided = false;  // implicit collations conflict
+        bool is_undecided = false;  // true if implicit collations conflict
     };
 
     Result<Derived> derive(ExprPtr& expr);
@@ -50,8 +50,10 @@ class Collations {
 
     std::map<ColumnId, Derived> columns_;
     std::map<std::uint32_t, std::vector<ColumnId>> ctes_;
-    std::vector<Derived> let_values_;  // one per value of the innermost kLet
-    std::set<ColumnId> keyed_;  // results of min() and max() that hold sort keys
+    // The collation of each value of the innermost ExprKind::kLet
+    std::vector<Derived> let_values_;
+    // Result columns of min() and max() that hold collation sort keys instead of strings
+    std::set<ColumnId> keyed_;
 };
 
 }  // namespace aerolith

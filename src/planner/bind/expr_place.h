@@ -37,7 +37,7 @@ enum class ExprPlace : std::uint8_t {
     kAggregateArgument,
     kParameterValue,
     kCallArgument,
-    kTransform,  ///< USING of ALTER COLUMN TYPE
+    kTransform,  ///< the USING expression of ALTER COLUMN TYPE
     kSystemTime,
     kExpiry,
     kOther,

@@ -27,7 +27,7 @@ class LiteralParameters {
     /// values, so a plan with parameters is then not reusable.
     void note_text_match() { is_reusable_ &= empty(); }
 
-    /// Returns whether the plan can be used again. `deduced` are the final types of the parameters.
+    /// Returns whether `plan` can be reused with other literal values. `deduced` are the final types of the parameters.
     bool is_reusable(const LogicalOp& plan, const std::vector<Oid>& deduced) const;
 
   private:

@@ -9,7 +9,8 @@ namespace aerolith {
 /// Returns whether both are row types of tables and the first table inherits from the second.
 bool is_row_of_descendant(Oid type, Oid ancestor_type, const Catalog& catalog);
 
-/// Returns the ancestor's columns of `row`, matched by name. REQUIRES: is_row_of_descendant().
+/// Converts `row` to the row type of an ancestor table, matching columns by name.
+/// REQUIRES: is_row_of_descendant() holds for the two types.
 ExprPtr as_row_of_ancestor(ExprPtr row, Oid ancestor_type);
 
 }  // namespace aerolith

@@ -12,17 +12,17 @@ namespace aerolith {
 /// twice. The first pass ignores the partitions and exposes the conditions on the partition key; the second uses only
 /// the partitions that choose_partitions() selected. See docs/guides/partitions.md.
 struct PartitionChoice {
-    /// Maps a table to the OIDs of its remaining partitions at all levels. A table that is not in the map keeps all its
-    /// partitions.
+    /// Maps a table to the OIDs of its partitions, at all levels, that remain after pruning. A table that is not in the
+    /// map keeps all its partitions.
     using Partitions = std::map<Oid, std::set<Oid>>;
 
     /// Identifies a scan or an INSERT by its first column id and the OID of its table.
     using Use = std::pair<ColumnId, Oid>;
 
     bool is_first_pass = true;
-    /// Output of the first pass: the scans and INSERTs whose partitions were left out.
+    /// The scans and INSERTs of partitioned tables that the first binding pass did not expand to partitions.
     std::set<Use> deferred_scans, deferred_routes;
-    /// Input of the second pass: the partitions to scan and to route rows to.
+    /// The partitions that the second binding pass scans, and those to which it routes inserted rows.
     Partitions scanned, routed;
 
     bool has_deferred() const { return !deferred_scans.empty() || !deferred_routes.empty(); }

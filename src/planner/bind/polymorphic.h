@@ -11,7 +11,7 @@ bool is_polymorphic(Oid oid);
 bool is_any_range(Oid oid);
 /// Fails with 42P13 if `result` is a polymorphic type that cannot be deduced from `inputs`.
 Status check_polymorphic_result(Oid result, std::span<const Oid> inputs);
-/// Returns whether `type` is a range or multirange type that matches the pseudo-type `any`.
+/// Returns whether `type` is a range or multirange type that matches `any`, a pseudo-type such as anyrange.
 bool is_range_like(Oid type, Oid any);
 
 }  // namespace aerolith

@@ -38,7 +38,8 @@ struct RoutineScope {
     /// Returns the routines named `name` in `schema`. If `schema` is empty, searches the search path in order and omits
     /// routines hidden by an earlier schema.
     std::vector<RoutinePtr> named(std::string_view schema, std::string_view name) const;
-    /// Like named(), but for operators. The result includes built-in operators.
+    /// Returns the user-defined and built-in operators named `name` in `schema`, or on the search path if `schema` is
+    /// empty.
     std::vector<const OperatorSpec*> operators(std::string_view schema,
                                                std::string_view name) const;
 };
@@ -51,7 +52,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
                                       const Coercer& coercer, int location,
                                       const RoutineScope* routines = nullptr);
 
-/// Formats an operator name as "schema.+" or "+", the form that the functions below expect.
+/// Formats an operator name as "schema.+" or "+", the form that resolve_operator() and make_operator() expect.
 std::string operator_text(const ast::ObjectName& name);
 
 /// Whether the query names the operator explicitly, or implies it through a construct such as CASE, NULLIF or BETWEEN.

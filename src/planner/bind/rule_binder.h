@@ -22,10 +22,11 @@ class RuleBinder {
     Status fire(LogicalModify& change, std::uint8_t event, const ScopeTable* target);
     /// Returns whether an unconditional DO INSTEAD rule has replaced the statement.
     bool is_replaced() const { return is_replaced_; }
-    /// Stops collecting actions. Call it before binding the same statement again, so that its actions are not
-    /// duplicated.
+    /// Keeps the rule actions collected so far and ignores further ones. Call it before binding the same statement
+    /// again, so that its actions are not duplicated.
     void keep_actions() { collects_ = false; }
-    /// Returns `bound` combined with the actions of the fired rules, or unchanged if no rule fired.
+    /// Returns `bound` combined with the actions of the fired rules, or unchanged if no rule fired. `has_with` is true
+    /// if the statement has a WITH clause.
     Result<BoundStatement> finish(BoundStatement bound, bool has_with);
 
     /// Returns a plan that replaces `scan` and produces all rows of a view or of a table with children.
@@ -37,7 +38,8 @@ class RuleBinder {
     /// Joins `plan` to the NEW and OLD rows, so that it runs for each of them. Returns `plan` unchanged if the
     /// statement is not a rule action.
     LogicalPtr for_outer_rows(LogicalPtr plan) const;
-    /// Like for_outer_rows(), but keeps `target` on the left side of the join.
+    /// Joins `target`, the scan of a rule action's target table, to the rule's NEW and OLD rows. Unlike
+    /// for_outer_rows(), keeps `target` on the left side of the join.
     LogicalPtr join_target_to_outer_rows(LogicalPtr target) const;
 
   private:
@@ -59,7 +61,7 @@ class RuleBinder {
     Scope& describe_rows(const LogicalModify& change, std::uint8_t event, const ScopeTable* target,
                          std::vector<ProjectItem>& values);
     Result<LogicalPtr> source_of(const LogicalModify& change, const ScopeTable* target);
-    /// Returns a copy of `rows` with the column names of the tree that is being bound.
+    /// Returns a copy of the NEW and OLD scope `rows`, with the column names that the stored rule definition uses.
     Scope& named_rows(const Scope& rows, const RelationDescriptor& table);
     Result<ExprPtr> bind_condition(const BoundTree& condition, const Scope& rows,
                                    const RelationDescriptor& table);
@@ -75,7 +77,8 @@ class RuleBinder {
     const Rows* firing_ = nullptr;
     std::vector<Action> actions_;
     std::vector<ExprPtr> instead_conditions_;  // conditions of conditional DO INSTEAD rules
-    std::string_view obstacle_;  // the kind of rule that is not allowed in WITH, if any
+    // For the error message: the kind of fired rule that is not allowed in WITH, if any
+    std::string_view obstacle_;
     bool collects_ = true, is_replaced_ = false, has_fired_ = false;
     bool is_in_with_;
 };

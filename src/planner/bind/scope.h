@@ -16,7 +16,7 @@ struct ScopeColumn {
     std::string name;
     ColumnId id = 0;
     Type type;
-    /// Position in Scope::tables.
+    /// Index of the column's table in Scope::tables.
     std::size_t table = 0;
     bool in_star = true;  // false if `*` does not include it
     /// The column's current name in the catalog, ignoring any column alias. May be empty if it equals `name`.
@@ -28,7 +28,7 @@ struct ScopeColumn {
 
     /// Returns the expression for a reference to this column at `location`.
     ExprPtr reference(int location = -1) const;
-    /// Returns whether the column was added after the stored tree being bound was created.
+    /// Returns whether the column was added after the view or other stored definition being bound was created.
     bool is_added() const { return name.empty(); }
     const std::string& unaliased_name() const { return catalog_name.empty() ? name : catalog_name; }
 };
@@ -36,38 +36,41 @@ struct ScopeColumn {
 /// A range table entry: a FROM item whose columns can be referenced as `alias.column`.
 struct ScopeTable {
     std::string alias;
-    std::string schema;                // set if unaliased, for schema.table.column
-    RelationPtr relation;              // null unless a stored table
+    std::string schema;  // set if the table has no alias, to resolve schema.table.column
+    RelationPtr relation;  // null unless the entry is an ordinary table with stored rows
     Oid source = kInvalidOid;          // OID of the table, system table or view
     Oid row_type = type_oid::kRecord;  // set for a function that returns a composite type
     LogicalScan* scan = nullptr;       // owned by the plan being built
     LogicalFilter* barrier = nullptr;  // row-level security filter above the scan, if any
-    // List that receives referenced system columns; owned by the plan
+    // The list to which referenced system columns are appended; owned by the plan
     std::vector<ScanColumn>* system = nullptr;
-    /// Replaces `scan` for a table that is read together with its children.
+    /// Used instead of `scan` for a table that is read together with its partitions or inheritance children.
     struct Family {
         std::vector<ScanColumn> columns;  // the parent's columns and the system columns
-        std::vector<RowMark> marks;       // one per member table, if rows are to be locked
+        // One per scanned table of the hierarchy, if rows are to be locked
+        std::vector<RowMark> marks;
     };
     std::shared_ptr<Family> family;
     std::vector<ScopeColumn> columns;
-    /// The positions of columns dropped since the stored tree being bound was created. They still count when matching a
-    /// list of column aliases.
+    /// The positions of columns dropped since the view or other stored definition being bound was created. They still
+    /// count when matching a list of column aliases.
     std::set<std::size_t> dropped;
     bool visible = true;  // false inside a join that has an alias
     // A function in FROM; if it has one column, that is its whole-row value
     bool is_function = false;
     bool is_view = false;              // a view has no system columns
     bool is_join_alias = false;        // the alias of a join; used for error messages
-    bool unreachable = false;          // set on the UPDATE or DELETE target while FROM is bound
+    // True for the UPDATE or DELETE target while FROM, which must not reference it, is bound
+    bool unreachable = false;
     bool recursive_reference = false;  // the working table of WITH RECURSIVE
     bool is_cte = false;               // a reference to a WITH query
     bool nullable = false;             // on the nullable side of an outer join
     const LogicalOp* plan = nullptr;   // the operator that produces its rows
-    LogicalPtr* place = nullptr;  // the slot of `plan` in its parent join; null if not joined yet
+    // The pointer in the parent join that owns `plan`; null if not joined yet
+    LogicalPtr* place = nullptr;
 
     bool has_system_columns() const { return source != kInvalidOid && !is_view; }
-    /// Returns the columns of the scan or of `family`. REQUIRES: the entry is a stored table.
+    /// Returns the table columns that the plan reads for this entry. REQUIRES: `relation` is not null.
     const std::vector<ScanColumn>& stored_columns() const {
         return scan ? scan->columns : family->columns;
     }
@@ -122,9 +125,11 @@ class Scope {
     /// table columns and hides the originals.
     struct Visible {
         std::string name;
-        ExprPtr expr;  // kColumn, or COALESCE of a full join's pair
+        // A column reference, or the COALESCE of both sides' columns for FULL JOIN USING
+        ExprPtr expr;
         bool in_star = true;
-        bool is_dropped = false;  // see ScopeTable::dropped
+        // True for the placeholder of a dropped column; see ScopeTable::dropped
+        bool is_dropped = false;
         Visible clone() const { return {name, expr->clone(), in_star, is_dropped}; }
     };
     std::vector<Visible> visible;

@@ -20,10 +20,10 @@ class Variables {
   public:
     /// The statement parameter that holds a scalar variable or one field of a record.
     struct Place {
-        std::string name;  // the field name, for a record
+        std::string name;  // the field's name, if the variable is a record
         std::uint32_t parameter = 0;
         Type type;
-        const Collation* collation = nullptr;  // null is the default
+        const Collation* collation = nullptr;  // null for the default collation
     };
     struct Variable {
         std::string name;
@@ -46,7 +46,7 @@ class Variables {
     virtual Conflict conflict() const { return Conflict::kRefuse; }
     /// A trigger's transition table, which the function can read by name.
     struct Rows {
-        std::uint32_t number = 0;  // see ExecContext::ctes
+        std::uint32_t number = 0;  // the key of the table's rows in ExecContext::ctes
         std::vector<Place> columns;
     };
     virtual std::optional<Rows> find_rows(std::string_view) { return {}; }

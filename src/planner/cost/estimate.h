@@ -41,7 +41,8 @@ class Estimator {
     double distinct(const Expr& expr, double rows) const;
     /// Returns the estimated number of distinct key combinations among `input_rows` rows.
     double groups(const std::vector<const Expr*>& keys, double input_rows) const;
-    /// Returns whether distinct() of the expression is more than a guess.
+    /// Returns whether the expression is a column with statistics or a unique key, so that distinct() is more than a
+    /// guess.
     bool has_statistics(const Expr& expr) const { return facts(expr) && facts(expr)->is_known(); }
     double table_rows(const LogicalScan& scan) const;
     /// Returns whether any estimate so far used the average selectivity for a parameter, although some values of it
@@ -57,9 +58,10 @@ class Estimator {
         bool unique = false;
         TableStatisticsPtr keep;
         std::shared_ptr<TermSelectivity> terms;
-        RelationPtr table;  // null: the scan is of a WITH query
+        RelationPtr table;  // null if the column comes from a WITH query
         std::int16_t number = 0;
-        ColumnId scan = 0;     // identifies its table or CTE scan: that scan's first column
+        // Identifies the column's table or CTE scan by that scan's first column id
+        ColumnId scan = 0;
         double scan_rows = 0;  // rows produced by the scan
         double kept_rows = 0;  // rows left after the scan's filter; computed only below a grouping
 
@@ -70,7 +72,8 @@ class Estimator {
         const Expr* left;
         OperatorSpec::Kind kind;
         const Expr* right;
-        const ColumnEstimates *column, *other;  // for `left` and `right`; may be null
+        // Statistics for `left` and for `right`; either may be null
+        const ColumnEstimates *column, *other;
 
         bool is_below() const;
         bool is_above() const;
@@ -99,7 +102,7 @@ class Estimator {
     double truth_selectivity(const Expr& tested, bool truth) const;
     double any_selectivity(const Expr& condition) const;
     double or_selectivity(const Expr& condition) const;
-    /// Adjusts `shares` for correlation between conditions on several columns of one table.
+    /// Adjusts `shares`, the selectivities of `conditions`, for correlation between several columns of one table.
     void add_dependence(std::span<const Expr* const> conditions, std::vector<double>& shares) const;
     std::optional<double> bound_selectivity(const Comparison& bound) const;
     double range_selectivity(const Comparison& one, const Comparison& other) const;

@@ -18,19 +18,20 @@ class JointSelectivity {
     /// Returns the ratio of the observed selectivity of all conditions to the selectivity they would have if
     /// independent. Returns 1 if the difference is not statistically significant.
     double dependence() const;
-    /// Sorts the sampled rows that satisfy `range` by `order`, a column of the same table, and returns the fraction
-    /// that precedes the first row that also satisfies this object's conditions. Returns 0 if that fraction is not
-    /// statistically significant.
+    /// Estimates how far an ordered scan reads before its first match. Takes the sampled rows that satisfy `range`,
+    /// sorts them by the column `order`, and returns the fraction that precedes the first row that also satisfies this
+    /// object's conditions. Returns 0 if that fraction is not statistically significant.
     double fraction_before_first(const JointSelectivity& range, const ColumnStatistics& order,
                                  bool descending, bool nulls_first) const;
 
   private:
-    /// Clears the flag of each sampled row that does not meet the conditions.
+    /// `rows` has one flag per sampled row. Clears the flags of the rows that do not meet the conditions.
     void clear_mismatches(std::span<std::uint8_t> rows) const;
 
     struct Column {
         const ColumnStatistics* statistics;
-        std::vector<std::uint8_t> may_match;  // indexed by sample code
+        // For each value code in ColumnStatistics::sample: whether it can match
+        std::vector<std::uint8_t> may_match;
     };
     std::vector<Column> columns_;
 };

@@ -23,7 +23,8 @@ class TermSelectivity {
 
     const ColumnStatistics& statistics_;
     const OperatorClass& class_;
-    std::optional<CommonTerms> sampled_;  // used if ANALYZE counted no terms
+    // Terms extracted from the statistics' values, if ANALYZE counted no terms
+    std::optional<CommonTerms> sampled_;
 };
 
 }  // namespace aerolith

@@ -14,7 +14,8 @@ std::optional<double> position_of(const Value& value);
 
 /// Returns whether order_of() can compare `value` with the values in the statistics. False for NULL.
 bool is_comparable(const ColumnStatistics& column, const Value& value);
-/// Three-way comparison: returns a negative, zero or positive number. REQUIRES: both are comparable and not NULL.
+/// Compares `known`, a value from the statistics, with `value` and returns a negative, zero or positive number.
+/// REQUIRES: both are comparable and not NULL.
 int order_of(const Value& known, const Value& value);
 
 /// Returns the fraction of rows equal to `value`. REQUIRES: is_comparable().

@@ -13,7 +13,7 @@ namespace aerolith {
 struct CatalogNames {
     const Catalog& catalog;
     std::vector<Oid> search_path;
-    bool quotes_all = false;  // quote_all_identifiers
+    bool quotes_all = false;  // the setting quote_all_identifiers
 
     std::string quoted(std::string_view name) const { return quoted_name(name, quotes_all); }
     /// Returns the quoted name of a stored or system relation, or an empty string if it does not exist.
@@ -24,7 +24,7 @@ struct CatalogNames {
     std::string type(Type type) const;
     /// Returns the name of a function or procedure, without its argument types.
     std::string routine(const FunctionDescriptor& function) const;
-    /// Returns the name of a text search configuration or dictionary. For `type`, see catalog/text_search.h.
+    /// Returns the name of a text search configuration or dictionary. `type` is regconfig or regdictionary.
     std::string text_search(Oid type, const ObjectHead& object) const;
     /// Returns the name of an operator, such as "+" or "s.+".
     std::string operator_name(const OperatorSpec& op) const;

@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// The parts of a bound INSERT, UPDATE, DELETE or MERGE that a query does not have. The QueryRecord
-/// that owns it holds WITH, FROM or USING, WHERE (for MERGE, ON) and RETURNING.
+/// The clauses of a bound INSERT, UPDATE, DELETE or MERGE that SELECT does not have, kept for deparsing. The
+/// QueryRecord that owns it holds WITH, FROM or USING, WHERE (for MERGE, ON) and RETURNING.
 struct ChangeRecord {
     /// A field or subscript after the column of an assignment.
     struct Step {
@@ -18,11 +18,11 @@ struct ChangeRecord {
     };
     struct Assignment {
         std::string column;
-        Type type;  ///< type of the column, or of the part that `steps` select
+        Type type;  ///< type of the column, or of the field or element that `steps` select
         std::vector<Step> steps = {};
         ExprPtr value = {};  ///< null for DEFAULT
-        /// For SET (a, b) = (SELECT ...), the first column's entry holds the query, and the number of columns in
-        /// `width`.
+        /// For SET (a, b) = (SELECT ...): the subquery. It is set only in the first column's entry, whose `width` is
+        /// the number of assigned columns.
         std::shared_ptr<const QueryRecord> query = {};
         std::size_t width = 1;
     };
@@ -41,7 +41,8 @@ struct ChangeRecord {
     };
 
     const ast::Statement* syntax = nullptr;
-    ast::SelectStatement select;  ///< the owning record's syntax
+    /// A synthetic SELECT to which the owning QueryRecord's `syntax` points
+    ast::SelectStatement select;
     ast::RelationRef target, excluded;
     std::vector<Action> actions;
     std::shared_ptr<const QueryRecord> source;  ///< the query of INSERT ... SELECT

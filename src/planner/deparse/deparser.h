@@ -45,13 +45,14 @@ class Deparser {
     };
     /// The names that the columns of USING must have on both sides of their joins.
     struct UsingNames {
-        std::map<ColumnId, std::string> of_columns;  ///< no other column may use these names
-        std::set<std::string> reserved;              // no other column can have these
+        /// The USING name that each merged column must keep
+        std::map<ColumnId, std::string> of_columns;
+        std::set<std::string> reserved;  // USING names that no other column may take
     };
     static constexpr int kStep = 8;  // indentation of a nested query
     using Names = const std::vector<std::string>*;
 
-    // print_expr.cpp
+    // print_expr.cpp, print_call.cpp
     void put(const Expr& expr, bool show_implicit);
     void put_paren(const Expr& expr, bool show_implicit, const Expr& parent);
     void put_list(const std::vector<ExprPtr>& list, std::size_t from = 0);
@@ -164,16 +165,20 @@ class Deparser {
     bool pretty_;
     std::string out_;
     int indent_ = 0;
-    std::string row_name_;  // table from name_row(); qualifies its columns in subqueries
+    // The table given to name_row(), which qualifies its columns in subqueries
+    std::string row_name_;
     bool is_in_query_ = false, is_one_line_ = false;
     std::map<ColumnId, ColumnLabel> labels_;
     std::map<std::uint32_t, ColumnLabel> parameters_;
     std::map<const TableRecord*, std::string> aliases_;
     /// The column labels that apply inside each join that has an alias.
     std::map<const ast::TableRef*, std::map<ColumnId, ColumnLabel>> inner_labels_;
+    /// Aggregate calls that are written in a subquery but belong to an outer query, by result column.
     std::map<ColumnId, const Expr*> outer_aggregates_;
-    std::set<const TableRecord*> with_renamed_columns_;  // these need a column alias list
-    std::set<std::string_view> cte_names_;               // these hide unqualified relations
+    // Tables that must be printed with a column alias list
+    std::set<const TableRecord*> with_renamed_columns_;
+    // WITH query names; a relation with such a name must be schema-qualified
+    std::set<std::string_view> cte_names_;
     bool omits_table_names_ = false;
     std::set<std::string> taken_;  // aliases used by this query and enclosing queries
 };

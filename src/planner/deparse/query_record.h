@@ -44,7 +44,8 @@ struct TableRecord {
 struct QueryRecord {
     const ast::SelectStatement* syntax = nullptr;
     std::shared_ptr<const ChangeRecord> change;            // null for SELECT
-    std::vector<std::shared_ptr<const QueryRecord>> ctes;  // by position in syntax->with
+    // The WITH queries, in the order of syntax->with
+    std::vector<std::shared_ptr<const QueryRecord>> ctes;
     /// One operand in a chain of set operations, leftmost first. `operation` combines the preceding branches with
     /// `query`.
     struct Branch {
@@ -59,13 +60,16 @@ struct QueryRecord {
     ExprPtr where, having, limit, offset;
     ExprPtr marked, unmarked;  // the TO and DEFAULT values of CYCLE, if specified
     std::vector<ExprPtr> groups;
-    std::vector<std::vector<std::size_t>> grouping_sets;  // positions in `groups`
+    // Each grouping set, as positions in `groups`
+    std::vector<std::vector<std::size_t>> grouping_sets;
     std::vector<SortKey> order;
     std::vector<ExprPtr> distinct_on;
-    std::vector<WindowSpecification> windows;  // by position in syntax->windows
+    std::vector<WindowSpecification> windows;  // the WINDOW clause, in the order of syntax->windows
     std::vector<OutputColumn> columns;
-    std::map<ColumnId, ExprPtr> outer_aggregates;  // written here but belonging to an outer query
-    /// The system columns referenced here. Maps each to its name and to another column of the same table.
+    // Aggregate calls written in this query that belong to an outer query
+    std::map<ColumnId, ExprPtr> outer_aggregates;
+    /// The system columns that this query references. Maps each to its name and to another column of the same table,
+    /// which identifies that table.
     std::map<ColumnId, std::pair<std::string, ColumnId>> system_columns;
 };
 

@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// Serializes plan fragments. The travel_* functions list the fields of each node once and are used with both
-/// PlanWriter and PlanReader.
+/// Serializes plan fragments, the parts of a plan that are sent to other nodes. Functions such as serialize_payload()
+/// list a node's fields once and work with both PlanWriter and PlanReader.
 class PlanWriter {
   public:
     static constexpr bool kReads = false;
@@ -49,8 +49,8 @@ class PlanWriter {
     std::uint32_t joins_ = 0;
 };
 
-/// Deserializes plan fragments. Safe on arbitrary input: if the bytes are malformed, finish() returns an error and the
-/// values read must not be used.
+/// Deserializes plan fragments received from another node. Safe on arbitrary input: if the bytes are malformed,
+/// finish() returns an error and the values read must not be used.
 class PlanReader {
   public:
     static constexpr bool kReads = true;
@@ -71,7 +71,7 @@ class PlanReader {
         if (!reader_.at_end()) fail();
         return error_ ? Status(std::move(*error_)) : Status();
     }
-    /// Sets the types of the slots that subsequently read expressions refer to.
+    /// Sets the types of the input columns (slots) that the expressions read from now on may refer to.
     void set_input(const std::vector<Type>* types) { input_ = types; }
     void optional(ExprPtr& expr) {
         bool exists = false;

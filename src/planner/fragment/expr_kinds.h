@@ -10,7 +10,7 @@ struct SerializableKind {
     std::size_t min_children, max_children;
 };
 
-/// Returns null if expressions of this kind cannot be sent to another node.
+/// Returns the allowed child counts for `kind`, or null if such expressions cannot be sent to another node.
 const SerializableKind* serializable_kind(ExprKind kind);
 
 /// Writes or reads the kind-specific payload of `expr`. When reading, also creates the payload.

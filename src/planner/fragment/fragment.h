@@ -24,20 +24,20 @@ std::uint64_t relation_digest(const RelationDescriptor& relation);
 /// Returns whether the plan can be serialized. The right sides of non-partitioned joins are not checked, because they
 /// are sent as rows.
 bool can_encode_plan(const PhysicalNode& root);
-/// Serializes a fragment. REQUIRES: can_encode_plan(root).
+/// Serializes a plan fragment for execution on another node. REQUIRES: can_encode_plan(root).
 std::string encode_plan(const PhysicalNode& root);
 /// Deserializes and validates a fragment. Safe on arbitrary input: a returned plan can be executed. Fails with 08P01
 /// for malformed bytes, 0A000 for another format version, or the error of `relations`.
 Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& relations);
 
-/// The estimated total size of the right sides of joins, which are sent along with a fragment.
+/// The estimated total size of the right sides of joins, whose rows are sent to other nodes along with a plan fragment.
 struct ShippedSize {
     double rows = 0, bytes = 0;
 };
 ShippedSize shipped_size(const PhysicalNode& root);
 /// Returns the approximate size in bytes of a row with these types.
 double row_bytes(const std::vector<Type>& types);
-/// The maximum size of the join inputs sent with a fragment. A larger plan runs locally.
+/// The maximum size of the join inputs sent to another node with a plan fragment. A plan with more runs locally.
 inline constexpr std::size_t kMaxShippedBytes = 16 << 20;
 
 std::string encode_values(const std::vector<Value>& values);

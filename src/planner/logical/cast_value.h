@@ -6,10 +6,12 @@ namespace aerolith {
 
 struct FormatSettings;
 
-/// Returns the result of a kInOut or kTypmod node for the value of its child, or the cast's error.
+/// Applies `cast`, a cast through text (kInOut) or to a type modifier (kTypmod), to `value`. Fails with the cast's
+/// error.
 Result<Value> cast_value(const Expr& cast, const Value& value, const FormatSettings& format);
 
-/// Returns whether the node is a kInOut or kTypmod cast of a constant that always has the same result.
+/// Returns whether `node` casts a constant through text (kInOut) or to a type modifier (kTypmod), and always has the
+/// same result.
 bool is_constant_cast(const Expr& node);
 
 }  // namespace aerolith

@@ -44,12 +44,14 @@ std::optional<std::vector<Value>> constant_elements(const Expr& list, bool* has_
 /// Returns the number of elements of an array, or PostgreSQL's guess of 10 if it is not known.
 double estimated_length(const Expr& array);
 
-/// One pair of a row comparison such as (a, b) < (x, y), as the binder expands it.
+/// A row comparison such as (a, b) < (x, y), split as the binder expands it: into its first pair and the remaining
+/// pairs.
 struct RowComparisonStep {
-    const Expr* strict;  ///< a < x, which decides if the two differ
-    const Expr* rest;    ///< the comparison of the other pairs
+    const Expr* strict;  ///< the comparison of the first pair, a < x, which decides if they differ
+    const Expr* rest;  ///< the comparison of the remaining pairs
 };
-/// Returns nullopt if the condition is not a row comparison of two or more pairs.
+/// Splits a row comparison into its first pair and the rest. Returns nullopt if `condition` is not a row comparison of
+/// two or more pairs.
 std::optional<RowComparisonStep> row_comparison_step(const Expr& condition);
 
 /// Returns whether values of the two types compare like the signed integers that they are stored as.

@@ -9,16 +9,16 @@ namespace aerolith {
 /// One access into a jsonb value by an operator or function.
 struct DocumentStep {
     enum class Kind : std::uint8_t {
-        kMember,     ///< -> and #>: a key, an index, or an array of them
-        kKey,        ///< ?
-        kContained,  ///< @>
+        kMember,  ///< the operators -> and #>, with a key, an index or an array of them
+        kKey,  ///< the key existence operator ?
+        kContained,  ///< the containment operator @>
         kJsonPath,
     };
     Kind kind = Kind::kMember;
     /// The key, index or path. It is the same for all rows and contains no function calls.
     std::shared_ptr<const Expr> operand;
 };
-/// The path from a document to a part that is needed in full. All steps but the last are kMember.
+/// The steps from a jsonb document to a nested value that must be read in full. All steps but the last are kMember.
 using DocumentPath = std::vector<DocumentStep>;
 
 /// An access to part of a jsonb column.

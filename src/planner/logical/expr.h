@@ -27,11 +27,11 @@ using ExprPtr = std::unique_ptr<Expr>;
 using LogicalPtr = std::unique_ptr<LogicalOp>;
 
 enum class ExprKind : std::uint8_t {
-    kConstant,   // value
-    kColumn,     // ColumnId
-    kSlot,       // physical plans: position in the input chunk
+    kConstant,  // a constant; the payload is its Value
+    kColumn,  // a column reference; the payload is its ColumnId
+    kSlot,  // in physical plans: a column reference by position in the input chunk
     kParameter,  // $n of the statement, or of a correlated subquery (see ParameterRef)
-    kFunction,   // scalar function over children, operators and function casts included
+    kFunction,  // a scalar function call on the children, including operators and function casts
     kAnd,
     kOr,
     kNot,
@@ -39,29 +39,30 @@ enum class ExprKind : std::uint8_t {
     kIsNotNull,
     kBooleanTest,  // IS [NOT] TRUE / FALSE / UNKNOWN
     kDistinct,     // IS DISTINCT FROM: the child is the equality of its two arguments
-    kCase,         // children: when, then, when, then, ..., else
+    kCase,  // CASE; children: when, then, when, then, ..., else
     kCoalesce,
     kMinMax,     // GREATEST, LEAST
-    kNullIf,     // children: the equality of a and b, a
-    kAnyAll,     // scalar op ANY / ALL (array): children: scalar, array
+    kNullIf,  // NULLIF(a, b); children: the comparison a = b, then a
+    kAnyAll,  // scalar op ANY / ALL (array); children: the scalar, the array
     kInOut,      // cast through the text form
     kRelabel,    // binary-coercible cast: the same bytes under another type
-    kCollate,    // only in trees to be printed: the value names the collation
-    kVerbatim,   // only in trees to be printed: the child, written as the text of the value
-    kTypmod,     // fits a value to the type's modifier
+    kCollate,  // COLLATE, only for deparsing; the payload is the collation's name
+    kVerbatim,  // only for deparsing: prints the payload's text instead of the child
+    kTypmod,  // applies a type modifier, such as the length of varchar(n)
     kArray,      // ARRAY[...]
-    kSubscript,  // children: array, subscripts (lower and upper bound pairs for slices)
-    kRow,        // ROW(...), a table's whole row
+    // Array[...]; children: the array, then the subscripts (pairs of bounds for slices)
+    kSubscript,
+    kRow,  // ROW(...) or a whole-row reference
     kField,      // field of a record, by position
-    kSubquery,   // scalar, EXISTS, ANY / ALL, ARRAY
+    kSubquery,  // a scalar, EXISTS, ANY, ALL or ARRAY subquery
     kAggregate,
     kWindow,
     kGrouping,     // GROUPING(...): replaced when the grouping is planned
     kSetFunction,  // set-returning function in a select list
     kDefault,      // DEFAULT of an INSERT or UPDATE target, replaced before planning
-    kArrayCast,  // children: array, the conversion of each element
-    kElement,      // in the second child of kArrayCast: the element
-    kLet,          // children: values that are evaluated once, then the body that refers to them
+    kArrayCast,  // an array cast; children: the array, the conversion of one element
+    kElement,  // the current element, inside the second child of kArrayCast
+    kLet,  // evaluates all children but the last once; the last reads them through kLetValue
     kLetValue,  // a value of the innermost enclosing kLet; its FieldRef selects which
 };
 
@@ -84,17 +85,18 @@ struct SortKey {
 };
 
 struct ParameterRef {
-    /// Statement parameters are 0, 1, ...; correlation parameters of subqueries start at
-    /// kFirstCorrelation.
+    /// Identifies the parameter. Statement parameters are 0, 1, ...; those that pass outer columns to a correlated
+    /// subquery start at kFirstCorrelation.
     std::uint32_t index = 0;
-    const Collation* collation = nullptr;  // only for the binder; null is the default
+    // Used only by the binder; null for the default collation
+    const Collation* collation = nullptr;
 };
 inline constexpr std::uint32_t kFirstCorrelation = 1u << 20;
 
 struct FunctionCall {
     const ScalarFunction* function = nullptr;
-    const OperatorSpec* op = nullptr;  // when written as an operator
-    bool is_cast = false;              // came from a cast: prints as one
+    const OperatorSpec* op = nullptr;  // set if the call was written as an operator
+    bool is_cast = false;  // the call implements a cast and is printed as one
     bool implicit = false;             // a cast the user did not write
     bool variadic_array = false;       // called with VARIADIC array
     bool sql_syntax = false;           // written as EXTRACT(... FROM ...) and the like
@@ -110,11 +112,12 @@ struct AggregateCall {
 
 struct SubqueryCall {
     SubqueryKind kind = SubqueryKind::kScalar;
-    std::shared_ptr<LogicalOp> plan;  // shared; after binding, only the rewriter that owns the tree may change it
+    // Shared between copies; after binding, only the rewriter that owns the tree may change it
+    std::shared_ptr<LogicalOp> plan;
     std::vector<ColumnId> columns;  // the subquery's output columns
-    /// For kAny / kAll: the comparison over the children and kColumn references to `columns`.
+    /// For ANY and ALL: the comparison of the left operands (the node's children) with the subquery's output `columns`.
     ExprPtr comparison;
-    std::shared_ptr<const QueryRecord> record;  // only in trees to be printed
+    std::shared_ptr<const QueryRecord> record;  // set only when binding for deparsing
 };
 
 struct WindowFrameBound {
@@ -125,8 +128,9 @@ struct WindowFrameBound {
         kFollowing,
         kUnboundedFollowing
     } kind = Kind::kUnboundedPreceding;
-    ExprPtr offset;  // the same for all rows
-    /// For RANGE with an offset: the frame includes the rows whose `key` is within the current row's `limit`.
+    ExprPtr offset;  // the n in n PRECEDING or n FOLLOWING; equal for all rows
+    /// For RANGE with an offset: the frame extends to the rows whose `key` does not go beyond `limit`, which is
+    /// evaluated for the current row.
     ExprPtr key, limit;
 
     WindowFrameBound clone() const;
@@ -145,7 +149,7 @@ struct WindowSpecification {
     } exclusion = Exclusion::kNone;
 
     WindowSpecification clone() const;
-    /// Calls `visit(expr)` for every expression in it.
+    /// Calls `visit(expr)` for every expression in the window specification `self`.
     template <class Self, class F>
     static void each(Self& self, F&& visit) {
         for (auto& expr : self.partition) visit(expr);
@@ -160,28 +164,31 @@ struct WindowSpecification {
 
 struct WindowCall {
     const AggregateFunction* aggregate = nullptr;
-    const WindowFunction* function = nullptr;  // set instead of `aggregate`
+    const WindowFunction* function = nullptr;  // a window function; set instead of `aggregate`
     bool star = false;
     ExprPtr filter;
-    const ast::WindowDefinition* syntax = nullptr;  // only in trees to be printed
+    const ast::WindowDefinition* syntax = nullptr;  // set only when binding for deparsing
     std::unique_ptr<WindowSpecification> window;    // null once the call belongs to a LogicalWindow
 };
 
 struct RowCall {
     std::vector<std::string> names;
     std::string alias;  // for a whole-row reference: the table's alias
-    /// The index of a child whose being NULL makes the whole row NULL: either a field that is never NULL in an existing
-    /// row, or an extra child after the fields. -1 if the row is never NULL.
+    /// The index of a child that makes the whole row NULL if it is NULL, as for an unmatched row of an outer join. It
+    /// is either a field that is never NULL in an existing row, or an extra child after the fields. -1 if the row is
+    /// never NULL.
     std::ptrdiff_t existence = -1;
-    std::vector<bool> literals;  // untyped literal fields: text unless coerced later
+    // Per field: true for an untyped literal, which is text unless coerced later
+    std::vector<bool> literals;
 };
 
 struct FieldRef {
     std::size_t position = 0;
     std::string name = {};                 // only for printing
-    const Collation* collation = nullptr;  // only for the binder; null is the default
-    /// For SET (a, b) = (SELECT ...) with a query that must not run twice: the first assignment keeps
-    /// the row in ExecContext::assigned_row, and the others read it instead of their child.
+    // Used only by the binder; null for the default collation
+    const Collation* collation = nullptr;
+    /// For SET (a, b) = (SELECT ...) with a query that must not run twice: the first assignment (kKeeps) saves the row
+    /// in ExecContext::assigned_row, and the others (kReuses) read it from there instead of evaluating their child.
     enum class Sharing : std::uint8_t { kNone, kKeeps, kReuses } sharing = Sharing::kNone;
 };
 
@@ -252,7 +259,7 @@ void walk(const Expr& expr, F&& visit) {
     }
 }
 
-/// Like walk(), but in post-order, and `visit` may replace the node that it is given.
+/// Calls `visit(ExprPtr&)` for every node in post-order; `visit` may replace the node. Covers the same nodes as walk().
 template <class F>
 void rewrite(ExprPtr& expr, F&& visit) {
     for (ExprPtr& child : expr->children) {

@@ -23,7 +23,7 @@ struct OutputColumn {
 };
 
 enum class LogicalKind : std::uint8_t {
-    kEmpty,  // one row without columns
+    kEmpty,  // produces one row without columns
     kScan,
     kVirtualScan,
     kValues,
@@ -38,9 +38,9 @@ enum class LogicalKind : std::uint8_t {
     kLimit,
     kDistinct,
     kSetOperation,
-    kCte,  // children: definition, body
+    kCte,  // defines a WITH query; children: its definition, the query that uses it
     kCteScan,
-    kRecursive,  // children: initial, recursive
+    kRecursive,  // a recursive UNION; children: the non-recursive term, the recursive term
     kLockRows,
     kInsert,
     kUpdate,
@@ -90,7 +90,7 @@ inline constexpr std::int16_t kRowKeyColumn = 0;
 /// The bound key expressions and predicate of an index.
 struct IndexExpressions {
     Oid index = kInvalidOid;
-    std::vector<ExprPtr> columns;    // null: a plain column
+    std::vector<ExprPtr> columns;  // per index column: its expression, or null for a plain column
     std::vector<ExprPtr> predicate;  // all must hold for a row to be in the index
 
     IndexExpressions clone() const;
@@ -110,14 +110,15 @@ struct LogicalScan : LogicalOp {
     std::vector<ScanColumn> columns;
     TableStatisticsPtr statistics;
     double stored_bytes = 0;   // the table's size, used if there are no statistics
-    double segment_bytes = 0;  // the node's memory budget for column segments; 0 if disabled
+    // The node's memory budget for column segments (cached columnar copies of rows); 0 if disabled
+    double segment_bytes = 0;
     /// For a partition scanned through its parent: the partition constraint, which holds for all its rows.
     std::shared_ptr<const Expr> partition_condition;
     /// The columns that only the filter right above the scan reads.
     std::set<ColumnId> filter_columns;
-    /// For jsonb columns of which only some parts are read: the paths to those parts.
+    /// For each jsonb column of which only some nested values are read: the paths to those values.
     std::map<ColumnId, std::vector<DocumentPath>> parts;
-    /// The columns returned in stored form, with large values left as references.
+    /// The columns whose large out-of-line values (as with TOAST) are not loaded; the scan returns references to them.
     std::set<ColumnId> unread;
 };
 
@@ -126,7 +127,8 @@ struct LogicalVirtualScan : LogicalOp {
     LogicalPtr clone() const override { return std::make_unique<LogicalVirtualScan>(*this); }
     const VirtualTable* table = nullptr;
     std::string alias;
-    std::vector<ScanColumn> columns;  // number: 1-based position
+    // ScanColumn::number is the 1-based position in the system table
+    std::vector<ScanColumn> columns;
 };
 
 class Variables;
@@ -140,7 +142,8 @@ struct HistoricalQuery {
     const ast::Statement* syntax = nullptr;
     std::shared_ptr<Variables> variables;  // null outside a function
     std::vector<OutputColumn> columns;
-    LogicalPtr bound;  // bound to the current catalog, only for collations; never executed
+    // The query bound against the current catalog, only to derive collations; never executed
+    LogicalPtr bound;
 };
 
 struct LogicalValues : LogicalOp {
@@ -158,16 +161,17 @@ struct LogicalValues : LogicalOp {
     }
     std::vector<OutputColumn> columns;
     std::vector<std::vector<ExprPtr>> rows;
-    std::shared_ptr<const HistoricalQuery> past;  // if set, replaces `rows`
+    // If set, the rows come from this AS OF SYSTEM TIME query instead of `rows`
+    std::shared_ptr<const HistoricalQuery> past;
 };
 
 struct SetFunctionItem {
-    const SetFunction* function = nullptr;  // null: a scalar expression, one row
+    const SetFunction* function = nullptr;  // null if the item is `scalar`, which yields one row
     std::vector<ExprPtr> arguments;
     ExprPtr scalar;
     std::vector<OutputColumn> columns;
 
-    bool is_defined = false;  // the columns are those of a column definition list
+    bool is_defined = false;  // true if `columns` come from a column definition list, AS t(a int)
 
     SetFunctionItem clone() const;
 };
@@ -204,7 +208,7 @@ struct LogicalFilter : LogicalOp {
         for (const ExprPtr& condition : other.conditions) conditions.push_back(condition->clone());
     }
     LogicalPtr clone() const override { return std::make_unique<LogicalFilter>(*this); }
-    std::vector<ExprPtr> conditions;  // all must hold
+    std::vector<ExprPtr> conditions;  // a row passes if all of these are true
     /// A security barrier for row-level security: expressions from above must not see the rows that this filter
     /// removes.
     bool is_barrier = false;
@@ -226,7 +230,7 @@ struct LogicalJoin : LogicalOp {
 
 struct AggregateItem {
     OutputColumn column;
-    ExprPtr call;  // kAggregate
+    ExprPtr call;  // an expression of kind kAggregate, or kWindow in a LogicalWindow
 };
 
 struct LogicalAggregate : LogicalOp {
@@ -241,7 +245,7 @@ struct LogicalAggregate : LogicalOp {
     LogicalPtr clone() const override { return std::make_unique<LogicalAggregate>(*this); }
     std::vector<ProjectItem> groups;
     std::vector<AggregateItem> aggregates;
-    /// Positions in `groups` of each set; empty: one set of all groups.
+    /// Each grouping set, as positions in `groups`. If empty, there is one set of all `groups`.
     std::vector<std::vector<std::size_t>> grouping_sets;
 };
 
@@ -250,7 +254,7 @@ struct LogicalWindow : LogicalOp {
     LogicalWindow(const LogicalWindow& other);
     LogicalPtr clone() const override { return std::make_unique<LogicalWindow>(*this); }
     WindowSpecification window;
-    std::vector<AggregateItem> calls;  // call: kWindow
+    std::vector<AggregateItem> calls;  // the window function calls, of kind kWindow
 };
 
 struct LogicalSort : LogicalOp {
@@ -270,7 +274,7 @@ struct LogicalLimit : LogicalOp {
         for (const SortKey& key : other.ties) ties.push_back(key.clone());
     }
     LogicalPtr clone() const override { return std::make_unique<LogicalLimit>(*this); }
-    ExprPtr limit, offset;  // null: none
+    ExprPtr limit, offset;  // null if the clause is absent
     bool with_ties = false;
     std::vector<SortKey> ties;
 };
@@ -292,7 +296,8 @@ struct LogicalSetOperation : LogicalOp {
     enum class Op : std::uint8_t { kUnion, kIntersect, kExcept } op = Op::kUnion;
     bool all = false;
     std::vector<OutputColumn> columns;
-    std::vector<std::vector<ColumnId>> inputs;  // per child, the columns that feed `columns`
+    // For each child, its columns that correspond to `columns`
+    std::vector<std::vector<ColumnId>> inputs;
 
     bool is_append() const { return op == Op::kUnion && all; }
 };
@@ -302,7 +307,7 @@ struct LogicalCte : LogicalOp {
     LogicalPtr clone() const override { return std::make_unique<LogicalCte>(*this); }
     std::uint32_t cte = 0;
     std::string name;
-    std::vector<ColumnId> columns;  // of the definition
+    std::vector<ColumnId> columns;  // the output columns of the WITH query's definition
     bool materialized = false;      // declared MATERIALIZED, so never inlined
 };
 
@@ -311,18 +316,19 @@ struct LogicalCteScan : LogicalOp {
     LogicalPtr clone() const override { return std::make_unique<LogicalCteScan>(*this); }
     std::uint32_t cte = 0;
     std::string alias;
-    std::vector<OutputColumn> columns;  // by position of the definition's columns
+    std::vector<OutputColumn> columns;  // correspond by position to the WITH query's output columns
     double estimated_rows = 100;
 };
 
 struct LogicalRecursive : LogicalOp {
     LogicalRecursive() : LogicalOp(LogicalKind::kRecursive) {}
     LogicalPtr clone() const override { return std::make_unique<LogicalRecursive>(*this); }
-    std::uint32_t cte = 0;  // the working table, which the recursive term scans
+    std::uint32_t cte = 0;  // the id of the working table, which the recursive term scans
     std::string name;
     bool all = true;
     std::vector<OutputColumn> columns;
-    std::vector<std::vector<ColumnId>> inputs;  // per child, the columns that feed `columns`
+    // For each child, its columns that correspond to `columns`
+    std::vector<std::vector<ColumnId>> inputs;
 };
 
 /// The rows of one relation to lock: the column that holds their key, and the columns to refresh if a concurrent
@@ -334,7 +340,7 @@ struct RowMark {
     std::vector<ScanColumn> columns;
     RowLockStrength strength = RowLockStrength::kUpdate;
     LockWait wait = LockWait::kBlock;
-    /// The columns whose large values are left as references. For MERGE, includes those of its members.
+    /// The columns whose large out-of-line values are not loaded. For MERGE, includes those of the descendant tables.
     std::set<ColumnId> unread = {};
 };
 
@@ -354,15 +360,16 @@ struct RowCheck {
     enum class Kind : std::uint8_t {
         kConstraint,
         kPolicy,
-        kPolicyOfOldRow,  // a policy on the existing row
-        kViewOption,      // WITH CHECK OPTION
-        kViewOfOldRow,    // the row that ON CONFLICT updates is in this view
-        kPartition,       // the row belongs in this partition
+        kPolicyOfOldRow,  // a row-level security policy that the existing row must satisfy
+        kViewOption,  // a view's WITH CHECK OPTION
+        kViewOfOldRow,  // the existing row that ON CONFLICT updates must be visible in the view
+        kPartition,  // the partition constraint
     };
     Kind kind = Kind::kConstraint;
-    std::string name;  // of the constraint, policy or view; empty for several policies
+    std::string name;  // the constraint's, policy's or view's name; empty for several policies
     ExprPtr condition;
-    std::uint8_t operations = 0xff;  // the TriggerDescriptor events it applies to
+    // The operations to check, as a mask of TriggerDescriptor event bits
+    std::uint8_t operations = 0xff;
     /// If the role may not execute a function in the condition: the error to raise at the first row.
     std::shared_ptr<const Error> denial = nullptr;
 
@@ -374,11 +381,11 @@ struct AssignmentTarget {
     ExprPtr expr;
 };
 
-/// A foreign key that a modification must enforce. Also represents a deferrable unique key, as a key from the table to
-/// itself.
+/// A foreign key that a data-modifying statement must enforce. Also represents a deferrable unique key, as a key from
+/// the table to itself.
 struct ForeignKeyUse {
     RelationPtr table;         // the referencing table
-    std::size_t position = 0;  ///< in `table->constraints`
+    std::size_t position = 0;  ///< the constraint's index in `table->constraints`
     RelationPtr referenced;
     std::string table_schema, referenced_schema;
 
@@ -395,12 +402,14 @@ struct LogicalInsert;
 /// A node of the tuple routing tree: a partitioned table or one of its partitions.
 struct Route {
     RelationPtr table;
-    std::vector<ScanColumn> row;  // at the root: the columns that all expressions read
-    /// Selects which of the parent's rows belong to this partition. Null selects all.
+    // Set in the root: the columns that the expressions of the whole tree read
+    std::vector<ScanColumn> row;
+    /// The condition that selects which of the parent's rows belong to this partition. Null selects all.
     ExprPtr condition;
     std::vector<ExprPtr> key;                     // the partition key, if any, for error messages
-    std::vector<Route> partitions;                // if partitioned; the default partition is last
-    std::shared_ptr<const LogicalInsert> insert;  // for a leaf: its own part of the INSERT
+    std::vector<Route> partitions;  // set if `table` is partitioned; the default partition is last
+    // For a leaf partition: the INSERT into that partition
+    std::shared_ptr<const LogicalInsert> insert;
 };
 
 /// The fields common to INSERT, UPDATE, DELETE and MERGE: the target table, its columns as seen by expressions, and
@@ -410,7 +419,7 @@ struct LogicalModify : LogicalOp {
     LogicalModify(const LogicalModify& other);
     RelationPtr table;
     std::string alias;
-    /// The row being written, by attnum: checks, RETURNING and index expressions read these ids.
+    /// The columns of the row being written, in attnum order. Checks, RETURNING and index expressions read these ids.
     std::vector<ScanColumn> row;
     std::vector<ScanColumn> system;  // system columns of the written row that RETURNING reads
     std::vector<RowCheck> checks;
@@ -422,15 +431,15 @@ struct LogicalModify : LogicalOp {
     bool only = false;  // ONLY was specified: child tables are not modified
     /// For a partitioned table, routes new rows. For a partition, routes rows that an update moves out of it.
     std::shared_ptr<const Route> route;
-    /// The table named in the statement, if it has children and its transition tables must capture the rows of all of
-    /// them. All operators of one statement share the same pointer.
+    /// The table named in the statement, if it has children and triggers whose transition tables must also capture the
+    /// children's rows; otherwise null. All operators of one statement share the same pointer.
     RelationPtr root;
 };
 
 struct ConflictClause {
     enum class Action : std::uint8_t { kNone, kNothing, kUpdate } action = Action::kNone;
-    std::vector<Oid> arbiters;         // indexes; empty with kNothing: any
-    std::vector<ScanColumn> excluded;  // the proposed row
+    std::vector<Oid> arbiters;  // the arbiter indexes; if empty with DO NOTHING, any unique index
+    std::vector<ScanColumn> excluded;  // the columns of EXCLUDED, the row proposed for insertion
     std::vector<AssignmentTarget> assignments;
     ExprPtr where;
 };
@@ -448,7 +457,7 @@ struct LogicalUpdate : LogicalModify {
     LogicalUpdate() : LogicalModify(LogicalKind::kUpdate) {}
     LogicalUpdate(const LogicalUpdate& other);
     LogicalPtr clone() const override { return std::make_unique<LogicalUpdate>(*this); }
-    /// The target's old row, as produced by the child.
+    /// The key and columns of the target's old row, as produced by the child.
     RowMark mark;
     std::vector<AssignmentTarget> assignments;
     std::vector<ExprPtr> recheck;
@@ -466,8 +475,9 @@ struct LogicalDelete : LogicalModify {
 struct MergeAction {
     enum class Kind : std::uint8_t { kNothing, kInsert, kUpdate, kDelete } kind = Kind::kNothing;
     bool matched = false;
-    ExprPtr condition;  // null: all rows
-    /// Columns that UPDATE writes, or all for INSERT, over the child's columns.
+    ExprPtr condition;  // the AND condition of the WHEN clause; null if there is none
+    /// The new values, as expressions over the child's columns: for UPDATE the assigned columns, for INSERT all
+    /// columns.
     std::vector<AssignmentTarget> values;
 };
 
@@ -478,8 +488,9 @@ struct LogicalMerge : LogicalModify {
     LogicalPtr clone() const override { return std::make_unique<LogicalMerge>(*this); }
     RowMark mark;
     std::vector<MergeAction> actions;
-    std::vector<ExprPtr> recheck;  // ON
-    /// One entry per descendant of the table, with its row mark and its table-specific part of the modification.
+    // The ON condition, re-evaluated if the target row was concurrently updated
+    std::vector<ExprPtr> recheck;
+    /// One entry per partition or inheritance child of the table, with that table's row mark, columns and checks.
     std::vector<std::shared_ptr<const LogicalMerge>> members;
 };
 
@@ -500,7 +511,7 @@ inline bool is_modify(LogicalKind kind) {
 
 /// Returns the IDs of the operator's output columns, in order.
 std::vector<ColumnId> output_columns(const LogicalOp& op);
-/// Like output_columns(), with names and types.
+/// Returns the operator's output columns with their names and types, in order.
 std::vector<OutputColumn> typed_output_columns(const LogicalOp& op);
 /// Calls `visit(ExprPtr&)` for each expression directly in this operator.
 void for_each_expr(LogicalOp& op, const std::function<void(ExprPtr&)>& visit);

@@ -4,23 +4,23 @@
 
 namespace aerolith {
 
-/// Determines which old column values a modification needs, so that large values of the other columns need not be
-/// loaded. A value is needed by an expression of the statement, a check, a policy, a recomputed generated column, an
-/// index, a key, a foreign key or a trigger. The executor loads a skipped value on demand for an error detail, or if
-/// the row moves to another partition.
+/// Determines which old column values a data-modifying statement needs, so that large out-of-line values of the other
+/// columns need not be loaded. A value is needed by an expression of the statement, a check, a policy, a recomputed
+/// generated column, an index, a key, a foreign key or a trigger. The executor loads a skipped value on demand for an
+/// error detail, or if the row moves to another partition.
 class RequiredValues {
   public:
     /// `change` is an UPDATE, DELETE or MERGE, or an INSERT with ON CONFLICT DO UPDATE. It must outlive this object.
     explicit RequiredValues(const LogicalModify& change);
 
-    /// Adds the checks and generated columns of a partition or child that the change reaches.
+    /// Adds the checks and generated columns of a partition or child table that the statement also modifies.
     void add_table(const LogicalModify& table);
 
     /// Returns whether the modification's expressions need the old value of the column `name`, whose ID in the old row
     /// is `old_id`.
     bool by_expressions(const std::string& name, ColumnId old_id) const;
-    /// Returns whether a table's indexes, keys or triggers need the old value of one of its columns.
-    /// `scan` provides the bound index expressions; without it, each counts as reading all columns.
+    /// Returns whether a table's indexes, keys or triggers need the old value of `column`. `scan` provides the bound
+    /// index expressions; if it is null, every index expression counts as reading all columns.
     bool by_table(const RelationDescriptor& table, const ScanColumn& column,
                   const LogicalScan* scan) const;
 
@@ -30,7 +30,8 @@ class RequiredValues {
     const LogicalModify& change_;
     std::uint8_t events_ = 0;  // a mask of TriggerDescriptor events
     std::set<ColumnId> read_from_old_, read_from_new_;
-    std::multimap<std::string, ColumnId> row_ids_;  // of the written row, by column name
+    // The column ids of the written row, by column name
+    std::multimap<std::string, ColumnId> row_ids_;
     /// The number of SET lists, and for each column name the number of lists that assign it.
     std::size_t set_lists_ = 0;
     std::map<std::string, std::size_t> assignments_;

@@ -9,13 +9,14 @@ struct PhysicalAggregate : PhysicalNode {
     static constexpr double kRowCost = 0.05;
     PhysicalAggregate() : PhysicalNode(PlanKind::kAggregate) {}
     std::vector<ExprPtr> groups;
-    std::vector<ExprPtr> aggregates;  // kAggregate
+    std::vector<ExprPtr> aggregates;  // the aggregate calls, of kind ExprKind::kAggregate
     /// The grouping keys by which the input is sorted. If there are any, groups are returned as soon
     /// as they are complete, in the order of these keys.
     std::vector<ExprPtr> presorted;
-    // If set, workers aggregate parts of the input in parallel and their partial results are combined.
+    // The degree of parallelism. If nonzero, each worker aggregates some of the input and the partial results are
+    // combined.
     Parallelism division;
-    // If true, each worker instead aggregates whole hash partitions, so there are no partial results.
+    // If true, each parallel worker aggregates whole hash partitions, so there are no partial results to combine.
     bool is_partitioned = false;
 
     void derive() override;

@@ -9,7 +9,8 @@ struct PhysicalCte : PhysicalNode {
     PhysicalCte() : PhysicalNode(PlanKind::kCte) {}
     std::uint32_t cte = 0;
     std::string name;
-    bool changes_data = false;  // the definition runs even if it is never scanned
+    // True if the WITH query modifies data, so it runs even if never scanned
+    bool changes_data = false;
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

@@ -10,9 +10,11 @@ struct PhysicalCteScan : PhysicalNode {
     PhysicalCteScan() : PhysicalNode(PlanKind::kCteScan) {}
     std::uint32_t cte = 0;
     std::string alias;
-    std::vector<std::uint32_t> output;  // positions in the definition's output
-    std::vector<std::string> names;  // their names, for EXPLAIN
-    bool is_only_reader = false;  // the only scan, and it runs once: rows need not be buffered
+    // The columns to return, as positions in the WITH query's output
+    std::vector<std::uint32_t> output;
+    std::vector<std::string> names;  // the names of the `output` columns, for EXPLAIN
+    // True if this is the WITH query's only scan and it runs once, so rows need not be buffered
+    bool is_only_reader = false;
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

@@ -8,7 +8,8 @@ namespace aerolith {
 struct PhysicalExchange : PhysicalNode {
     PhysicalExchange() : PhysicalNode(PlanKind::kExchange) {}
     std::vector<ExprPtr> keys;
-    std::vector<Oid> key_types;  // see PhysicalHashJoin::key_types
+    // The type as which each key is hashed; see PhysicalHashJoin::key_types
+    std::vector<Oid> key_types;
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

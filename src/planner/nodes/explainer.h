@@ -19,7 +19,8 @@ class Explainer {
     std::vector<std::string> printed(const std::vector<ExprPtr>& exprs, const SlotNames& names);
     std::optional<Measured> measured(const PhysicalNode& plan) const;
     void add_notes(const PhysicalNode& plan, ExplainedNode& out) const;
-    /// Marks the sources of `pipeline` as parallel-aware. Call it before adding the pipeline's nodes.
+    /// Makes EXPLAIN label the source nodes of `pipeline` as parallel-aware. Call it before adding the pipeline's
+    /// nodes.
     void divide(const PhysicalNode& pipeline);
     bool is_divided(const PhysicalNode& source) const { return divided_.contains(&source); }
 

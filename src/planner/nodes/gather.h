@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Runs its child in parallel on several threads and nodes, each over ranges of the table that the child's first scan
-/// reads. Rows are returned in range order. The cost comes from physical/division.h.
+/// Runs its child in parallel on several threads and cluster nodes, each over key ranges of the table that the child's
+/// first scan reads. Rows are returned in range order. The cost is computed by parallel_cost().
 struct PhysicalGather : PhysicalNode {
     PhysicalGather() : PhysicalNode(PlanKind::kGather) {}
     Parallelism division;

@@ -8,12 +8,14 @@ namespace aerolith {
 /// the unmatched right rows at the end.
 struct PhysicalHashJoin : PhysicalJoin {
     PhysicalHashJoin() : PhysicalJoin(PlanKind::kHashJoin) {}
-    std::vector<ExprPtr> left_keys, right_keys;  // over each side's slots
+    // The join keys, each over the columns of its own side
+    std::vector<ExprPtr> left_keys, right_keys;
     std::vector<Oid> key_types;  // the type each key pair is compared as: the wider one
     /// If true, the left side runs first and is buffered, so that its keys can filter the right side. Never set for
     /// kRight or kFull, and such a join cannot be part of a parallel pipeline.
     bool left_first = false;
-    double right_fraction = 1;  // the fraction of right rows that pass that filter
+    // With `left_first`: the fraction of right rows that pass the filter on the left keys
+    double right_fraction = 1;
 
     /// Returns whether both sides are hash-partitioned by key, so that each partition is joined separately.
     bool is_partitioned() const {
@@ -21,7 +23,8 @@ struct PhysicalHashJoin : PhysicalJoin {
     }
 
     static constexpr double kBuildRowCost = 0.15;
-    /// Returns the cost of probing with `rows`, of which a runtime filter removes `stopped_rows`.
+    /// Returns the cost of probing the hash table with `rows` left rows, of which a runtime filter at the scan removes
+    /// `stopped_rows`.
     static double probe_cost(double rows, double stopped_rows);
     /// Returns whether the two sides of an equality can be the keys of a runtime filter: plain columns that compare as
     /// integers.

@@ -7,11 +7,13 @@ namespace aerolith {
 struct PhysicalInsert : PhysicalModify {
     static constexpr double kRowCost = 2;
     PhysicalInsert() : PhysicalModify(PlanKind::kInsert, "Insert", kRowCost) {}
-    std::vector<ExprPtr> values;  // per live column, over the child's slots
+    // The value of each non-dropped column, computed from the child's row
+    std::vector<ExprPtr> values;
     ConflictClause::Action conflict = ConflictClause::Action::kNone;
     std::vector<Oid> arbiters;
-    /// For ON CONFLICT DO UPDATE. Evaluated over the existing row's slots followed by the proposed row's.
-    std::vector<std::pair<std::size_t, ExprPtr>> conflict_assignments;  // position in `row`, value
+    /// The SET list of ON CONFLICT DO UPDATE, as pairs of a position in `row` and the new value. The values read the
+    /// existing row's slots followed by the proposed row's.
+    std::vector<std::pair<std::size_t, ExprPtr>> conflict_assignments;
     ExprPtr conflict_where;
 };
 

@@ -16,7 +16,8 @@ struct PhysicalJoin : PhysicalNode {
 
   protected:
     void derive_columns();
-    /// Adds the join type and join filter to `out`, and returns the output names. Every join's describe() ends with it.
+    /// Adds the join type and join filter to the EXPLAIN node `out`, and returns the names of the output slots. Every
+    /// join's describe() calls it last.
     SlotNames describe_join(SlotNames left, const SlotNames& right, Explainer& explainer,
                             ExplainedNode& out) const;
 };

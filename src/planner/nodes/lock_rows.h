@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// A RowMark with its columns resolved to slots.
+/// Describes the rows of one table to lock: a RowMark whose columns are resolved to slots (positions in the input row).
 struct PhysicalRowMark {
     RelationPtr table;
     std::uint32_t row_key_slot = 0;
@@ -13,7 +13,7 @@ struct PhysicalRowMark {
     std::vector<std::pair<std::uint32_t, std::int16_t>> slots;
     RowLockStrength strength = RowLockStrength::kUpdate;
     LockWait wait = LockWait::kBlock;
-    /// The attnums of the columns whose large values are left as references.
+    /// The attnums of the columns whose large out-of-line values are not loaded.
     std::vector<std::int16_t> unread;
 };
 

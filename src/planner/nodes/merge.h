@@ -8,9 +8,10 @@ namespace aerolith {
 struct PhysicalMergeAction {
     MergeAction::Kind kind = MergeAction::Kind::kNothing;
     bool matched = false;
-    std::vector<ExprPtr> condition;  // empty or one element
+    std::vector<ExprPtr> condition;  // the AND condition of the WHEN clause; empty or one element
+    /// The new values, as pairs of a position in PhysicalModify::row and an expression over the child's slots.
     std::vector<std::pair<std::size_t, ExprPtr>>
-        values;  // position in `row`, value over the child's slots
+        values;
 };
 
 struct PhysicalMerge : PhysicalModify {
@@ -18,7 +19,7 @@ struct PhysicalMerge : PhysicalModify {
     PhysicalMerge() : PhysicalModify(PlanKind::kMerge, "Merge", kRowCost) {}
     PhysicalRowMark mark;
     std::vector<PhysicalMergeAction> actions;
-    // For descendant tables; they have no child and receive this node's rows
+    // One node per partition or inheritance child of the target. They have no child node and receive this node's rows.
     std::vector<std::unique_ptr<PhysicalMerge>> members;
     std::vector<ExprPtr> recheck;
 };

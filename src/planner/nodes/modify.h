@@ -6,13 +6,15 @@ namespace aerolith {
 
 struct PhysicalInsert;
 
-/// A Route with its columns resolved to slots, which are the non-dropped columns of the root table.
+/// A node of the tuple routing tree: a Route whose columns are resolved to slots, which are the non-dropped columns of
+/// the root table.
 struct PhysicalRoute {
     RelationPtr table;
-    std::vector<ExprPtr> condition;  // empty or one element
+    std::vector<ExprPtr> condition;  // selects the rows of this partition; empty or one element
     std::vector<ExprPtr> key;
     std::vector<PhysicalRoute> partitions;
-    std::shared_ptr<const PhysicalInsert> insert;  // has no child and no values
+    // For a leaf: the INSERT into it, without child or values
+    std::shared_ptr<const PhysicalInsert> insert;
 };
 
 /// The base class of INSERT, UPDATE, DELETE and MERGE. New rows are chunks in which slot i is the table's i-th
@@ -25,18 +27,21 @@ struct PhysicalModify : PhysicalNode {
     const double row_cost;
     RelationPtr table;
     std::string alias;
-    std::vector<std::int16_t> row;     // attnum of each live column
+    std::vector<std::int16_t> row;  // the attnum of each non-dropped column
     std::vector<std::int16_t> system;  // system columns, which RETURNING sees after `row`
     std::vector<RowCheck> checks;
-    std::vector<std::int16_t> given;  // attnum of the columns that the statement names
+    // The attnums of the columns that the statement supplies values for
+    std::vector<std::int16_t> given;
+    /// The generated columns, as pairs of a position in `row` and an expression over the new row's slots.
     std::vector<std::pair<std::size_t, ExprPtr>>
-        generated;  // position in `row`, value over the row's slots
+        generated;
     std::vector<ForeignKeyUse> references, referenced_by;
     std::vector<ExprPtr> returning;
     bool has_returning = false;
-    std::shared_ptr<const PhysicalRoute> route;  // see LogicalModify
+    // Routes rows to partitions; see LogicalModify::route
+    std::shared_ptr<const PhysicalRoute> route;
     RelationPtr root;
-    /// The attnums of the columns whose large values are left as references in the old rows.
+    /// The attnums of the columns whose large out-of-line values are not loaded from the old rows.
     std::vector<std::int16_t> unread;
 
     void derive() override;

@@ -10,7 +10,8 @@
 
 namespace aerolith {
 
-/// The values are sent to nodes that may run another server version, so add new kinds at the end.
+/// The type of a plan node. The values are sent to cluster nodes that may run another server version, so add new kinds
+/// at the end.
 enum class PlanKind : std::uint8_t {
     kEmpty,
     kScan,
@@ -73,8 +74,9 @@ struct PhysicalNode {
 
     PlanKind kind;
     std::vector<PhysicalPtr> children;
-    std::vector<Type> types;        // of the output slots
-    std::vector<ColumnId> columns;  // the column in each slot, for building parents and EXPLAIN
+    std::vector<Type> types;  // the type of each output column (slot)
+    // The ColumnId in each output slot, for building parents and EXPLAIN
+    std::vector<ColumnId> columns;
     double rows = 1;
     double startup_cost = 0;
     double cost = 0;
@@ -90,8 +92,9 @@ struct PhysicalNode {
     /// How the node appears in EXPLAIN, which shows PostgreSQL's node types rather than ours.
     enum class Shown {
         kAlone,
-        kAsChild,     ///< merged into its child
-        kWithHelper,  ///< shown above a helper node, which gets its notes
+        kAsChild,  ///< shown as part of its child, as a filter is
+        /// Shown above an extra node, such as Hash, which gets its EXPLAIN ANALYZE notes
+        kWithHelper,
     };
     virtual Shown shown() const { return Shown::kAlone; }
 
@@ -99,9 +102,9 @@ struct PhysicalNode {
     /// partitioned join. Returns null if no such pipeline ends here.
     virtual const PhysicalNode* pipeline_source() const { return nullptr; }
 
-    /// Returns the scan and slot that an output slot's values come from, if a runtime filter may be applied there
-    /// (executor/joins/join_filters.h). That requires that dropping a value at the scan removes only output rows with
-    /// that value. Returns nullopt otherwise.
+    /// Returns the scan and scan column that the given output slot comes from, if a hash join may filter rows there by
+    /// its keys (executor/joins/join_filters.h). That requires that dropping a value at the scan removes only output
+    /// rows with that value. Returns nullopt otherwise.
     virtual std::optional<ScanSlot> filterable_source(std::uint32_t) const { return std::nullopt; }
 
   protected:

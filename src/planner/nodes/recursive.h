@@ -8,9 +8,10 @@ namespace aerolith {
 /// the previous iteration added.
 struct PhysicalRecursive : PhysicalNode {
     PhysicalRecursive() : PhysicalNode(PlanKind::kRecursive) {}
-    std::uint32_t cte = 0;  // the working table
+    std::uint32_t cte = 0;  // the id of the working table, which the second child scans
     bool all = true;
-    std::vector<std::vector<std::uint32_t>> inputs;  // per child, slots that feed the output
+    // For each child, its slots that correspond to the output columns
+    std::vector<std::vector<std::uint32_t>> inputs;
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

@@ -14,19 +14,22 @@ struct IndexRange {
     /// scan may then read rows outside the bounds.
     bool skips_first = false;
     std::vector<ExprPtr> equal;
-    /// Bit i is set if equal[i] is an array of values. With several arrays, the scan can read rows
-    /// outside the bounds.
+    /// Bit i is set if equal[i] is an array of alternative values, as for IN. With several arrays, the scan can read
+    /// rows outside the bounds.
     std::uint32_t arrays = 0;
-    /// Bit i is set if the column must be NULL; equal[i] is then a placeholder.
+    /// Bit i is set if index column i must be NULL; equal[i] is then a placeholder.
     std::uint32_t nulls = 0;
-    /// The range. A bound whose date or timestamp type differs from the column's admits some extra rows.
+    /// The lower and upper bound of the index column after those in `equal`. A bound whose date or timestamp type
+    /// differs from the column's admits some extra rows.
     ExprPtr low, high;
     bool low_inclusive = true, high_inclusive = true;
-    /// Inclusive bounds of the following columns, for the rows that equal `low` or `high`.
+    /// For a row comparison such as (a, b) > (1, 2): inclusive bounds on the later index columns, which apply to the
+    /// rows that equal `low` or `high`.
     std::vector<ExprPtr> low_rest, high_rest;
-    bool next_not_null = false;  ///< the range excludes NULL
-    /// For a spatial column, instead of `low` and `high`: the other operand, and the test that admits
-    /// at least the matching rows. Without a test, `shape` is the origin of PhysicalScan::distance.
+    bool next_not_null = false;  ///< true if the column after those in `equal` must not be NULL
+    /// Used instead of `low` and `high` for a spatial index column. `shape` is the value that the column is compared
+    /// with, and `spatial_test` a test that admits at least the matching rows. Without a test, `shape` is the point
+    /// from which PhysicalScan::distance is measured.
     ExprPtr shape;
     std::optional<SpatialTest> spatial_test;
 
@@ -46,32 +49,40 @@ struct PhysicalScan : PhysicalNode {
     PhysicalScan() : PhysicalNode(PlanKind::kScan) {}
     RelationPtr table;
     std::string alias;
-    const IndexDescriptor* index = nullptr;  // null: the table's own key order; points into `table`
+    // Points into `table`; null to read the table in its own key order
+    const IndexDescriptor* index = nullptr;
     IndexRange range;
-    std::shared_ptr<const BitmapSearch> search;  // if set, replaces `index` and `range`
-    bool unique_lookup = false;                  // at most one row: a get, no iterator
+    // Set for a bitmap scan; replaces `index` and `range`
+    std::shared_ptr<const BitmapSearch> search;
+    bool unique_lookup = false;  // at most one row matches, so a point read replaces the iterator
     bool by_ctid = false;  // TID scan: `range.equal` is a ctid or an array of them
     bool reverse = false;
-    // The index entries contain all columns that are read. Not sent in plan fragments.
+    // True for an index-only scan: the index entries contain all columns that are read. Not sent to other nodes with
+    // the plan.
     bool index_only = false;
     std::vector<std::int16_t> output;  // per slot: a user or system attnum, or kRowKeyColumn
-    std::vector<ExprPtr> filter;       // over the output slots
-    /// Copies of the conditions in `filter` that can be evaluated on index entries, before the row is read. Not sent in
-    /// plan fragments.
+    std::vector<ExprPtr> filter;  // the conditions that a row must satisfy, over the output slots
+    /// Copies of the conditions in `filter` that can be evaluated on index entries, before the row is read. Not sent to
+    /// other nodes with the plan.
     std::vector<ExprPtr> entry_filter;
-    std::vector<ExprPtr> index_conditions;  // for EXPLAIN: the conditions behind the range
+    // For EXPLAIN: the conditions from which `range` was derived
+    std::vector<ExprPtr> index_conditions;
     double scanned_rows = 0;                // estimated rows before the filter
     double scanned_bytes = 0;
     double expected_rows = 0;  // rows read before the parent stops the scan; 0 if it does not
-    ExprPtr distance;          // nearest-first sort key over the output slots; may be null
+    // For a nearest-neighbor scan: the distance to sort by, over the output slots; else null
+    ExprPtr distance;
     /// A condition that reads no slots. If it is not true, no row can match and the scan is skipped. May be null.
     ExprPtr gate;
-    /// For each slot with a large document: the only parts that must be read. Not sent in plan fragments.
+    /// For each output slot with a large jsonb document: the paths of the only nested values that must be read. Not
+    /// sent to other nodes with the plan.
     std::map<std::size_t, std::vector<DocumentPath>> parts;
-    /// The slots whose large values are left as references. A scan with such slots is not sent to other nodes.
+    /// The output slots whose large out-of-line values are not loaded. A scan with such slots is not sent to other
+    /// nodes.
     std::vector<std::uint32_t> unread;
 
-    /// Returns whether EXPLAIN shows an index scan, unless `search` or `by_ctid` is set.
+    /// Returns whether EXPLAIN shows an index scan rather than a sequential scan. Meaningless if `search` or `by_ctid`
+    /// is set.
     bool uses_index() const {
         return index || reverse || !range.equal.empty() || range.low || range.high;
     }

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// A placeholder in a fragment that runs on another node, for rows that are sent to that node, such as the right side
-/// of a join.
+/// A placeholder in a plan fragment that runs on another cluster node. It produces rows that are sent to that node,
+/// such as the right side of a join.
 struct PhysicalShippedRows : PhysicalNode {
     PhysicalShippedRows() : PhysicalNode(PlanKind::kShippedRows) {}
     std::uint32_t number = 0;  // identifies the input within the fragment

@@ -9,9 +9,9 @@ struct PhysicalSort : PhysicalNode {
     std::vector<SortKey> keys;
     /// The number of leading keys by which the input is already sorted. If positive, the sort is incremental.
     std::size_t presorted_keys = 0;
-    /// Top-N: limit + offset of the operator above, evaluated before the sort starts.
+    /// For a top-N sort: the LIMIT and OFFSET of the operator above, evaluated before the sort starts.
     ExprPtr limit, offset;
-    // If set, each thread sorts part of the input and the results are merged.
+    // The degree of parallelism. If nonzero, each thread sorts some of the input and the results are merged.
     Parallelism division;
 
     /// Returns the cost of sorting `rows` rows, excluding the cost of the input.

@@ -9,8 +9,9 @@ struct PhysicalUpdate : PhysicalModify {
     static constexpr double kRowCost = 5;
     PhysicalUpdate() : PhysicalModify(PlanKind::kUpdate, "Update", kRowCost) {}
     PhysicalRowMark mark;
+    /// The SET list, as pairs of a position in `row` and an expression over the child's slots.
     std::vector<std::pair<std::size_t, ExprPtr>>
-        assignments;  // position in `row`, value over the child's slots
+        assignments;
     std::vector<ExprPtr> recheck;
 };
 

@@ -8,7 +8,8 @@ struct PhysicalValues : PhysicalNode {
     PhysicalValues() : PhysicalNode(PlanKind::kValues) {}
     std::vector<std::vector<ExprPtr>> tuples;
     bool from_copy = false;                       // rows come from the COPY stream of the session
-    std::shared_ptr<const HistoricalQuery> past;  // if set, rows come from this query
+    // If set, rows come from this AS OF SYSTEM TIME query
+    std::shared_ptr<const HistoricalQuery> past;
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

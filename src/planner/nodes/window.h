@@ -10,9 +10,9 @@ struct PhysicalWindow : PhysicalNode {
     static constexpr double kValueCost = 0.05;
     PhysicalWindow() : PhysicalNode(PlanKind::kWindow) {}
     WindowSpecification window;
-    std::vector<ExprPtr> calls;  // kWindow
-    /// Set if the parent may stop early, and the values of a row depend on at most this many rows
-    /// after its peers. The operator then returns rows before it has read their whole partition.
+    std::vector<ExprPtr> calls;  // the window function calls, of kind ExprKind::kWindow
+    /// The maximum number of rows after a row's peer group on which its results depend. Set only if that is bounded and
+    /// the parent may stop early; the operator then returns rows before it has read their whole partition.
     std::optional<std::size_t> lookahead;
 
     void derive() override;

@@ -11,50 +11,52 @@ namespace aerolith {
 struct AccessPath {
     const IndexDescriptor* index = nullptr;
     bool is_table_key = false;
-    IndexRange range;                      ///< its expressions are not resolved yet
-    std::shared_ptr<BitmapSearch> search;  ///< instead of `index` and `range`
-    /// The positions of the conditions that the range or search uses, and the subset of them that must be rechecked on
-    /// the rows.
+    IndexRange range;  ///< the scan's bounds; their columns are not yet resolved to slots
+    std::shared_ptr<BitmapSearch> search;  ///< set for a bitmap scan; replaces `index` and `range`
+    /// `consumed` holds the positions of the scan's conditions that the range or search uses, and `rechecked` those of
+    /// them that must also be evaluated on the rows.
     std::vector<std::size_t> consumed, rechecked;
-    std::vector<std::size_t> implied;  ///< other conditions that the index predicate guarantees
+    /// Positions of other conditions that the index predicate guarantees
+    std::vector<std::size_t> implied;
     double seeks = 1;
     double selectivity = 1;  ///< the fraction of the table's rows that is read
     bool unique_lookup = false;
-    bool by_ctid = false;  ///< see PhysicalScan
+    bool by_ctid = false;  ///< true for a TID scan; see PhysicalScan::by_ctid
     /// The columns by which a forward scan sorts the rows, and whether they identify a row.
     std::vector<KeyColumn> order;
     bool order_is_unique = false;
     /// The spatial column that follows the equality columns, if any. It provides no ordering.
     std::optional<KeyColumn> spatial_key;
     const Expr* distance =
-        nullptr;  ///< the first key of the wanted order, for a nearest-first scan
+        nullptr;  ///< for a nearest-neighbor scan: the distance expression that the rows are sorted by
 };
 
-/// Returns whether the range has two bounds and depends on a parameter. It is then estimated to be
-/// narrow, which is risky if a scan in the wanted order could stop early instead.
+/// Returns whether the range has two bounds and depends on a parameter. The planner assumes that such a range is
+/// narrow, which is risky if a scan in the query's sort order could stop early instead.
 inline bool is_assumed_narrow(const IndexRange& range) {
     return range.low && range.high &&
            (contains_kind(*range.low, ExprKind::kParameter) ||
             contains_kind(*range.high, ExprKind::kParameter));
 }
 
-/// Returns every usable path. The first one reads the table by its own key.
+/// Returns every usable way to read the table under `conditions`. The first one reads the table by its own key.
 std::vector<AccessPath> access_paths(const LogicalScan& scan, const ConditionList& conditions,
                                      const Estimator& estimator);
 
-/// Like access_paths(), without skip scans and combinations of indexes.
+/// Returns the ways to read the table through its own key or one index: access_paths() without skip scans and
+/// combinations of indexes.
 std::vector<AccessPath> single_paths(const LogicalScan& scan, const ConditionList& conditions,
                                      const Estimator& estimator);
 
-/// Returns a path through an inverted index, or nullopt if the index supports none of the conditions. `expressions` is
-/// null if the index has none.
+/// Returns a path through an inverted (GIN) index, or nullopt if the index supports none of the conditions.
+/// `expressions` holds the index's bound key expressions and predicate, and is null if it has none.
 std::optional<AccessPath> inverted_path(const LogicalScan& scan, const ConditionList& conditions,
                                         const IndexDescriptor& index,
                                         const IndexExpressions* expressions,
                                         const Estimator& estimator);
 
-/// Returns a path that combines several indexes, for the arms of an OR or for different conditions. Returns nullopt if
-/// a single index is as good.
+/// Returns a path that combines several indexes, for the branches of an OR or for different conditions. Returns nullopt
+/// if a single index is as good.
 std::optional<AccessPath> bitmap_path(const LogicalScan& scan, const ConditionList& conditions,
                                       const Estimator& estimator);
 
@@ -66,10 +68,11 @@ void add_nearest_paths(const LogicalScan& scan, const ConditionList& conditions,
 struct ProvidedOrder {
     std::size_t sorted_keys = 0;
     bool reverse = false;         ///< the scan must run backward
-    bool has_open_range = false;  ///< see PathProperties
+    /// The scan has no bounds yet on the first sort key, so a merge join can add them
+    bool has_open_range = false;
 };
 
-/// Returns how much of the wanted order the path provides, in the better direction.
+/// Returns how many leading keys of the order `wanted` the path provides, in the scan direction that provides more.
 ProvidedOrder provided_order(const LogicalScan& scan, const ConditionList& conditions,
                              const AccessPath& path, const SortOrder& wanted);
 

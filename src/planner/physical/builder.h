@@ -30,7 +30,7 @@ class PhysicalBuilder {
     PhysicalPtr with_cte(const LogicalCte& op, const std::function<PhysicalPtr()>& build_body);
     PhysicalPtr filtered(PhysicalPtr input, const ConditionList& conditions, double rows);
     PhysicalPtr filtered(PhysicalPtr input, const std::vector<ExprPtr>& conditions);
-    /// Returns whether the right side of a lateral join can take many left rows at a time.
+    /// Returns whether `op`, the right side of a lateral join, can process many left rows at a time.
     static bool takes_batches(const LogicalOp& op);
     /// Builds a lateral join as one pipeline, with the right side `op` on top of `left`. REQUIRES: takes_batches(op).
     PhysicalPtr stack_on(PhysicalPtr left, const LogicalOp& op);
@@ -44,17 +44,18 @@ class PhysicalBuilder {
         for (const auto& expr : exprs) resolved.push_back(resolve(*expr, slots));
         return resolved;
     }
-    /// Calls `build_inner` with a correlation parameter assigned to each of `ids` that is in `outer`, and returns those
-    /// parameters.
+    /// Calls `build_inner` to build a plan that may read the outer row, whose columns are `outer`. Each of `ids` that
+    /// is in `outer` is passed to that plan in a correlation parameter. Returns those parameters.
     std::vector<Correlation> correlate(const std::set<ColumnId>& ids, const Slots& outer,
                                        const std::function<void()>& build_inner);
     std::uint32_t new_parameter() { return kFirstCorrelation + next_correlation_++; }
     /// Returns whether the node that is being built runs once for each row of an outer plan.
     bool has_outer_parameters() const { return !outer_parameters_.empty(); }
-    /// Calls `build` to create the fallback plan of a nested loop, without affecting the estimates. Returns null when
-    /// already inside a fallback plan.
+    /// Calls `build` to create the hash join to which a nested loop switches after too many rows, without affecting the
+    /// plan's estimates. Returns null when already inside such a fallback plan.
     PhysicalPtr as_fallback(const std::function<PhysicalPtr()>& build);
-    /// See PhysicalPlan::has_risky_estimate.
+    /// Marks the plan as one whose true cost can be far higher for some parameter values. See
+    /// PhysicalPlan::has_risky_estimate.
     void note_risky_estimate() { has_risky_estimate_ = true; }
 
   private:
@@ -62,14 +63,16 @@ class PhysicalBuilder {
     PhysicalPtr build_values(const LogicalValues& op);
     PhysicalPtr build_cte_scan(const LogicalCteScan& op);
     PhysicalPtr build_recursive(const LogicalRecursive& op);
-    /// Calls the functions for each row of `input`, or once if that is null.
+    /// Returns a node that calls the set-returning functions of `op` for each row of `input`, or once if `input` is
+    /// null.
     PhysicalPtr set_functions(const LogicalSetFunction& op, PhysicalPtr input, double rows);
     PhysicalPtr build_insert(const LogicalInsert& op);
     PhysicalPtr build_update(const LogicalUpdate& op);
     PhysicalPtr build_delete(const LogicalDelete& op);
     PhysicalPtr build_commands(const LogicalCommands& op);
     PhysicalPtr build_merge(const LogicalMerge& op);
-    /// `table` is `op` itself, or its counterpart for a partition or descendant table.
+    /// Sets the ON CONFLICT fields of `node`. `table` is `op` itself, or its counterpart for a partition or descendant
+    /// table.
     void fill_conflict(const LogicalInsert& op, const LogicalInsert& table, PhysicalInsert& node);
     std::unique_ptr<PhysicalMerge> merge_into(const LogicalMerge& op, const LogicalMerge& table,
                                               const Slots& slots);
@@ -89,14 +92,16 @@ class PhysicalBuilder {
     std::map<ColumnId, std::uint32_t> outer_parameters_;
     std::set<std::uint32_t> varying_ctes_;  // WITH queries whose rows differ from run to run
     std::map<const Route*, std::shared_ptr<const PhysicalRoute>> routes_;
-    /// The init plans of the current command. Copies of a subquery have the same result columns.
+    /// The init plans (uncorrelated subqueries that run once) of the current command. The key is the subquery's kind
+    /// and result columns, which its copies share.
     std::map<std::pair<SubqueryKind, std::vector<ColumnId>>, std::shared_ptr<PhysicalSubquery>>
         init_plans_;
     std::uint32_t next_correlation_ = 0, subqueries_ = 0;
     const LogicalOp* root_ = nullptr;
-    std::optional<bool> is_repeatable_;  // for the root; computed on first use
+    // Whether is_repeatable() holds for `root_`; computed on first use
+    std::optional<bool> is_repeatable_;
     bool read_only_ = true, is_in_fallback_ = false;
-    double subquery_cost_ = 0;  // one run of each subquery; not included in path costs
+    double subquery_cost_ = 0;  // the cost of one run of each subquery; not included in path costs
     bool has_risky_estimate_ = false;
 };
 

@@ -22,8 +22,9 @@ struct Measured {
 /// A node of the EXPLAIN output. These are PostgreSQL's node types, which do not map one-to-one to our plan nodes.
 struct ExplainedNode {
     std::string title;
-    std::string subplan;  ///< its name, if it is a subplan of its parent
-    /// The title's information as properties for the structured formats, such as "Node Type" and "Relation Name".
+    std::string subplan;  ///< the subplan's name, if this node is a subplan of its parent
+    /// The contents of `title` as separate properties for the JSON, YAML and XML formats, such as "Node Type" and
+    /// "Relation Name".
     std::vector<JsonMember> identity;
     double startup_cost = 0, cost = 0, rows = 0, width = 0;
     std::optional<Measured> measured;

@@ -30,7 +30,8 @@ class ColumnSources {
     const Expr* substitute(const Expr& expr, bool (*is_allowed)(const Expr&)) const;
 
     PathSearch& search_;
-    std::map<ColumnId, const Expr*> values_;  // null for the outputs that were not added
+    // The input expression for each output column; null if unmapped
+    std::map<ColumnId, const Expr*> values_;
 };
 
 /// Returns whether the expression reads one of the columns.

@@ -13,7 +13,8 @@ class JoinInputs {
   public:
     JoinInputs(const LogicalJoin& op, const PathGoal& goal, PathSearch& search);
 
-    /// Returns the paths of a side (0 or 1) under the goal's conditions that the side can apply.
+    /// Returns the paths of the left (0) or right (1) side, with those of the parent's conditions that the side can
+    /// apply. `order` and `stops_early` are as in PathGoal.
     const PathSet& paths(std::size_t side, SortOrder order = {}, bool stops_early = false) const;
     const PlanPath& cheapest(std::size_t side) const { return *paths(side).cheapest(); }
     /// Returns the longest prefix of the goal's order that can be expressed over the columns of `side`.
@@ -23,17 +24,17 @@ class JoinInputs {
     const PathGoal& goal;
     PathSearch& search;
     std::array<std::set<ColumnId>, 2> columns;
-    /// The goal's conditions that each side applies, and those that are left for a filter above.
+    /// The parent's conditions that each side applies. `kept` holds the others, which need a filter above the join.
     std::array<ConditionList, 2> conditions;
     ConditionList kept;
     /// The join's conditions that can be keys of a hash table.
     std::vector<EquiCondition> equalities;
-    /// The estimated output rows, before `kept` is applied.
+    /// The join's estimated output rows, before the filter on the conditions in `kept`.
     double rows = 1;
 };
 
-/// Returns a hash join of two already built sides that outputs all their columns. For an inner join, `swaps` builds the
-/// hash table on the left side.
+/// Returns a hash join of two already built sides that outputs all their columns. For an inner join, `swaps` = true
+/// builds the hash table on the left side instead of the right.
 PhysicalPtr plain_hash_join(const LogicalJoin& op, PhysicalPtr left, PhysicalPtr right, bool swaps,
                             PathSearch& search, PhysicalBuilder& builder);
 

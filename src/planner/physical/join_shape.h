@@ -10,13 +10,14 @@ inline std::set<ColumnId> id_set(const std::vector<ColumnId>& ids) {
 
 /// A join condition `left = right` in which each operand reads one side of the join, and both can be hashed as `type`.
 struct EquiCondition {
-    const Expr* left = nullptr;  ///< null if the condition is not of this form
+    const Expr* left = nullptr;  ///< null if the condition is not such an equality
     const Expr* right = nullptr;
     Oid type = kInvalidOid;
     const Expr* condition = nullptr;
 };
 
-/// Analyzes `condition` for a join whose sides have the columns `left` and `right`.
+/// Splits `condition` into hash keys for a join whose sides have the columns `left` and `right`. The result's `left` is
+/// null if the condition is not a hashable equality between the sides.
 EquiCondition equi_condition(const Expr& condition, const std::set<ColumnId>& left,
                              const std::set<ColumnId>& right);
 

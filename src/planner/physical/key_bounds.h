@@ -21,8 +21,9 @@ struct KeyColumn {
 struct KeyBound {
     enum class Kind : std::uint8_t { kEqual, kAnyOf, kIsNull, kIsNotNull, kLow, kHigh };
     Kind kind = Kind::kEqual;
-    std::size_t condition = 0;  ///< its position in the list
-    /// Reads no column of the scan. An array for kAnyOf; null for the two NULL tests.
+    std::size_t condition = 0;  ///< the index of the condition in the scan's ConditionList
+    /// The value that the key column is compared with, which reads no column of the scan. An array for kAnyOf; null for
+    /// the two NULL tests.
     ExprPtr value = nullptr;
     bool inclusive = true;
     /// False if the bound also admits keys that do not meet the condition.

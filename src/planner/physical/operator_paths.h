@@ -28,7 +28,7 @@ PathSet set_operation_paths(const LogicalSetOperation& op, const PathGoal& goal,
 /// incremental sort where necessary. The goal's limit, if any, applies to the sorted rows.
 PathSet sorted_paths(const LogicalOp& op, const PathGoal& goal, PathSearch& search);
 
-/// Returns a path for the first rows of `op` in the goal's order, as many as its limit specifies.
+/// Returns a path that produces the first rows of `op` in the order `goal.order`, as many as `goal.limit` specifies.
 const PlanPath& first_rows_path(const LogicalOp& op, const PathGoal& goal, PathSearch& search);
 
 /// Returns the paths with a filter on top, or unchanged if there is no condition.

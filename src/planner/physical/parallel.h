@@ -7,11 +7,11 @@ namespace aerolith {
 
 /// The session's settings for parallel query.
 struct ParallelSettings {
-    int workers = 0;        ///< max_parallel_workers_per_gather
-    double min_bytes = 0;   ///< min_parallel_table_scan_size
-    double setup_cost = 0;  ///< parallel_setup_cost
-    double row_cost = 0;    ///< parallel_tuple_cost
-    EvalContext& eval;      // for settings that only large plans need
+    int workers = 0;  ///< the setting max_parallel_workers_per_gather
+    double min_bytes = 0;  ///< the setting min_parallel_table_scan_size
+    double setup_cost = 0;  ///< the setting parallel_setup_cost
+    double row_cost = 0;  ///< the setting parallel_tuple_cost
+    EvalContext& eval;  // reads further settings on demand, which only large plans need
 };
 ParallelSettings parallel_settings(EvalContext& eval);
 

@@ -22,11 +22,12 @@ using SortOrder = std::vector<OrderKey>;
 
 /// The requirements that a parent places on the paths of a logical operator, and the properties that it could exploit.
 struct PathGoal {
-    /// An interesting order. Paths report how many of its leading keys they provide.
+    /// A sort order that the parent could exploit (an "interesting order"). Paths report how many of its leading keys
+    /// they provide.
     SortOrder order = {};
-    /// Every path applies these conditions. They can read columns of the outer side of a nested
-    /// loop, which makes the path parameterized. Unless the operator is a scan, they must be
-    /// leakproof, because they may be evaluated before the operator's own conditions.
+    /// Conditions that every path must apply. They can read columns of the outer side of a nested loop, which makes the
+    /// path parameterized. Unless the operator is a scan, they must be leakproof, because they may be evaluated before
+    /// the operator's own conditions.
     ConditionList conditions = {};
     /// The parent may stop before the last row, so that the startup cost matters.
     bool stops_early = false;
@@ -44,7 +45,7 @@ struct PathProperties {
     double total_cost = 0;
     /// The number of leading keys of the goal's order by which the rows are sorted.
     std::size_t sorted_keys = 0;
-    /// Whether an index finds rows by one of the goal's conditions.
+    /// True if an index finds rows by one of the conditions that the parent pushed down (PathGoal::conditions).
     bool is_parameterized = false;
     /// The number of scans per run that may have to read from another node.
     double remote_scans = 0;
@@ -64,7 +65,8 @@ struct PathProperties {
         above.has_open_range = false;
         return above;
     }
-    /// Like plus(), for a blocking operator, which reads all rows before it returns any and does not preserve order.
+    /// Returns the properties of a blocking operator above this path that adds `cost`. Such an operator reads all rows
+    /// before it returns any and does not preserve order.
     PathProperties blocked(double cost) const {
         PathProperties above = plus(cost);
         above.startup_cost = above.total_cost;

@@ -30,9 +30,9 @@ class PathSearch {
     }
     /// Takes ownership of an expression, so that it lives as long as the search.
     const Expr* keep(ExprPtr expr) { return exprs_.emplace_back(std::move(expr)).get(); }
-    /// Returns the estimated rows of the operator that meet the conditions, at least 1.
+    /// Returns the estimated number of rows of `op` that meet `conditions`, at least 1.
     double rows(const LogicalOp& op, const ConditionList& conditions = {});
-    /// Returns whether the search has examined so many goals that it should skip optional ones.
+    /// Returns whether the search has examined so many PathGoals that it should skip optional alternatives.
     bool is_over_budget() const;
 
     const Estimator& estimator;

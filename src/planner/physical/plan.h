@@ -35,7 +35,7 @@ namespace aerolith {
 /// The plan of a subquery inside an expression.
 struct PhysicalSubquery {
     SubqueryKind kind = SubqueryKind::kScalar;
-    std::uint32_t number = 0;  // for EXPLAIN
+    std::uint32_t number = 0;  // the subplan's number in EXPLAIN
     PhysicalPtr plan;
     std::vector<Correlation> correlations;
     /// The subquery reads no outer row, so one run suffices for the whole statement.
@@ -49,7 +49,8 @@ struct PhysicalSubquery {
     /// True for an uncorrelated, non-volatile `left = ANY (subquery)`, which is answered for all rows from one hash
     /// table of the results.
     bool hashable = false;
-    std::vector<ExprPtr> hash_keys;  // over the outer row
+    // If `hashable`: the keys to look up, computed from the outer row
+    std::vector<ExprPtr> hash_keys;
 };
 
 /// The estimated cost of planning a simple statement, in microseconds.
@@ -62,8 +63,9 @@ struct PhysicalPlan {
     /// Whether the true cost can be far higher for some parameter values: a filtered scan is expected
     /// to stop early, a costly subquery is not part of `cost`, or a column has skewed values.
     bool has_risky_estimate = false;
-    bool depends_on_setting = false;      ///< see Estimator::has_read_setting()
-    std::uint32_t correlation_count = 0;  // correlation parameters used anywhere
+    /// True if an estimate used the current result of current_setting()
+    bool depends_on_setting = false;
+    std::uint32_t correlation_count = 0;  // the number of correlation parameters in the whole plan
     bool read_only = true;
     bool in_turn = false;     // rows are processed one at a time; see needs_row_at_a_time()
     std::vector<Oid> tables;  // the tables that the plan uses

@@ -9,13 +9,14 @@ namespace aerolith {
 struct PlanMethods {
     bool seq_scan = true;
     bool index_scan = true;
-    bool bitmap_scan = true;  ///< enable_bitmapscan
+    bool bitmap_scan = true;  ///< the setting enable_bitmapscan
     bool index_only_scan = true;
     bool hash_join = true;
     bool merge_join = true;
     bool nested_loop = true;
-    EvalContext& eval;  ///< for settings that only large plans need
-    bool hides_rows = false;  ///< see RuleContext
+    EvalContext& eval;  ///< reads further settings on demand, which only large plans need
+    /// True if the statement reads a security barrier view or a table with row-level security
+    bool hides_rows = false;
 
     /// Reads a setting such as enable_memoize, which few statements need.
     bool is_enabled(std::string_view setting) const;

@@ -10,33 +10,36 @@ namespace aerolith {
 struct TermCondition {
     const TermOperator* op = nullptr;
     std::size_t column = 0;
-    ExprPtr operand;  ///< reads no slots, like the bounds of an IndexRange
-    /// For `parts`: OR instead of AND. For an operator: the condition is `op ANY (operand)`.
+    ExprPtr operand;  ///< the value searched for; it reads no columns of the scan
+    /// If `op` is null: true combines `parts` with OR instead of AND. Otherwise: true if the condition is `op ANY
+    /// (operand)`.
     bool any = false;
     std::vector<TermCondition> parts;
     /// False if the SQL condition is stricter than this one, so that rows must be rechecked.
     bool is_whole = true;
 };
 
-/// A search that yields a set of row keys: from one index (kTerms, kRange), or as the intersection (kAll) or union
-/// (kAny) of `parts`.
+/// A search that yields a set of row keys: from an inverted index (kTerms), from a range of an ordered index (kRange),
+/// or as the intersection (kAll) or union (kAny) of the searches in `parts`.
 struct RowSearch {
     enum class Kind : std::uint8_t { kTerms, kRange, kAll, kAny };
     Kind kind = Kind::kTerms;
     /// The index of a kTerms or kRange search. Null means the table's own key.
     const IndexDescriptor* index = nullptr;
     TermCondition terms;
-    std::unique_ptr<PhysicalScan> range;  ///< only `table`, `index` and `range` are set
+    /// For kRange: the index scan; only its `table`, `index` and `range` are set
+    std::unique_ptr<PhysicalScan> range;
     std::vector<ExprPtr> conditions;  ///< for EXPLAIN: the conditions searched
     std::vector<RowSearch> parts;
     double share = 1;  ///< the estimated fraction of the table's rows
-    double cost = 0;  ///< of finding the keys, without reading the rows
+    double cost = 0;  ///< the cost of finding the keys, without reading the rows
 };
 
 /// A top-N full-text search: a sort above the scan keeps only the rows with the highest ranks.
 struct RankedSearch {
-    std::size_t column = 0;  ///< the index column, which stores impacts
-    ExprPtr rank;  ///< ts_rank() of that column; its query reads no slots
+    /// The index column; it stores a bound on each lexeme's contribution to the rank (fts::Impact)
+    std::size_t column = 0;
+    ExprPtr rank;  ///< the ts_rank() call on `column`; its tsquery is the same for all rows
     const PhysicalSort* sort = nullptr;
     /// If true, ties in rank may be resolved in favor of the rows that come first in the table.
     bool first_wins_tie = false;
@@ -51,10 +54,12 @@ struct BitmapSearch {
     RowSearch rows;
     /// The scan's filter without the searched conditions, for rows known to satisfy them.
     std::vector<ExprPtr> other_conditions;
-    /// True if rechecking a row costs more than determining that no recheck is needed.
+    /// True if evaluating the searched conditions on a row is so expensive that it pays to find out first whether the
+    /// index result is exact.
     bool is_costly = false;
     double table_rows = 0;
-    /// If set, rows are returned in any order, and rows that the sort would discard may be omitted.
+    /// Set for a top-N full-text search. Rows are then returned in any order, and rows that the sort would discard may
+    /// be omitted.
     std::optional<RankedSearch> ranked = {};
 };
 

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-// Costs are in microseconds of one core, taken from the measurements made for the storage design.
+// Costs are in microseconds of one core, taken from measurements of the storage layer.
 inline constexpr double kSeekCost = 4;
 inline constexpr double kRowCost = 0.12;
 /// The cost of reading a row from an index entry.
@@ -29,8 +29,8 @@ inline double row_fetch_cost(double table_rows) {
            cache_miss_factor(table_rows);
 }
 
-/// Returns the cost of reading `rows` rows in key order, using column segments to the extent that they are expected to
-/// exist.
+/// Returns the cost of reading `rows` rows in key order. Accounts for column segments (cached columnar copies of rows)
+/// to the extent that they are expected to exist.
 double table_scan_cost(const LogicalScan& scan, double table_rows, double rows);
 
 /// Returns the cost of fetching the fraction `share` of a table by sorted keys. If there are many keys, the rows are

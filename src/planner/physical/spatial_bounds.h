@@ -7,9 +7,10 @@
 namespace aerolith {
 
 struct SpatialBound {
-    std::size_t condition = 0;  ///< its position in the list
+    std::size_t condition = 0;  ///< the index of the condition in the scan's ConditionList
     SpatialTest test = SpatialTest::kOverlaps;
-    const Expr* operand = nullptr;  ///< reads no column of the scan
+    /// The value compared with the column; reads no column of the scan
+    const Expr* operand = nullptr;
     double selectivity = 1;
 };
 

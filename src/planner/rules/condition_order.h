@@ -16,8 +16,8 @@ struct PushedCondition {
 /// Returns whether evaluating the condition may raise an error for some values of the columns that it reads.
 bool may_fail(const Expr& condition);
 
-/// Like may_fail(), but also counts parts that read no column. Their error depends on no row, but it
-/// reveals that some row has passed the conditions before them.
+/// Returns whether evaluating the condition may raise any error. Unlike may_fail(), also counts subexpressions that
+/// read no column: their error depends on no row, but reveals that some row has passed the earlier conditions.
 bool may_raise(const Expr& condition);
 
 /// Returns whether the expression can be evaluated anywhere and for any row with no effect other than its value: it
@@ -26,9 +26,9 @@ bool is_harmless(const Expr& condition);
 /// Returns whether the top node of an expression cannot fail and calls no user-defined function. Ignores its children.
 bool is_harmless_node(const Expr& node);
 
-/// Returns the arms of an OR, each as a list of conjuncts. Any other condition yields a single arm.
+/// Returns the branches of an OR, each as a list of conjuncts. Any other condition yields a single branch.
 std::vector<std::vector<ExprPtr>> split_disjunction(const Expr& condition);
-/// Returns the OR of `arms`, each of which is a list of conjuncts. The inverse of split_disjunction().
+/// Returns the OR of the branches `arms`, each of which is a list of conjuncts. The inverse of split_disjunction().
 ExprPtr disjunction(std::vector<std::vector<ExprPtr>> arms);
 
 /// Returns the conditions in evaluation order: from the innermost query outwards, and cheapest first within a level, as

@@ -13,7 +13,8 @@ namespace aerolith {
 ///   SELECT ... FROM domain JOIN (the plan for each key, a, b of domain) USING (key)
 class Domain {
   public:
-    /// A decorrelated plan, which produces the rows for all keys, and its key column.
+    /// A decorrelated plan, which produces its rows for all combinations of outer values at once, and the `key` column
+    /// that tells which combination a row belongs to.
     struct Keyed {
         LogicalPtr plan;
         OutputColumn key;
@@ -21,8 +22,8 @@ class Domain {
         std::map<ColumnId, OutputColumn> values = {};
     };
 
-    /// `values` are the columns of `outer` that the subquery reads. `unread` are the columns of `outer` that no
-    /// operator above it reads.
+    /// Creates the domain for a subquery of `outer`. `values` are the columns of `outer` that the subquery reads.
+    /// `unread` are the columns of `outer` that no operator above it reads.
     Domain(const LogicalOp& outer, std::vector<OutputColumn> values, std::set<ColumnId> unread,
            RuleContext& context);
 
@@ -31,16 +32,17 @@ class Domain {
     /// Returns whether push_into() can decorrelate `plan`: it cannot fail (total_plan.h), and no result depends on an
     /// unspecified row order.
     bool can_enter(const LogicalOp& plan, const LogicalOp& outer) const;
-    /// Rewrites `plan` to run once for all keys. REQUIRES: can_enter().
+    /// Rewrites the correlated `plan` to run once for all combinations of outer values. REQUIRES: can_enter().
     Keyed push_into(LogicalPtr plan);
 
-    /// Adds a column to `rows` that is computed by the window function `function`, partitioned by key, and returns it.
+    /// Adds a column to `rows` that is computed by the window function `function`, partitioned by `rows.key` and
+    /// `partition`, and returns it.
     OutputColumn add_window(Keyed& rows, std::string_view function, std::vector<SortKey> order = {},
                             std::vector<ExprPtr> partition = {});
     /// Rewrites `expr` to read the outer columns from `rows`, adding those columns to `rows` if necessary.
     void read_values(Keyed& rows, ExprPtr& expr);
 
-    /// Returns the join of `outer` with `rows` on the key and `conditions`.
+    /// Returns the join of `outer` with the decorrelated `rows` on the domain key and `conditions`.
     LogicalPtr join(LogicalPtr outer, JoinKind kind, Keyed rows,
                     std::vector<ExprPtr> conditions) const;
     /// Returns the cost of building and joining the domain, excluding the cost of the decorrelated plan.
@@ -52,14 +54,15 @@ class Domain {
     std::unique_ptr<LogicalCte> define(LogicalPtr outer) const;
     Keyed scan();
     void read_values(Keyed& rows, LogicalOp& op);
-    /// Places `op`, whose child has been removed, above `rows` and makes it operate per key.
+    /// Places `op`, whose child has been removed, above `rows` and makes it operate separately for each domain key.
     Keyed put_above(LogicalPtr op, Keyed rows);
     Keyed push_into_join(LogicalPtr op);
     Keyed push_into_aggregate(LogicalPtr op);
     Keyed push_into_limit(const LogicalLimit& limit, LogicalPtr input);
     Keyed push_into_distinct(LogicalPtr op);
     Keyed push_into_arms(LogicalPtr op);
-    /// Replaces a sort by a window function over the sort order. Sets `number` to the column from add_window().
+    /// Replaces `sort` with the window function `function` over the same order. Sets `number` to the function's result
+    /// column.
     Keyed numbered_in_order(LogicalPtr sort, std::string_view function,
                             std::vector<ExprPtr> partition, OutputColumn& number);
 

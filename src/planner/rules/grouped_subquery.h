@@ -9,9 +9,9 @@ namespace aerolith {
 ///   m + 1   ...   LEFT JOIN (SELECT k, max(b) AS m FROM u GROUP BY k) u ON u.k = t.k
 /// EXISTS becomes `u.k IS NOT NULL`.
 struct GroupedSubquery {
-    LogicalPtr groups;  ///< as bound, with no rules applied yet
-    std::vector<ExprPtr> conditions;  ///< of the left join
-    ExprPtr value;                    ///< over the join's columns
+    LogicalPtr groups;  ///< the grouped query, with no rewrite rules applied yet
+    std::vector<ExprPtr> conditions;  ///< the conditions of the left join
+    ExprPtr value;  ///< replaces the subquery expression; reads the join's columns
 
     /// Rewrites `call` for a join with `left`. Returns nullopt if the correlation is not just equalities with columns
     /// of `left`, or if the subquery may fail on rows that no outer row selects.

@@ -8,7 +8,8 @@ namespace aerolith {
 struct JoinGraph {
     struct Condition {
         ExprPtr expr;
-        std::vector<std::size_t> relations;  ///< indexes of those it reads, ascending; at least two
+        /// Indexes of the relations that `expr` reads, ascending; at least two
+        std::vector<std::size_t> relations;
     };
     std::vector<LogicalPtr> relations;
     std::vector<Condition> conditions;

@@ -10,7 +10,8 @@ namespace aerolith {
 /// A set of relations, with one bit per relation.
 using JoinSet = std::uint64_t;
 
-/// Returns whether some edge connects `left` and `right`: it overlaps both and contains no other relation.
+/// Returns whether a join condition connects `left` and `right`: one of `edges`, the relation sets that the conditions
+/// read, overlaps both and contains no other relation.
 inline bool are_joined(std::span<const JoinSet> edges, JoinSet left, JoinSet right) {
     for (const JoinSet edge : edges) {
         if ((edge & left) && (edge & right) && !(edge & ~(left | right))) return true;
@@ -92,7 +93,7 @@ class JoinPairs {
     }
 
     std::vector<JoinSet> adjacent_;  // per relation: its neighbors through binary edges
-    std::vector<JoinSet> wide_edges_;  // all other edges
+    std::vector<JoinSet> wide_edges_;  // the edges that do not have exactly two relations
     Visit& visit_;
     std::vector<bool> is_connected_;
 };

@@ -12,7 +12,7 @@ namespace aerolith {
 /// The state shared by the rewrite rules while they process one statement.
 struct RuleContext {
     EvalContext& eval;
-    std::uint32_t disabled = 0;  // by position in rules/list.cpp
+    std::uint32_t disabled = 0;  // bit i disables rule i of kRules in rules/list.cpp
     /// `has_barrier_view`: the statement reads a security barrier view. `hides_rows`: it reads such a view or a table
     /// with row-level security. The rules must then keep errors from revealing anything about hidden rows.
     bool has_barrier_view = false, hides_rows = false;
@@ -42,8 +42,8 @@ struct Rule {
     bool is_expected = false;
 };
 
-/// Parses a comma-separated list of rule names into a bit mask by position in all_rules(). "all" selects every rule
-/// without `is_expected`. Fails with 22023 for an unknown name.
+/// Parses a comma-separated list of rule names into a bit mask by position in kRules (rules/list.cpp). "all" selects
+/// every rule without `is_expected`. Fails with 22023 for an unknown name.
 Result<std::uint32_t> parse_rules(std::string_view names);
 
 void inline_ctes(LogicalPtr& root, RuleContext& context);
@@ -69,8 +69,8 @@ void skip_large_values(LogicalPtr& root, RuleContext& context);
 /// Folds the constants in one expression, as fold_constants() does for a whole plan.
 void fold_expression(ExprPtr& expr, EvalContext& eval);
 
-/// Applies the rules that precede `rule` to a subplan that is about to become part of the plan that `rule` is
-/// rewriting.
+/// Applies the rewrite rules that run before `rule` to `root`. Use it for a subplan that `rule` is about to merge into
+/// the plan that it is rewriting.
 void apply_rules_before(decltype(Rule::apply) rule, LogicalPtr& root, RuleContext& context);
 
 /// Applies all enabled rules to a plan and to the plans of its subqueries.

@@ -12,10 +12,10 @@ namespace aerolith {
 bool is_plain_aggregate(const AggregateFunction& function);
 bool is_count(const AggregateItem& item);
 
-/// Returns whether the operator's own expressions are total. Does not inspect its children.
+/// Returns whether the operator's own expressions cannot fail for any input. Does not inspect its children.
 bool has_total_expressions(const LogicalOp& op);
-/// Returns whether the whole plan `op` is total. `left` is a plan that runs in any case. A scan of a WITH query counts
-/// as total only if `left` also reads it, because the first reader computes it in full.
+/// Returns whether the plan `op` cannot fail for any input. `left` is a plan that runs in any case. A scan of a WITH
+/// query qualifies only if `left` also reads it, because the first reader computes it in full.
 bool is_total_plan(const LogicalOp& op, const LogicalOp& left);
 
 }  // namespace aerolith

@@ -12,7 +12,8 @@ struct DemoOptions {
     /// If empty, a new directory is created in /tmp.
     std::string directory;
     int port = 5433;
-    /// If `nullopt`, an existing cluster keeps its mode and a new one uses `crash`.
+    /// The replication mode. If `nullopt`, an existing cluster keeps its mode and a new one uses
+    /// ReplicationMode::kCrash.
     std::optional<ReplicationMode> replication;
     /// Additional options for `aerolith start` on every node.
     std::vector<std::string> node_options;
@@ -30,7 +31,7 @@ struct DemoCluster {
     std::string directory;
     std::string socket_directory;
     std::vector<DemoNode> nodes;
-    std::vector<std::string> node_options;  ///< as in DemoOptions
+    std::vector<std::string> node_options;  ///< extra options for `aerolith start`
 };
 
 /// Creates any missing certificates and writes the node configurations. Fails if a port is in use, or if an existing

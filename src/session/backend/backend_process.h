@@ -32,7 +32,7 @@ struct BackendProcess {
     StatementUse use{slot->cancel()};
     StatementMeter meter{use};
     const std::shared_ptr<Activity> activity = std::make_shared<Activity>();
-    Span* span = nullptr;  ///< of the running request, or nullptr
+    Span* span = nullptr;  ///< trace span of the running request, or nullptr
     Client* client = nullptr;  ///< receives notices and ParameterStatus; may be nullptr
 };
 

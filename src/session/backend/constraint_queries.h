@@ -17,7 +17,7 @@ class Backend;
 /// triggers, and queues the checks that are deferred until the end of the transaction.
 class ConstraintQueries final : public InternalQueries {
   public:
-    /// `temp` takes the events that do not fit in memory, and must outlive this object.
+    /// Deferred events that do not fit in memory spill to `temp`, which must outlive this object.
     ConstraintQueries(Backend& backend, TempSpace& temp) : backend_(backend), deferred_(temp) {}
 
     const Catalog& catalog() override;

@@ -46,9 +46,10 @@ class Portals {
     Status close_cursor(std::string_view name);
     /// Executes CLOSE ALL. Skips a cursor whose own query is the caller.
     void close_cursors();
-    /// Returns the number of the most recently added portal.
+    /// Returns the sequence number of the most recently added portal, to pass to close_after().
     std::uint64_t last_number() const { return last_number_; }
-    /// Closes the portals added after `number`, except cursors held from an earlier transaction.
+    /// Closes the portals added since last_number() returned `number`, except WITH HOLD cursors from an earlier
+    /// transaction.
     void close_after(std::uint64_t number);
     /// Closes the portals that do not survive a commit: all except WITH HOLD cursors.
     void close_unholdable();

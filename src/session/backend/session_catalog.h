@@ -22,7 +22,7 @@ class SessionCatalog {
     const CatalogPtr& current() const { return catalog_; }
     /// Updates current() with the commits applied on this node and the transaction's own changes.
     Status load();
-    /// Invalidates the catalog so that the next load() reads it again. Used after a statement was unwound.
+    /// Invalidates the catalog so that the next load() reads it again. Used after an exception has aborted a statement.
     void forget() { generation_ = 0; }
     /// Returns true if no other session has changed the catalog since load(). Also returns true if the transaction has
     /// catalog changes of its own.
@@ -36,8 +36,8 @@ class SessionCatalog {
     /// is dropped.
     /// REQUIRES: the relation is locked.
     Result<RelationPtr> newest_relation(Oid oid);
-    /// Returns the latest committed catalog, without this transaction's changes, and sets `generation` to its cache
-    /// generation.
+    /// Returns the latest committed catalog, without this transaction's changes, and sets `generation` to the matching
+    /// CatalogCache::generation().
     Result<CatalogPtr> committed(std::uint64_t& generation);
     /// Returns the committed catalog as of `moment`.
     /// REQUIRES: the transaction protects the row versions at `moment` from garbage collection.
@@ -63,8 +63,8 @@ class SessionCatalog {
     /// Recomputes search_path(). Call it after the setting or the role has changed.
     void resolve_search_path();
     std::string temporary_schema_name() const;
-    /// Returns true once the session has claimed its temporary schema. Until then the schema is not searched, because
-    /// one with that name may be left over from another session.
+    /// Returns true once the session has begun to use its temporary schema (take_temporary_schema()). Until then the
+    /// schema is not searched, because one with that name may be left over from another session.
     bool has_temporary_schema() const { return has_temporary_schema_; }
     void take_temporary_schema() { has_temporary_schema_ = true; }
 
@@ -82,7 +82,8 @@ class SessionCatalog {
     CatalogPtr past_catalog_;  // as of the transaction's snapshot; loaded on demand
     std::uint64_t generation_ = 0;
     bool has_own_changes_ = false;
-    /// The basis of catalog_ while the transaction has catalog changes. Reset when changes are undone.
+    /// The catalog with the transaction's own changes applied, and the CatalogCache generation that it was built from.
+    /// Reset when changes are undone.
     struct OwnCatalog {
         std::uint64_t generation = 0;
         std::size_t changes = 0;  // number of store_->changes() included

@@ -33,8 +33,9 @@ class SessionRoles {
     Result<std::string> shown_setting(const SettingSpec& spec) const;
     /// Returns whether an error message may reveal the values of `columns` of `relation`.
     bool may_show(Oid relation, std::span<const std::int16_t> columns);
-    /// Until the result is destroyed, may_show() also requires that the role that is current now may read the columns.
-    /// That role receives the errors of a foreign key action, which runs as another role.
+    /// Records the current role as the one that receives error messages, unless one is already recorded. Until the
+    /// result is destroyed, may_show() also requires that this role may read the columns. Used for foreign key actions,
+    /// which run as another role.
     [[nodiscard]] ScopedValue<Oid> keep_as_viewer() {
         return {viewer_, viewer_ != kInvalidOid ? viewer_ : process_.role};
     }
@@ -50,7 +51,7 @@ class SessionRoles {
     SessionCatalog& catalog_;
     const Oid login_role_ = process_.role;  // the authenticated role
     Oid session_role_ = login_role_;
-    Oid chosen_role_ = kInvalidOid;  // by SET ROLE
+    Oid chosen_role_ = kInvalidOid;  // the role chosen by SET ROLE, if any
     Oid viewer_ = kInvalidOid;
     /// The roles that the session has assumed, by name, so that a rollback can restore them.
     std::map<std::string, Oid> taken_{{process_.options.user, login_role_}};

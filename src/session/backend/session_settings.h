@@ -13,7 +13,8 @@ namespace aerolith {
 /// Parsed copies of the settings that every statement reads.
 struct HotSettings {
     TransactionOptions default_options;
-    bool default_uncommitted = false;  // the default is spelled READ UNCOMMITTED
+    // The default isolation level was given as READ UNCOMMITTED, which runs as READ COMMITTED.
+    bool default_uncommitted = false;
     std::int64_t statement_timeout_ms = 0;
     std::int64_t idle_timeout_ms = 0, idle_in_transaction_timeout_ms = 0;
     std::size_t work_mem_bytes = 4u << 20;
@@ -28,7 +29,7 @@ struct HotSettings {
     bool caches_queries = true;
     bool strings_have_escapes = false;
     bool counts_tables = true, counts_statements = true;
-    // log_statement is not none; log_duration
+    // Whether log_statement is other than `none`, and whether log_duration is on.
     bool logs_statements = false, logs_durations = false;
     std::int64_t logged_statement_ms = -1, logged_plan_ms = -1;
     const Encoding* client_encoding = find_encoding("UTF8");
@@ -51,8 +52,8 @@ class SessionSettings final : public Settings {
     void apply_reloaded_files();
 
     const HotSettings& hot() const { return hot_; }
-    /// Returns a number that changes with every setting that binding or planning may have read,
-    /// except for the role and the search path.
+    /// Returns a number that changes whenever a setting changes that binding or planning may depend on, except for the
+    /// role and the search path.
     std::uint64_t planning_version() const { return planning_version_; }
     FormatSettings& format() { return format_; }
     const FormatSettings& format() const { return format_; }
@@ -64,14 +65,15 @@ class SessionSettings final : public Settings {
     /// Updates transaction_isolation, transaction_read_only and transaction_deferrable to match `options`.
     /// `uncommitted` is true if READ UNCOMMITTED was requested; nullopt keeps the previous choice.
     void show_transaction(const TransactionOptions& options, std::optional<bool> uncommitted = {});
-    /// Records that SET has changed the transaction_* settings, which therefore match `options` already.
+    /// Records that SET has already changed the transaction_* settings to match `options`. `uncommitted` is true if
+    /// READ UNCOMMITTED was requested.
     void transaction_was_set(const TransactionOptions& options, bool uncommitted) {
         shown_options_ = options;
         shown_uncommitted_ = uncommitted;
     }
 
-    /// Notifies the session's other components of a new value once it is known to be well-formed. They may still reject
-    /// it.
+    /// Called with a setting's new value once it is known to be well-formed, to notify the session's other components.
+    /// They may still reject the value by returning an error.
     std::function<Status(const SettingSpec&, const std::string&)> on_valid_change;
 
   private:

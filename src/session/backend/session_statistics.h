@@ -15,7 +15,8 @@ class SessionStatistics {
         : process_(process), settings_(settings), temp_(temp) {}
 
     TransactionCounts& counts() { return counts_; }
-    /// Publishes the transaction's counters. Waits for the other nodes if tables were analyzed or truncated.
+    /// Adds the transaction's counters to the node's statistics. Waits for the other nodes if tables were analyzed or
+    /// truncated.
     void end_transaction(bool committed);
 
     void begin_statement(const StatementShape& shape);

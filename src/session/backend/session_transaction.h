@@ -42,8 +42,8 @@ class SessionTransaction {
     /// Begins an implicit transaction unless a transaction is open.
     Status ensure();
     Status begin_block();
-    /// Applies `options` like SET TRANSACTION, without that statement's checks. For `uncommitted`, see
-    /// SessionSettings::show_transaction().
+    /// Applies `options` like SET TRANSACTION, without that statement's checks. `uncommitted` is true if READ
+    /// UNCOMMITTED was requested; nullopt keeps the previous choice.
     Status set_options(const TransactionOptions& options, std::optional<bool> uncommitted = {});
     /// Commits the transaction. It has ended afterwards, even if the commit fails.
     Status commit();
@@ -52,17 +52,19 @@ class SessionTransaction {
     void rollback() noexcept;
     /// Handles a failed statement: rolls back an implicit transaction, or marks a block as failed.
     void abort_statement() noexcept;
-    /// The next three methods implement next_transaction(), restart_transaction() and dry_run() of StatementContext.
+    /// Implements StatementContext::next_transaction(): commits and continues in a new transaction.
     Status next();
+    /// Implements StatementContext::restart_transaction(): rolls back and continues in a new transaction.
     Status restart();
+    /// Implements StatementContext::dry_run(): runs `work` and then undoes it.
     Status dry_run(const std::function<Status()>& work);
     /// Runs `work` in a savepoint. Undoes its catalog changes unless it succeeds and `keeps` is true.
     Status attempt(const std::function<Status()>& work, bool keeps);
 
-    /// Begins a statement like Transaction::begin_statement(). In a cluster, a statement inside a function
-    /// (`is_nested`) skips the round trip to the leader if another statement of the same client request has just made
-    /// one, and sees everything that this node has applied. This is safe because the client has not received a response
-    /// in between.
+    /// Begins a statement and returns its snapshot; for `newest`, see Transaction::begin_statement(). In a cluster, a
+    /// statement inside a function (`is_nested`) skips the round trip to the leader if another statement of the same
+    /// client request has just made one, and sees everything that this node has applied. This is safe because the
+    /// client has not received a response in between.
     Result<Snapshot> begin_statement(std::optional<Timestamp> newest, bool is_nested);
     void begin_request() { leader_asked_at_.reset(); }
 
@@ -82,10 +84,11 @@ class SessionTransaction {
         history_readers_.emplace(moment.value, role);
     }
     std::vector<Oid> history_readers(Timestamp snapshot) const;
-    /// For reads without a plan. Fails with 42501 if a role other than a superuser chose the current
-    /// snapshot. `action` completes "permission denied to ...".
+    /// Protects reads that bypass a query plan and its privilege checks. Fails with 42501 if a role other than a
+    /// superuser chose the current snapshot with AS OF SYSTEM TIME. `action` completes the message "permission denied
+    /// to ...".
     Status check_not_in_past(std::string_view action) const;
-    /// Lets other sessions import the snapshot of that name until the transaction ends.
+    /// Lets other sessions import the exported snapshot named `snapshot` until the transaction ends.
     void note_export(std::string snapshot);
 
     OpenLargeObjects& large_objects() { return large_objects_; }
@@ -96,7 +99,8 @@ class SessionTransaction {
 
     /// True once a query or DDL statement has run. The isolation level can then no longer change.
     bool has_queried = false;
-    /// The catalog keys committed so far by a statement that spans several transactions.
+    /// Keys of the catalog rows committed so far by a DDL statement that spans several transactions, for event
+    /// triggers.
     std::vector<std::string> committed_steps;
 
   private:
@@ -106,7 +110,7 @@ class SessionTransaction {
         std::size_t settings_depth;
         std::size_t notifications;
         std::size_t forgotten_sequences;
-        std::uint64_t last_portal;  // the newest portal at the savepoint
+        std::uint64_t last_portal;  // Portals::last_number() at the savepoint
         DeferredChecks::Mark deferred;
     };
 
@@ -117,8 +121,9 @@ class SessionTransaction {
 
     Backend& backend_;
     TransactionState state_ = TransactionState::kIdle;
+    /// The count() and the monotonic time at which begin_statement() last made a round trip to the leader.
     std::optional<std::pair<std::uint64_t, std::int64_t>>
-        leader_asked_at_;  // count() and monotonic time
+        leader_asked_at_;
     std::unique_ptr<Transaction> transaction_;
     std::uint64_t count_ = 0;
     SavepointId base_savepoint_ = 0;

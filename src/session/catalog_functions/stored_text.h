@@ -22,8 +22,8 @@ inline std::string shown_routine(CatalogView& session, const FunctionDescriptor&
     return shown_names(session).routine(function);
 }
 
-/// Returns a stored tree as the session would write it: names are qualified where its search path
-/// needs it. See print_tree().
+/// Returns the SQL text of a stored expression, with names schema-qualified where the session's search path requires
+/// it. `table` is the table whose columns the expression uses, if any. See print_tree().
 Result<std::string> shown_expression(CatalogView& session, const StoredTree& tree,
                                      const RelationDescriptor* table, bool pretty = false);
 /// Returns the SQL of a view's query, with a final semicolon.

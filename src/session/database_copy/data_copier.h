@@ -9,15 +9,16 @@
 
 namespace aerolith {
 
-/// Streams the rows, index entries and large objects of a source into the transaction of a session
-/// that is connected to the copy.
+/// Streams the rows, index entries and large objects of a DatabaseSource into the transaction of a session that is
+/// connected to the new database.
 ///
-/// Most tables are copied entry by entry under their new storage ids. A table whose values contain
-/// OIDs is first copied into a staging transaction, which never commits; then its rows are
-/// translated and inserted, which builds its indexes.
+/// Most tables are copied entry by entry under their new storage ids. A table whose values contain OIDs is first copied
+/// into a scratch transaction, which never commits. Its rows are then read from there, given the new OIDs and inserted,
+/// which builds its indexes.
 class DataCopier {
   public:
-    /// `job` counts the rows. All arguments outlive the copier.
+    /// `numbers` maps old OIDs to new ones, and `job` receives the number of copied rows as its progress. All arguments
+    /// must outlive the copier.
     DataCopier(const Renumbering& numbers, Backend& session, Job& job)
         : numbers_(numbers), session_(session), job_(job) {}
 

@@ -17,23 +17,26 @@ struct DescriptorLists<std::tuple<Tables...>> {
     using Tuple = std::tuple<std::vector<typename Tables::Descriptor>...>;
 };
 
-/// The definitions of one database as plain, modifiable descriptors. Unlike a Catalog, an image does
-/// not publish its types to the process, so it can hold the OIDs of another cluster.
+/// The definitions of one database as plain, modifiable descriptors. Unlike a Catalog, an image does not add its types
+/// to the process-wide type registry, so it can hold the OIDs of another cluster.
 struct DatabaseImage {
     DatabaseDescriptor database;
     std::vector<SchemaDescriptor> schemas;
     std::vector<RelationDescriptor> relations;  ///< ascending by OID
     DescriptorLists<ObjectTables>::Tuple objects;
-    /// The next two maps are keyed by the relation's OID in the source, even after renumbering.
-    std::map<Oid, std::string> statistics;   ///< see encode_statistics()
-    std::map<Oid, SequenceState> sequences;  ///< lacks sequences that were never used
+    /// Each table's planner statistics (see encode_statistics()). This map and `sequences` are keyed by the relation's
+    /// OID in the source database, even after the image has been given new OIDs.
+    std::map<Oid, std::string> statistics;
+    /// Sequence states by the OID in the source database. Sequences that were never used have no entry.
+    std::map<Oid, SequenceState> sequences;
 
-    /// Adds a row of the descriptor index. REQUIRES: keys ascend. Fails with XX001 if it is corrupt.
+    /// Decodes one stored catalog row and adds its descriptor to the image. Fails with XX001 if the row is corrupt.
+    /// REQUIRES: rows are added in ascending key order.
     Status add_row(std::string_view key, std::string_view row);
-    /// Removes temporary schemas with their contents, and returns the OIDs that these defined.
+    /// Removes temporary schemas with their contents, and returns the OIDs of the removed objects.
     std::set<Oid> remove_temporary();
 
-    /// Calls `visit(list)` for the list of each kind of catalog/object_kinds.h.
+    /// Calls `visit(list)` with each vector of descriptors in `objects`, one per object kind of catalog/object_kinds.h.
     void for_each_kind(auto&& visit) {
         std::apply([&](auto&... list) { (visit(list), ...); }, objects);
     }
@@ -45,8 +48,9 @@ struct ImageVisitor {
     /// including built-in and invalid ones. A change must preserve the order of the OIDs.
     std::function<void(Oid& oid)> object = {};
     std::function<void(Oid& role)> role = {};
-    /// Receives constants, partition bounds and missing values (catalog/value_bytes.h).
-    /// REQUIRES: `object` is empty.
+    /// Receives the type and the encoded bytes (catalog/value_bytes.h) of each constant, partition bound and "missing
+    /// value" (the value of an added column in older rows).
+    /// REQUIRES: the `object` callback is empty.
     std::function<void(Oid type, std::string& bytes)> value = {};
 };
 

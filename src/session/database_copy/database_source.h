@@ -9,21 +9,23 @@ namespace aerolith {
 
 class Backend;
 
-/// A database as of one point in time, which copy_database() reads. `session` is the session that
+/// A database as of one point in time, which copy_database() reads. In all methods, `session` is the session that
 /// writes the copy.
 class DatabaseSource {
   public:
     virtual ~DatabaseSource() = default;
 
-    /// Called once, before the other methods.
+    /// Returns the definitions of the database's objects. Called once, before the other methods.
     virtual Result<DatabaseImage> read_image(Backend& session) = 0;
     /// Returns the role of this cluster that corresponds to a role of the source. Fails with 42704 if there is none.
     virtual Result<Oid> map_role(Oid role) const = 0;
 
-    /// Receives one version of a key. A `row` of nullopt is a deletion. The same key may be passed again with kReplace.
+    /// Receives one version of a key. A `row` of nullopt is a deletion. The same key may be passed again with
+    /// PutKind::kReplace.
     using EntrySink = std::function<Status(std::string_view key,
                                            std::optional<std::string_view> row, PutKind kind)>;
-    /// Passes the entries in `spans` to `sink`. The spans are sorted, and each is within one storage id.
+    /// Passes the key-value entries in the key ranges `spans` to `sink`. The ranges are sorted, and each is within the
+    /// storage of one table or index.
     virtual Status read_entries(std::span<const KeySpan> spans, const EntrySink& sink,
                                 Backend& session) = 0;
     /// Makes final changes in the copy's transaction before it commits. The session's catalog is up to date by then.

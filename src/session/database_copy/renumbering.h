@@ -27,8 +27,9 @@ class Renumbering {
     Oid object(Oid oid) const;
     bool contains(Oid oid) const { return objects_.contains(oid); }
     const RoleMap& roles() const { return roles_; }
-    /// Replaces the OIDs inside a value (catalog/value_bytes.h). `type` is the value's type in the
-    /// copy. REQUIRES: the copy's types are published.
+    /// Replaces the OIDs inside the encoded value `bytes` (catalog/value_bytes.h) with those of the copy. `type` is the
+    /// value's type in the copy.
+    /// REQUIRES: the copy's types are in the process-wide type registry.
     void translate(Oid type, std::span<char> bytes) const;
 
   private:

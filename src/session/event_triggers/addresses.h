@@ -9,11 +9,12 @@ struct ObjectAddress {
     Oid catalog = kInvalidOid;  // the system catalog that contains the object
     Oid oid = kInvalidOid;
     std::int32_t column = 0;
-    std::string type;                           // "table column"
+    std::string type;  // the object type, such as "table column"
     std::string schema;  // empty if the object has no schema
     std::string name;  // empty if the name alone does not identify the object
-    std::string identity;                       // "public.t.a"
+    std::string identity;  // the qualified name, such as "public.t.a"
     std::vector<std::string> names, arguments;  // arguments of pg_get_object_address()
+    /// Whether this is a sub-object of another object, such as a table's index, constraint or trigger.
     bool is_part = false;
     std::string comment;
 

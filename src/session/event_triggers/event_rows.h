@@ -12,7 +12,7 @@ struct CatalogDifference {
     const ast::Statement& statement;
     std::string_view tag;
     const Catalog &before, &after;
-    std::vector<Oid> objects;  // the objects written, in order of writing
+    std::vector<Oid> objects;  // the objects whose descriptors were written, in that order
 };
 
 using EventRows = std::vector<std::vector<Value>>;

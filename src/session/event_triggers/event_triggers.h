@@ -11,7 +11,7 @@ class Backend;
 
 /// The event for which an event trigger function is called.
 struct DdlEvent {
-    std::string_view name;  // "sql_drop"
+    std::string_view name;  // the event name, such as "sql_drop"
     std::string_view tag;
     const EventRows& rows;
 };

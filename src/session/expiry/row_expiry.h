@@ -12,11 +12,11 @@ class Backend;
 std::unique_ptr<DurableJob> make_expiry_job(const RelationDescriptor& table, Oid database,
                                             bool is_scheduled, NodeStorage& storage);
 
-/// Runs the job from its last checkpoint, in transactions of `session`, and returns the number of
-/// rows deleted. If some rows cannot be deleted, deletes the others and then fails with the first
-/// error. REQUIRES: the session has no client, and belongs to the job's database and role.
+/// Runs a row expiry job from its last checkpoint, in transactions of `session`, and returns the number of rows
+/// deleted. If some rows cannot be deleted, deletes the others and then fails with the first error.
+/// REQUIRES: the session has no client, and belongs to the job's database and role.
 Result<std::uint64_t> run_expiry(DurableJob& job, Backend& session);
-/// Calls run_expiry() and discards the count. This is the entry in the table of job kinds.
+/// Calls run_expiry() and discards the count. resume_job() calls this for row expiry jobs.
 Status resume_expiry(DurableJob& job, Backend& session);
 
 }  // namespace aerolith

@@ -8,17 +8,18 @@ namespace aerolith {
 
 class Backend;
 
-/// Resumes a durable job of any kind (see list.cpp).
-/// REQUIRES: the session has the database, role and settings of the job's origin, and a transaction is open.
+/// Resumes a durable job of any kind (the kinds are in list.cpp).
+/// REQUIRES: `session` has the database, role and settings of the session that started the job, and a transaction is
+/// open.
 Status resume_job(DurableJob& job, Backend& session);
 
 /// Resumes `job` in a new session that has no client, and logs the outcome. Blocks the calling thread until the job
 /// stops.
 void run_in_session(DurableJob& job, Instance::Parts& node);
 
-/// Runs `work` for the job with this number in a new session that has no client, while the caller
-/// waits. Cancelling the caller cancels the work. The session begins without a transaction, and one
-/// that `work` leaves open is rolled back. `database` need not be committed yet.
+/// Runs `work` in a new session that has no client, on behalf of the job with the number `job`, while `caller` waits.
+/// Cancelling the caller cancels the work. The session begins without a transaction, and one that `work` leaves open is
+/// rolled back. `database` need not be committed yet.
 /// REQUIRES: the caller holds no lock that the work needs; deadlock detection cannot see the wait.
 Status run_in_side_session(const DatabaseDescriptor& database, const RoleDescriptor& role,
                            std::uint64_t job, Backend& caller,

@@ -16,8 +16,8 @@ class RepositoryWork {
     Result<RestorePoint> back_up(const BackupTask& task, DurableJob& job);
     /// Runs the durable job `job` to restore a backup, and returns the point restored.
     Result<RestorePoint> restore(const RestoreTask& task, DurableJob& job);
-    /// Runs `work` as a non-durable job, with a shared lock on the repository. If `rests`, the work is throttled by
-    /// aerolith.backup_busy_share (see Pace).
+    /// Runs `work` as a non-durable job of the kind `kind`, with a shared lock on the backup repository. If `rests`,
+    /// its CPU use is throttled according to aerolith.backup_busy_share (see CpuThrottle).
     Status read(std::string kind, bool rests, const std::function<Status(BackupRun&)>& work);
     /// Runs `work` on the repository without locking it.
     Status look(const std::function<Status(const Repository&)>& work);

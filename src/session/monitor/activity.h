@@ -23,7 +23,8 @@ struct Activity {
     std::string state = "idle";
     std::string query;
     std::set<std::string> exported_snapshots;  ///< exported by the open transaction
-    std::atomic<std::uint64_t> fingerprint{0};  ///< of the running statement; needs no mutex
+    /// Query id of the running statement, as in pg_stat_statements. Not protected by `mutex`.
+    std::atomic<std::uint64_t> fingerprint{0};
 };
 
 /// One row of pg_stat_activity, in the form that nodes exchange. Times are microseconds since the Unix epoch, or 0 if

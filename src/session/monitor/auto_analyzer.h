@@ -16,16 +16,17 @@ class DurableJob;
 /// Analyzes tables that have changed enough, using the thresholds and settings of PostgreSQL's autovacuum (manual,
 /// 25.1.6). In a cluster, only the leader analyzes. A table is scanned without a lock, so no statement waits for the
 /// scan. It is locked only to store the statistics, which is skipped if the lock is not available. On every node, this
-/// class also removes the counters of dropped objects.
+/// class also removes the activity counters (pg_stat_*) of dropped objects.
 class AutoAnalyzer {
   public:
     /// REQUIRES: all other components of `node` are initialized and outlive this object.
     explicit AutoAnalyzer(Instance::Parts& node);
     ~AutoAnalyzer();
 
-    /// The job kind. Only the analysis of a large table is a durable job.
+    /// The kind under which an automatic analysis is listed as a job. Only for a large table is that job durable, so
+    /// that it survives a restart.
     static constexpr std::string_view kJob = "AUTO ANALYZE";
-    /// Runs or resumes the durable job. May be called on any thread, and blocks it.
+    /// Runs or resumes the durable job that analyzes one large table. May be called on any thread, and blocks it.
     Status run(DurableJob& job, CancelToken& cancel);
 
   private:
@@ -34,16 +35,17 @@ class AutoAnalyzer {
     Status analyze_changed();
     bool is_due(const RelationDescriptor& table, const TableStatistics* known,
                 const Counts& counts);
-    /// Skips a table that is being altered or analyzed.
+    /// Analyzes `table`, unless it is being altered or is already being analyzed.
     Status analyze(Oid database, const RelationPtr& table);
-    /// `lasting` is the durable job whose progress `job` reports, or nullptr.
+    /// Samples the rows of `table` and reports progress to `job`. `lasting` is the corresponding durable job, or
+    /// nullptr if there is none.
     Status sample(Oid database, const RelationPtr& table, Job& job, DurableJob* lasting,
                   CancelToken& cancel);
     /// Returns the table's storage parameter `name`, or the server setting if the table has none.
     std::string parameter(const RelationDescriptor& table, std::string_view name) const;
     Result<bool> is_unchanged(Oid database, const RelationDescriptor& table);
-    /// Stores `statistics` and returns true, or returns false if the table is locked or has changed. With nullptr, only
-    /// tests whether the lock is available.
+    /// Stores `statistics` and returns true, or returns false if the table is locked or has changed. If `statistics` is
+    /// nullptr, only tests whether the lock is available.
     Result<bool> store(Oid database, const RelationDescriptor& table,
                        const TableStatistics* statistics);
     void report(Severity severity, const std::string& text) const;

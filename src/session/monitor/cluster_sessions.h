@@ -15,13 +15,15 @@
 
 namespace aerolith {
 
-//   request = kind(u8) [process id(i32) of kCancel and kTerminate
-//                       | count(u32) CountReset* of kResetCounts
-//                       | StatementRecord::Key of kResetStatements | number(u64) of kCancelJob
-//                       | number(u64) JobState(u8) of kSteerJob
-//                       | database(u32) name of kHasExported]
-// Answer: found(u8) for kCancel, kTerminate, kHasExported, kCancelJob and kSteerJob; empty for the resets;
-// count(u32) and that many records for all other kinds.
+// The kinds of request that ClusterSessions sends to other nodes. A request is the kind (u8), followed by:
+// - kCancel, kTerminate: process id (i32)
+// - kResetCounts: count (u32) and that many CountReset records
+// - kResetStatements: StatementRecord::Key
+// - kCancelJob: job number (u64)
+// - kSteerJob: job number (u64), requested JobState (u8)
+// - kHasExported: database OID (u32), snapshot name
+// The response is a found flag (u8) for kCancel, kTerminate, kHasExported, kCancelJob and kSteerJob, empty for the two
+// resets, and a count (u32) and that many records for all other kinds.
 enum class SessionRequest : std::uint8_t {
     kList = 1,
     kCancel = 2,
@@ -66,7 +68,7 @@ class ClusterSessions final : public SessionRequests {
     /// Cancels the statement of a session on any node (kUserRequest) or terminates the session. Returns false if there
     /// is no such session.
     bool stop(std::int32_t process_id, CancelReason reason, CancelToken& cancel);
-    /// Returns whether an open transaction in the database has exported the snapshot of that name.
+    /// Returns whether an open transaction in `database`, on any node, has exported the snapshot named `snapshot`.
     bool has_exported(Oid database, const std::string& snapshot, CancelToken& cancel);
 
     // The all_*() methods return monitoring records grouped by node (see cluster_reports.cpp).
@@ -74,9 +76,10 @@ class ClusterSessions final : public SessionRequests {
     using FromNodes = std::map<RaftNode, std::vector<Record>>;
     /// Returns the jobs of all nodes, including durable jobs whose node is unreachable.
     FromNodes<JobRecord> all_jobs(CancelToken& cancel);
-    /// Calls Jobs::cancel() on each node until it returns true. Returns false if it never does.
+    /// Cancels the job `number` on whichever node runs it (Jobs::cancel()). Returns false if no node could cancel it.
     bool cancel_job(std::uint64_t number, CancelToken& cancel);
-    /// Calls Jobs::steer() on each node until it returns true. Returns false if it never does.
+    /// Asks the job `number` to change to `state`, on whichever node runs it (Jobs::request_state()). Returns false if
+    /// no node accepted the request.
     bool steer_job(std::uint64_t number, JobState state, CancelToken& cancel);
     FromNodes<NodeMetric> all_metrics(CancelToken& cancel);
     FromNodes<TransactionRecord> all_transactions(CancelToken& cancel);
@@ -85,8 +88,8 @@ class ClusterSessions final : public SessionRequests {
     FromNodes<SessionSample> all_samples(CancelToken& cancel);
     FromNodes<SessionSample> all_history(CancelToken& cancel);
     FromNodes<StatementRecord> all_statements(CancelToken& cancel);
-    /// Returns the statistics counters summed over all nodes. The entry of a database includes the kRowCounts of its
-    /// relations.
+    /// Returns the statistics counters summed over all nodes. The entry of a database includes the row counters
+    /// (kRowCounts) of its relations.
     CountsByObject summed_counts(CancelToken& cancel);
     /// Applies `resets` on all other nodes. Ignores nodes that do not respond.
     void reset_counts_on_other_nodes(const std::vector<CountReset>& resets);

@@ -19,10 +19,12 @@ struct PastTables {
     Oid database = kInvalidOid;
     bool is_of_this_cluster = false;   ///< match roles by OID if true, by name if false
     std::vector<RelationPtr> tables;   ///< without duplicates
-    std::map<Oid, std::string> names;  ///< target names of the explicitly requested tables
+    /// New names of the explicitly requested tables, by their OID in `catalog`.
+    std::map<Oid, std::string> names;
 
-    /// Adds `table` and those of its partitions and children that `is_wanted` accepts. Fails with 42809 if it is not an
-    /// ordinary table, and with 42P07 if it was already requested.
+    /// Adds `table`, under the name that `asked` gives it, and those of its partitions and child tables that
+    /// `is_wanted` accepts. Fails with 42809 if it is not an ordinary table, and with 42P07 if it was already
+    /// requested.
     Status add(const RelationPtr& table, const ast::TableAs& asked,
                const std::function<bool(const RelationDescriptor&)>& is_wanted);
     bool has(Oid table) const;
@@ -40,8 +42,8 @@ struct PastContents {
     std::map<Oid, SequenceState> sequences;
 };
 
-/// Fails with 42804 unless every column type still exists in `now` and accepts all the values that it accepted in the
-/// past.
+/// Fails with 42804 unless the type of every column of the tables in `past` still exists in the catalog `now` and
+/// accepts all the values that it accepted then.
 Status check_types_still_compatible(const PastTables& past, const Catalog& now);
 
 /// Recreates the tables under new OIDs in the session's transaction, by running ordinary DDL statements, and loads

@@ -5,16 +5,16 @@
 
 namespace aerolith {
 
-/// Implements RESTORE TABLE. Reads tables from a backup into a staging transaction that never commits, and recreates
+/// Implements RESTORE TABLE. Reads tables from a backup into a scratch transaction that never commits, and recreates
 /// them from there.
 class StagedTables {
   public:
     explicit StagedTables(Backend& session);
 
-    /// Reads the tables `names` at `point`. Blocks the calling thread, and the session must wait meanwhile. Fails with
-    /// 42P01 if a table is not in the backup.
+    /// Reads the tables `names` from the backup, as of `point`. Blocks the calling thread, and the session must wait
+    /// meanwhile. Fails with 42P01 if a table is not in the backup.
     Status read(ast::List<ast::TableAs> names, BackupRun& run, const RestorePoint& point);
-    /// Recreates the tables that read() has staged. See recreate_tables().
+    /// Recreates, in the session's transaction, the tables that read() has read from the backup. See recreate_tables().
     Status revive(Client& client);
 
   private:
@@ -25,7 +25,8 @@ class StagedTables {
     const std::unique_ptr<Transaction> transaction_;
     PastTables past_;
     PastContents contents_;
-    std::map<IndexId, IndexId> storages_;  // backup storage id to staging storage id
+    // Maps each storage id in the backup to the one under which `transaction_` holds its rows.
+    std::map<IndexId, IndexId> storages_;
 };
 
 }  // namespace aerolith

@@ -19,7 +19,7 @@ struct DdlEvent;
 /// Executes the SQL and PL/pgSQL routines, triggers and domain checks of one session, and caches their compiled forms.
 class RoutineCalls {
   public:
-    /// For `catalog`, see the constructor of FunctionSql.
+    /// `catalog` is a reference to the session's pointer to its current catalog.
     RoutineCalls(Backend& session, const CatalogPtr& catalog)
         : session_(session), sql_(session, *this, catalog) {}
 
@@ -29,7 +29,7 @@ class RoutineCalls {
     /// Implements EvalContext::open_routine().
     Result<std::unique_ptr<SetSource>> open(const Routine& routine,
                                             std::span<const Value> arguments);
-    /// Calls a function for one row and converts its result to `result`. Moves from `arguments`.
+    /// Calls a function for one row and converts its result to the type `result`. Moves from `arguments`.
     Result<Value> call_one(const Routine& routine, std::span<Value> arguments, Type result);
     /// Executes CALL and returns the values of the procedure's output parameters.
     Result<std::vector<Value>> call_procedure(const Routine& routine, std::vector<Value> arguments);
@@ -37,7 +37,7 @@ class RoutineCalls {
     Status run_block(std::string_view language, std::string_view body);
     /// Calls the trigger's function if its WHEN condition holds. The outcome has the row that replaces the new row.
     Result<TriggerOutcome> fire(const TriggerCall& call);
-    /// See InternalQueries::fire_batched().
+    /// Fires a BEFORE ROW trigger for a batch of rows. Implements InternalQueries::fire_batched().
     Chunk fire_batched(const TriggerCall& call, const Chunk* before, const Chunk& after);
     /// Calls the function of an event trigger.
     Status fire(const Routine& routine, const DdlEvent& event);
@@ -58,7 +58,8 @@ class RoutineCalls {
     using ProgramPtr = std::shared_ptr<plpgsql::Program>;
     struct Compiled {
         FunctionDescriptor source;
-        std::uint64_t catalog = 0;  // the catalog number in which its types were resolved
+        // The Catalog::number() of the catalog in which the function's types were resolved.
+        std::uint64_t catalog = 0;
         ProgramPtr program;
     };
     struct Domain {
@@ -91,8 +92,9 @@ class RoutineCalls {
     Backend& session_;
     SessionSql sql_;
     std::map<std::pair<Oid, ArgumentTypes>, Compiled> compiled_;
-    RoutinePtr called_last_;                                       // the last routine called, and
-    const decltype(compiled_)::value_type* found_last_ = nullptr;  // its cache entry
+    RoutinePtr called_last_;  // the routine called most recently
+    // The entry of `called_last_` in `compiled_`.
+    const decltype(compiled_)::value_type* found_last_ = nullptr;
     unsigned calls_ = 0;
     std::map<Oid, Domain> domains_;
     struct Condition {

@@ -18,7 +18,8 @@ Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
                                   Variables& variables, Type wanted, Backend& backend,
                                   StoredTree stored = nullptr);
 /// Runs a query inside a function and returns the number of rows returned or changed. `reads_as_caller` is true if the
-/// function is not VOLATILE. `rows` holds its transition tables, or is nullptr.
+/// function is not VOLATILE, so that the query uses the calling statement's snapshot. `rows` holds the transition
+/// tables of a trigger function, or is nullptr.
 Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>& variables,
                                    bool reads_as_caller, PushTarget& target,
                                    const std::map<std::uint32_t, CteSource*>* rows,

@@ -14,7 +14,7 @@ class PlanInstance {
     PlanInstance(const PlanInstance&) = delete;
 
     bool is_free_for(const PhysicalPlanPtr& plan) const { return plan == plan_ && !context_; }
-    /// Installs the context, which lives until close().
+    /// Starts an execution with `context`, which lives until close(), and returns the stored copy.
     /// REQUIRES: the instance is not open.
     ExecContext& open(ExecContext context) { return context_.emplace(std::move(context)); }
     ExecContext& context() { return *context_; }

@@ -9,27 +9,28 @@ namespace aerolith {
 
 class Backend;
 
-/// Lets the unprepared queries of a session reuse the parsing, binding and planning of earlier ones
-/// with the same tokens. The literals that have differed between executions become parameters, and
-/// the others stay constants. The least recently used pattern is evicted. Not thread-safe.
+/// Lets the unprepared queries of a session reuse the parsing, binding and planning of earlier ones with the same
+/// pattern, that is, the same tokens apart from literal values. The literals that have differed between executions
+/// become parameters, and the others stay constants. The least recently used pattern is evicted. Not thread-safe.
 /// docs/guides/planner.md describes the rules.
 class QueryCache {
     struct Entry;
 
   public:
-    /// The result of scanning one statement text. Points into that text.
+    /// The result of look_up() for one statement text. Points into that text.
     struct Lookup {
         QueryPattern pattern;
         std::shared_ptr<Entry> entry;
-        /// An earlier statement of the same pattern whose plan fits this one, and the text that it
-        /// was parsed from. Null if the text has to be parsed.
+        /// An earlier statement that differs only in its literals and whose plan fits this one, and the text that it
+        /// was parsed from. Null if the new text has to be parsed.
         const RawStatement* raw = nullptr;
         std::string_view raw_text;
     };
 
     explicit QueryCache(Backend& backend) : backend_(backend) {}
 
-    /// Returns nullopt unless `statement` is one query that may be cached.
+    /// Looks for a cached query that differs from `statement` only in its literals. Returns nullopt unless `statement`
+    /// is a single query that may be cached.
     std::optional<Lookup> look_up(std::string_view statement, Parser& parser);
     /// Sets the statement and the parameters of `portal`. `sql` is the whole query string, which
     /// includes the text of `lookup`. `raw` was parsed from `sql`, or is `lookup.raw`. Fails as
@@ -53,7 +54,8 @@ class QueryCache {
 
     /// Returns the entry of the key, which becomes the most recently used. Adds it if it is new.
     std::shared_ptr<Entry> touch(const std::string& key);
-    /// Returns whether a new plan would be made under the same settings and table sizes.
+    /// Returns whether the entry's plan is still usable: the planner settings are unchanged and no table has grown
+    /// much.
     bool is_current(const Entry& entry);
     void keep(Entry& entry, const PreparedPtr& prepared);
     /// Returns null if the statement cannot be bound with parameters for the varying literals.

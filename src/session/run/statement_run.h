@@ -36,7 +36,8 @@ class StatementRun {
     Result<ExecContext*> open_with_variables(const std::vector<Value>& variables);
     /// Opens the run at an existing snapshot. `values` are used only to choose the plan.
     ExecContext& open_at(const Snapshot& snapshot, std::span<const Value> values = {});
-    /// Chooses the generic plan or a custom one for the values. Opening the run calls it.
+    /// Chooses between the generic plan and a custom plan for the parameter values `values`. Opening the run calls
+    /// this.
     void choose_plan(std::span<const Value> values);
     /// REQUIRES: the plan has been chosen.
     const PhysicalPlanPtr& plan() const { return plan_; }
@@ -46,7 +47,8 @@ class StatementRun {
 
     /// Runs the plan into `target`, and then the statement's foreign key checks and AFTER triggers.
     Status run(PushTarget& target);
-    /// Replaces open() and run() for a HistoricalQuery inside the statement of `outer`.
+    /// Replaces open() and run() for an AS OF SYSTEM TIME subquery (HistoricalQuery) of the statement that runs in
+    /// `outer`.
     Status run_within(const ExecContext& outer, PushTarget& target);
     /// Runs only the plan. Returns the foreign key and trigger events, which the caller must process.
     Result<EventQueue> run_operators(PushTarget& target);
@@ -59,19 +61,21 @@ class StatementRun {
     /// for table locks.
     bool reads_from_follower() const;
     Result<Snapshot> take_snapshot();
-    /// Returns the snapshot to read, and plans the statement for it if it is in the past.
+    /// Returns the snapshot to read. If it is a historical one (AS OF SYSTEM TIME), plans the statement for the catalog
+    /// of that time.
     Result<Snapshot> prepare_snapshot(const std::vector<Value>& parameters);
-    /// Evaluates AS OF SYSTEM TIME. Fails with 42501 unless the current role may read the history.
+    /// Evaluates AS OF SYSTEM TIME. Fails with 42501 unless the current role may read historical data.
     Result<Timestamp> choose_moment(const std::vector<Value>& parameters);
 
     Backend* backend_;
     Prepared* prepared_ = nullptr;
     PhysicalPlanPtr plan_;
-    /// Used instead of table locks for a follower read: later DDL does not affect this snapshot.
+    /// The snapshot of a read from the local replica. Such a read needs no table locks, because later DDL does not
+    /// affect this snapshot.
     std::optional<Snapshot> follower_snapshot_;
-    /// The newest commit timestamp at the time that the locks were granted.
+    /// The newest commit timestamp at the time that the table locks were granted.
     std::optional<Timestamp> newest_;
-    bool is_nested_ = false;                  // a statement inside a function
+    bool is_nested_ = false;  // whether the statement is inside a function
     std::shared_ptr<PlanInstance> instance_;  // set when the run is opened
 };
 

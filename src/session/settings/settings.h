@@ -16,7 +16,8 @@
 namespace aerolith {
 
 enum class SettingType : std::uint8_t { kBool, kInteger, kMode, kReal, kString, kEnum };
-/// Determines who may change a setting, and when. A "fixed" setting accepts only its current value.
+/// Determines who may change a setting, and when, like pg_settings.context (see common/tables/settings.def). A kFixed
+/// or kSuperuserFixed setting can be set only to its current value.
 enum class SettingContext : std::uint8_t {
     kUser,
     kSuperuser,
@@ -47,7 +48,8 @@ const SettingSpec* find_setting(std::string_view name);
 /// Compares two setting names or key words, ignoring ASCII case.
 bool same_setting_word(std::string_view a, std::string_view b);
 
-/// Returns false for role, session_authorization and the transaction_* settings, and true for all others.
+/// Returns false for the settings that describe the transaction or the user (transaction_*, role and
+/// session_authorization), and true for all others.
 bool is_session_scoped(const SettingSpec& spec);
 /// Returns true if only superusers and members of pg_read_all_settings may read the setting, because it reveals details
 /// of the host.

@@ -11,7 +11,7 @@ using SessionStatementHandler = Result<std::string> (*)(const ast::Statement& st
                                                         std::string_view text, Backend& session,
                                                         Client& client);
 
-/// Returns the handler for `kind`, or nullptr if it is not a session statement.
+/// Returns the handler for `kind`, or nullptr if statements of this kind have no SessionStatementHandler.
 SessionStatementHandler find_session_statement(ast::StatementKind kind);
 /// Returns whether the node must catch up with catalog changes committed on other nodes before running the statement.
 /// Returns false for statements that depend only on session state.

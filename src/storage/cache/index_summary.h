@@ -18,7 +18,7 @@ KeySpan index_span_of(std::string_view key);
 /// indexes may share one summary, which affects performance but not correctness. Thread-safe.
 class IndexSummary {
   public:
-    /// Returns the current epoch. Rows cached in an earlier epoch are invalid.
+    /// Returns the current invalidation epoch. Rows cached in an earlier epoch are invalid.
     std::uint32_t epoch() const { return epoch_.load(); }
     /// Invalidates all cached rows by starting a new epoch. Returns the miss count of the old epoch.
     std::uint64_t invalidate_rows();
@@ -31,10 +31,10 @@ class IndexSummary {
 
     /// Returns true if `key` is known to be greater than every key in its index, as is typical of keys from a sequence.
     bool is_beyond_last(std::string_view key) const;
-    /// Raises the upper bound to cover `key`.
+    /// Records that `key` was written, raising the upper bound on the index's keys if necessary.
     void note_written(std::string_view key);
-    /// Records that the engine does not contain `key`. After many such lookups, reads the last key of the index to
-    /// establish the upper bound.
+    /// Records that the storage engine does not contain `key`. After many such lookups, reads the last key of the index
+    /// to establish the upper bound that is_beyond_last() uses.
     void note_absent(std::string_view key, OrderedStore& engine);
 
   private:
@@ -44,8 +44,8 @@ class IndexSummary {
 
     std::atomic<std::uint32_t> epoch_{1}, absences_{0};
     std::atomic<std::uint64_t> misses_{0};
-    /// `ceiling_` is the maximum of the eight bytes after the index ID over all keys seen. `complete_` is the
-    /// index_and_epoch() for which it is known to cover every key.
+    /// `ceiling_` is the upper bound on the keys: the maximum of the eight bytes after the index ID over all keys seen.
+    /// `complete_` is the index_and_epoch() for which that bound is known to cover every key.
     std::atomic<std::uint64_t> ceiling_{0}, complete_{0};
 };
 

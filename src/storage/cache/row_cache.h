@@ -22,7 +22,8 @@ class RowCache {
     RowCache(OrderedStore& engine, std::size_t max_bytes)
         : engine_(engine), shard_bytes_(max_bytes / kShards) {}
 
-    /// Like OrderedStore::get() on the rows family. With Caching::kSpare, a miss does not add the row to the cache.
+    /// Like OrderedStore::get() on the `rows` column family. With Caching::kNoFill, a miss does not add the row to the
+    /// cache.
     Result<bool> get(std::string_view key, std::string& value, Caching caching = Caching::kKeep);
     /// Reports that `key` now has the concatenation of `value` and `more` as its value.
     void written(std::string_view key, std::string_view value, std::string_view more);
@@ -36,8 +37,8 @@ class RowCache {
     /// Enables read-ahead. `wake` is called when read_ahead() has work. Must be called before any get().
     void enable_read_ahead(std::function<void()> wake) { wake_ = std::move(wake); }
     /// Caches the rows adjacent to recent misses, which is cheaper per row than point lookups. Applies only to indexes
-    /// that miss often and appear to fit in the cache. Returns whether any misses were pending. Call it from a
-    /// background thread.
+    /// that miss often and appear to fit in the cache. Returns whether any misses were waiting to be processed. Call it
+    /// from a background thread.
     bool read_ahead();
     /// Frees invalidated rows, if there are enough to justify scanning the whole cache. Call it from a background
     /// thread.
@@ -53,7 +54,7 @@ class RowCache {
     /// larger than the cache does not cause a copy and an eviction on every miss.
     static constexpr std::size_t kMissesPerKept = 8;
 
-    /// Stores the hash so that rehashing need not access the key's bytes.
+    /// A row key with its precomputed hash, so that rehashing need not access the key's bytes.
     struct Key {
         explicit Key(std::string_view bytes);
         bool operator==(const Key&) const = default;
@@ -78,7 +79,8 @@ class RowCache {
         std::uint64_t misses = 0;
         std::uint64_t last_write = 0;
     };
-    /// Captured before reading from the engine, to detect changes that make the result stale.
+    /// The index's invalidation epoch and the cache's write count, captured before a read from the storage engine in
+    /// order to detect changes that make the result stale.
     struct ReadStamp {
         std::uint32_t epoch;
         std::uint64_t writes;

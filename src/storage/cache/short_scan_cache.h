@@ -10,23 +10,23 @@
 
 namespace aerolith {
 
-/// Speeds up short scans, for which an engine iterator costs a seek in every LSM level however little it finds. A
-/// region is the set of keys in one index that begin with the same byte. The cache holds the complete `rows` content of
-/// regions that are nearly empty and scanned much more often than written, such as an inverted index's list of runs or
-/// its empty tail. For larger regions it remembers the results of seeks.
-/// Writers must report changes as for RowCache. Thread-safe.
+/// Speeds up short scans, for which a storage engine iterator costs a seek in every LSM level however little it finds.
+/// The unit of caching is a region: the keys of one index that have the same first byte after the index ID. The cache
+/// holds all rows of regions that are nearly empty and scanned much more often than written, such as the small
+/// bookkeeping ranges of an inverted index. For larger regions it remembers the results of seeks.
+/// Writers must call written() after writing to the engine and before the commit becomes visible. Thread-safe.
 class ShortScanCache {
   public:
     explicit ShortScanCache(OrderedStore& engine) : engine_(engine) {}
 
     /// Like OrderedStore::iterate() on the rows family, but served from the cache if possible.
     std::unique_ptr<StoreIterator> iterate(const KeySpan& span, Caching caching);
-    /// Returns the first key in `span`. Returns nullopt if there is none, or if seeks in its region are not being
-    /// cached.
+    /// Returns the first key in `span`. Returns nullopt if there is none, or if seek results are not being cached for
+    /// that part of the index.
     std::optional<std::string> first_key(const KeySpan& span);
-    /// Invalidates the region of `key`.
+    /// Invalidates the cached data for the region (index ID and next byte) that contains `key`.
     void written(std::string_view key);
-    /// Invalidates all regions.
+    /// Invalidates the whole cache.
     void invalidate_rows();
 
   private:
@@ -44,7 +44,7 @@ class ShortScanCache {
     };
 
     Slot& slot_of(std::string_view key);
-    /// Clears the slot if it holds another region or is stale. REQUIRES: the slot's mutex is held.
+    /// Clears `slot` if it caches a key range other than `region`, or is stale. REQUIRES: the slot's mutex is held.
     void catch_up(Slot& slot, const KeySpan& region);
     void make_room(const Slot& needy);
     /// Returns the cached entries of `region`, or nullptr if the caller must read from the engine.

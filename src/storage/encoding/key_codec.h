@@ -29,7 +29,7 @@ namespace aerolith {
 //                                      base-100 digits + 1, end 00; after a 40 these bytes are inverted.
 //                                      |x| = 0.d1 d2 d3.. * 100^exponent, no leading or trailing zero digits.
 
-/// Where NULLs of a key column sort; kNotNull columns have no marker.
+/// Where the NULLs of a key column sort. A kNotNull column is encoded without a NULL marker byte.
 enum class KeyNulls : std::uint8_t { kNotNull, kFirst, kLast };
 
 struct KeyColumnFormat {
@@ -71,7 +71,8 @@ class KeyWriter {
     void fixed_bytes(std::string_view bytes) { out_.append(bytes); }
     void text(std::string_view value);
     void bytea(std::string_view value);
-    /// Appends a numeric. `exponent` and `digits` (each 0..99) are used only for kNegative and kPositive.
+    /// Appends a numeric with the magnitude 0.d1 d2... * 100^exponent, where `digits` holds d1, d2, ... (each 0..99).
+    /// `exponent` and `digits` are used only for kNegative and kPositive.
     void numeric(NumericKeyClass key_class, int exponent, std::span<const std::uint8_t> digits);
 
   private:
@@ -113,7 +114,7 @@ class KeyReader {
     struct Numeric {
         NumericKeyClass key_class;
         int exponent;
-        std::string digits;  ///< values 0..99
+        std::string digits;  ///< base-100 digits, one per byte
     };
     Result<Numeric> numeric();
 

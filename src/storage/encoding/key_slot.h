@@ -14,7 +14,7 @@ namespace aerolith {
 // Values that are equal in SQL have the same key encoding, and therefore the same slot.
 
 inline constexpr std::uint32_t kSlotCount = 1u << 16;
-/// Identifies this hash function in table descriptors.
+/// The ID that table descriptors store for the hash function of key_slot().
 inline constexpr std::uint8_t kSlotHash = 1;
 
 /// Returns the hash slot of a key. `columns` is the encoded key without the index ID and slot.

@@ -65,7 +65,7 @@ class KeyValueBatch {
         places_.push_back({used_, middle, end});
         used_ = end;
     }
-    /// Like add(), but copies only the key. `value` must be kept alive by loan().
+    /// Like add(), but copies only the key. REQUIRES: `value` is pinned by the handle passed to set_loan().
     void add_lent(std::string_view key, std::string_view value) {
         DEBUG_ASSERT(loan_ && values_.size() == places_.size());
         add(key, {});

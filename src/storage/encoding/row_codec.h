@@ -44,8 +44,8 @@ class RowLayout {
     /// Encodes a row into `out`, replacing its content. REQUIRES: `values` has one element per column.
     void encode(std::span<const RowValue> values, std::string& out) const;
 
-    /// Validates the version, size and offsets of `row`, and fails with kDataCorrupted if they are wrong. The accessors
-    /// below require a row that passes this check.
+    /// Validates the version, size and offsets of `row`, and fails with kDataCorrupted if they are wrong. The methods
+    /// that read columns require a row that passes this check.
     Status check(std::string_view row) const;
     bool is_null(std::string_view row, std::size_t column) const {
         return (row[2] & kHasNulls) &&

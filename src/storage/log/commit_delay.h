@@ -19,11 +19,12 @@ class CommitDelay {
         answered_ = commits;
         deadline_ = ended < paused_until_ ? ended : ended + std::min(longest_, ended - began);
     }
-    /// Returns the batch size to wait for, at most until deadline(), when `queued` commits are already queued.
+    /// Returns the number of commits that the log writer should collect before it syncs, given that `queued` commits
+    /// are already queued. The wait ends at deadline() at the latest.
     std::size_t wanted(std::size_t queued) const { return (queued + answered_ + 1) / 2; }
     std::int64_t deadline() const { return deadline_; }
-    /// Records that a wait ended at `ended`. On an overloaded machine a waiting thread can be descheduled far past the
-    /// deadline. Waiting is then suspended, so that such overruns cost at most 5% of the time.
+    /// Records that a wait for more commits ended at time `ended`. On an overloaded machine a waiting thread can be
+    /// descheduled far past the deadline. Waiting is then suspended, so that such overruns cost at most 5% of the time.
     void note_wait(std::int64_t ended) {
         constexpr std::int64_t kPausePerOverrun = 20;
         if (const std::int64_t overrun = ended - deadline_; overrun > 4 * longest_)

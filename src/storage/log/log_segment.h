@@ -46,8 +46,9 @@ class LogSegment {
     bool fits(std::uint64_t bytes) const { return end_ + bytes <= size_; }
     File& file() { return *file_; }
 
-    /// Encodes `records` as a batch of this segment into `out`. If the last record is large, its data is not copied but
-    /// returned, and must be passed to write() as `rest`. Otherwise returns an empty view.
+    /// Encodes `records` into `out` as the batch numbered `sequence`. `durable` is the number of the last batch known
+    /// to be synced. If the last record is large, its data is not copied but returned, and must be passed to write() as
+    /// `rest`. Otherwise returns an empty view.
     std::string_view encode_batch(std::span<const LogRecord> records, std::uint64_t sequence,
                                   std::uint64_t durable, std::string& out) const;
     /// Writes `batch` and then `rest` at end(), without syncing. May append zero padding to `batch`.
@@ -62,14 +63,15 @@ class LogSegment {
     /// `durable` has been raised to the highest value seen.
     Status read(std::uint64_t& sequence, std::uint64_t& durable,
                 const std::function<Status(const LogRecord&)>& each);
-    /// Returns the highest `durable` field of any valid batch after end(), or nullopt if there is no such batch.
+    /// Searches for valid batches after end(), and returns the highest sequence number that any of them records as
+    /// synced. Returns nullopt if there is no such batch.
     Result<std::optional<std::uint64_t>> durable_after_end();
     /// Returns the sequence number of the first batch, or 0 if there is none.
     Result<std::uint64_t> first_sequence();
     /// Frees the copy of the file that read(), durable_after_end() and first_sequence() keep in memory.
     void release_content() { content_.reset(); }
 
-    /// Returns the highest log index of each group in this segment.
+    /// Returns the highest log index of each Raft group in this segment.
     std::map<std::uint64_t, std::uint64_t>& last_indexes() { return last_indexes_; }
 
   private:

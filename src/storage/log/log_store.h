@@ -13,9 +13,9 @@
 
 namespace aerolith {
 
-/// kEntry, kBarrier and kConfiguration are entries of a Raft group's log. kVote stores a group's term and vote (index
-/// unused), so that the same sync covers them. kSnapshot restarts the group's log after its index; the state up to that
-/// index is in the store.
+/// The kind of a write-ahead log record. kEntry, kBarrier and kConfiguration are entries of a Raft group's log. kVote
+/// stores a group's term and vote (index unused), so that the same sync covers them. kSnapshot restarts the group's log
+/// after its index; the state up to that index is in the store.
 enum class LogRecordKind : std::uint32_t {
     kEntry = 1,
     kVote = 2,
@@ -38,8 +38,8 @@ struct LogRecord {
 
 struct LogStatistics {
     std::uint64_t segments = 0;
-    std::uint64_t bytes = 0;  ///< total size of the retained segments
-    std::uint64_t appended_bytes = 0;  ///< since the log was opened
+    std::uint64_t bytes = 0;  ///< total size of the retained log segments
+    std::uint64_t appended_bytes = 0;  ///< bytes appended since the log was opened
     std::uint64_t syncs = 0;
 };
 
@@ -58,7 +58,7 @@ class LogStore {
     virtual void begin_sync() = 0;
     /// Calls `each` for every record in append order. REQUIRES: called once, before the first append().
     virtual Status replay(const std::function<Status(const LogRecord&)>& each) = 0;
-    /// Declares that each group's entries at or below the given index are no longer needed. Recycles the oldest
+    /// Declares that each Raft group's entries at or below the given index are no longer needed. Recycles the oldest
     /// segments that contain only such entries, stopping at one that holds a group's latest vote.
     virtual Status drop_below(const std::map<std::uint64_t, std::uint64_t>& index_by_group) = 0;
     /// Preallocates the next segment so that append() does not have to. Call it periodically from a thread that may

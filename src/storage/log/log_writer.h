@@ -26,8 +26,8 @@ struct LogItem {
     std::uint64_t* place = nullptr;
 };
 
-/// Receives the results of log writes for one group. Its methods are called on the thread that writes the log, never
-/// concurrently.
+/// Receives the results of log writes for one Raft group. Its methods are called on the thread that writes the log,
+/// never concurrently.
 class LogGroup {
   public:
     virtual ~LogGroup() = default;
@@ -43,8 +43,8 @@ class LogGroup {
 /// one sync.
 class LogWriter {
   public:
-    /// `last_index` is the index of the group's last entry in the log. `poll` is the log thread's busy-polling period;
-    /// 0 also disables the commit delay, as the simulator requires.
+    /// `last_index` is the index of the Raft group's last entry in the log. `poll` is the log thread's busy-polling
+    /// period; 0 also disables the commit delay, as the simulator requires.
     LogWriter(LogStore& log, LogGroup& group, std::uint64_t group_id, std::uint64_t last_index,
               Runtime& runtime, std::chrono::microseconds poll);
     ~LogWriter();

@@ -12,7 +12,8 @@
 
 namespace aerolith {
 
-/// A write to the state family that happened between the commit `after` and the next commit.
+/// A write to the node's metadata (Family::kState) that happened between the commit at timestamp `after` and the next
+/// commit.
 struct StateChange {
     Timestamp after;
     std::string name, value;
@@ -35,11 +36,12 @@ class ChangeTracker {
         else
             missed_.store(commit.value, std::memory_order_relaxed);
     }
-    /// Records a StateChange.
+    /// Records that the metadata entry `name` (Family::kState) was set to `value` after the commit at timestamp
+    /// `after`.
     void note_state(std::string_view name, std::string_view value, Timestamp after);
 
-    /// Enables or disables tracking; it is initially disabled. The watch is unaware of commits stored before it was
-    /// constructed, so the caller must discard_up_to() those.
+    /// Enables or disables tracking; it is initially disabled. The tracker is unaware of commits stored before it was
+    /// constructed, so the caller must call discard_up_to() with the last of those.
     void turn(bool on);
     /// Returns whether all row and state changes after the commit `from` have been recorded.
     bool is_complete_since(Timestamp from) const;
@@ -54,7 +56,7 @@ class ChangeTracker {
     /// Returns the timestamp above which commits may still have to be archived, by this node or another. Returns the
     /// maximum timestamp while tracking is disabled.
     Timestamp archive_horizon() const;
-    /// Returns whether at least half of the capacity is used.
+    /// Returns whether the tracker has used at least half of its capacity.
     bool is_filling() const;
 
   private:

@@ -24,14 +24,16 @@ class DeletedRanges {
     explicit DeletedRanges(OrderedStore& engine, std::size_t max_ranges = 1u << 16)
         : engine_(engine), max_ranges_(max_ranges) {}
 
-    /// Returns the range that a scan enters at `position` if it has no rows at snapshot `at`, and otherwise nullopt. In
-    /// a forward scan, `position` is the next key to read; in a reverse scan, the remaining keys are before it.
+    /// Returns the recorded range that a scan enters at `position`, if that range has no rows at snapshot `at`;
+    /// otherwise returns nullopt. In a forward scan, `position` is the next key to read; in a reverse scan, the
+    /// remaining keys are before it.
     std::optional<KeySpan> find(std::string_view position, Direction direction, Timestamp at);
     /// Records the first subrange of `span` that is not yet recorded, if all its rows are deleted.
     /// REQUIRES: `span` is within one index.
     Status record(KeySpan span);
 
-    /// Writers must call this after they have written to the store and before the commit is visible.
+    /// Removes the keys of newly written rows from the recorded ranges. Writers must call it after they have written to
+    /// the store and before the commit is visible.
     void written(std::span<const RowChange> changes);
     /// Like written(), for a span in which any row may have changed. An empty `span.end` means no upper bound.
     void invalidate(const KeySpan& span);

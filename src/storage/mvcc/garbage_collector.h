@@ -14,12 +14,12 @@ class GarbageCollector {
     GarbageCollector(OrderedStore& engine, HorizonOf horizon_of)
         : engine_(engine), horizon_of_(std::move(horizon_of)) {}
 
-    /// Records that the memtable has garbage that expires when the horizon passes `expiry`. An idle
-    /// node would never flush it otherwise.
+    /// Records that the memtable has old row versions or tombstones that become removable when the GC horizon passes
+    /// `expiry`. An idle node would otherwise never flush them.
     void note_unflushed(Timestamp expiry);
 
-    /// Compacts up to `max_ranges` ranges that overlap one of `prefixes` (any ranges if `prefixes` is empty) and
-    /// returns their number. Blocks the calling thread. Returns early if `cancelled` is set.
+    /// Compacts up to `max_ranges` key ranges with much garbage that overlap one of `prefixes` (any ranges if
+    /// `prefixes` is empty), and returns their number. Blocks the calling thread. Returns early if `cancelled` is set.
     Result<std::size_t> collect(std::span<const std::string> prefixes, std::size_t max_ranges,
                                 std::atomic<bool>* cancelled);
 

@@ -11,7 +11,7 @@ namespace aerolith {
 struct GarbageRange {
     Family family = Family::kRows;
     KeySpan span;
-    std::uint64_t freed_bytes = 0;  ///< an estimate
+    std::uint64_t freed_bytes = 0;  ///< estimated disk space that the compaction frees
 };
 
 /// Returns the timestamp up to which the versions of an index may be removed.

@@ -53,8 +53,8 @@ class RowCache;
 class SegmentStore;
 struct StagedCommit;
 
-/// Collects the effects of log entries into one atomic write. Keys and rows passed to it must stay valid until
-/// commit().
+/// Collects the effects of log entries into one atomic write to the MvccStore. Keys and rows passed to it must stay
+/// valid until commit().
 class ApplyBatch {
   public:
     /// `several` must be true if the batch will contain more than one transaction, so that later transactions see the
@@ -62,7 +62,8 @@ class ApplyBatch {
     ApplyBatch(MvccStore& store, bool several);
     ~ApplyBatch();
 
-    /// Ingests the staged writes of a large transaction immediately. They become durable before the rest of the batch.
+    /// Adds the table files of a large transaction to the store immediately, with the timestamp `commit`. They become
+    /// durable before the rest of the batch.
     /// REQUIRES: the batch contains only this transaction, which is reapplied after a crash.
     Status ingest(const StagedCommit& staged, Timestamp commit);
     /// Adds a new version of `key` at timestamp `commit`, and moves the version that it supersedes to the history.
@@ -73,16 +74,18 @@ class ApplyBatch {
     /// Like put_state(), and also records the change in the ChangeTracker for the commit archive.
     void put_watched_state(std::string_view name, std::string_view value, Timestamp after);
     void erase_state(std::string_view name) { batch_->erase(Family::kState, name); }
-    /// Ensures that the disk space of erased state entries is reclaimed soon, even if the node then becomes idle.
+    /// Ensures that the disk space of erased metadata entries (Family::kState) is reclaimed soon, even if the node then
+    /// becomes idle.
     void reclaim_erased_states() { garbage_expiry_ = {}; }
     void erase_states(std::string_view prefix) {
         batch_->erase_range(Family::kState, prefix, prefix_end(prefix));
     }
-    /// Reads a state entry from the store, ignoring the writes in this batch. Returns false if it does not exist.
+    /// Reads a metadata entry (Family::kState) from the store, ignoring the writes in this batch. Returns false if it
+    /// does not exist.
     Result<bool> get_state(std::string_view name, std::string& value) const;
     /// Removes every version of every row whose key begins with `prefix`. The prefix must never be used again.
     void drop_prefix(std::string_view prefix);
-    /// Removes this node's copy of all row versions in `span`. For rows that remain on other nodes.
+    /// Removes this node's copy of all row versions in `span`. Used for rows that remain stored on other nodes.
     void drop_span(const KeySpan& span);
     /// Writes the batch atomically, waits for the log with MvccStore::await_log(), and resets the batch for reuse.
     Status commit();
@@ -106,7 +109,7 @@ class ApplyBatch {
     // order, which halves the insertion time in RocksDB's memtables.
     boost::unordered_flat_map<std::string_view, Version> pending_;
     std::vector<std::pair<std::string_view, Version>> superseded_;
-    // This and `dropped_` are reported to the row cache and the segment store.
+    // `changes_` and `dropped_` are reported to the row cache and the columnar segment store.
     std::vector<RowChange> changes_;
     std::vector<KeySpan> dropped_;
     std::vector<KeySpan> dropped_for_good_;
@@ -148,9 +151,10 @@ class MvccStore {
     /// then.
     Result<bool> scan_written(const KeySpan& span, Timestamp since, Timestamp at,
                               const ChangeVisitor& each);
-    /// See NewestWrites::may_have_changed().
+    /// Returns false only if no commit after `snapshot` has written to the index that contains `key`. Performs no I/O.
     bool may_have_changed(std::string_view key, Timestamp snapshot) const;
-    /// Must be called when the node starts to store rows whose writes it has skipped so far.
+    /// Invalidates the tracking of each index's newest write. Must be called when this node becomes a replica of rows
+    /// whose writes it has skipped so far.
     void note_new_placement();
     /// Returns whether the row of `key` has existed continuously since `at` without a change to any unique key.
     /// REQUIRES: a version of the row is visible at `at`.
@@ -158,9 +162,9 @@ class MvccStore {
     /// Splits `span` into about `parts` consecutive spans of roughly equal size in bytes.
     Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts);
 
-    /// Declares that versions above `shown` will be applied while their log records are still being synced. latest()
-    /// syncs the log before it returns such a version, and no snapshot may include them before await_log(). Called by
-    /// the thread that applies the log.
+    /// Declares that row versions newer than `shown`, the newest visible commit, will be applied while their log
+    /// records are still being synced. latest() syncs the log before it returns such a version, and no snapshot may
+    /// include them before await_log(). Called by the thread that applies the log.
     void run_ahead_of_log(Timestamp shown) { ahead_above_.store(shown.value); }
     /// Waits until the log is durable if run_ahead_of_log() is in effect, and ends that mode.
     void await_log();
@@ -168,7 +172,7 @@ class MvccStore {
     Result<bool> get_state(std::string_view name, std::string& value) {
         return engine_->get(Family::kState, name, value);
     }
-    /// Reads a state entry as of the last flush, which is the value that would survive a crash.
+    /// Reads a metadata entry (Family::kState) as of the last flush, which is the value that would survive a crash.
     Result<bool> get_durable_state(std::string_view name, std::string& value) {
         return engine_->get_durable(Family::kState, name, value);
     }
@@ -176,20 +180,21 @@ class MvccStore {
         return engine_->iterate(Family::kState, prefix, prefix_end(prefix));
     }
 
-    /// Returns how many times a replacement of the store's entire content has begun. A read during which this number
-    /// changes may be missing rows.
+    /// Returns how many times a replacement of the store's entire content, as by a Raft snapshot, has begun. A read
+    /// during which this number changes may be missing rows.
     std::uint64_t replacements() const { return replacements_.load(std::memory_order_acquire); }
-    /// Returns a counter that increases whenever rows are added or removed other than by a commit: by installing a
+    /// Returns a counter that increases whenever rows are added or removed other than by a commit: by installing a Raft
     /// snapshot, or by moving rows between nodes.
     std::uint64_t rewrites() const { return rewrites_.load() + replacements(); }
-    /// Increments replacements(). Must be called before the first row is removed.
+    /// Announces that the store's entire content is about to be replaced, by incrementing replacements(). Must be
+    /// called before the first row is removed.
     void begin_replacement() { replacements_.fetch_add(1, std::memory_order_acq_rel); }
 
     /// Raises the GC horizon: versions that no read at or above it needs may be removed. A lower value is ignored.
     void set_horizon(Timestamp horizon);
     Timestamp horizon() const { return {horizon_.load(std::memory_order_acquire)}; }
-    /// Sets separate horizons for indexes that retain more history than the rest. Must be called before set_horizon()
-    /// passes any of them.
+    /// Sets separate GC horizons, by index ID, for indexes that retain more history than the rest. Must be called
+    /// before set_horizon() passes any of them.
     void set_index_horizons(std::map<std::uint32_t, Timestamp> horizons);
     Timestamp horizon_of(std::uint32_t index) const;
     Timestamp horizon_of(std::string_view key) const;
@@ -214,7 +219,7 @@ class MvccStore {
     void invalidate_rows(const KeySpan& span);
     bool is_garbage(Family family, std::string_view key, std::string_view value);
     /// Returns the timestamp of the newest garbage-collected tombstone in the key's index, or in another index that
-    /// shares its slot.
+    /// maps to the same element of `collected_`.
     std::atomic<std::uint64_t>& collected_of(std::string_view key);
 
     std::atomic<std::uint64_t> horizon_{0};
@@ -226,7 +231,7 @@ class MvccStore {
     static constexpr std::uint64_t kNotAhead = UINT64_MAX;
     std::atomic<std::uint64_t> ahead_above_{kNotAhead};
     const std::function<void()> sync_log_;
-    // Declared after the horizons, because its compaction threads read them.
+    // Declared after the GC horizons, because the engine's compaction threads read them.
     std::unique_ptr<OrderedStore> engine_;
     std::unique_ptr<RowCache> rows_;
     std::unique_ptr<SegmentStore> segments_;

@@ -9,7 +9,7 @@
 namespace aerolith {
 
 /// Tracks an upper bound on the newest commit timestamp of each index. It lets a writer skip looking up each row that
-/// it locks if only other tables have changed since its snapshot. Indexes may share a slot. Thread-safe.
+/// it locks if only other tables have changed since its snapshot. Several indexes may share one bound. Thread-safe.
 class NewestWrites {
   public:
     /// Returns false only if no commit after `snapshot` has written to the key's index.
@@ -18,7 +18,8 @@ class NewestWrites {
                newest_[slot_of(key)].load() > snapshot.value;
     }
 
-    /// The thread that applies the log must call this before the write reaches the store.
+    /// Records that `commit` writes `key`. The thread that applies the log must call this before the write reaches the
+    /// store.
     void note(std::string_view key, Timestamp commit) {
         if (known_since_.load(std::memory_order_relaxed) == kUnknown)
             known_since_.store(commit.value);

@@ -17,8 +17,8 @@ struct StagedCommit {
 /// transaction must hold its locks from before the first add() until the commit. Not thread-safe.
 class StagedCommitWriter {
   public:
-    /// `commit` is the commit timestamp if the commit is already in the log. In that case the store may already contain
-    /// the transaction's rows from before a crash.
+    /// `commit` is the commit timestamp if the commit is already in the log, and otherwise nullopt. In the first case
+    /// the store may already contain the transaction's rows from before a crash.
     explicit StagedCommitWriter(MvccStore& store, std::optional<Timestamp> commit = std::nullopt);
 
     /// Adds one write. Fails with XX000 if the keys are not in strictly ascending order.

@@ -28,9 +28,10 @@ class TombstoneSkipper {
     }
 
   private:
-    /// A seek costs about as much as this many steps.
+    /// The shortest run of tombstones that is worth recording: a seek costs about as much as this many iterator steps.
     static constexpr std::size_t kMinRun = 16;
-    /// Recording reads the run again, so it should still be in the processor's cache.
+    /// A run of tombstones is recorded when it reaches this length. Recording reads the run again, so it should still
+    /// be in the processor's cache.
     static constexpr std::size_t kMaxRun = 4096;
 
     bool is_forward() const { return direction_ == Direction::kForward; }
@@ -42,9 +43,9 @@ class TombstoneSkipper {
     const KeySpan& span_;
     const Direction direction_;
     const Timestamp at_;
-    // The current run is [edge_, reached_) in a forward scan and [reached_, edge_) in a reverse scan.
+    // The current run of tombstones is [edge_, reached_) in a forward scan and [reached_, edge_) in a reverse scan.
     std::string edge_, reached_;
-    std::size_t tombstones_ = 0, total_ = 0;  // in the current run; in the whole scan
+    std::size_t tombstones_ = 0, total_ = 0;  // tombstones in the current run; in the whole scan
     bool starts_at_edge_ = false;  // no row between edge_ and the iterator
     bool follows_range_ = false;              // edge_ is the end of a known range
 };

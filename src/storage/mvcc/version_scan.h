@@ -28,9 +28,9 @@ struct VersionLife {
 
 using VersionVisitor = std::function<Status(const VersionLife&)>;
 
-/// Calls `each` for every version in `spans` that begins or ends in (from, to]; some may be reported twice. Calls
-/// `goes_on` as the scan proceeds and stops if it returns false. The scan can then be resumed from `next`, on any store
-/// that has these commits.
+/// Calls `each` for every row version in `spans` that was created or superseded in (from, to]; some may be reported
+/// twice. As the scan proceeds, calls `goes_on` with the position `next` and stops if it returns false. The scan can
+/// then be resumed from `next`, on any store that has these commits.
 /// REQUIRES: `spans` are sorted, and each bound is either between two row keys or a `next` position; the commit `to` is
 /// visible; the GC horizon is not above `from`.
 Status scan_changes(MvccStore& store, const std::vector<KeySpan>& spans, Timestamp from,

@@ -50,7 +50,8 @@ class RocksBatch final : public StoreBatch {
     MemtableSample& sample_;
 };
 
-/// A StoreIterator backed by a RocksDB iterator. It resolves the placeholder timestamps of staged loads.
+/// A StoreIterator backed by a RocksDB iterator. It replaces the placeholder timestamps in bulk-loaded values with the
+/// commit timestamps (see StagedStamps).
 class RocksIterator final : public StoreIterator {
   public:
     /// `stamps` is nullptr for a family whose values have no timestamp. `reads_file`, if set, selects the table files
@@ -73,7 +74,8 @@ class RocksIterator final : public StoreIterator {
         if (!upper.empty()) options_.iterate_upper_bound = &upper_slice_;
         iterator_.reset(db.NewIterator(options_, family));
     }
-    /// A RocksDB iterator releases its pinned blocks only when it is destroyed, so each loan gets a new iterator.
+    /// Pins the values; see StoreIterator::lend(). A RocksDB iterator releases its pinned blocks only when it is
+    /// destroyed, so each call after the first switches to a new iterator.
     std::shared_ptr<const void> lend() override {
         DEBUG_ASSERT(valid());
         if (!options_.pin_data) return nullptr;

@@ -19,7 +19,7 @@ class RocksLoad final : public StoreLoad {
   public:
     enum class Ending : std::uint8_t {
         kIngest,  ///< finish() adds the files to the database
-        kKeep,  ///< finish() syncs them and leaves them for ingest_table_files()
+        kKeep,  ///< finish() syncs the files and leaves them for ingest_table_files()
     };
     /// `directory` is created, and must be on the database's file system.
     RocksLoad(rocksdb::DB& db, const FamilyHandles& families, std::string directory, Ending ending);
@@ -34,7 +34,7 @@ class RocksLoad final : public StoreLoad {
     class TableFile;
     using Task = std::shared_future<rocksdb::Status>;
 
-    /// The file that is being written for one family.
+    /// The table (SST) file that is being written for one column family.
     struct Output {
         std::shared_ptr<TableFile> file;
         Task last_task;
@@ -44,7 +44,8 @@ class RocksLoad final : public StoreLoad {
     };
 
     static bool ends_file(const Output& output, std::uint32_t next_index);
-    /// Passes the chunk to a background thread.
+    /// Passes the buffered entries of `family` to a background thread for writing. If `ends_file`, they complete the
+    /// current table file.
     Status write_chunk(Family family, bool ends_file);
     Status await_tasks(std::size_t remaining);
 

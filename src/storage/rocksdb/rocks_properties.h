@@ -12,15 +12,17 @@
 //   aerolith.erased         the bounds of its range tombstones
 namespace aerolith {
 
-/// `stamps` must outlive the database.
+/// Returns a factory for the collectors that add AerolithDB's properties to each table file of `family`. `stamps` must
+/// outlive the database.
 std::shared_ptr<rocksdb::TablePropertiesCollectorFactory> collect_file_properties(
     Family family, const StagedStamps& stamps);
 
-/// Returns false only if no value in the file has a stamp above `stamp`.
+/// Returns false only if no value in the table file has a timestamp above `stamp`.
 bool may_have_newer(const rocksdb::TableProperties& file, std::uint64_t stamp,
                     const StagedStamps& stamps);
 
-/// Returns the summary of a file. A file without the properties has no indexes and no erased ranges.
+/// Returns the summary of a table file. If the file lacks AerolithDB's properties, the summary lists no indexes and no
+/// erased ranges.
 FileSummary summarize_file(const rocksdb::TableProperties& file, const StagedStamps& stamps);
 
 }  // namespace aerolith

@@ -9,14 +9,16 @@ namespace aerolith {
 //   staged/<id>/                         the table files of a load that has not been ingested
 //   default family: id (u64 BE) -> stamp (u64 LE) of every staged load that has been ingested
 
-/// The staged loads of a RocksDB database; see OrderedStore::new_staging(). Thread-safe.
+/// Manages the staged loads of a RocksDB database: bulk loads whose files are written first and ingested later with a
+/// commit timestamp (see StoreStaging). Thread-safe.
 class RocksStaging {
   public:
     /// All arguments must outlive this object.
     RocksStaging(rocksdb::DB& db, const FamilyHandles& families, StagedStamps& stamps)
         : db_(db), families_(families), stamps_(stamps) {}
 
-    /// Loads the timestamps of ingested loads. Must be called before any other use of the database.
+    /// Reads the commit timestamps of the bulk loads ingested so far. Must be called before any other use of the
+    /// database.
     Status open();
     StoreStaging begin();
     Status ingest(StagingId id, std::uint64_t stamp);

@@ -16,7 +16,7 @@ namespace aerolith {
 /// Thread-safe; resolve() takes no lock.
 class StagedStamps {
   public:
-    /// No timestamp before the year 4000 has these upper 16 bits.
+    /// The upper 16 bits that mark a placeholder. No real timestamp before the year 4000 has them.
     static constexpr std::uint64_t kTag = std::uint64_t{0xFFFE} << 48;
 
     static std::uint64_t placeholder(std::uint64_t load) { return kTag | load; }
@@ -26,7 +26,8 @@ class StagedStamps {
                is_placeholder(load_little<std::uint64_t>(value.data()));
     }
 
-    /// Returns the load's timestamp if `stamp` is the placeholder of an ingested load, and otherwise `stamp` itself.
+    /// Returns the commit timestamp of the bulk load if `stamp` is the placeholder of an ingested load, and otherwise
+    /// `stamp` itself.
     std::uint64_t resolve(std::uint64_t stamp) const {
         if (!is_placeholder(stamp)) [[likely]]
             return stamp;
@@ -35,7 +36,7 @@ class StagedStamps {
         const std::uint64_t known = table && load < table->size() ? (*table)[load].load() : 0;
         return known != 0 ? known : stamp;
     }
-    /// Replaces the placeholder at the start of `value`, if there is one.
+    /// Replaces the placeholder at the start of `value`, if there is one, with the commit timestamp of its bulk load.
     void resolve(std::string& value) const {
         if (has_placeholder(value))
             store_little(value.data(), resolve(load_little<std::uint64_t>(value.data())));
@@ -55,7 +56,7 @@ class StagedStamps {
   private:
     using Table = std::vector<std::atomic<std::uint64_t>>;
     std::mutex mutex_;
-    // Old tables are kept because readers may still use them.
+    // The last is the current table. Older ones are kept because readers may still use them.
     std::vector<std::unique_ptr<Table>> tables_;
     std::atomic<const Table*> current_{nullptr};
 };

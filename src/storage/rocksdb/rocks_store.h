@@ -11,7 +11,8 @@ struct RocksStoreOptions {
     std::size_t memtable_bytes = 32u << 20;
     /// Total memtable budget of all families. It bounds memory usage and the length of log replay.
     std::size_t write_buffer_bytes = 128u << 20;
-    /// 0 selects a quarter of the machine's memory. The cache allocates memory only as it fills.
+    /// The size of the block cache; 0 selects a quarter of the machine's memory. The cache allocates memory only as it
+    /// fills.
     std::size_t block_cache_bytes = 0;
 };
 

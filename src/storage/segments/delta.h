@@ -11,10 +11,10 @@ namespace aerolith {
 class Delta {
   public:
     struct Changes {
-        /// Sorted by key, then by commit. The bytes are owned by the Delta.
+        /// The row changes, sorted by key and then by commit timestamp. Their bytes are owned by the Delta.
         std::vector<PlacedChange> all;
-        ColumnMask differ;  ///< columns that differ in any change
-        bool are_updates = true;  ///< whether all changes update segment rows
+        ColumnMask differ;  ///< columns in which any change differs from the segment's row
+        bool are_updates = true;  ///< true if no change inserts or deletes a row
     };
     using ChangesPtr = std::shared_ptr<const Changes>;
 

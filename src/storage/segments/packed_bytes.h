@@ -6,8 +6,8 @@
 
 namespace aerolith {
 
-/// A read-only view of contiguously packed byte strings, accessed without copying. The format is private to one server
-/// binary.
+/// A read-only view of contiguously packed byte strings, accessed without copying. The format may differ between server
+/// binaries.
 class PackedBytes {
   public:
     /// Appends the encoding of `values` to `out`.

@@ -19,8 +19,8 @@ struct BlockRows {
 };
 
 /// A read-only view of compressed integers. They are bit-packed as offsets from the minimum (frame of reference),
-/// rounded up to whole bytes if that costs little, or run-length encoded if the runs are long. The format is private to
-/// one server binary.
+/// rounded up to whole bytes if that costs little, or run-length encoded if the runs are long. The format may differ
+/// between server binaries.
 class PackedIntegers {
   public:
     /// Appends the encoding of `values` to `out`.
@@ -37,8 +37,9 @@ class PackedIntegers {
 
     struct Head {
         std::int64_t least = 0, greatest = 0;
-        std::uint32_t bits = 0;  // per offset
-        // If nonzero, the data is the end of each run (u32), followed by the value of each run (i64).
+        std::uint32_t bits = 0;  // bits per packed offset from `least`
+        // The number of runs, or 0 if the integers are bit-packed. Run-length encoded data is the end of each run
+        // (u32), followed by the value of each run (i64).
         std::uint32_t runs = 0;
         std::uint64_t bytes = 0;
     };

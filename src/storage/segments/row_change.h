@@ -11,7 +11,7 @@ struct RowChange {
     std::string_view key, row;
     Timestamp commit;
     bool deleted = false;
-    bool keeps_keys = false;  // see VersionHead
+    bool keeps_keys = false;  // the row has the same unique keys as its previous version
 };
 
 }  // namespace aerolith

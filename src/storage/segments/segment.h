@@ -15,7 +15,7 @@ struct SegmentSizes {
     std::size_t block_rows = kVectorSize, block_bytes = 1u << 20;
 };
 
-/// A row change together with its position in a segment.
+/// A row change together with its position in a columnar segment.
 struct PlacedChange : RowChange {
     SegmentKeys::Place place;
     ColumnMask differs;  ///< columns that may differ from the segment's row
@@ -28,7 +28,8 @@ class SegmentCheckpoint;
 struct Segment;
 using SegmentPtr = std::shared_ptr<const Segment>;
 
-/// A columnar copy of the newest rows in a key span at one point in time. Copies share their keys and columns.
+/// A columnar segment: a column-oriented copy of the newest rows in a key span at one point in time. Copying a Segment
+/// shares its keys and columns.
 struct Segment {
     /// Builds a segment from the first rows of `span`, up to `sizes`. Reuses columns from `checkpoint` if it has them.
     /// Fails with XX001 if a row does not match `shape`, and with 54000 if a row is larger than a segment.
@@ -51,8 +52,9 @@ struct Segment {
     /// The newest commit reflected in the segment. Older snapshots may see different rows and cannot use it.
     Timestamp newest;
     std::shared_ptr<const SegmentKeys> keys;
-    std::vector<SegmentColumnPtr> columns;  ///< nullptr if not in memory
-    /// A hash of the input from which build() made the columns. It is the key in a SegmentCheckpoint.
+    /// An element is nullptr if that column is not in memory
+    std::vector<SegmentColumnPtr> columns;
+    /// A hash of the rows from which build() made the columns. A SegmentCheckpoint stores the columns under it.
     std::uint64_t digest = 0;
 };
 

@@ -4,8 +4,8 @@
 
 namespace aerolith {
 
-/// Up to kVectorSize rows of a segment merged with its delta, in key order. A column is decoded only when it is
-/// requested, and only for the rows that are still selected (late materialization).
+/// Up to kVectorSize rows of a columnar segment, merged with the later row changes in its Delta, in key order. A column
+/// is decoded only when it is requested, and only for the rows that are still selected (late materialization).
 class SegmentBatch {
   public:
     std::size_t size() const { return count_; }
@@ -21,8 +21,8 @@ class SegmentBatch {
 
   private:
     friend class SegmentCursor;
-    /// A row from the delta. It overrides the block's older version of the row or, for an insert, an arbitrary
-    /// placeholder row.
+    /// A changed row from the Delta, at position `at` of the batch. It overrides the segment's older version of the row
+    /// or, for an insert, an arbitrary placeholder row.
     struct Patch {
         std::uint32_t at;
         const PlacedChange* change;
@@ -44,7 +44,7 @@ class SegmentBatch {
     std::vector<Patch> patches_;
 };
 
-/// Reads the rows visible to a snapshot in a span that is contained in one segment.
+/// Reads the rows visible to a snapshot in a key span that is contained in one columnar segment.
 class SegmentCursor {
   public:
     /// REQUIRES: `at` is not older than the segment, all commits up to `at` have been applied, and the `wanted` columns
@@ -71,7 +71,7 @@ class SegmentCursor {
     std::shared_ptr<Delta> delta_;
     Delta::ChangesPtr all_changes_;
     std::span<const PlacedChange> changes_;  // remaining changes in the span
-    bool has_changes_;  // counts unwanted columns too
+    bool has_changes_;  // also set by changes to columns outside wanted_
     Timestamp at_;
     ColumnMask wanted_;
     std::uint32_t row_, end_;

@@ -8,15 +8,15 @@
 
 namespace aerolith {
 
-/// A file in which a segment build saves its finished columns, so that it can resume after a restart. Columns are
-/// looked up by a digest of their rows, so those whose rows have changed in any way are not found. Writes are not
-/// synced; torn or corrupt columns are rebuilt. Not thread-safe.
+/// A file in which the build of columnar segments saves its finished columns, so that it can resume after a restart.
+/// Columns are looked up by a digest of their rows, so those whose rows have changed in any way are not found. Writes
+/// are not synced; torn or corrupt columns are rebuilt. Not thread-safe.
 class SegmentCheckpoint {
   public:
     /// Opens the file, creating it if necessary, and truncates any torn tail.
     static Result<SegmentCheckpoint> open(Disk& disk, const std::string& path);
 
-    /// Returns the build's serialized plan: the last one that set_plan() stored before the file was opened.
+    /// Returns the serialized SegmentJob::Plan: the last one that set_plan() stored before the file was opened.
     const std::string& plan() const { return plan_; }
     Status set_plan(std::string_view plan);
     /// Shortens `span` to the next boundary of a saved segment, so that one added or removed row does not shift all

@@ -11,12 +11,12 @@ namespace aerolith {
 /// Decodes a little-endian signed integer of 1, 2, 4 or 8 bytes.
 std::int64_t signed_integer(std::string_view bytes);
 
-/// Whether a segment compresses strings. Compressed strings take about half the memory, but every scan must decode
-/// them.
+/// Whether a columnar segment compresses strings. Compressed strings take about half the memory, but every scan must
+/// decode them.
 enum class StringCompression : std::uint8_t { kPlain, kCompressed };
 
-/// One column of a segment, encoded block by block in a single byte string. The format is private to one server binary.
-/// Immutable.
+/// One column of a columnar segment, encoded block by block in a single byte string. The format may differ between
+/// server binaries. Immutable.
 class SegmentColumn {
   public:
     enum class Form : char {
@@ -37,7 +37,7 @@ class SegmentColumn {
     const std::string& bytes() const { return bytes_; }
     std::size_t memory() const;
     Form form() const { return form_; }
-    /// REQUIRES: form() is kCodes.
+    /// Returns the dictionary of a dictionary-encoded column. REQUIRES: form() is kCodes.
     const Dictionary& dictionary() const {
         DEBUG_ASSERT(form_ == Form::kCodes);
         return *dictionary_;

@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// A file with the LZ4-compressed columns of a segment that does not fit in memory. Offsets and checksums are kept only
-/// in memory, so no other process can read the file. The destructor deletes it. Thread-safe.
+/// A file with the LZ4-compressed columns of a columnar segment that does not fit in memory. Offsets and checksums are
+/// kept only in memory, so no other process can read the file. The destructor deletes it. Thread-safe.
 class SegmentFile {
   public:
     static Result<std::shared_ptr<const SegmentFile>> write(const Segment& segment, Disk& disk,

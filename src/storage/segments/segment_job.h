@@ -27,8 +27,9 @@ class SegmentJob {
     JobState state() const { return job_.record().state; }
     /// Returns the job's checkpoint, or nullptr if disk use is disabled or the file could not be created.
     SegmentCheckpoint* checkpoint() { return checkpoint_ ? &*checkpoint_ : nullptr; }
-    /// Records progress after the segment `built`. `wanted` is the span that scans have missed so far, and extends the
-    /// plan. The total row count is estimated from the bytes done and the bytes remaining.
+    /// Records that the segment `built` is complete. `wanted` is the span that scans have so far found without
+    /// segments; the job's plan is extended to cover it. The total row count is estimated from the bytes done and the
+    /// bytes remaining.
     void advance(const Segment& built, const KeySpan& wanted, OrderedStore& rows);
     /// Ends the job and deletes its files.
     void finish();

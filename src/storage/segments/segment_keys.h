@@ -4,14 +4,14 @@
 
 namespace aerolith {
 
-/// The keys of a segment's rows and the boundaries of its blocks. Rows are numbered in key order. Immutable.
+/// The keys of a columnar segment's rows and the boundaries of its blocks. Rows are numbered in key order. Immutable.
 class SegmentKeys {
   public:
     struct Block {
         std::uint32_t first = 0, rows = 0;
         std::string first_key;
         std::size_t prefix_size = 0;  // length of the keys' common prefix
-        PackedBytes keys;             // the keys without that prefix
+        PackedBytes keys;  // the keys without their common prefix
         /// If all key suffixes have the same length of at most 8 bytes: that length, and the first and last suffix as
         /// big-endian numbers. Otherwise all are 0.
         std::size_t key_width = 0;
@@ -35,8 +35,8 @@ class SegmentKeys {
     std::size_t memory() const { return bytes_.capacity() + blocks_.capacity() * sizeof(Block); }
 
     struct Place {
-        std::uint32_t row;  // first row whose key is not less
-        bool is_taken;      // whether that row has exactly this key
+        std::uint32_t row;  // first row whose key is not less than the search key
+        bool is_taken;  // whether that row has exactly the search key
     };
     Place find(std::string_view key) const;
 

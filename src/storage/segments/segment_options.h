@@ -16,18 +16,19 @@ enum class SegmentUse : std::uint8_t {
 
 /// Configuration of a SegmentStore.
 struct SegmentOptions {
-    /// Memory budget for all segments; 0 disables segments.
+    /// Memory budget for all columnar segments; 0 disables them.
     std::size_t memory_bytes = 0;
     SegmentSizes sizes;
-    /// The mode used for requests with kAuto. Tests set it to kOn.
+    /// The mode that applies when a SegmentRequest specifies kAuto. Tests set it to kOn.
     SegmentUse automatic = SegmentUse::kAuto;
 
-    /// Disk budget for checkpoints and for segments that do not fit in memory; 0 disables both.
+    /// Disk budget for build checkpoints (SegmentCheckpoint) and for columnar segments that do not fit in memory; 0
+    /// disables both.
     std::size_t disk_bytes = 0;
     Disk* disk = nullptr;
-    std::string directory;  ///< must already exist
-    /// Identifies the server binary. Checkpoints of another binary are discarded, because its column encoding may
-    /// differ.
+    std::string directory;  ///< for segment and checkpoint files; must already exist
+    /// Identifies the server binary. Build checkpoints written by another binary are discarded, because its column
+    /// encoding may differ.
     std::string program;
     /// For tests: every n-th segment is written to a file even if it fits in memory, and the one after it has its
     /// strings compressed. 0 disables this.

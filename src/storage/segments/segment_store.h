@@ -11,7 +11,8 @@
 
 namespace aerolith {
 
-/// The leading part of a scanned span: either the part within one segment, or the gap up to the next segment.
+/// The leading subrange of a scanned span: either the subrange within one columnar segment, or the gap up to the next
+/// segment.
 struct SegmentPiece {
     KeySpan span;
     std::optional<SegmentCursor> cursor;  // nullopt: read `span` from the row store
@@ -31,22 +32,25 @@ class SegmentStore {
     Status resume_builds();
 
     // --- For writers: call after writing to the row store and before any snapshot can see the change
-    /// Adds `changes` to the deltas of the affected segments and builds.
+    /// Adds `changes` to the Delta of each affected segment, including segments that are being built.
     void note(std::span<const RowChange> changes);
-    /// Returns whether a segment or build overlaps `span`. If not, writes already stored there need not be reported.
+    /// Returns whether a segment, finished or being built, overlaps `span`. If not, writes already stored there need
+    /// not be reported to note().
     bool watches(const KeySpan& span);
     /// Drops the segments that overlap `span`, after its rows have changed in a way not reported to note().
     void invalidate_rows(const KeySpan& span);
 
     // --- For scans
-    /// Returns the first piece of `span`, with a cursor if a segment can serve it at snapshot `at`.
+    /// Returns the leading subrange of `span` (see SegmentPiece), with a cursor if a segment can serve it at snapshot
+    /// `at`.
     /// REQUIRES: all commits up to `at` have been applied.
     SegmentPiece first_piece(const SegmentRequest& request, const KeySpan& span, Timestamp at);
-    /// Reports that a scan read `rows` rows from a piece without a cursor. Enough misses trigger a background build.
+    /// Reports that a scan read `rows` rows of `span` from the row store because no segment could serve them. Enough
+    /// such misses trigger a background build.
     void missed(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
 
-    /// Builds one segment that scans have missed, or rebuilds one whose delta has grown large. Returns false if there
-    /// was no work. Must not be called concurrently.
+    /// Builds one segment for rows that scans had to read from the row store, or rebuilds one whose Delta has grown
+    /// large. Returns false if there was no work. Must not be called concurrently.
     bool build_next();
 
     /// Statistics of one segment.
@@ -65,7 +69,7 @@ class SegmentStore {
     void evict_lru(std::size_t bytes);
 
   private:
-    /// Number of rows that scans of a table must miss before a build starts.
+    /// Number of rows that scans of a table must read from the row store before a build of columnar segments starts.
     static constexpr std::size_t kRowsWorthBuilding = 16384;
 
     struct Entry {
@@ -80,7 +84,8 @@ class SegmentStore {
         KeySpan span;
         std::shared_ptr<Delta> delta;  // null if the build has been invalidated
     };
-    /// A pending build request: the span and the number of rows that scans of a table have missed.
+    /// A pending request to build segments: the span and the number of rows that scans of a table had to read from the
+    /// row store.
     struct BuildRequest {
         SegmentRequest request;
         KeySpan span;
@@ -94,26 +99,28 @@ class SegmentStore {
     Entries::iterator drop(Entries::iterator entry);
     void drop_overlapping(const KeySpan& span);
     bool needs_rebuild(const Entry& entry) const;
-    /// Adds missed rows to the table's build request. Returns whether they now justify a build.
+    /// Adds `rows` rows that no segment could serve to the table's build request. Returns whether the total now
+    /// justifies a build.
     bool add_build_request(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
     /// Loads the requested columns from the entry's file. Returns nullptr if the scan should use the row store instead.
-    /// Called without the lock.
+    /// Called without holding mutex_.
     SegmentPtr load(const Entry& entry, const SegmentRequest& request, const KeySpan& span);
     /// Evicts idle segments as needed and returns where a new segment fits, or kNone if it fits nowhere.
     Residence make_room(const Entry* replaced);
     /// Builds and installs one segment, releasing `lock` meanwhile. Returns nullptr if none was installed.
     SegmentPtr build(std::unique_lock<std::mutex>& lock, const KeySpan& span, RowShapePtr shape,
                      SegmentCheckpoint* checkpoint = nullptr);
-    /// Builds an entry, except for its delta. Updates the segment of `old` instead of rebuilding it if possible. Called
-    /// without the lock.
+    /// Builds the segment for `span` and returns it as an Entry without a delta. Updates the segment of `old` instead
+    /// of rebuilding it if possible. Called without holding mutex_.
     Result<Entry> make_entry(const Entry& old, const KeySpan& span, RowShapePtr shape,
                              Residence home, SegmentCheckpoint* checkpoint);
-    /// Returns the span for the next build of `wish`. Sets `replaces` to whether a segment already exists there.
+    /// Returns the span of the next segment to build for the request `wish`. Sets `replaces` to whether an outdated
+    /// segment already exists there.
     KeySpan next_span(const BuildRequest& wish, bool& replaces);
     /// Removes and returns a job that is cancelled or has no work left, or nullptr if there is none.
     std::unique_ptr<SegmentJob> take_ended_job();
-    /// Returns whether checkpoints may grow; they must leave half of the disk budget to segments. Called without the
-    /// lock.
+    /// Returns whether build checkpoints may grow; they must leave half of the disk budget to segments. Called without
+    /// holding mutex_.
     bool has_checkpoint_room() const;
 
     OrderedStore& rows_;
@@ -128,7 +135,7 @@ class SegmentStore {
     std::atomic<std::size_t> files_{0};
     std::list<Build> builds_;
     std::map<std::string, BuildRequest> build_requests_;       // keyed by the table's start key
-    std::map<std::string, std::unique_ptr<SegmentJob>> jobs_;  // keyed like build_requests_
+    std::map<std::string, std::unique_ptr<SegmentJob>> jobs_;  // keyed by the table's start key
 };
 
 }  // namespace aerolith

@@ -17,8 +17,8 @@ class SymbolTable {
 
     /// Returns a table trained on a sample of `texts`.
     static SymbolTable train(std::span<const std::string_view> texts);
-    /// Decodes the output of write() and removes it from the front of `bytes`. The format is private to one server
-    /// binary.
+    /// Decodes the output of write() and removes it from the front of `bytes`. The format may differ between server
+    /// binaries.
     explicit SymbolTable(std::string_view& bytes);
     void write(std::string& out) const;
 

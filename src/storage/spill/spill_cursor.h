@@ -4,23 +4,24 @@
 
 namespace aerolith {
 
-/// The sorted runs of one index, oldest first. Immutable except for `wasted`.
+/// The sorted runs that a SpillSet has for one index, oldest first. Immutable except for `wasted`.
 struct SpillPartition {
     std::vector<SpillRun> runs;
-    /// The runs from this one on are of similar sizes and are merged together.
+    /// The position in `runs` from which the runs are of similar sizes and are merged together.
     std::size_t first_to_merge = 0;
-    /// The cost of that merge, and the extra work that readers have done without it, both in Bloom filter probes.
+    /// The cost of merging the runs from `first_to_merge` on, and (`wasted`) the extra work that readers have done
+    /// because they are unmerged. Both are measured in Bloom filter probes.
     std::uint64_t merge_cost = UINT64_MAX;
     mutable std::atomic<std::uint64_t> wasted{0};
 };
 using SpillPartitionPtr = std::shared_ptr<const SpillPartition>;
 
-/// Merges the runs of a SpillSet. Forward, the entries of a key come newest first; in reverse, oldest
-/// first. It sees the set as it was when the cursor was made, and must not outlive the set.
+/// Iterates over a SpillSet by merging its sorted runs. In a forward scan the entries of a key come newest first; in
+/// reverse, oldest first. It sees the set as it was when the cursor was made, and must not outlive the set.
 class SpillCursor {
   public:
-    /// `partitions` must be in scan order. Skips the first `skipped_runs` runs of each, and entries whose sequence
-    /// number is not below `below`.
+    /// `partitions` holds the sorted runs of each index, and must be in scan order. Skips the first `skipped_runs` runs
+    /// of each index, and entries whose sequence number is not below `below`.
     SpillCursor(std::vector<SpillPartitionPtr> partitions, KeySpan span, Direction direction,
                 std::uint64_t below, SpillBlockCache& cache, std::size_t skipped_runs = 0);
     SpillCursor(const SpillCursor&) = delete;

@@ -7,7 +7,8 @@
 
 namespace aerolith {
 
-/// Sections of one partition with ascending, disjoint key ranges.
+/// A sorted run of spilled entries of one index. It consists of file sections (SpillSection) with ascending, disjoint
+/// key ranges.
 struct SpillRun {
     struct Piece {
         SpillSectionPtr section;
@@ -15,7 +16,7 @@ struct SpillRun {
         std::uint64_t valid_below = UINT64_MAX;
     };
 
-    /// Returns the number of sections that end before `key`.
+    /// Returns the number of `pieces` whose keys are all less than `key`.
     std::size_t pieces_before(std::string_view key) const {
         const auto is_before = [&](const Piece& piece) { return piece.section->last_key < key; };
         return static_cast<std::size_t>(std::ranges::partition_point(pieces, is_before) -
@@ -41,7 +42,7 @@ class SpillBlockCache {
     std::array<Slot, 61> slots_;
 };
 
-/// Iterates over the entries of one run that are in a span and have not been rolled back.
+/// Iterates over the entries of one sorted run that are in a key span and have not been rolled back.
 class SpillRunCursor {
   public:
     /// Skips entries whose sequence number is not below `below`. An empty `span.end` means no upper bound. `run`,
@@ -63,7 +64,7 @@ class SpillRunCursor {
     std::uint64_t below_, piece_below_ = 0;
     std::ptrdiff_t step_;
     std::ptrdiff_t piece_, block_number_ = 0;
-    std::ptrdiff_t at_ = 0, end_ = 0;  // in the block; end_ is one step past the span
+    std::ptrdiff_t at_ = 0, end_ = 0;  // positions in block_; end_ is one step past the span
     SpillBlockPtr block_;
     bool ends_in_block_ = false;
 };

@@ -24,7 +24,7 @@ struct SpillBlock {
 };
 using SpillBlockPtr = std::shared_ptr<const SpillBlock>;
 
-/// Sorted entries in consecutive blocks of one file, with a sparse index in memory. Immutable once
+/// A section of a spill file: sorted entries in consecutive blocks, with a sparse index in memory. Immutable once
 /// SpillWriter has finished it, and thread-safe.
 class SpillSection {
   public:
@@ -48,7 +48,7 @@ class SpillSection {
     std::string first_key, last_key;
     std::uint64_t entries = 0;
     std::uint64_t min_sequence = UINT64_MAX, max_sequence = 0;
-    std::size_t max_block_bytes = 0;  ///< uncompressed
+    std::size_t max_block_bytes = 0;  ///< uncompressed size of the largest block
 
   private:
     friend class SpillWriter;

@@ -26,7 +26,8 @@ class SpillSet {
     Status add(const std::function<Status(const Add&)>& produce, const Pause& pause);
     /// Removes the entries with this sequence number or a higher one.
     void truncate(std::uint64_t sequence);
-    /// Merges runs if a merge is due. Otherwise costs one atomic load.
+    /// Merges sorted runs if there are too many or they have slowed readers down enough. Otherwise costs one atomic
+    /// load.
     Status merge_if_due(const Pause& pause) {
         return is_merge_due_.load(std::memory_order_relaxed) ? merge_all_due(pause) : Status();
     }

@@ -9,8 +9,8 @@ inline std::string_view spill_partition(std::string_view key) {
     return key.substr(0, sizeof(std::uint32_t));
 }
 
-/// Writes sorted entries as sections. A section has keys of one partition only, and all entries of a
-/// key. Consecutive sections share a file, so that a transaction keeps few files open. Not thread-safe.
+/// Writes sorted entries to spill files, as SpillSection objects. A section has keys of one index only, and all entries
+/// of a key. Consecutive sections share a file, so that a transaction keeps few files open. Not thread-safe.
 class SpillWriter {
   public:
     explicit SpillWriter(SpillSpace& space) : space_(space) {}
@@ -19,7 +19,7 @@ class SpillWriter {
     void begin(const Pause& pause);
     /// Appends an entry. REQUIRES: entries are added in SpillEntry order.
     Status add(const SpillEntry& entry);
-    /// Returns the sections that were written since begin(), in order.
+    /// Completes the output and returns the file sections that were written since begin(), in key order.
     Result<std::vector<SpillSectionPtr>> finish();
 
   private:

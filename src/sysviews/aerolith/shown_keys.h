@@ -18,9 +18,11 @@ class ShownKeys {
   public:
     explicit ShownKeys(CatalogView& session);
 
-    /// Sets the column "relation" if the key is in a table or an index of the session's database.
+    /// Sets the column "relation" to the table or index that the storage key `key` belongs to, if that is in the
+    /// session's database.
     void set_relation(RowBuilder& row, const std::string& key) const;
-    /// Sets the column only if the key is a bare prefix, or the current role may read the whole table.
+    /// Sets `column` to the storage key `key`, but only if the key is just the prefix of a table or index, without
+    /// column values, or the current role may read the whole table.
     void set_key(RowBuilder& row, std::string_view column, const std::string& key) const;
 
   private:

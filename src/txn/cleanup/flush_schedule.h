@@ -11,7 +11,7 @@ class FlushSchedule {
     struct Limits {
         std::size_t flush_after_log_bytes;
         std::size_t log_segment_bytes;
-        /// The amount of log that is retained for cluster members that lag behind.
+        /// The bytes of log that are retained for cluster nodes that lag behind.
         std::size_t kept_log_bytes = 0;
     };
 

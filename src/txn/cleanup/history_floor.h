@@ -12,11 +12,12 @@ namespace aerolith {
 class MvccStore;
 class SequenceManager;
 
-/// Returns the floor that this node has applied; zero if there is none or it cannot be read.
+/// Returns the history floor that this node has applied: the timestamp below which the default history retention no
+/// longer applies. Returns zero if there is none or it cannot be read.
 Timestamp read_history_floor(MvccStore& store);
 
-/// Durably sets the floor for all nodes. REQUIRES: `floor` is above the current one, and no other
-/// session of the cluster sets it concurrently.
+/// Durably sets the history floor for all nodes, so that the default history retention no longer keeps versions below
+/// it. REQUIRES: `floor` is above the current one, and no other session of the cluster sets it concurrently.
 Status set_history_floor(SequenceManager& sequences, Timestamp floor);
 
 }  // namespace aerolith

@@ -34,9 +34,9 @@ class Maintenance {
     /// Runs all maintenance that is due. Failures are ignored and retried by the next call, because correctness does
     /// not depend on this work.
     void run();
-    /// See NodeStorage::checkpoint().
+    /// Flushes the store and drops the log segments that are no longer needed.
     Status checkpoint();
-    /// See NodeStorage::vacuum().
+    /// Removes row versions that no snapshot needs. For the parameters, see NodeStorage::vacuum().
     Status vacuum(bool keep_history, std::span<const std::string> prefixes,
                   std::atomic<bool>* cancelled, bool is_full);
 

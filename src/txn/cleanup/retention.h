@@ -16,7 +16,7 @@ class MvccStore;
 
 inline constexpr std::uint32_t kRetentionIndex = 7;
 
-/// The retention period of one index.
+/// How long one index keeps old row versions for AS OF SYSTEM TIME.
 struct Retention {
     Oid database = kInvalidOid;
     std::uint32_t index = 0;

@@ -15,9 +15,9 @@ class CommittedRows;
 class CancelToken;
 class ReadSpans;
 
-/// What a transaction in byzantine mode relies on: the version of each row when the transaction
-/// locked it, and the newest commit when it locked each table. An honest leader's locks keep both
-/// valid until the commit, where every replica checks them (CommitChecker). Not thread-safe.
+/// The state that a transaction in byzantine mode assumes to be unchanged at its commit: the version of each row when
+/// the transaction locked it, and the newest commit when it locked each table. An honest leader's locks keep both valid
+/// until the commit, where every replica checks them (CommitChecker). Not thread-safe.
 class CommitBasis {
   public:
     /// Replicas rescan the ranges that a serializable transaction has read, and apply no other entries meanwhile.
@@ -38,10 +38,11 @@ class CommitBasis {
     /// table may have been rewritten, so a newer snapshot would miss this transaction's writes.
     Status check_tables(MvccStore& store) const;
 
-    /// Returns the conditions of a barrier. A barrier is an empty commit that prevents the commit of every transaction
-    /// that has held a lock conflicting with `mode` since before `began`.
+    /// Returns the commit conditions of a barrier: an empty commit that prevents the commit of every transaction that
+    /// has held a lock on `table` conflicting with `mode` since before `began`.
     CommitConditions barrier(Oid table, RelationLockMode mode, Timestamp began) const;
-    /// Exempts this transaction from its own barrier, whose commit has already checked the transaction's locks.
+    /// Exempts this transaction from the barrier that it committed itself (see barrier()), because the barrier's commit
+    /// has already checked the transaction's locks.
     void pass_barrier(Oid table, Timestamp began);
 
     /// Returns the table locks, for the record of a prepared transaction.
@@ -57,16 +58,17 @@ class CommitBasis {
     Status spill(SpillSpace& space, const Pause& pause);
     std::size_t spillable_bytes() const { return rows_.spillable_bytes(); }
 
-    /// Returns the version that the write replaces; 0 for an insert. Returns nullopt for a change to a
-    /// key without a lock of its own, such as an index entry: the check of its row covers it.
+    /// Returns the commit timestamp of the row version that a write to `key` replaces; 0 for an insert. Returns nullopt
+    /// for a change to a key without a lock of its own, such as an index entry: the check of its row covers it.
     Result<std::optional<Timestamp>> replaced_by(WriteEffect effect, std::string_view key) const;
-    /// Returns the conditions for the commit, without a ticket. `reads` is the read set of a serializable transaction
-    /// after settle(), or nullptr at other isolation levels. Fails if a scan of `rows` fails.
+    /// Returns the conditions that replicas check at the commit, with CommitConditions::ticket left unset. `reads` is
+    /// the read set of a serializable transaction after ReadSpans::settle(), or nullptr at other isolation levels.
+    /// Fails if a scan of `rows` fails.
     Result<CommitConditions> conditions(const ReadSpans* reads, Timestamp snapshot,
                                         CommittedRows& rows, CancelToken& cancel) const;
 
   private:
-    /// A table lock or a new span.
+    /// An undo record for one call of note_table() or note_new_span().
     struct Note {
         std::size_t position;
         bool is_table;

@@ -23,19 +23,22 @@ using WriteVisitor = std::function<Status(const EncodedWrite&)>;
 
 /// A transaction's request to commit. The CommitManager assigns its timestamp and its position in the log.
 struct CommitRequest {
-    std::string entry;  ///< a WriteTransaction with an empty timestamp, or a Notify
+    /// The log entry: an encoded WriteTransaction without its timestamp, or an encoded Notify.
+    std::string entry;
     /// Set for a large transaction, whose `entry` has only the writes to the catalog. Visits the other writes
     /// in the order of their keys, up to the first error, and may be called repeatedly.
     std::function<Status(const WriteVisitor&)> large_writes;
     /// If `entry` only refers to writes that are stored elsewhere, all of the transaction's writes as a
     /// WriteTransaction. Used to check serializable transactions.
     std::string_view effects;
-    /// An alternative to `effects` that lists only the written keys.
+    /// The keys that the transaction writes. May be given instead of `effects` to check serializable transactions.
     std::shared_ptr<const WrittenKeys> written;
     bool sync = true;
-    bool quiet = false;         ///< as in ProposeOptions
-    bool lends_thread = false;  ///< as in ProposeOptions
-    /// The read set of a serializable transaction, after settle(); otherwise nullptr.
+    /// If true, followers may learn of the commit later, together with the next log entry.
+    bool quiet = false;
+    /// If true, the calling thread is otherwise idle and may write and sync the log itself.
+    bool lends_thread = false;
+    /// The read set of a serializable transaction, after ReadSpans::settle(); otherwise nullptr.
     const ReadSpans* read_spans = nullptr;
     Timestamp snapshot;
     /// Cancels the commit while it is undecided, which can be a long time for a large transaction.
@@ -46,9 +49,11 @@ struct CommitRequest {
     const PreparedHold* prepares = nullptr;
     /// The id of the prepared transaction that this commit ends, whose locks are then released. Empty if there is none.
     std::string_view ends_prepared;
-    /// See CommitManager::needs_conditions(). The manager adds the ticket.
+    /// The conditions that replicas check in byzantine mode (see CommitManager::needs_conditions()), or nullptr. The
+    /// CommitManager fills in their CommitTicket.
     CommitConditions* conditions = nullptr;
-    std::uint64_t* proposed_at = nullptr;  ///< as ProposeOptions::index
+    /// If not null, receives the entry's log index from the replica (ProposeOptions::index).
+    std::uint64_t* proposed_at = nullptr;
 };
 
 /// Tracks the read sets of all serializable transactions, including read-only ones, for serializable snapshot isolation
@@ -82,7 +87,8 @@ class CommitManager {
     /// has no quorum: the commit may still take effect, and its locks stay held until that is decided.
     virtual Status commit(LockOwner& session, CommitRequest request) = 0;
 
-    /// Returns the size of the writes, in bytes, above which a request should use large_writes.
+    /// Returns the size of a transaction's writes, in bytes, above which it should pass them as
+    /// CommitRequest::large_writes.
     virtual std::size_t large_commit_bytes() const = 0;
 
     /// Returns a snapshot timestamp that includes every commit acknowledged to any client, and is visible on this node.
@@ -105,8 +111,8 @@ class CommitManager {
     /// reads.
     virtual SsiConflictTracker* ssi_tracker() { return nullptr; }
 
-    /// Returns whether the replicas check commits, as in byzantine mode. A transaction then has to
-    /// keep a CommitBasis, name versions in its writes, and pass conditions to commit().
+    /// Returns whether the replicas check commits, as in byzantine mode. A transaction then has to keep a CommitBasis,
+    /// state in each write which row version it replaces, and set CommitRequest::conditions.
     virtual bool needs_conditions() const { return false; }
 
     /// Returns the number of commits that this node has made.

@@ -32,15 +32,15 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
 
     Status commit(LockOwner& owner, CommitRequest request) override;
     std::size_t large_commit_bytes() const override { return large_commit_bytes_; }
-    /// Routes commits larger than `bytes` through table files (large_commit.h). REQUIRES: single-node mode, and no
-    /// transaction has started yet.
+    /// Makes commits larger than `bytes` write their rows directly as table files instead of to the log
+    /// (large_commit.h). REQUIRES: single-node mode, and no transaction has started yet.
     void stage_large_commits(MvccStore& store, std::size_t bytes) {
         store_ = &store;
         large_commit_bytes_ = bytes;
     }
     /// Commits the request and returns its timestamp. The entry may also be wrapped in an OriginatedCommand or a
-    /// CheckedCommit. Returns 40003 if PendingProposal::await() gives up; the locks of `owner` then stay held until the
-    /// entry is decided, even if the caller releases them.
+    /// CheckedCommit. Returns 40003 if the wait ends before the outcome is known (see PendingProposal::await()); the
+    /// locks of `owner` then stay held until the entry is decided, even if the caller releases them.
     Result<Timestamp> commit_entry(LockOwner& owner, CommitRequest request);
 
     /// Appends `entry` to the log after all earlier proposals, and waits until it has been applied.
@@ -81,8 +81,9 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
         PendingProposal proposal;
     };
     Result<Proposed> order_and_propose(CommitRequest& request);
-    /// Releases the locks of a prepared transaction if `outcome` requires it, and counts the commit. `prepares` and
-    /// `ends` are ids of prepared transactions, or `nullopt`.
+    /// Counts the commit, and releases the locks of a prepared transaction if `outcome` requires it. `prepares` is the
+    /// id of the transaction that the commit prepares, and `ends` the id of the prepared transaction that it ends;
+    /// either may be nullopt.
     void finish_commit(const Status& outcome, const std::optional<std::string>& prepares,
                        const std::optional<std::string>& ends);
     bool recording();

@@ -30,13 +30,14 @@ class RecentCommits {
         std::shared_ptr<const ReadSpans> reads;  // null if the read set is unknown
         /// The newest commit that the transaction can depend on: `at`, or its snapshot if it was read-only.
         Timestamp horizon;
-        std::optional<Timestamp> overwritten_at = {};  // see check()
+        // The first commit that overwrote one of the transaction's reads, or nullopt if none did.
+        std::optional<Timestamp> overwritten_at = {};
     };
     struct Candidate {
         Timestamp snapshot;
         const ReadSpans& reads;
         const WrittenKeys* writes;  // null for a read-only transaction
-        /// True if the read sets of all relevant transactions are added to this object. If false, a transaction that
+        /// True if RecentCommits receives the read sets of all relevant transactions. If false, a transaction that
         /// writes may commit only if none of its reads was overwritten.
         bool readers_are_known;
     };

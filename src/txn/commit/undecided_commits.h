@@ -16,7 +16,7 @@ class UndecidedCommits {
   public:
     /// `table` must outlive this object.
     explicit UndecidedCommits(LockTable& table);
-    /// Releases all locks. No `finish` is called afterwards.
+    /// Releases all adopted locks. No `finish` callback of adopt() is called afterwards.
     ~UndecidedCommits();
     UndecidedCommits(const UndecidedCommits&) = delete;
 
@@ -25,7 +25,7 @@ class UndecidedCommits {
     void adopt(PendingProposal& proposal, LockOwner& owner, Replica::OnApplied finish);
 
   private:
-    /// Shared with the callbacks of proposals, which can outlive a leader's term.
+    /// The adopted locks. Shared with the callbacks of proposals, which can outlive a leader's term.
     struct State;
     std::shared_ptr<State> state_;
 };

@@ -6,18 +6,18 @@
 
 namespace aerolith {
 
-/// The request numbers of a transaction's lock acquisitions, indexed by position. A transaction may have millions. The
-/// numbers ascend and are mostly consecutive, so they are run-length encoded.
+/// The request numbers of a transaction's lock acquisitions, in the order of acquisition (see LockOwner::position()). A
+/// transaction may have millions. The numbers ascend and are mostly consecutive, so they are run-length encoded.
 class AcquisitionNumbers {
   public:
     std::uint64_t size() const { return size_; }
     bool empty() const { return size_ == 0; }
-    /// REQUIRES: position < size()
+    /// Returns the request number of the acquisition at `position`. REQUIRES: position < size()
     std::uint64_t at(std::uint64_t position) const {
         const Run& run = *std::prev(std::ranges::upper_bound(runs_, position, {}, &Run::position));
         return run.number + (position - run.position);
     }
-    /// REQUIRES: !empty()
+    /// Returns the request number of the last acquisition. REQUIRES: !empty()
     std::uint64_t back() const { return runs_.back().number + (size_ - 1 - runs_.back().position); }
     /// Returns the first position whose number is not below `number`, or size().
     std::uint64_t lower_bound(std::uint64_t number) const {
@@ -28,7 +28,7 @@ class AcquisitionNumbers {
         return run.position + std::min(length, number - run.number);
     }
 
-    /// REQUIRES: the number is above back().
+    /// Appends the request number of a new acquisition. REQUIRES: `number` is above back().
     void push_back(std::uint64_t number) {
         if (empty() || number != back() + 1) runs_.push_back({size_, number});
         ++size_;
@@ -41,7 +41,7 @@ class AcquisitionNumbers {
 
   private:
     struct Run {
-        std::uint64_t position, number;  // of its first acquisition
+        std::uint64_t position, number;  // of the run's first acquisition
     };
     std::vector<Run> runs_;
     std::uint64_t size_ = 0;

@@ -15,7 +15,7 @@ namespace aerolith {
 /// docs/internals/signing.md. Thread-safe.
 class ByzantineCommits final : public CommitManager {
   public:
-    /// `requests` builds the requests to the leader, which are the same as in crash mode.
+    /// `requests` builds the requests to the leader, which are the same as under ordinary crash-tolerant Raft.
     ByzantineCommits(GatewayCommits& requests, LeaderClient& client, GatewayLocks& locks,
                      OriginRegistry& origins, RaftReplica& replica, MvccStore& store,
                      ReadQuorum& quorum)
@@ -27,8 +27,8 @@ class ByzantineCommits final : public CommitManager {
           store_(store),
           quorum_(quorum) {}
 
-    /// Returns success only if the commit has taken effect exactly as requested. After any error but
-    /// 40003 and 08007 it has not and never will. REQUIRES: request.conditions is not null.
+    /// Commits, and returns success only if the commit has taken effect exactly as requested. After any error other
+    /// than 40003 and 08007, the commit has not taken effect and never will. REQUIRES: request.conditions is not null.
     Status commit(LockOwner& session, CommitRequest request) override;
     std::size_t large_commit_bytes() const override { return requests_.large_commit_bytes(); }
     Result<Timestamp> snapshot(CancelToken& cancel) override;
@@ -50,9 +50,9 @@ class ByzantineCommits final : public CommitManager {
         Digest digest{};
         Deadline deadline{};
         GatewayCommits::Staged staged = {};
-        unsigned requests = 0;  ///< requests that may have reached a leader
-        /// The error to return once the ticket has been consumed. While this is set, the node sends requests to abandon
-        /// the commit.
+        unsigned requests = 0;  ///< number of requests that may have reached a leader
+        /// The error to return once the commit can no longer take effect, because its CommitTicket has been consumed.
+        /// While this is set, the node sends AbandonRequest messages to the leader.
         std::optional<Error> failure{};
         RaftTerm refused_in = 0;  ///< the term whose leader rejected the first request
     };

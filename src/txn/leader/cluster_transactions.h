@@ -19,17 +19,19 @@ struct ClusterTransactionsOptions {
     LeaderTimeout patience;
     /// This node's applied copy of the shard map. Must outlive the ClusterTransactions.
     const ShardMap* map = nullptr;
-    /// The logs of the shard groups; nullptr if there will only ever be one Raft group. Must outlive the
-    /// ClusterTransactions.
+    /// The logs of the shards' Raft groups, to which transactions append their writes before the commit; nullptr if
+    /// there will only ever be one Raft group. Must outlive the ClusterTransactions.
     PartLogs* parts = nullptr;
     PartSizes part_sizes;
     std::uint64_t shard_bytes = 0;   ///< size at which a shard is split; 0 means never
     std::uint64_t shard_writes = 0;  ///< writes per second at which a shard is split; 0 means never
-    /// The row placement; nullptr if every node always stores all rows. Must outlive the ClusterTransactions.
+    /// Records which nodes store which rows; nullptr if every node always stores all rows. Must outlive the
+    /// ClusterTransactions.
     const Placement* placement = nullptr;
     std::function<PlacementMembers()> placement_members;
     const RowSources* rows = nullptr;
-    /// The system group's replica in byzantine mode, otherwise nullptr. Must outlive the ClusterTransactions.
+    /// This node's replica of the system Raft group in byzantine mode, otherwise nullptr. Must outlive the
+    /// ClusterTransactions.
     RaftReplica* byzantine = nullptr;
     /// Temporary disk space for the row locks of large transactions; if nullptr, they stay in memory. Must outlive the
     /// ClusterTransactions.

@@ -33,20 +33,21 @@ class GatewayCommits final : public CommitManager {
     std::uint64_t commits() const override { return commits_.load(std::memory_order_relaxed); }
 
     // --- Request builders, also used by ByzantineCommits
-    /// Returns a new commit number, which together with the node id forms the commit's Origin.
+    /// Returns a new commit number. Together with the node id, it identifies the commit in the log (see Origin).
     std::uint64_t next_number() { return next_number_.fetch_add(1); }
     /// The number of bytes of writes that were sent to the leader of `term` before the commit.
     struct Staged {
         RaftTerm term = 0;
         std::uint64_t bytes = 0;
     };
-    /// Returns whether stage() has to precede the commit.
+    /// Returns whether the transaction is so large that stage() must stream its writes to the leader before the commit.
     Result<bool> needs_staging(const CommitRequest& request) const;
-    /// Streams the writes to the leader in chunks, and restarts from the beginning if the leader changes.
+    /// Streams the writes of the commit `number` to the leader in chunks, and restarts from the beginning if the leader
+    /// changes.
     Result<Staged> stage(GatewaySession& session, const CommitRequest& request,
                          std::uint64_t number);
-    /// Encodes the commit request. `staged` is the number of bytes of writes that the leader already has. Returns
-    /// nullopt if the session is already in a later term than `leader`.
+    /// Encodes the request for the commit `number` (see next_number()). `staged` is the number of bytes of writes that
+    /// the leader already has. Returns nullopt if the session is already in a later term than `leader`.
     Result<std::optional<std::string>> message(GatewaySession& session, const Leadership& leader,
                                                const CommitRequest& request, std::uint64_t staged,
                                                std::uint64_t number);

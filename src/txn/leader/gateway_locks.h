@@ -60,8 +60,8 @@ class GatewayLocks final : public LockManager {
                const std::function<std::string(const RequestHead&, const SessionHead&,
                                                std::uint64_t number)>& make,
                const std::function<Status(const Reply&, std::uint64_t number)>& accept);
-    /// Moves the session to the leader's term, as ask() does before each request. Returns false if the session is
-    /// already in a later term, and 40001 if it has lost its locks. REQUIRES: session.mutex is held.
+    /// Moves the session to the Raft term of `leader`, as ask() does before each request. Returns false if the session
+    /// is already in a later term, and 40001 if it has lost its locks. REQUIRES: session.mutex is held.
     Result<bool> prepare(GatewaySession& session, const Leadership& leader);
     /// Marks the session's locks as lost, which fails its transaction. REQUIRES: session.mutex is held.
     void lose(GatewaySession& session);
@@ -76,8 +76,8 @@ class GatewayLocks final : public LockManager {
     Status ask_for_many(GatewaySession& session, const std::vector<LockName>& names,
                         CancelToken& cancel,
                         const std::function<Result<std::size_t>(const Reply&)>& count_held);
-    /// Sends a release to the leader. If `needs_confirmation`, the locks may block others, and the call waits for the leader's
-    /// confirmation.
+    /// Sends the session's pending lock release to the leader. If `needs_confirmation`, the locks may block other
+    /// transactions, and the call waits for the leader's confirmation.
     void send_release(GatewaySession& session, bool transaction_ended, bool needs_confirmation);
     bool register_sessions(const Leadership& leadership);
     std::string gather(const Leadership& leadership);
@@ -85,7 +85,7 @@ class GatewayLocks final : public LockManager {
     static void settled(GatewaySession& session, const Release& release, const Leadership& leader);
     std::vector<GatewaySessionPtr> sessions();
 
-    /// The maximum number of locks that fit in one registration message.
+    /// The maximum number of locks that fit in the message that registers this node's locks with a new leader.
     static constexpr std::size_t kMaxRegistered = 1'500'000;
 
     LeaderClient& client_;

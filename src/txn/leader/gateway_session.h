@@ -22,7 +22,7 @@ struct GatewaySession {
     LockOwner& owner;
     const std::uint64_t id;
     mutable std::mutex mutex;  ///< guards the members below and the owner's lists
-    /// The term in which the session's locks are registered, or are about to be.
+    /// The Raft term whose leader has the session's locks registered, or is about to.
     RaftTerm term = 0;
     /// The last term whose leader is known to have had the session's locks.
     RaftTerm known_in = 0;
@@ -30,24 +30,28 @@ struct GatewaySession {
     RaftTerm began_in = 0;
     /// The term of the last reply that GatewayLocks::ask() has accepted.
     RaftTerm answered_in = 0;
-    /// The value of OriginRegistry::drops() before the session acquired its first lock.
+    /// How many times the leader had released all locks of this node (OriginRegistry::drops()) before the session
+    /// acquired its first lock.
     std::uint64_t drops_before = 0;
     /// True if the leader no longer has the session's locks. All further requests of the transaction fail.
     bool lost = false;
-    AcquisitionNumbers numbers;  ///< request numbers of the owner's acquisitions
+    AcquisitionNumbers numbers;  ///< request numbers of the owner's lock acquisitions
     boost::unordered_flat_map<LockTag, LockMask, LockTagHash> masks;
     std::uint64_t next_number = 1;
-    /// The first request number whose release the leader has not yet confirmed; 0 if there is none.
+    /// The request number of the first lock acquisition whose release the leader has not yet confirmed; 0 if there is
+    /// none.
     std::uint64_t release_from = 0;
-    std::uint64_t release_until = 0;  ///< exclusive end of the unconfirmed release
+    /// The request number at which the unconfirmed release ends, exclusive.
+    std::uint64_t release_until = 0;
     /// The outcome of the commit in progress; nullptr if there is none.
     OriginRegistry::OutcomePtr committing;
-    /// The leader has state for the transaction besides locks: staged writes or a serializable snapshot.
+    /// True if the leader has state for the transaction besides locks: writes streamed ahead of the commit, or a
+    /// serializable snapshot.
     bool has_begun = false;
     bool end_unconfirmed = false;  ///< The leader has not yet confirmed the end of the transaction.
     /// True if a request was sent for this session, so that the leader may have state for it.
     bool introduced = false;
-    bool detached = false;  ///< the owner has been detached
+    bool detached = false;  ///< true after GatewayLocks::detach() of the owner
 
     void set_committing(OriginRegistry::OutcomePtr outcome) {
         std::lock_guard lock(mutex);
@@ -55,8 +59,8 @@ struct GatewaySession {
     }
 
     // --- REQUIRES: mutex is held
-    /// Returns counts() plus the session's settings. Only the session's fiber may call it, because the mutex does not
-    /// guard the settings.
+    /// Returns the session's header for a request: the fields of counts() plus the session's settings. Only the
+    /// session's fiber may call it, because the mutex does not guard the settings.
     SessionHead head() const;
     /// Returns a SessionHead with only the ids, the pending release and the lock counts.
     SessionHead counts() const;
@@ -68,9 +72,10 @@ struct GatewaySession {
     void record(const LockTag& tag, std::uint8_t mode, std::uint64_t number);
     void record_claims(std::uint32_t index, std::span<const std::uint64_t> rows,
                        std::uint64_t number);
-    /// Adds the acquisitions from request `number` onward to the release that the leader has yet to confirm.
+    /// Adds the lock acquisitions from request `number` onward to the release that the leader has yet to confirm.
     void release_unacknowledged(std::uint64_t number);
-    /// Removes the acquisitions at or after `position` and marks them for release. Returns whether there were any.
+    /// Removes the lock acquisitions at or after `position` and marks them for release at the leader. Returns whether
+    /// there were any.
     bool forget_after(std::size_t position);
     void forget_all();
     /// Drops the older half of the row locks from this node's memory. The leader keeps them, but they cannot be

@@ -20,8 +20,9 @@ class ReadQuorum;
 struct LeaderTimeout {
     /// How long a statement waits for a leader, counted from the last contact with one.
     std::chrono::milliseconds next_leader{10'000};
-    std::chrono::milliseconds answer{5'000};  ///< for the reply to a request that does not block
-    /// For a lock release, which is then retried in the background
+    /// How long to wait for the reply to a request that does not block at the leader.
+    std::chrono::milliseconds answer{5'000};
+    /// How long to wait for the confirmation of a lock release. After that, the release is retried in the background.
     std::chrono::milliseconds release{1'000};
     std::chrono::milliseconds retry{5};  ///< pause between retries
 };
@@ -49,7 +50,8 @@ class LeaderClient {
     /// REQUIRES: byzantine mode.
     Error depose_for_false_reply(RaftTerm term, const std::string& offence);
 
-    /// Records that this node has registered with the leader, which allows requests to be sent to it.
+    /// Records that this node has registered its locks with the leader, which allows requests to be sent to that
+    /// leader.
     void registered(const Leadership& leadership);
     /// Handles a leadership change: holds back new requests until registered(), and abandons outstanding calls to the
     /// previous leader.
@@ -75,27 +77,28 @@ class LeaderClient {
     /// Returns whether another node is the leader and is connected.
     bool has_remote_leader();
 
-    /// Sends one request and waits for the reply. If none arrives, the verdict is kStale, and the request may or may
-    /// not have been executed.
+    /// Sends one request and waits for the reply. If none arrives, returns a Reply with Verdict::kStale, and the
+    /// request may or may not have been executed.
     Result<Reply> call(const Leadership& leader, std::string request, Deadline deadline,
                        CancelToken& cancel);
     /// Like call(), but without a deadline, for requests that may block at the leader. If the call took a while, it
-    /// restarts the `next_leader` timeout.
+    /// resets `next_leader`, the caller's deadline for finding a leader.
     Result<Reply> call_long(const Leadership& leader, std::string request, CancelToken& cancel,
                             Deadline& next_leader);
     /// Sends a one-way message, which may be lost.
     void send(const Leadership& leader, std::string message);
 
     /// Sends a request and retries until a leader replies. `make(leader)` encodes the request. Returns the leader's
-    /// error for kFailed, 40001 for kLost, and 57P03 if no leader replies in time.
+    /// error if the request failed there, 40001 if the leader does not have the session's locks, and 57P03 if no leader
+    /// replies in time.
     Result<Reply> ask(CancelToken& cancel,
                       const std::function<std::string(const Leadership&)>& make);
 
     /// Waits until this node has applied all commits up to `timestamp`. Fails on cancellation or stop(). With
-    /// `needs_leader`, it also fails with 57P03 if there has been no leader for the `next_leader` timeout.
+    /// `needs_leader`, it also fails with 57P03 if there has been no leader for LeaderTimeout::next_leader.
     Status await_visible(Timestamp timestamp, CancelToken& cancel, bool needs_leader = false);
-    /// Waits until this node has applied everything that the leader had applied when it replied. In byzantine mode it
-    /// fails as depose_for_false_reply() does if a quorum knows of no such commit.
+    /// Waits until this node has applied everything that the leader had applied when it replied. In byzantine mode, if
+    /// a quorum knows of no such commit, it deposes the leader and fails with 40001.
     Status await_reply(const Reply& reply, CancelToken& cancel);
 
     const LeaderTimeout& patience() const { return timeout_; }

@@ -15,7 +15,7 @@ namespace aerolith {
 
 /// The leader's timeouts for other nodes.
 struct LeaderServiceTimeouts {
-    /// How long a new leader waits for connected members to register their locks.
+    /// How long a new leader waits for the connected nodes to register their locks.
     std::chrono::milliseconds registration{1000};
     /// How long the leader keeps the locks of a disconnected node.
     std::chrono::milliseconds disconnection{1000};
@@ -33,8 +33,8 @@ class LeaderService final : public PeerHandler {
 
     /// Handles a leadership change: ends the current LeaderTerm, and begins a new one if this node is the new leader.
     void changed(const Leadership& leadership);
-    /// Runs periodic work: opens the term once registration is complete or has timed out, and releases the locks of
-    /// disconnected nodes.
+    /// Runs periodic work: lets a new leader start serving requests once all nodes have registered their locks or the
+    /// wait has timed out, and releases the locks of disconnected nodes.
     void upkeep();
     /// Ends the current term and serves no further requests.
     void stop();

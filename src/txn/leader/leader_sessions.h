@@ -20,7 +20,8 @@ namespace aerolith {
 struct LeaderSession {
     LeaderSession(std::uint64_t id, std::int32_t process_id) : id(id), owner(process_id) {}
 
-    /// Records the locks acquired since the last call as one acquisition, with the gateway's request number.
+    /// Records the locks acquired since the last call as one acquisition, under the request number that the session's
+    /// node assigned.
     void record_acquisition(std::uint64_t number) {
         owner.join_since(acquired.size());
         acquired.push_back(number);
@@ -31,7 +32,8 @@ struct LeaderSession {
     FiberMutex busy;
     bool gone = false;
     LockOwner owner;
-    AcquisitionNumbers acquired;  ///< request numbers, by LockOwner position
+    /// Request numbers of the lock acquisitions, by LockOwner::position()
+    AcquisitionNumbers acquired;
     std::uint64_t session_held = 0;
     std::optional<Timestamp> serializable;
     std::unique_ptr<PartStager::Staged> staged;  ///< writes of a large transaction received so far
@@ -39,7 +41,8 @@ struct LeaderSession {
     std::uint64_t transaction_number = 0;
     /// The number of the last commit, used to deduplicate retried commit requests.
     std::uint64_t commit_number = 0;
-    std::optional<std::string> commit_answer;  ///< nullopt while the outcome is unknown
+    /// The encoded reply to the last commit; nullopt while its outcome is unknown.
+    std::optional<std::string> commit_answer;
 };
 using LeaderSessionPtr = std::shared_ptr<LeaderSession>;
 
@@ -56,13 +59,13 @@ class LeaderSessions {
     std::set<RaftNode> nodes();
 
     // --- REQUIRES: session.busy is held
-    /// Applies the pending release and the settings in `head`. If the remaining lock counts differ from the gateway's,
-    /// drops the session with all its locks and returns false.
+    /// Applies the pending lock release and the settings in `head`. If the remaining lock counts differ from those that
+    /// the session's node reports, drops the session with all its locks and returns false.
     bool bring_up_to_date(RaftNode node, LeaderSession& session, const SessionHead& head);
-    /// Releases the acquisitions numbered `from` or higher. Does nothing if the session has one numbered `until` or
-    /// higher, which shows that the release is outdated.
+    /// Releases the lock acquisitions with request number `from` or higher. Does nothing if the session has one
+    /// numbered `until` or higher, which shows that the release is outdated.
     void release(LeaderSession& session, std::uint64_t from, std::uint64_t until);
-    /// Applies a release that the gateway sent asynchronously. Duplicate and outdated releases are ignored.
+    /// Applies a lock release that the session's node sent asynchronously. Duplicate and outdated releases are ignored.
     void release(LeaderSession& session, const Release& release);
     void end_transaction(LeaderSession& session);
     /// Removes the session and releases all its locks.

@@ -29,11 +29,12 @@ struct LeaderComponents {
     MvccStore& store;
     Clock& clock;
     const ShardMap& map;
-    PartLogs* parts;  ///< nullptr if there will only ever be one Raft group
+    /// The logs of the shards' Raft groups; nullptr if there will only ever be one group.
+    PartLogs* parts;
     PartSizes part_sizes;
     std::uint64_t shard_bytes;       ///< size at which a shard is split; 0 means never
     std::uint64_t shard_writes = 0;  ///< writes per second at which a shard is split; 0 means never
-    /// The row placement; nullptr if every node always stores all rows.
+    /// Records which nodes store which rows; nullptr if every node always stores all rows.
     const Placement* placement = nullptr;
     std::function<PlacementMembers()> placement_members;
     const RowSources* rows = nullptr;        ///< locates rows stored on other nodes
@@ -70,8 +71,9 @@ class LeaderTerm {
     /// Proposes a DropLocks entry for an unreachable node, so that the node cannot register its locks with a later
     /// leader. Once the entry is applied, upkeep() releases the locks.
     static void propose_drop_locks(const std::shared_ptr<LeaderTerm>& self, RaftNode node);
-    /// Runs periodic work: releases the locks of dropped nodes, removes orphaned parts, splits and merges shards, and
-    /// adjusts row placement. May block.
+    /// Runs periodic work: releases the locks of dropped nodes, removes the logged writes (transaction parts) of
+    /// transactions that will never commit, splits and merges shards, and adjusts which nodes store which rows. May
+    /// block.
     void upkeep();
     /// Ends the term because another node may be the leader. Waiting requests fail.
     void end();
@@ -123,20 +125,22 @@ class LeaderTerm {
     /// Returns a timestamp at or above every acknowledged commit. Without a lease, it waits for a quorum to confirm
     /// this node's leadership (Raft's ReadIndex). Returns nullopt if the leadership could not be confirmed.
     std::optional<Timestamp> latest(CancelToken& cancel);
-    /// Makes the replicas start writing table files for the sorted parts from `first_new` onward. After the last part,
-    /// waits until this node's files are complete. Stops early if `go_on` returns false.
+    /// Makes the replicas start writing table files for a large transaction, from those of its parts (batches of
+    /// writes) that are in key order, beginning with part number `first_new`. If `is_last`, waits until this node's
+    /// files are complete. Stops early if `go_on` returns false.
     void prepare_replicas(const PartStager::Staged& staged, std::size_t first_new, bool is_last,
                           const std::function<bool()>& go_on);
     void drop_dead_parts();
-    /// Fails if the term has ended or the previous change is still undecided. REQUIRES: changing_map_ is held.
+    /// Fails if the term has ended, or if the previous change of shards or row placement is still undecided.
+    /// REQUIRES: changing_map_ is held.
     Status check_last_change() const;
     /// Proposes a change of shards or placement, and waits for it. REQUIRES: changing_map_ is held.
     Status propose_change(std::string entry);
     using ChangeMap = std::function<Result<std::vector<Shard>>(const std::vector<Shard>& before)>;
     /// Changes the shard map and waits until the change has been applied on this node.
     Status change_map(const ChangeMap& change);
-    /// Splits `shard` at `middle`, along with the shards of colocated tables. `why` is appended to the job's
-    /// description.
+    /// Splits `shard` at the key `middle`, along with the shards of colocated tables. `group` selects the Raft group of
+    /// the new half. `why` is appended to the description of the job that reports the split.
     Status split_shard(const Shard& shard, const std::string& middle, ShardStart::Group group,
                        std::string_view why);
     /// Chooses the Raft group for the new half of a shard that is split because of its size.
@@ -146,11 +150,12 @@ class LeaderTerm {
     Status change_places(const std::function<Status(PlacementPlan&)>& change);
     Status check_order(const PlacementChange& order) const;
     void rebalance_placement();
-    /// Refreshes the size estimates of the placed ranges, at most once a minute.
+    /// Refreshes the size estimates of the key ranges that are stored on only some nodes, at most once a minute.
     void refresh_placement_sizes();
-    /// Returns whether commit records must list the key ranges of their parts, for nodes that do not store those rows.
+    /// Returns whether a commit record must list the key ranges of the writes that were logged separately (transaction
+    /// parts), so that nodes that do not store those rows can skip them.
     bool lists_key_ranges() const;
-    /// Splits at most one shard because of its write load. The load of the others is then measured again.
+    /// Splits at most one shard because of its write rate. The rates of the other shards are then measured again.
     void split_busy_shard();
     void merge_dropped_shards();
     void merge_small_shards(std::int64_t now);

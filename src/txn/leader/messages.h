@@ -44,12 +44,12 @@ enum class LeaderRequest : std::uint8_t {
     kAbandon = 24,
 };
 
-/// First byte of every request.
+/// The protocol version, sent as the first byte of every request to the leader.
 inline constexpr std::uint8_t kLeaderVersion = 4;
 
-/// Identifies the session in a request and carries its lock state. A gateway gives each acquisition of a session a
-/// unique, ascending number. A release covers all acquisitions from some number onward, and is resent until the leader
-/// confirms it.
+/// Identifies the session in a request to the leader and carries its lock state. The session's node gives each lock
+/// acquisition a unique, ascending request number. A release covers all acquisitions from some number onward, and is
+/// resent until the leader confirms it.
 struct SessionHead {
     std::uint64_t id = 0;  ///< assigned by the session's node; never reused
     std::int32_t process_id = 0;
@@ -57,9 +57,9 @@ struct SessionHead {
     Oid database = kInvalidOid;
     std::uint32_t lock_timeout = 0;      ///< milliseconds
     std::uint32_t deadlock_timeout = 0;  ///< milliseconds
-    /// Before the request, release the acquisitions from this number onward; 0 releases none.
+    /// The leader first releases the lock acquisitions from this request number onward; 0 releases none.
     std::uint64_t release_from = 0;
-    /// The number of acquisitions left after that release. The leader's count must match.
+    /// The number of lock acquisitions left after applying `release_from`. The leader's count must match.
     std::uint64_t held = 0;
     std::uint64_t session_held = 0;  ///< number of session-level advisory locks
 
@@ -80,7 +80,8 @@ struct RequestHead {
 struct RegisteredSession {
     struct Acquisition {
         std::uint64_t number = 0;
-        std::vector<LockName> locks;  ///< more than one for a batch of row claims
+        /// More than one if a batch of rows was locked for insertion (LockManager::claim_rows()).
+        std::vector<LockName> locks;
         void fields(auto& archive) { archive(number, locks); }
     };
     SessionHead head;
@@ -144,11 +145,12 @@ struct AcquireRowsAnswer {
 /// Locks tables, blocking on each. Acquires either all locks or none.
 using AcquireAllRequest = AcquireManyRequest<LeaderRequest::kAcquireAll>;
 struct AcquireAllAnswer {
-    Timestamp newest;  ///< see LockManager::acquire_all(); 0 if the leader has no lease
+    /// The newest commit when all locks were held; 0 if the leader has no lease.
+    Timestamp newest;
     void fields(auto& archive) { archive(newest); }
 };
 
-/// Claims rows for insertion; see LockManager::claim_rows().
+/// Takes FOR UPDATE locks on a batch of rows to be inserted, without waiting; see LockManager::claim_rows().
 struct ClaimRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kClaim;
     RequestHead head;
@@ -160,12 +162,13 @@ struct ClaimRequest {
 };
 struct ClaimAnswer {
     bool all = false;
-    bool recorded = false;               ///< whether it counts as an acquisition
-    std::vector<std::uint64_t> claimed;  ///< the rows held, if `all` is false
+    bool recorded = false;  ///< Whether the leader recorded the request as a lock acquisition.
+    /// Key hashes of the locked rows; set only if `all` is false.
+    std::vector<std::uint64_t> claimed;
     void fields(auto& archive) { archive(all, recorded, claimed); }
 };
 
-/// Releases the session's acquisitions with numbers in [session.release_from, until).
+/// Releases the session's lock acquisitions with request numbers in [session.release_from, until).
 struct Release {
     SessionHead session;
     std::uint64_t until = 0;
@@ -178,7 +181,7 @@ struct ReleaseRequest {
     Release release;
     void fields(auto& archive) { archive(head, release); }
 };
-/// Resends the releases and the ids of closed sessions that the leader has not confirmed.
+/// Resends the lock releases and the ids of closed sessions that the leader has not confirmed.
 struct SettleRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kSettle;
     RequestHead head;
@@ -186,7 +189,8 @@ struct SettleRequest {
     std::vector<std::uint64_t> ended;
     void fields(auto& archive) { archive(head, releases, ended); }
 };
-/// Lists the sessions that were executing a request, for which the gateway must retry.
+/// The reply to a SettleRequest. Lists the sessions that were executing another request, for which the sender must
+/// retry.
 struct SettleAnswer {
     std::vector<std::uint64_t> busy;
     void fields(auto& archive) { archive(busy); }
@@ -256,8 +260,8 @@ struct StageRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kStage;
     RequestHead head;
     SessionHead session;
-    std::uint64_t number = 0;  ///< from the same sequence as acquisition numbers
-    std::uint64_t commit = 0;  ///< the number in the commit's Origin
+    std::uint64_t number = 0;  ///< request number, counted together with lock acquisitions
+    std::uint64_t commit = 0;  ///< the commit number; see GatewayCommits::next_number()
     bool sync = true;
     WriteChunk piece;
     void fields(auto& archive) {
@@ -272,31 +276,34 @@ struct CommitMessage {
     static constexpr LeaderRequest kKind = LeaderRequest::kCommit;
     RequestHead head;
     SessionHead session;
-    std::uint64_t number = 0;  ///< the number in the commit's Origin
+    std::uint64_t number = 0;  ///< the commit number; see GatewayCommits::next_number()
     bool sync = true;
     bool serializable = false;
     Timestamp snapshot;
     std::vector<ReadSpan> reads;
     std::uint64_t staged = 0;  ///< bytes of writes already sent with StageRequest
     std::string_view entry;    ///< a WriteTransaction or a Notify with the remaining writes
-    // See CommitRequest
+    // For two-phase commit; see the fields of the same names in CommitRequest.
     std::optional<PreparedHold> prepares;
     std::string_view ends_prepared;
-    std::optional<CommitConditions> conditions;  ///< If set, the reply is an AttestedAnswer.
+    /// The conditions that replicas check in byzantine mode. If set, the reply is an AttestedAnswer.
+    std::optional<CommitConditions> conditions;
     void fields(auto& archive) {
         archive(head, session, number, sync, serializable, snapshot, reads, staged, entry, prepares,
                 ends_prepared, conditions);
     }
 };
 struct AttestedAnswer {
-    std::string attestation;  ///< the encoded result of RaftReplica::attest_commit()
+    /// The leader's signed claim that a log entry is this commit; see RaftReplica::attest_commit().
+    std::string attestation;
     void fields(auto& archive) { archive(attestation); }
 };
-/// In byzantine mode, consumes the ticket of a commit, so that the commit can never take effect.
+/// In byzantine mode, cancels a commit by consuming its single-use CommitTicket, so that the commit can never take
+/// effect.
 struct AbandonRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kAbandon;
     RequestHead head;
-    std::uint64_t number = 0;  ///< the number in the commit's Origin
+    std::uint64_t number = 0;  ///< the commit number; see GatewayCommits::next_number()
     CommitTicket ticket;
     void fields(auto& archive) { archive(head, number, ticket); }
 };
@@ -311,7 +318,7 @@ struct BeginSerializableRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kBeginSerializable;
     RequestHead head;
     SessionHead session;
-    std::uint64_t number = 0;  ///< from the same sequence as acquisition numbers
+    std::uint64_t number = 0;  ///< request number, counted together with lock acquisitions
     void fields(auto& archive) { archive(head, session, number); }
 };
 

@@ -18,13 +18,13 @@ class PartSplitter {
         std::string writes;
     };
 
-    /// `max_bytes` is the maximum size of a part.
+    /// `max_bytes` is the maximum size of a transaction part, that is, of one batch of writes.
     explicit PartSplitter(std::size_t max_bytes) : max_bytes_(max_bytes) {}
 
     using OnKey = std::function<void(std::string_view key, const Shard& shard)>;
-    /// Splits the next chunk and returns its parts, in the order in which each group needs them. Calls `on_key` with
-    /// each key and its shard. If `keeps_order` is true, the concatenation of all parts preserves the order of the
-    /// writes.
+    /// Splits the next chunk of encoded writes by Raft group, and returns the resulting parts in the order in which
+    /// each group needs them. Calls `on_key` with each key and its shard. If `keeps_order` is true, the concatenation
+    /// of all parts preserves the order of the writes.
     Result<std::vector<Part>> cut(std::string_view writes, const std::vector<Shard>& shards,
                                   const OnKey& on_key, bool keeps_order = false);
     /// Returns whether the input so far ends at the boundary of a write.

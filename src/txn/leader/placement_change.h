@@ -25,11 +25,12 @@ struct PlacementChange {
     Kind kind = Kind::kPlace;
     std::vector<Span> spans;
     std::uint32_t replicas = 0;  ///< for kPlace: the replication factor
-    std::string_view labels;     ///< for kPlace; see node_labels.h
+    /// For kPlace: the labels that a node must have to store the rows; see node_labels.h.
+    std::string_view labels;
     RaftNode node = 0;           ///< the affected node; for kMove, the source
     RaftNode to = 0;             ///< for kMove: the destination
-    /// For kFilled and kRefill, the log index after which the node applies writes to the rows. For kLost, the index at
-    /// which it lost them.
+    /// For kFilled and kRefill, the log index at which the backfill started, after which `node` applies writes to the
+    /// rows. For kLost, the index at which `node` lost its copy.
     RaftIndex index = 0;
 
     void fields(auto& archive) { archive(kind, spans, replicas, labels, node, to, index); }

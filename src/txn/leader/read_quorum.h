@@ -39,13 +39,13 @@ class ReadQuorum final : public PeerHandler {
   private:
     struct Waiter {
         std::uint64_t first_round = 0;
-        std::map<RaftNode, RaftIndex> reported;  // the lowest index reported by each member
+        std::map<RaftNode, RaftIndex> reported;  // the lowest log index reported by each node
         bool is_confirmed = false;
         Event done;
     };
 
     void report(Waiter& waiter, RaftNode member, RaftIndex index);
-    /// Wakes the waiters that are confirmed, and sends the next round if it is due.
+    /// Wakes the catch_up() calls that a quorum has confirmed, and sends the next round of probes if it is due.
     void advance(std::unique_lock<std::mutex> lock);
     void send(RaftNode to, Kind kind, std::uint64_t round, RaftIndex index);
 
@@ -53,8 +53,8 @@ class ReadQuorum final : public PeerHandler {
     PeerNetwork& network_;
     std::mutex mutex_;
     std::list<Waiter*> waiters_;
-    std::uint64_t round_;  // the last round sent
-    std::set<RaftNode> answered_;  // members that have answered round_
+    std::uint64_t round_;  // the last round of probes sent
+    std::set<RaftNode> answered_;  // nodes that have answered round_
     bool is_in_flight_ = false;  // no quorum has answered round_ yet
     bool wants_round_ = false;
     bool stopped_ = false;

@@ -169,7 +169,7 @@ class FakeReplica final : public Replica {
     std::thread thread_;
 };
 
-/// A PartLogs that stages all parts in the single shared log.
+/// A PartLogs that appends all transaction parts (batches of writes) to the single shared log.
 class FakeParts final : public PartLogs {
   public:
     FakeParts(RaftNode node, FakeLog& log, FakeReplica& replica)
@@ -195,7 +195,7 @@ class FakeParts final : public PartLogs {
     std::vector<PendingPart> remote_pending_parts(std::uint64_t) override { return {}; }
 
     std::atomic<std::size_t> staged{0};
-    std::atomic<std::size_t> most{SIZE_MAX};  ///< staging stalls after this many parts
+    std::atomic<std::size_t> most{SIZE_MAX};  ///< stage() stalls after this many transaction parts
 
   private:
     const RaftNode node_;
@@ -287,7 +287,8 @@ struct Node {
 
 class World {
   public:
-    /// Creates `count` nodes. Transactions that write more than `part_bytes` are split into parts; 0 disables parts.
+    /// Creates `count` nodes. Transactions that write more than `part_bytes` log their writes in batches (transaction
+    /// parts) before the commit; 0 disables that.
     explicit World(std::size_t count, ClusterTransactionsOptions times = {},
                    std::size_t part_bytes = 0)
         : options(times), has_parts(part_bytes > 0) {

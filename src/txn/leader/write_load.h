@@ -14,12 +14,12 @@ class WriteLoad {
   public:
     static constexpr std::int64_t kWindowNanos = 10'000'000'000;
 
-    /// `most` is the rate in writes per second at which a shard is busy; 0 disables sampling.
+    /// `most` is the rate in writes per second at which a shard counts as busy; 0 disables sampling.
     explicit WriteLoad(std::uint64_t most) : most_(most) {}
 
     void note(std::string_view key);
-    /// Ends the current window if it is complete, and returns whether it did. per_second() and middle() describe the
-    /// last completed window. `now` is in monotonic nanoseconds.
+    /// Ends the current sampling window if it is complete, and returns whether it did. per_second() and middle()
+    /// describe the last completed window. `now` is in monotonic nanoseconds.
     bool advance(std::int64_t now);
     std::uint64_t per_second(const Shard& shard) const;
     /// Returns a key that splits a busy shard so that both halves receive writes. Returns nullopt if the shard is not

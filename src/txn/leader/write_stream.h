@@ -4,13 +4,13 @@
 
 namespace aerolith {
 
-/// One chunk of the writes that a gateway streams to the leader before a commit.
+/// One chunk of the writes that a session's node streams to the leader before a commit.
 struct WriteChunk {
     /// The ordering guarantee for the writes in a chunk.
     enum class Order : std::uint8_t {
         kAny,
-        kSorted,      ///< continues the ascending writes of CommitRequest::large_writes
-        kLastSorted,  ///< like kSorted, and is the last such chunk
+        kSorted,  ///< continues the key-ordered writes of CommitRequest::large_writes
+        kLastSorted,  ///< the last chunk of the key-ordered writes
     };
 
     std::uint64_t offset = 0;  ///< total size of all earlier chunks

@@ -5,7 +5,8 @@
 namespace aerolith {
 
 /// Returns the tag of an advisory lock, which is identified by a database and either one 64-bit key or two 32-bit keys.
-/// `low` holds the keys. `high` holds the database and the number of keys (1 or 2, as in pg_locks.objsubid).
+/// LockTag::low holds the keys. LockTag::high holds the database and the number of keys (1 or 2, as in
+/// pg_locks.objsubid).
 inline LockTag advisory_tag(Oid database, std::uint64_t number) {
     return {LockClass::kAdvisory, database << 2 | 1, number};
 }

@@ -39,7 +39,8 @@ constexpr LockMask lock_conflicts(LockClass lock_class, std::uint8_t mode) {
     return lock_class == LockClass::kRow ? kRowConflicts[mode] : kRelationConflicts[mode];
 }
 
-/// Modes 1 to 3 do not conflict with each other, so relation locks in these modes can use the fast path.
+/// ACCESS SHARE, ROW SHARE and ROW EXCLUSIVE. They do not conflict with each other, so relation locks in these modes
+/// can use the fast path.
 inline constexpr LockMask kWeakModes = lock_bits(1, 2, 3);
 /// The modes that conflict with at least one of kWeakModes.
 inline constexpr LockMask kStrongModes = lock_bits(5, 6, 7, 8);

@@ -34,8 +34,9 @@ class LockManager {
         LockTag tag;
         std::uint8_t mode;
     };
-    /// Acquires the locks in order, blocking on each. Returns the newest commit at the time when all were held, if the
-    /// lock authority guarantees that no later commit had been acknowledged; otherwise returns nullopt.
+    /// Acquires the locks in order, blocking on each. Returns the timestamp of the newest commit at the time when all
+    /// were held, if the node that manages the locks guarantees that no later commit had been acknowledged; otherwise
+    /// returns nullopt.
     virtual Result<std::optional<Timestamp>> acquire_all(LockOwner& owner,
                                                          std::span<const Wanted> wanted,
                                                          CancelToken& cancel) {

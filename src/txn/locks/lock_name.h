@@ -30,7 +30,8 @@ struct LockName {
 /// Returns the in-memory locks of the owner's transaction, grouped by acquisition, oldest first.
 /// REQUIRES: the owner's locks are not modified concurrently.
 std::vector<std::vector<LockName>> acquired_locks(const LockOwner& owner);
-/// Returns the same locks as acquired_locks(), as a flat list.
+/// Returns the in-memory locks of the owner's transaction as a flat list.
+/// REQUIRES: the owner's locks are not modified concurrently.
 std::vector<LockName> held_locks(const LockOwner& owner);
 
 }  // namespace aerolith

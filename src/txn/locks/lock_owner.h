@@ -35,10 +35,12 @@ struct LockName;
 struct LockWaiter;
 struct GatewaySession;
 
-/// The rows that one owner has claimed; see RowClaims, whose mutex guards modifications.
+/// The key hashes of the rows on which one owner holds claims: compact FOR UPDATE locks for bulk inserts. The mutex of
+/// RowClaims guards modifications.
 struct ClaimedRows {
     std::vector<std::uint64_t> in_order;
-    boost::unordered_flat_set<std::uint64_t> rows;  ///< excludes claims moved to the lock table
+    /// For lookups; excludes locks moved to the lock table
+    boost::unordered_flat_set<std::uint64_t> rows;
 };
 
 /// The locks held by one session and its current transaction. Lives as long as the session. Modified by the session's
@@ -55,10 +57,10 @@ class LockOwner {
     void set_transaction_id(std::uint32_t id) {
         transaction_id_.store(id, std::memory_order_relaxed);
     }
-    /// Returns the number of acquisitions so far, to be passed to LockManager::release_after().
+    /// Returns the number of lock acquisitions so far, to be passed to LockManager::release_after().
     std::size_t position() const { return position_; }
-    /// Merges all acquisitions since `position` into one. They count as one acquisition even if there were none.
-    /// REQUIRES: no lock has spilled since then.
+    /// Merges all lock acquisitions since `position` into one. They count as one acquisition even if there were none.
+    /// REQUIRES: no lock has spilled to disk since then.
     void join_since(std::size_t position);
     /// Returns the approximate memory that the owner's row locks use, in this object and in the lock table.
     std::size_t row_lock_bytes() const {
@@ -82,8 +84,8 @@ class LockOwner {
     static constexpr std::size_t kClaimBytes = 64;
 
     enum class Place : std::uint8_t { kTable, kFastPath, kClaims };
-    /// One acquisition, recorded so that a rollback to a savepoint can restore the earlier locks. A batch of row claims
-    /// is one acquisition, whose `tag.low` is the number of claims.
+    /// One lock acquisition, recorded so that a rollback to a savepoint can restore the earlier locks. A batch of rows
+    /// locked by LockManager::claim_rows() is one acquisition, whose `tag.low` is the number of rows.
     struct Held {
         LockTag tag;
         std::uint16_t added;  ///< the modes that were not held before
@@ -98,7 +100,7 @@ class LockOwner {
     };
     struct FastSlot {
         std::uint64_t relation = 0;
-        std::uint16_t mask = 0;  // 0: free
+        std::uint16_t mask = 0;  // the modes held; 0 if the slot is free
     };
 
     void push_held(const LockTag& tag, std::uint16_t added, Place place) {
@@ -135,7 +137,7 @@ class LockOwner {
     std::vector<SessionHeld> session_held_;
     /// In a cluster, the session's state for lock requests to the leader.
     std::shared_ptr<GatewaySession> gateway_;
-    LockWaiter* waiting_ = nullptr;  // guarded by the mutex of the awaited partition
+    LockWaiter* waiting_ = nullptr;  // guarded by the mutex of the awaited lock table partition
 };
 
 }  // namespace aerolith

@@ -112,7 +112,7 @@ class LockTable final : public LockManager {
     using AllLocks = std::vector<std::unique_lock<std::mutex>>;
 
     static constexpr std::size_t kPartitions = 32;
-    // An empty partition with more buckets is shrunk
+    // An empty partition's hash table is shrunk if it has more buckets than this.
     static constexpr std::size_t kKeptBuckets = 4096;
     static constexpr std::size_t kStrongCounters = 1024;
 
@@ -129,15 +129,17 @@ class LockTable final : public LockManager {
     void move_weak_locks_here(const LockTag& tag);
     /// Adds `mask` to the owner's grant without checking for conflicts. Returns the modes that the owner held before.
     LockMask add_grant(const LockTag& tag, LockOwner& owner, LockMask mask);
-    /// Like the overload above. REQUIRES: the partition's mutex is held.
+    /// Adds `mask` to the owner's grant without checking for conflicts. Returns the modes that the owner held before.
+    /// REQUIRES: the partition's mutex is held.
     LockMask add_grant(Partition& partition, const LockTag& tag, LockOwner& owner, LockMask mask);
     /// Removes the modes in `taken` from the owner's grant and wakes waiters. REQUIRES: the partition's mutex is held.
     static void remove_grant(Partition& partition, const LockTag& tag, LockOwner& owner,
                              LockMask taken);
-    /// Converts a claim on `row`, if there is one, into a regular grant. REQUIRES: the partition's mutex is held.
+    /// Converts a compact bulk-insert lock on `row` (see RowClaims), if there is one, into a regular grant.
+    /// REQUIRES: the partition's mutex is held.
     void move_claim_here(Partition& partition, const LockTag& row);
-    /// Acquires a lock in the shared table. Returns nullopt, for row locks only, if the spilled locks have changed
-    /// since `epoch`; the caller then retries.
+    /// Acquires a lock in the shared table, as opposed to the fast path. Returns nullopt, for row locks only, if
+    /// SpilledLocks::epoch() no longer equals `epoch`; the caller then retries.
     Result<std::optional<LockOutcome>> acquire_shared(LockOwner& owner, const LockTag& tag,
                                                       std::uint8_t mode, WaitPolicy policy,
                                                       CancelToken& cancel, std::uint64_t epoch = 0);
@@ -147,12 +149,12 @@ class LockTable final : public LockManager {
     void release_shared(const LockTag& tag, LockOwner& owner, LockMask taken);
     void remember(LockOwner& owner, const LockTag& tag, LockMask added);
     void release_claims(LockOwner& owner, const LockOwner::Held& batch);
-    // lock_spill.cpp
+    // --- Row locks spilled to disk (lock_spill.cpp)
     Result<LockOutcome> acquire_row(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
                                     WaitPolicy policy, CancelToken& cancel);
     bool is_spilled_by_another(const LockOwner& owner, const LockTag& row);
     void evict(LockOwner& owner, const SpilledLocks::Lock& lock);
-    // lock_outwait.cpp
+    // --- Waiting for current holders, WaitPolicy::kOutwait (lock_outwait.cpp), and shared helpers
     Result<LockOutcome> outwait(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
                                 CancelToken& cancel);
     void join_outwaited(const LockTag& tag, const LockOwner& owner, LockMask mask);

@@ -18,25 +18,25 @@ namespace aerolith {
 /// partition held.
 class RowClaims {
   public:
-    /// The lock mode that a claim becomes in the lock table.
+    /// The lock mode (FOR UPDATE) that a claimed row gets when its lock moves into the lock table.
     static constexpr LockMask kMask = lock_bit(static_cast<std::uint8_t>(RowLockMode::kUpdate));
 
-    /// Registers the owner before its first claim. forget() unregisters it when it has no claims left.
+    /// Registers the owner before it claims (locks) its first row. forget() unregisters it when it has no claims left.
     void enter(LockOwner& owner);
-    /// Returns whether any owner may have claims. Lock-free, so that ordinary requests can skip the other methods
-    /// cheaply.
+    /// Returns whether any owner may hold a claim (a compact row lock). Lock-free, so that ordinary lock requests can
+    /// skip the other methods cheaply.
     bool any() const { return count_.load(std::memory_order_acquire) != 0; }
 
-    /// Claims the rows that no other owner has claimed, and returns whether all rows were claimed. Claims none if
-    /// `may_claim` returns false; no claim can be released while it runs.
+    /// Claims (locks FOR UPDATE) the rows that no other owner has claimed, and returns whether all rows were claimed.
+    /// Claims none if `may_claim` returns false; no claim can be released while that callback runs.
     bool add(LockOwner& owner, std::span<const LockTag* const> rows,
              const std::function<bool()>& may_claim);
     bool has(const LockOwner& owner, const LockTag& row);
-    /// Removes the claim on `row` and returns its owner, or nullptr if there is no claim. The caller moves the lock
-    /// into the lock table; forget() later reports that to the owner.
+    /// Removes the claim (compact lock) on `row` and returns its owner, or nullptr if there is no claim. The caller
+    /// moves the lock into the lock table; forget() later reports that to the owner.
     LockOwner* take(const LockTag& row);
-    /// Releases the owner's last `count` claims. Returns the positions, among these, of the claims that take() has
-    /// moved to the lock table.
+    /// Releases the owner's last `count` claims (compact row locks). Returns the positions, among these, of the claims
+    /// that take() has moved to the lock table.
     std::vector<std::size_t> forget(LockOwner& owner, std::size_t count);
 
     struct Listed {

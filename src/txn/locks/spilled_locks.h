@@ -17,11 +17,11 @@ namespace aerolith {
 /// the row's partition, compares epoch() with its earlier value, and retries if the spilled locks have changed.
 class SpilledLocks {
   public:
-    /// The modes that one acquisition added on one row.
+    /// The lock modes that one acquisition added on one row.
     struct Lock {
         LockTag tag;
         LockMask mask;
-        std::uint64_t position;  ///< see LockOwner::position()
+        std::uint64_t position;  ///< the acquisition's LockOwner::position()
     };
     struct Conflict {
         LockOwner* owner;
@@ -33,10 +33,11 @@ class SpilledLocks {
 
     /// Writes the locks to disk. The caller then removes them from the lock table.
     Status add(LockOwner& owner, std::vector<Lock> locks, SpillSpace& space, const Pause& pause);
-    /// Releases the owner's locks acquired at or after `position`. Returns the promoted ones, which the caller must
-    /// remove from the lock table.
+    /// Releases the owner's spilled locks acquired at or after `position`. Returns those that promote() has put back
+    /// into the lock table, from which the caller must remove them.
     std::vector<Lock> release_from(LockOwner& owner, std::uint64_t position);
-    /// Transfers the spilled locks of `owner` to `heir`. Returns the promoted ones, which are also in the lock table.
+    /// Transfers the spilled locks of `owner` to `heir`. Returns those that promote() has also put back into the lock
+    /// table.
     std::vector<Lock> transfer(LockOwner& owner, LockOwner& heir);
     /// Appends all spilled locks of the owner to `locks`.
     Status list(const LockOwner& owner, std::vector<LockName>& locks);
@@ -44,11 +45,13 @@ class SpilledLocks {
     /// Returns the locks on the row that other owners hold in one of the modes.
     Result<std::vector<Conflict>> conflicts(const LockOwner& requester, const LockTag& row,
                                             LockMask modes);
-    /// Records that the lock is now in the lock table. Returns false, and does nothing, if `epoch` is outdated.
-    /// REQUIRES: the mutex of the row's partition is held.
+    /// Records that a spilled lock is back in the lock table. Returns false, and does nothing, if `epoch` is given and
+    /// no longer equals epoch().
+    /// REQUIRES: the mutex of the row's lock table partition is held.
     bool promote(const Conflict& conflict, std::optional<std::uint64_t> epoch);
-    /// Returns the owner's promoted modes on the row, which must stay in the lock table.
-    /// REQUIRES: the mutex of the row's partition is held.
+    /// Returns the modes of the owner's spilled locks on the row that promote() has put back into the lock table, where
+    /// they must stay.
+    /// REQUIRES: the mutex of the row's lock table partition is held.
     LockMask promoted(const LockOwner& owner, const LockTag& row);
 
   private:
@@ -60,12 +63,13 @@ class SpilledLocks {
 
         LockOwner* owner;  // guarded by mutex_
         SpillSet locks;
-        /// For each promoted row and mode, the position of the oldest acquisition. Guarded by mutex_.
+        /// For each row and mode that is back in the lock table (see promote()), the position of the oldest
+        /// acquisition. Guarded by mutex_.
         boost::unordered_flat_map<LockTag, std::array<std::uint64_t, kRowModes>, LockTagHash>
             promoted;
     };
     static LockMask promoted_modes(const std::array<std::uint64_t, kRowModes>& positions);
-    /// Returns nullptr if the owner has no spilled locks. REQUIRES: mutex_ is held.
+    /// Returns the owner's spilled locks, or nullptr if it has none. REQUIRES: mutex_ is held.
     std::shared_ptr<OfOwner> find(const LockOwner& owner) const;
 
     std::mutex mutex_;

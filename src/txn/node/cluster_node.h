@@ -28,7 +28,8 @@ struct ClusterNodeOptions {
     std::uint64_t shard_writes = 0;
     /// Temporary disk space for the state of large transactions. Must outlive the node.
     SpillSpace* spill = nullptr;
-    /// Overrides PartSizes::record; nullopt keeps the default.
+    /// The size up to which a transaction's writes go into its commit record; nullopt keeps the default of
+    /// PartSizes::record.
     std::optional<std::size_t> commit_record_bytes;
     CatalogHooks catalog;
     OnNotified notified;
@@ -45,7 +46,8 @@ struct ClusterNodeOptions {
     /// Marks the local store as corrupt, so that the node discards it at the next start. If this is empty, the node
     /// stops when it detects corruption.
     std::function<Status()> mark_store_corrupt;
-    /// The digest options of single-node mode; the node adds the cluster-specific ones.
+    /// The options for checksumming the rows (see DigestService), as in single-node mode. The node adds the
+    /// cluster-specific ones.
     DigestOptions digests;
 };
 
@@ -67,7 +69,7 @@ class ClusterNode {
     ClusterTransactions& transactions() { return *transactions_; }
     DigestService& digests() { return *digests_; }
     NodeRows& rows() { return *rows_; }
-    /// Starts copying to this node the rows that the placement assigns to it.
+    /// Starts backfilling the rows for which this node has been made a replica.
     /// REQUIRES: `transactions` is the manager through which this node reads those rows.
     void start_rows(TransactionManager& transactions, Runtime& runtime);
     ClusterMembership& membership() const { return *membership_; }
@@ -76,21 +78,22 @@ class ClusterNode {
     bool connected(RaftNode peer) const;
     /// Returns the newest cluster version that the peer's binary supports, or 0 if the peer is not connected.
     std::uint32_t version_of(RaftNode peer) const;
-    /// Returns the leader of the group, or 0 if no leader is known or this node has no such group.
+    /// Returns the leader of the Raft group, or 0 if no leader is known or this node has no such group.
     RaftNode leader_of(std::uint64_t group) const;
     /// Returns the other cluster members that are currently connected.
     std::vector<RaftNode> connected_members() const;
-    /// Returns the members that may run fragments of this node's queries. There are none in byzantine mode, because the
-    /// result of a fragment would have to be trusted from a single node.
+    /// Returns the nodes that may run plan fragments of this node's queries. There are none in byzantine mode, because
+    /// the result of a fragment would have to be trusted from a single node.
     std::vector<RaftNode> scan_helpers() const;
     PeerNetwork& network();
     std::map<RaftNode, PeerTraffic> traffic() const;
-    /// Returns the receipt for the log entry at `index`; see RaftReplica::receipt. Waits up to a few seconds for the
-    /// acknowledgements that the receipt needs.
+    /// Returns a receipt: a proof, verifiable offline, that the entry at `index` is in the log. Waits up to a few
+    /// seconds for the signed acknowledgements that the proof needs.
     Result<Receipt> receipt(RaftIndex index, CancelToken& cancel);
-    /// Returns the receipt of the transaction that last changed the row at `key`, with a proof of that write. `table`
-    /// is the table name to show in the receipt. Fails with 42704 if the row neither exists nor was deleted recently,
-    /// 55000 if the log entries for the proof are no longer in memory, and 54000 if the transaction is too large.
+    /// Returns a receipt (a proof, verifiable offline) of the transaction that last changed the row at `key` and of
+    /// that write. `table` is the table name to show in the receipt. Fails with 42704 if the row neither exists nor was
+    /// deleted recently, 55000 if the log entries for the proof are no longer in memory, and 54000 if the transaction
+    /// is too large.
     Result<Receipt> row_receipt(std::string_view key, std::string table, CancelToken& cancel);
 
   private:
@@ -111,7 +114,8 @@ class ClusterNode {
     Status start(MvccStore& store, LogStore& log, Runtime& runtime);
     Result<std::string> writes_of_part(RaftReplica& group, const PartRef& part,
                                        CancelToken& cancel);
-    /// Adds to `proof` the staged parts of the entry's transaction, up to the part that contains the row.
+    /// Adds to `proof` the separately logged writes (transaction parts) that the commit `entry` refers to, up to the
+    /// part that contains the row.
     Status add_parts(RowProof& proof, std::string_view entry, CancelToken& cancel);
     Result<std::shared_ptr<NodeSignatures>> read_signatures(Disk& disk) const;
 

@@ -19,8 +19,8 @@ class DataDirectory {
     /// Returns 55000 if `path` is a data directory whose format this binary does not support. Only
     /// reads; call it before creating or changing any file there.
     static Status check_format(Disk& disk, const std::string& path);
-    /// Durably raises the format version of a claimed directory to at least `version`, so that
-    /// binaries without support for that version reject the directory.
+    /// Durably raises the format version of the data directory to at least `version`, so that binaries without support
+    /// for that version reject it. The directory must have been locked with claim().
     static Status raise_format(Disk& disk, const std::string& path, std::uint32_t version);
 
     /// Locks the directory, creating it if necessary. Returns 55000, and leaves the directory unchanged, if it contains

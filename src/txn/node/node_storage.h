@@ -34,12 +34,12 @@ struct NodeStorageOptions {
     std::size_t block_cache_bytes = 0;
     /// The memory that one transaction may use for its writes before they spill to disk.
     std::size_t write_memory_bytes = 256u << 20;
-    /// The memory limit for all column segments; 0 disables column segments.
+    /// The memory limit for all columnar segments; 0 disables them.
     std::size_t segment_bytes = 0;
-    /// The disk space for column segments that do not fit in memory. nullopt selects four times segment_bytes, but at
+    /// The disk space for columnar segments that do not fit in memory. nullopt selects four times segment_bytes, but at
     /// most a tenth of the free space.
     std::optional<std::size_t> segment_disk_bytes;
-    /// For tests: use segments of 100 rows, and build them on every scan.
+    /// For tests: use columnar segments of 100 rows, and build them on every scan.
     bool tiny_segments = false;
     /// The store is flushed whenever the log has grown by this much, which bounds log replay after a crash.
     std::size_t flush_after_log_bytes = 16u << 20;
@@ -49,7 +49,7 @@ struct NodeStorageOptions {
     /// How often the node looks for disk space to reclaim.
     std::chrono::milliseconds reclaim_every{5000};
 
-    /// How often all nodes compute digests of their rows (cluster/digests); 0 means only on request.
+    /// How often all nodes compute digests (checksums) of their rows; 0 means only on request. See DigestService.
     std::chrono::milliseconds digest_interval{0};
     /// How often this node scrubs its rows, that is, verifies them against an earlier digest; 0 means only on request.
     std::chrono::milliseconds scrub_interval{0};
@@ -68,7 +68,8 @@ struct NodeStorageOptions {
     std::uint64_t shard_bytes = 0;
     /// The rate in writes per second at which a shard is split; 0 disables splitting by load.
     std::uint64_t shard_writes = 0;
-    /// Overrides PartSizes::record; nullopt keeps the default.
+    /// The size up to which a transaction's writes go into its commit record; nullopt keeps the default of
+    /// PartSizes::record.
     std::optional<std::size_t> commit_record_bytes;
     /// Handles requests from other nodes about this node's sessions. Must outlive the node.
     PeerHandler* sessions = nullptr;
@@ -104,8 +105,8 @@ class NodeStorage {
     /// Makes all nodes compute and sign digests of their rows, and waits for a quorum. Returns the log index at which
     /// the digests were taken.
     Result<std::uint64_t> take_digests(CancelToken& cancel);
-    /// Scrubs this node's rows and returns the number of rows checked. Fails with XX001 if they are corrupt, and with
-    /// 57014 if the scrub is cancelled.
+    /// Verifies this node's rows against an earlier digest (a scrub), and returns the number of rows checked. Fails
+    /// with XX001 if they are corrupt, and with 57014 if the scrub is cancelled.
     Result<std::uint64_t> run_scrub(CancelToken& cancel);
     /// Cancels the running scrub. Returns whether one was running.
     bool cancel_scrub();
@@ -128,15 +129,15 @@ class NodeStorage {
     bool was_created() const;
 
     struct Statistics {
-        std::uint64_t log_bytes = 0;  ///< in segments that recovery would read
+        std::uint64_t log_bytes = 0;  ///< size of the log segments that recovery would read
         std::uint64_t log_segments = 0;
         std::uint64_t log_syncs = 0;
         std::uint64_t commits = 0;
         std::uint64_t memtable_bytes = 0;
         std::uint64_t block_cache_bytes = 0;
         std::uint64_t table_file_bytes = 0;
-        std::uint64_t tombstones_read = 0;   ///< see DeletedRanges
-        std::uint64_t spill_file_bytes = 0;  ///< used by running transactions
+        std::uint64_t tombstones_read = 0;  ///< tombstones that scans stepped over one by one
+        std::uint64_t spill_file_bytes = 0;  ///< size of the spill files of running transactions
         std::uint64_t replayed_entries = 0;  ///< log entries replayed at the last start
     };
     Statistics statistics();

@@ -25,7 +25,7 @@ struct PreparedHold {
     std::vector<LockName> locks;
     // Set only for a serializable transaction
     std::vector<Read> reads;
-    std::vector<std::string> writes;  ///< keys
+    std::vector<std::string> writes;  ///< the keys that the transaction writes
     bool valid() const { return std::ranges::all_of(locks, &LockName::valid); }
     void fields(auto& archive) { archive(id, transaction_id, database, locks, reads, writes); }
 };
@@ -45,12 +45,12 @@ struct PreparedTransaction {
     Oid owner = kInvalidOid;
     std::int64_t prepared_at = 0;     ///< microseconds since 1970
     std::vector<Sequence> forgotten;  ///< sequences to delete when it commits
-    std::uint32_t pieces = 0;  ///< number of "writes" rows
+    std::uint32_t pieces = 0;  ///< number of stored rows that hold the transaction's writes
     void fields(auto& archive) { archive(hold, owner, prepared_at, forgotten, pieces); }
 
     static constexpr std::size_t kPieceBytes = 1u << 20;
 
-    /// Returns the encoded value of the head row.
+    /// Returns the encoded value of the header row, which stores the fields of this struct.
     std::string head() const;
     static Result<PreparedTransaction> decode(std::string_view head);
     static std::string head_key(std::string_view id);

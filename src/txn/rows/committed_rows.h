@@ -17,7 +17,7 @@ struct SegmentRequest;
 struct RowSources {
     const Placement& placement;
     PeerNetwork& network;
-    const Replica& replica;  ///< the system group's replica on this node
+    const Replica& replica;  ///< this node's replica of the system Raft group
 };
 
 /// Reads committed rows for transactions, from the local store or, if this node does not store them, from a node that
@@ -54,33 +54,36 @@ class CommittedRows {
     Result<bool> untouched(const KeySpan& span, CancelToken& cancel);
     std::unique_ptr<ScanCursor> scan(KeySpan span, Timestamp at, Direction direction,
                                      CancelToken& cancel);
-    /// See MvccStore::scan_written. Also returns false if this node has not stored the rows for the whole period.
+    /// Calls `each` for every key in `span` modified after `since`, as MvccStore::scan_written() does. Returns false if
+    /// the scan is incomplete, which includes the case that this node has not stored the rows for the whole period.
     Result<bool> scan_written(const KeySpan& span, Timestamp since, Timestamp at,
                               const MvccStore::ChangeVisitor& each);
-    /// Visits all row versions that begin or end in (from, to], possibly more than once. Versions that began earlier
-    /// are passed without their row. REQUIRES: `to` is visible, and a snapshot at `from` is held.
+    /// Visits all row versions that were created or superseded in (from, to], possibly more than once. Versions created
+    /// earlier are passed without their row. REQUIRES: `to` is visible, and a snapshot at `from` is held.
     Status scan_changes(Timestamp from, Timestamp to, const VersionVisitor& each,
                         CancelToken& cancel);
-    /// Returns 72000 if, for some range, no node has the versions back to `since`. REQUIRES: a snapshot at `since` is
-    /// held.
+    /// Returns 72000 if, for some key range, no node has the row versions back to `since`. REQUIRES: a snapshot at
+    /// `since` is held.
     Status check_kept(Timestamp since, CancelToken& cancel);
     /// Returns whether this node can serve all rows at `since` and later.
     bool has_all(Timestamp since) const;
-    /// Returns whether no row of the span has a placement, so that every node stores all of them.
+    /// Returns whether every node stores all rows of the span, because none of them is assigned to specific nodes.
     bool is_on_all_nodes(const KeySpan& span) const;
-    /// See SegmentStore::first_piece(). Only rows stored on this node get a cursor.
+    /// Returns the leading subrange of `span` for a columnar scan; see SegmentStore::first_piece(). Only rows stored on
+    /// this node get a cursor.
     SegmentPiece first_piece(const SegmentRequest& request, const KeySpan& span, Timestamp at);
     void missed_segments(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
     /// Like MvccStore::divide, but also splits wherever the set of nodes that store the rows changes.
     Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts,
                                         CancelToken& cancel);
-    /// See OrderedStore::approximate_bytes. Unreachable rows count as 0.
+    /// Returns the estimated size of the rows in `span`, wherever they are stored. Unreachable rows count as 0.
     std::uint64_t approximate_bytes(const KeySpan& span);
 
   private:
     class PlacedCursor;
 
-    /// The placement can change during a read, so check it both before and after reading the store.
+    /// Returns whether every node stores all rows. That can change during a read, so check it both before and after
+    /// reading the store.
     bool all_here() const { return !sources_ || sources_->placement.is_everywhere(); }
     bool is_here(std::string_view key, Timestamp at) const {
         return !sources_ || sources_->placement.serves(key, at);

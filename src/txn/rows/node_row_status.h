@@ -24,16 +24,17 @@ class NodeRowStatusTable {
     Timestamp oldest_snapshot() const;
     /// Like oldest_snapshot(), but only for `nodes`. Returns 0 if one of them has not reported since this node started.
     Timestamp oldest_snapshot(const std::set<RaftNode>& nodes) const;
-    /// Returns the index after which the group's log must be retained, on this node too, because for some range no
-    /// replica has flushed the later entries yet. A node that has not reported since this node started counts as having
-    /// flushed nothing.
+    /// Returns the index after which the Raft group's log must be retained, on this node too, because for some key
+    /// range no replica has flushed the later entries yet. A node that has not reported since this node started counts
+    /// as having flushed nothing.
     RaftIndex retain_after(std::uint64_t group) const;
-    /// Returns whether the node needs the group's log, because it stores or is receiving rows of that group.
+    /// Returns whether the node needs the Raft group's log, because it stores or is receiving rows of that group.
     bool needs_group_log(RaftNode node, std::uint64_t group) const;
-    /// Returns whether the node has flushed the system group's log up to `entry`.
+    /// Returns whether the node has applied the system Raft group's log up to `entry` and flushed the result to its
+    /// store.
     bool has_written(RaftNode node, RaftIndex entry) const;
-    /// Returns those of `nodes` that lag: they have not recently reported applying as much as this node had at its
-    /// previous report.
+    /// Returns those of `nodes` that lag: they have not recently reported an applied index as high as the one in this
+    /// node's own previous status report.
     std::set<RaftNode> behind(const std::set<RaftNode>& nodes) const;
     /// Returns whether the node has been silent for five minutes, after which its rows are re-replicated elsewhere.
     bool is_missing(RaftNode node) const;

@@ -36,13 +36,15 @@ class NodeRows {
     /// Returns the oldest timestamp at which other nodes may still read from this node. Versions visible at or after it
     /// must be kept.
     Timestamp needed_elsewhere() const;
-    /// Returns OK if `node` may discard its rows to install a snapshot; see ReplicaGroupsOptions. Returns 55000 if it
-    /// has the only copy of some rows, and 57P03 until the placement has stopped relying on it.
+    /// Returns OK if `node`, which has applied the log up to index `applied`, may discard its rows to install a Raft
+    /// snapshot. Returns 55000 if it has the only copy of some rows, and 57P03 while it still counts as a replica of
+    /// some rows.
     Status may_lose_rows(RaftNode node, RaftIndex applied);
-    /// See ReplicaGroupsOptions::retain_after.
+    /// Returns the index after which the Raft group's log must not be truncated, because some rows depend on the later
+    /// entries.
     RaftIndex log_needed_behind(std::uint64_t group) const { return board_.retain_after(group); }
-    /// Returns the membership input for placement planning. `all` lists the members known to the leader, and `able`
-    /// those that are eligible for leadership.
+    /// Returns the view of the nodes from which the leader plans which nodes store which rows. `all` lists the cluster
+    /// members known to the leader, and `able` those that are eligible for leadership.
     PlacementMembers members(std::set<RaftNode> all, std::set<RaftNode> able) const;
 
   private:

@@ -15,7 +15,7 @@ class PrefetchedRows {
     /// The size at which prefetching stops. Rows that were not prefetched are read individually.
     static constexpr std::size_t kMaxBytes = 4u << 20;
 
-    /// Discards all rows and sets the snapshot that later rows belong to.
+    /// Discards all rows, and sets the snapshot timestamp of the rows that are added next.
     void clear(Timestamp at) {
         at_ = at;
         rows_.clear();

@@ -12,15 +12,17 @@ namespace aerolith {
 enum class RowReadKind : std::uint8_t {
     kRow = 1,        ///< the key's row in the snapshot
     kNewest = 2,     ///< the key's newest committed version
-    kKeysKept = 3,   ///< see MvccStore::keys_kept_since
+    /// Whether the row has kept its unique keys since the snapshot; see MvccStore::keys_kept_since().
+    kKeysKept = 3,
     kUntouched = 4,  ///< whether the span has no versions at all
     kScan = 5,
-    kDivide = 6,   ///< see MvccStore::divide; returns the start keys
+    kDivide = 6,  ///< The start keys of subranges of similar size; see MvccStore::divide().
     kSize = 7,     ///< the estimated size in bytes
     kRows = 9,     ///< the keys' rows in the snapshot, as many as fit in one answer
     kStored = 10,  ///< a scan of raw stored versions, including the VersionHead
-    /// The changes from `at` to `seen`; see scan_changes(). Each row is prefixed with the version's end timestamp (u64
-    /// LE). RowReadResponse::row is the key at which to continue.
+    /// The row versions created or superseded after RowReadRequest::at and up to RowReadRequest::seen; see
+    /// scan_changes(). Each row is prefixed with the version's end timestamp (u64 LE). RowReadResponse::row is the key
+    /// at which to continue.
     kChanges = 11,
 };
 
@@ -29,12 +31,13 @@ inline constexpr std::uint8_t kRowsVersion = 1;
 /// A request to read rows from a node that stores them.
 struct RowReadRequest {
     RowReadKind kind = RowReadKind::kRow;
-    Timestamp at;    ///< the snapshot
-    Timestamp seen;  ///< the node must apply up to here before answering
-    KeySpan span;    ///< for a single key, KeySpan::of_key()
+    Timestamp at;  ///< the snapshot timestamp
+    /// The serving node must apply all commits up to this timestamp before it answers.
+    Timestamp seen;
+    KeySpan span;  ///< the keys to read; KeySpan::of_key() for a single key
     bool reverse = false;
     std::uint32_t count = 0;          ///< maximum number of rows or ranges
-    std::vector<std::string> keys{};  ///< kRows: ascending, all in the span
+    std::vector<std::string> keys{};  ///< for kRows: the keys to read, ascending and within `span`
 
     void fields(auto& archive) {
         archive(kind, at, seen, span.start, span.end, reverse, count);
@@ -45,15 +48,15 @@ struct RowReadRequest {
 struct RowReadEntry {
     std::string key;
     std::string row;
-    Timestamp commit;  ///< set for kStored and kChanges
+    Timestamp commit;  ///< the commit timestamp; set for kStored and kChanges
     void fields(auto& archive) { archive(key, row, commit); }
 };
 
 /// The reply to a RowReadRequest. Fields that the request's kind does not use stay empty.
 struct RowReadResponse {
-    bool found = false;    ///< the row exists, or the predicate is true
+    bool found = false;  ///< The row exists or, for kKeysKept and kUntouched, the answer is yes.
     bool deleted = false;  ///< the newest version is a deletion; `row` is the key it moved to
-    bool more = false;     ///< the span has more rows after these
+    bool more = false;  ///< the span has more rows after those in `lines`
     Timestamp commit;
     std::uint64_t size = 0;  ///< kSize: bytes; kRows: number of keys covered
     std::string row;
@@ -61,17 +64,19 @@ struct RowReadResponse {
     void fields(auto& archive) { archive(found, deleted, more, commit, size, row, lines); }
 };
 
-/// A special index in NodeRowStatus::Durable: the node does not need the group's log.
+/// A special value of NodeRowStatus::Durable::index: the node does not need the Raft group's log.
 inline constexpr RaftIndex kNeedsNone = UINT64_MAX;
-/// A special group in NodeRowStatus::Durable: the index is the applied index of the system group.
+/// A special value of NodeRowStatus::Durable::group: the entry's index is the applied index of the system Raft group,
+/// not a flushed index.
 inline constexpr std::uint64_t kAppliedOfFirst = 0;
 
-/// The status that each node periodically broadcasts. Durable indexes are included only while some rows are not on all
-/// nodes.
+/// The status that each node periodically broadcasts, so that the others know which log entries and row versions to
+/// retain. The flushed indexes of the Raft groups are included only while some rows are not on all nodes.
 struct NodeRowStatus {
     struct Durable {
         std::uint64_t group = 0;
-        RaftIndex index = 0;  ///< the group's log is flushed to the node's store up to here
+        /// The Raft group's log is applied and flushed to the node's store up to this index.
+        RaftIndex index = 0;
         void fields(auto& archive) { archive(group, index); }
     };
     std::vector<Durable> durable;

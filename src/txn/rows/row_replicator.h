@@ -19,25 +19,25 @@ struct RowReplicatorHost {
     MvccStore& store;
     NodeRowStatusTable& board;
     Clock& clock;
-    /// Returns a lock that keeps log entries from being applied. The result is unlocked while a snapshot from another
-    /// node is being installed.
+    /// Returns a lock that keeps log entries from being applied. The returned lock is not held if a Raft snapshot from
+    /// another node is being installed.
     std::function<std::unique_lock<std::mutex>()> hold;
     /// Returns, for each Raft group, the index up to which its log is flushed to the store.
     std::function<Result<std::map<std::uint64_t, RaftIndex>>()> durable;
     /// Returns the applied index of the system group.
     std::function<RaftIndex()> applied;
-    /// Returns whether this node is a voter in the group.
+    /// Returns whether this node is a voter in the Raft group.
     std::function<bool(std::uint64_t group)> votes;
     std::function<Timestamp()> oldest_snapshot;
     std::function<std::vector<RaftNode>()> members;
-    /// Returns the nodes that, since the last call, have asked to discard their rows. The placement must stop counting
-    /// them as replicas.
+    /// Returns the nodes that, since the last call, have asked to discard their rows in order to install a Raft
+    /// snapshot. They must stop counting as replicas of those rows.
     std::function<std::set<RaftNode>()> to_write_off;
-    /// Sends a placement change to the leader and waits until it is applied.
+    /// Sends the leader a change of which nodes store which rows, and waits until it is applied.
     std::function<Status(const PlacementChange&, CancelToken&)> order;
 };
 
-/// Copies to this node, page by page, the rows that the placement assigns to it, and broadcasts this node's status
+/// Backfills, page by page, the rows for which this node has been made a replica, and broadcasts this node's status
 /// (NodeRowStatus). Driven by a background service that may block.
 class RowReplicator {
   public:
@@ -61,10 +61,11 @@ class RowReplicator {
 
     void tell();
     Status add_written(NodeRowStatus& news);
-    /// Returns the index of the group's log to report to other nodes: `durable`, or kNeedsNone.
+    /// Returns the flushed index of the Raft group's log to report to other nodes: `durable`, or kNeedsNone if this
+    /// node no longer needs that log. `durable_system` is the flushed index of the system group.
     RaftIndex written(std::uint64_t group, RaftIndex durable, RaftIndex durable_system);
-    /// Flushes the store if other nodes are waiting for that before they remove this node from a group and drop its
-    /// log.
+    /// Flushes the store if other nodes are waiting for that before they remove this node from a Raft group and drop
+    /// the group's log.
     void write_down();
     void order_write_offs();
     bool recover_lost();
@@ -78,7 +79,7 @@ class RowReplicator {
     RowReplicatorHost host_;
     CancelToken stopping_;
     std::int64_t told_at_ = 0;
-    /// For each group, the index in the system group's log after which this node no longer needs the group's log.
+    /// For each Raft group, the index in the system group's log after which this node no longer needs the group's log.
     std::map<std::uint64_t, RaftIndex> unneeded_;
     bool has_to_write_ = false;
     std::int64_t wrote_at_ = 0;

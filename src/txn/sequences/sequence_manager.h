@@ -48,7 +48,8 @@ class SequenceManager {
     /// bounds.
     Status setval(SequenceCache& cache, SequenceId id, const SequenceOptions& options,
                   std::int64_t value, bool is_called, std::string_view name);
-    /// See SequenceSource::take().
+    /// Allocates between 1 and options.cache values, bypassing the session's cache. Returns nullopt if the sequence is
+    /// exhausted.
     Result<std::optional<SequenceValues>> take(SequenceId id, const SequenceOptions& options) {
         return source_.take(id, options);
     }

@@ -27,10 +27,10 @@ class SequenceTable final : public SequenceSource {
 
   private:
     struct Live {
-        FiberMutex mutex;  // held while a window is logged
+        FiberMutex mutex;  // held while a range of values is logged ahead
         bool loaded = false;
         SequenceState state;
-        std::int64_t used = 0;  // values allocated since it was loaded or set
+        std::int64_t used = 0;  // values allocated since the sequence was loaded or set
     };
 
     std::shared_ptr<Live> find(SequenceId id);

@@ -5,7 +5,7 @@
 namespace aerolith {
 
 /// Bulk-loads rows directly into the store's table files, as if a commit at the given timestamp had written them. The
-/// rows bypass the log, the archive and replication. Several loads may run concurrently.
+/// rows bypass the log, the commit archive and replication. Several loads may run concurrently.
 /// REQUIRES: single-node mode, and no transaction accesses these keys until a later commit publishes them.
 class UnloggedLoad {
   public:

@@ -48,16 +48,18 @@ class WriteBuffer {
     /// Adds a version of `key`. REQUIRES: `moment.position` is above the positions of all versions that have not been
     /// undone.
     void add(std::string_view key, std::string_view row, WriteKind kind, Moment moment);
-    /// See Transaction::put_run().
+    /// Adopts a sorted batch of new rows within `span` without copying them. For the preconditions, see
+    /// Transaction::put_run().
     void add_run(KeySpan span, std::unique_ptr<SortedRun> rows, Moment moment);
-    /// Removes the versions at or after the position.
+    /// Undoes the writes whose sequence number (Moment::position) is `position` or higher.
     void undo_from(std::uint64_t position);
 
     /// Returns the newest version of the key, or nullptr.
     const Version* find(std::string_view key) const;
     /// Visits the keys of `span` in the given direction. An empty `span.end` means no upper bound.
     void scan(const KeySpan& span, Direction direction, const Visitor& visit) const;
-    /// Returns whether a key in `span` was written (even if the write was undone), or a run overlaps `span`.
+    /// Returns whether a key in `span` was written (even if the write was undone), or a batch from add_run() overlaps
+    /// `span`.
     bool has_key_in(const KeySpan& span) const;
 
     struct Write {
@@ -66,7 +68,7 @@ class WriteBuffer {
         Moment moment;
     };
     /// Visits every version in key order, newest first for each key, and stops at the first error. Unlike scan(), it
-    /// reads runs without copying them, so their bytes are valid only during the callback.
+    /// reads the batches from add_run() without copying them, so their bytes are valid only during the callback.
     Status for_each(const std::function<Status(const Write&)>& visit) const;
     bool has_runs() const { return !runs_.empty(); }
 
@@ -84,15 +86,15 @@ class WriteBuffer {
     struct Keys;
     class Run;
 
-    /// Returns nullptr if the key is in no run.
+    /// Returns the batch from add_run() whose span contains `key`, or nullptr if there is none.
     Run* run_of(std::string_view key) const;
-    /// Like scan(), but skips the runs. Returns false if `visit` stopped the scan.
+    /// Like scan(), but skips the batches from add_run(). Returns false if `visit` stopped the scan.
     bool scan_tree(const KeySpan& span, Direction direction, const Visitor& visit) const;
 
     Arena arena_{2048}, nodes_{2048};
     Keys& keys_;  // allocated in nodes_, and never destroyed
     std::size_t content_bytes_ = 0, run_bytes_ = 0;
-    std::deque<Version**> undo_;                            // grows without copies
+    std::deque<Version**> undo_;  // a deque, so that it grows without copying
     std::vector<std::unique_ptr<Run>> runs_, undone_runs_;  // runs_ is sorted by span
 };
 

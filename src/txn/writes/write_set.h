@@ -25,7 +25,8 @@ class WriteSet {
 
     /// Adds a write. For a deletion, `row` is the key to which the row has moved, or empty.
     void add(std::string_view key, std::string_view row, WriteKind kind, CommandId command);
-    /// See Transaction::put_run().
+    /// Adopts a sorted batch of new rows within `span` without copying them. For the preconditions, see
+    /// Transaction::put_run().
     void add_run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command);
 
     /// Returns the value to pass to undo_after() in order to undo all later writes.
@@ -35,7 +36,7 @@ class WriteSet {
     /// Moves the writes that are in memory to disk. After an error nothing has changed.
     Status spill(SpillSpace& space, const Pause& pause);
     bool has_spilled() const { return spilled_ != nullptr; }
-    /// See SpillSet::merge_if_due(). REQUIRES: has_spilled()
+    /// Merges the sorted runs on disk if a merge is due; see SpillSet. REQUIRES: has_spilled()
     Status merge_if_due(const Pause& pause) { return spilled_->merge_if_due(pause); }
 
     /// Finds the newest version written by a command before `visible_before`, and copies its row to `out`. Returns
@@ -84,7 +85,7 @@ class WriteSet {
     std::vector<WriteBuffer::Moment> spill_starts_;
     /// The first write in rows_, or nullopt if it has none.
     std::optional<WriteBuffer::Moment> buffer_start_;
-    std::uint64_t spilled_below_ = 0;  // position
+    std::uint64_t spilled_below_ = 0;  // writes before this position have been spilled
 };
 
 }  // namespace aerolith

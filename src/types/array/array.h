@@ -12,11 +12,7 @@
 
 namespace aerolith {
 
-/// The storage format of an array, little endian:
-///   `element type u32 | dimensions u8 | has nulls u8 | u16 0 | per dimension: size i32, lower
-///   bound i32 | elements`
-/// The elements follow in row-major order, each as `u32 size` (0xFFFFFFFF for NULL) and that many bytes. Fixed-width
-/// values use their in-memory representation. An empty array has zero dimensions.
+/// The maximum number of dimensions of an array.
 inline constexpr int kMaxArrayDimensions = 6;
 
 /// Returns the element delimiter of the text format: ';' for box, whose text contains commas, and otherwise ','.
@@ -32,6 +28,10 @@ struct ArrayDimension {
 };
 
 /// A read-only view of an array in storage format. It copies nothing, so `bytes` must outlive it.
+/// The format is little endian and starts with this header:
+/// `element type u32 | dimensions u8 | has nulls u8 | 0 u16 | per dimension: size i32, lower bound i32`
+/// The elements follow in row-major order, each as `size u32` (0xFFFFFFFF for NULL) and that many bytes. Fixed-width
+/// values use their in-memory representation. An empty array has zero dimensions.
 class ArrayView {
   public:
     explicit ArrayView(std::string_view bytes);

@@ -51,8 +51,8 @@ enum class DateTimeWordKind : std::uint8_t {
     kHalfDay,   // am, pm
     kEra,       // ad, bc
     kUnit,      // a unit label before a number; `value` is a DateTimeUnit
-    kTimeMark,  // t
-    kDaylight,  // dst
+    kTimeMark,  // the "T" between date and time in ISO 8601
+    kDaylight,  // the word "dst"
     kNow,
     kDay,  // today, tomorrow, yesterday; `value` is the offset in days
     kAllballs,

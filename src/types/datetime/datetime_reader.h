@@ -54,7 +54,8 @@ class DateTimeReader {
 
     Status number(std::string_view text);
     Status time_number(std::string_view text);
-    /// Interprets a number without a unit label. Its meaning depends on the fields already seen (`said`).
+    /// Interprets a number without a unit label. Its meaning depends on the fields already seen (`seen_parts`) and on
+    /// whether the month was given by name (`text_month`).
     Status date_number(std::string_view text, bool text_month, unsigned seen_parts);
     Status set_year(int value, std::size_t digits);
     Status set_month(int value);
@@ -89,7 +90,8 @@ class DateTimeReader {
     bool time_only_;
     std::span<const DateTimeField> fields_;
     std::size_t place_ = 0;
-    /// Field flags: those seen in earlier fields, and those set by the current field.
+    /// Bit masks of kYearPart, kMonthPart and so on: those set by earlier input fields, and those set by the current
+    /// one.
     unsigned seen_ = 0, current_flags_ = 0;
     std::optional<DateTimeUnit> label_;
     int year_ = 0, month_ = 0, day_ = 0, day_of_year_ = 0, hour_ = 0, minute_ = 0, second_ = 0;

@@ -29,9 +29,9 @@ class Impact {
     bool is_least() const { return byte_ == 0; }
     /// Returns the highest weight of any position, from 3 (A) to 0 (D).
     int heaviest() const { return byte_ >> 6; }
-    /// Returns an upper bound on the number of positions.
+    /// Returns an upper bound on the number of times that the lexeme occurs in the document.
     int positions() const { return kSteps[byte_ & 7]; }
-    /// Returns an upper bound on the number of positions with a weight above D.
+    /// Returns an upper bound on the number of the lexeme's occurrences that have weight A, B or C.
     int heavy_positions() const { return heaviest() > 0 ? kSteps[byte_ >> 3 & 7] : 0; }
 
   private:

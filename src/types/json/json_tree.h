@@ -20,9 +20,9 @@ struct JsonMember;
 /// numeric.
 struct JsonTree {
     JsonKind kind = JsonKind::kNull;
-    std::string text;                 // of numbers and strings
-    std::vector<JsonTree> items;      // of arrays
-    std::vector<JsonMember> members;  // of objects, in any order
+    std::string text;  // the value of a number or string
+    std::vector<JsonTree> items;  // the elements of an array
+    std::vector<JsonMember> members;  // the members of an object, in any order
 
     static JsonTree null();
     static JsonTree boolean(bool truth);

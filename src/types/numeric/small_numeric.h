@@ -8,9 +8,9 @@
 
 namespace aerolith {
 
-/// The storage format of numeric is `flags (u8) | dscale (u16) | magnitude`, little endian, where the magnitude is an
-/// integer of any length without leading zero bytes. The value is magnitude / 10^dscale. The flags are 1 (negative), 2
-/// (NaN) and 4 (infinity). Magnitudes below 2^128 are processed as native integers.
+/// The bits of the flags byte in the storage format of numeric. The format is `flags (u8) | dscale (u16) | magnitude`,
+/// little endian, where the magnitude is an integer of any length without leading zero bytes. The value is magnitude /
+/// 10^dscale. Magnitudes below 2^128 are processed as native integers.
 namespace numeric_flags {
 inline constexpr std::uint8_t kNegative = 1, kNan = 2, kInfinity = 4;
 }

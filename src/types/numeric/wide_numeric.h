@@ -4,7 +4,8 @@
 
 namespace aerolith {
 
-/// Like SmallNumeric, but with a magnitude of up to 127 bits, which covers all values of up to 38 digits.
+/// A finite numeric, value / 10^scale, with a magnitude of up to 127 bits, which covers all values of up to 38 digits.
+/// It is the 128-bit counterpart of SmallNumeric.
 struct WideNumeric {
     using Magnitude = unsigned __int128;
     static constexpr std::size_t kHeadBytes = SmallNumeric::kHeadBytes,

@@ -28,7 +28,8 @@ const Collation* find_collation(std::string_view name);
 /// REQUIRES: the collation has a locale.
 Status append_sort_key(const Collation& collation, std::string_view text, std::string& out);
 
-/// Like append_sort_key(), but appends ICU's raw sort key, which ends in its only zero byte.
+/// Appends ICU's binary sort key for `text`, which ends in its only zero byte. See append_sort_key() for the ASCII
+/// form.
 Status append_binary_sort_key(const Collation& collation, std::string_view text, std::string& out);
 
 /// Returns the ICU collator's version, which changes whenever its sort keys change. Returns an empty string if ICU has

@@ -14,7 +14,8 @@ struct DraftTypes {
     bool operator<(const DraftTypes& other) const { return by_oid < other.by_oid; }
 };
 
-/// Finishes initializing a type as publish_type() does, but without registering it.
+/// Finishes initializing an uncommitted version of a type, as publish_type() does, but does not register it for
+/// find_type().
 std::unique_ptr<const TypeInfo> draft_type(std::unique_ptr<TypeInfo> type);
 
 }  // namespace aerolith

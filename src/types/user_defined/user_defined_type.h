@@ -12,7 +12,8 @@ struct Collation;
 
 /// The TypeInfo of a user-defined type, which owns its name strings. Register it with publish_type().
 struct UserDefinedType : TypeInfo {
-    /// `type_name` is the unquoted name, as in pg_type.typname.
+    /// Creates the type `own_oid`, whose array type is `array_oid`. `type_name` is the unquoted name, as in
+    /// pg_type.typname.
     UserDefinedType(Oid own_oid, std::string type_name, Oid array_oid);
 
     const std::string unquoted_name, quoted_name;

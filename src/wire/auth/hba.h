@@ -19,7 +19,7 @@ enum class HbaMethod : std::uint8_t {
     kPassword,
     kCertificate,
     kLdap,
-    kMd5  ///< SCRAM, unless the role has an MD5 hash
+    kMd5  ///< SCRAM, or MD5 if the role's password is stored as an MD5 hash
 };
 /// The client certificate that a rule requires in addition to its method: none, any that the CA has signed (verify-ca),
 /// or one whose common name is also the role name (verify-full).

@@ -35,7 +35,7 @@ class Connection final : public Channel,
     /// Closes the oldest connection of `thread` that has not logged in yet. Returns false if there is none.
     static bool evict_oldest_login(IoThread& thread);
 
-    // Channel, on the fiber.
+    // Implementation of Channel. Called on the connection's fiber.
     std::string& output() override { return output_; }
     Status send(CancelToken* token) override;
     void send_soon() override;
@@ -45,7 +45,7 @@ class Connection final : public Channel,
     void keep_frame(bool keep) override;
     void return_to_io_thread() override;
 
-    // Peer, on the fiber.
+    // Implementation of Peer. Called on the connection's fiber.
     const PeerAddress& address() const override { return address_; }
     const TlsSession* tls() const override { return transport_.tls(); }
     bool has_buffered_input() const override;
@@ -57,7 +57,7 @@ class Connection final : public Channel,
   private:
     static constexpr std::size_t kInputLimit = 256 * 1024;
 
-    // Reading, on the io thread.
+    // Methods that read from the socket. They run on the I/O thread.
     void arm_read();
     void on_readable();
     void take_input();
@@ -67,7 +67,7 @@ class Connection final : public Channel,
     void notice_closed();
     void resume_reading();
 
-    // Writing, on the io thread.
+    // Methods that write to the socket. They run on the I/O thread.
     void hand_over();
     void write_some();
     void arm_write();
@@ -76,7 +76,7 @@ class Connection final : public Channel,
     bool wait_until_sent(CancelToken* token, Deadline deadline);
     std::size_t unsent() const { return sending_.size() - sent_; }
 
-    // The fiber.
+    // Methods that start the connection's fiber or run on it.
     void start_fiber();
     void run_fiber();
     bool open_session();

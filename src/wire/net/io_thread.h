@@ -32,7 +32,8 @@ class IoThread final : public IoExecutor {
 
   private:
     static constexpr std::size_t kScratchBytes = 64 * 1024;
-    /// More consecutive turns than a short transaction takes.
+    /// has_one_client() is true once the same connection has been served this many times in a row, which is more than a
+    /// short transaction needs.
     static constexpr std::uint64_t kTurnsOfOneClient = 16;
 
     std::unique_ptr<char[]> scratch_;

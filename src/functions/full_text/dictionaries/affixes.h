@@ -25,8 +25,8 @@ struct Affix {
     bool combines = false;  ///< may be combined with an affix at the other end
     unsigned use = 0;  ///< CompoundUse bits
     std::string flag, strip, add;
-    /// One character of a condition. The condition on the affected end of the word is either `ends_in` or, if it needs
-    /// a regular expression, `pattern`.
+    /// The characters allowed at one position of an affix condition, such as [aeiou] or [^y]. A condition is held in
+    /// `ends_in`, one element per position, or in `pattern` if it needs a regular expression.
     struct Characters {
         std::u32string listed;
         bool are_excluded = false;
@@ -64,7 +64,7 @@ class AffixFile {
     Status add(Affix affix, std::string_view condition);
 
     FlagForm form_ = FlagForm::kCharacter;
-    std::map<std::string, unsigned> uses_;  // by flag
+    std::map<std::string, unsigned> uses_;  // CompoundUse bits, by affix flag
     std::optional<std::vector<std::string>> aliases_;
 };
 

@@ -15,7 +15,7 @@ struct Stem {
     std::string text;
     int variant = 0;         ///< Stems with the same variant form one interpretation of the word.
     bool is_prefix = false;  ///< matches as a prefix in queries
-    bool follows = false;    ///< takes the next position
+    bool follows = false;  ///< goes at the word position after that of the previous stem
 };
 /// The lexemes of a word. Empty for a stop word.
 using Stems = boost::container::small_vector<Stem, 1>;

@@ -19,7 +19,7 @@ class Lexicon {
                                               EvalContext& context) const;
 
     bool has_compounds() const { return file_.has_compounds(); }
-    /// Returns whether `word` is in the lexicon and may appear at `place` in a compound word.
+    /// Returns whether `word` is in the lexicon and may appear at `place` (a CompoundUse bit) in a compound word.
     bool is_part(std::string_view word, unsigned place) const;
     /// Returns whether `text` is a proper prefix of a word in the lexicon.
     bool begins_longer_word(std::string_view text) const;
@@ -30,7 +30,7 @@ class Lexicon {
     struct Word {
         std::string text;
         const std::set<std::string>* flags;
-        unsigned use;  // CompoundUse
+        unsigned use;  // CompoundUse bits
     };
     using ByText = std::unordered_map<std::string_view, std::vector<const Affix*>>;
 
@@ -38,7 +38,8 @@ class Lexicon {
     Status add_words(std::span<const std::string_view> lines);
     void add_affixes();
     const Word* find(std::string_view text) const;
-    /// Returns whether the word exists, may appear at `place` and has `flag`. An empty `flag` matches any word.
+    /// Returns whether the word `text` exists, may appear at `place` (a CompoundUse bit, or 0 outside compounds) and
+    /// has the affix flag `flag`. An empty `flag` matches any word.
     bool has(std::string_view text, const std::string& flag, unsigned place) const;
     /// Calls `each(affix, base_word)` for every suffix (if `at_end`) or prefix that can be removed from `form`,
     /// shortest first.
@@ -47,7 +48,7 @@ class Lexicon {
 
     const AffixFile file_;
     std::set<std::set<std::string>> flag_sets_;
-    std::vector<Word> words_;  // ascending
+    std::vector<Word> words_;  // sorted by text
     ByText prefixes_, suffixes_;
     std::vector<const Affix*> joints_;
 };

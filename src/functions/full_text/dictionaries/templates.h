@@ -49,7 +49,7 @@ struct Template {
     Status check(std::span<const DictionaryOption> given) const;
 };
 
-// Each template is defined in its own file and listed in templates.cpp.
+// The built-in dictionary templates. Each is defined in its own file and listed in templates.cpp.
 extern const Template kSimpleTemplate, kSynonymTemplate, kIspellTemplate, kThesaurusTemplate,
     kSnowballTemplate;
 

@@ -17,7 +17,8 @@ struct PathStep {
     std::string text;  // key or variable name
     std::string literal;  // a constant, encoded as jsonb
     bool is_plain = false;  // True for a lone constant, or for $ or @ followed only by keys.
-    // True if the step compares a plain step with a constant or a regular expression.
+    // True if the step compares a constant or a simple key chain (see `is_plain`) with a constant or a regular
+    // expression.
     bool is_test = false;
     const PathMethod* method = nullptr;
     std::shared_ptr<const Regex> regex;

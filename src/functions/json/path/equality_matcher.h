@@ -14,12 +14,14 @@ namespace aerolith {
 /// PathEvaluator.
 class PathEqualityMatcher {
   public:
+    /// kFilter is a path of the form `$.a ? (@.b == 1)`; kCondition is one of the form `$.a.b == 1`.
     enum class Form : std::uint8_t { kFilter, kCondition };
-    /// kUnsure is returned for nested arrays and for values of another JSON type. The caller must then use
-    /// PathEvaluator.
+    /// Whether the document has the value. kUnsure is returned for nested arrays and for values of another JSON type;
+    /// the caller must then use PathEvaluator.
     enum class Answer : std::uint8_t { kAbsent, kThere, kUnsure };
 
-    /// Returns nullopt if `path` does not have the required form. `path` must outlive the result.
+    /// Returns a matcher for `path`, or nullopt if the path is not a lax equality test of the given form. `path` must
+    /// outlive the result.
     static std::optional<PathEqualityMatcher> of(const CompiledPath& path, Form form);
 
     Answer look_in(JsonbView document) { return look_in(document, keys_.data()); }

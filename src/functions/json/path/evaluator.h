@@ -16,7 +16,7 @@ namespace aerolith {
 enum class PathOutcome : std::uint8_t {
     kFound,
     kNothing,
-    kError,   // the document does not match the path; error suppressed
+    kError,  // an error caused by the document, which was suppressed
     kFailed,  // an error that must be reported to the client
 };
 /// The three-valued result of a predicate. kBroken means that an error must be reported.
@@ -60,7 +60,7 @@ class PathEvaluator {
     PathOutcome continue_after(const PathStep& step, const PathItem& item, PathSequence* found) {
         return walk(step.next, item, found, path_.lax);
     }
-    /// Like continue_after(), for a new JSON scalar of the given kind and text.
+    /// Creates a JSON scalar of the given kind and text, and evaluates the steps after `step` on it.
     PathOutcome continue_with_scalar(const PathStep& step, JsonKind kind, std::string_view text,
                                      PathSequence* found);
     const PathStep& step(std::uint32_t number) const { return path_.steps[number]; }
@@ -87,7 +87,8 @@ class PathEvaluator {
     PathOutcome binary(const PathStep& step, const PathItem& item, PathSequence* found);
     PathOutcome unary(const PathStep& step, const PathItem& item, PathSequence* found);
 
-    /// Evaluates an operand into `items`. In lax mode, arrays among them are unwrapped if `unwrap` is true.
+    /// Evaluates the operand that starts at step `number` and stores its results in `items`. In lax mode, arrays among
+    /// them are unwrapped if `unwrap` is true.
     PathOutcome operand(std::uint32_t number, const PathItem& item, bool unwrap,
                         PathSequence& items);
     /// Fast path that returns the single item of a plain step (see PathStep::is_plain). Returns an empty view if the
@@ -106,7 +107,7 @@ class PathEvaluator {
         if (!value.is_object() || !find_key_index(value, path_.steps[key].text, place)) return {};
         return value.member(place).bytes();
     }
-    /// Like condition(), with `item` as the current item (@).
+    /// Evaluates the filter predicate at step `number`, with `item` as the current item (@).
     PathTruth filter(std::uint32_t number, JsonbView item);
     PathTruth test(const PathStep& step, const PathItem& left, const PathItem& right);
     PathTruth condition(std::uint32_t number, const PathItem& item);
@@ -130,7 +131,7 @@ class PathEvaluator {
     StackGuard guard_ = StackGuard::here();
 
     PathItem current_{document_};
-    std::int64_t array_size_ = -1;  // of the innermost array, for `last`
+    std::int64_t array_size_ = -1;  // size of the innermost subscripted array, for `last`
     bool reports_errors_;
     bool ignores_structure_;
     unsigned steps_ = 0;

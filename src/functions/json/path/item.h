@@ -57,7 +57,7 @@ std::string_view datetime_type_name(Oid type);
 
 /// Converts a date or timestamp to timestamptz, or a time to timetz. `type` is the target type.
 Result<PathDateTime> zoned(const PathDateTime& moment, Oid type, const FormatSettings* zones);
-/// Returns the three-way order of two date/time values, or nullopt if only one of them is a time of day.
+/// Compares two date/time values, returning <0, 0 or >0, or nullopt if only one of them is a time of day.
 Result<std::optional<int>> compare_path_datetimes(const PathDateTime& left,
                                                   const PathDateTime& right,
                                                   const FormatSettings* zones);

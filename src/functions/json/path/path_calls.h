@@ -10,10 +10,11 @@ namespace aerolith {
 /// evaluator is prepared only once. The argument vectors must outlive this object.
 class PathCalls {
   public:
-    /// For the jsonb_path_* functions and the operators. `arguments` are the document and the path, followed, for
-    /// functions only, by the variables and `silent`.
+    /// Prepares calls of the jsonb_path_* functions and of the operators @? and @@. `arguments` are the document and
+    /// the path, followed, for functions only, by the variables and `silent`. `with_zones` allows conversions that need
+    /// a time zone.
     PathCalls(EvalContext& context, std::span<const Vector> arguments, bool with_zones);
-    /// For the SQL/JSON query functions, whose variables come from the PASSING clause.
+    /// Prepares calls of the SQL/JSON query functions. `names` and `values` are the variables of the PASSING clause.
     PathCalls(EvalContext& context, const Vector& path, std::span<const std::string> names,
               std::span<const Vector> values, bool silent);
     PathCalls(const PathCalls&) = delete;

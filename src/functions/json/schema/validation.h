@@ -28,12 +28,13 @@ class SchemaValidation {
 
     /// Returns true if `instance` is valid against `schema`, and records any violations.
     Result<bool> apply(JsonbView schema, const SchemaInstance& instance);
-    /// Like apply(), but records no violations.
+    /// Returns true if `instance` is valid against `schema`, without recording violations.
     Result<bool> holds(JsonbView schema, const SchemaInstance& instance);
-    /// Like apply(), for the subschema that `reference` (a $ref value) points to.
+    /// Validates `instance` against the subschema that `reference` (a $ref value) points to, and records any
+    /// violations.
     Result<bool> follow(std::string_view reference, const SchemaInstance& instance);
 
-    /// Records a violation if more are wanted. Always returns false.
+    /// Records a violation at `instance`, unless the maximum number has been reached. Always returns false.
     template <class... Parts>
     bool refuse(const SchemaInstance& instance, fmt::format_string<Parts...> what,
                 Parts&&... parts) {

@@ -7,7 +7,8 @@ namespace aerolith {
 class BindContext;
 
 /// Inlines a SQL function whose body is a single expression: returns that expression with `arguments` substituted, or
-/// null if the function cannot be inlined. For `known_routines`, see StatementUses::note_inlined().
+/// null if the function cannot be inlined. `known_routines` is the size of StatementUses::routines() before the call
+/// was resolved.
 ExprPtr inline_call(BindContext& context, const Routine& routine, std::size_t known_routines,
                     const std::vector<ExprPtr>& arguments, int location);
 

@@ -23,7 +23,8 @@ struct InsertedColumns {
 Result<std::vector<std::int16_t>> insert_columns(BindContext& context,
                                                  const RelationDescriptor& table,
                                                  ast::List<ast::AssignmentTarget> columns);
-/// Returns the value of InsertedColumns::targets for the columns `numbers`.
+/// Returns the descriptors of the INSERT target columns `numbers`. Where the column list `named` assigns to an array
+/// element or subfield, the descriptor has the type of that element or field.
 Result<std::vector<ColumnDescriptor>> insert_targets(BindContext& context,
                                                      const RelationDescriptor& table,
                                                      const std::vector<std::int16_t>& numbers,

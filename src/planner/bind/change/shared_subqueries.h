@@ -15,10 +15,11 @@ class SharedSubqueries {
   public:
     explicit SharedSubqueries(BindContext& context) : context_(context) {}
 
-    /// Replaces such subqueries in the change of one table. Leaves alone those that have no position
-    /// in the statement's text, because they cannot be matched between the tables.
+    /// Replaces the volatile or locking subqueries in `change`, the UPDATE or DELETE of one table, with scans of shared
+    /// WITH queries. Skips those without a position in the statement's text, because they cannot be matched between the
+    /// tables.
     void share(LogicalOp& change);
-    /// Returns `plan` below the definitions of the WITH queries.
+    /// Returns `plan` wrapped in the definitions of the shared WITH queries.
     LogicalPtr around(LogicalPtr plan) &&;
 
   private:
@@ -26,7 +27,8 @@ class SharedSubqueries {
     LogicalPtr shared_scan(int key, const LogicalOp& query, std::vector<OutputColumn> columns);
 
     BindContext& context_;
-    /// The key of a subquery is its position in the text; the FROM items count down from -1.
+    /// The shared WITH queries. The key is a subquery's position in the statement's text, or -1, -2, ... for FROM
+    /// items.
     std::map<int, std::unique_ptr<LogicalCte>> definitions_;
 };
 

@@ -22,7 +22,8 @@ Status bind_returning(BindContext& context, ast::List<ast::Target> targets, Logi
 /// Records the columns that `change` writes, for the INSERT and UPDATE privilege checks.
 void note_written(BindContext& context, const LogicalModify& change);
 /// Completes a statement whose clauses are already bound by adding arbiter indexes, row locks, constraints and
-/// row-level security policies. `target` is null for INSERT.
+/// row-level security policies. `target` is null for INSERT. `reads_target` is true if the statement reads the rows
+/// that it modifies.
 Status complete_change(BindContext& context, LogicalModify& change, const ScopeTable* target,
                        const ast::OnConflict* conflict, bool reads_target);
 

@@ -54,9 +54,11 @@ class BindContext {
     /// Permits calls of internal functions. Set only while binding server-generated SQL that contains no user-supplied
     /// text.
     bool names_internal_functions = false;
-    RuleBinder* rules = nullptr;  // for the data-modifying statement being bound
+    // Applies the rewrite rules of the data-modifying statement being bound
+    RuleBinder* rules = nullptr;
 
-    /// State passed between the statement and its outermost query. See the fields of the same names in BoundStatement.
+    /// State that the statement and its outermost query exchange: which query belongs to a cursor or may have AS OF
+    /// SYSTEM TIME, and the resulting values of BoundStatement::positioned and BoundStatement::as_of.
     struct TopQuery {
         const ast::SelectStatement* cursor_query = nullptr;
         std::vector<Oid> positioned;
@@ -69,8 +71,8 @@ class BindContext {
     std::vector<std::unique_ptr<Scope>> scopes_;
 };
 
-/// Scope guard for binding a stored tree. Names are resolved from the tree's symbol table, and `arguments` replaces the
-/// variables of the running function.
+/// Scope guard for binding a definition stored in the catalog (a BoundTree). Names are resolved from the tree's symbol
+/// table, and `arguments` replaces the variables of the running function.
 class InsideTree {
   public:
     InsideTree(BindContext& context, const BoundTree& tree, Variables* arguments = nullptr)

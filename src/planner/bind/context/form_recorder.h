@@ -29,7 +29,7 @@ class FormRecorder {
     class Query {
       public:
         Query(FormRecorder& recorder, const ast::SelectStatement& select);
-        /// Completes the record and attaches it to `output`.
+        /// Completes the QueryRecord of this query and attaches it to `output`.
         void close(SelectOutput& output);
 
       private:
@@ -37,9 +37,9 @@ class FormRecorder {
         std::shared_ptr<QueryRecord> record_;
         ScopedValue<QueryRecord*> current_;
     };
-    /// Returns the record of the query being bound, or null if there is none or recording is off.
+    /// Returns the QueryRecord of the query being bound, or null if there is none or recording is off.
     QueryRecord* current() const { return state_.current; }
-    /// Returns the record of the most recently closed query.
+    /// Returns the QueryRecord of the query whose binding finished last.
     const std::shared_ptr<const QueryRecord>& last() const { return last_; }
 
     /// Records the table most recently added to `scope`. `query` is the record of the subquery, if `ref` is one.

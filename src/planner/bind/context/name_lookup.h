@@ -14,8 +14,8 @@ class Symbols;
 struct TypeInfo;
 struct VirtualTable;
 
-/// Resolves relation and type names through their schema or the search path. Inside a stored tree, resolves them
-/// through the tree's symbol table instead.
+/// Resolves relation and type names through their schema or the search path. Inside a definition stored in the catalog
+/// (a BoundTree), resolves them through its symbol table instead.
 class NameLookup {
   public:
     NameLookup(const BindEnvironment& environment, StatementUses& uses, Symbols& symbols)
@@ -24,23 +24,24 @@ class NameLookup {
     /// Returns the schema that qualifies a name, or null if there is none. Fails with 42501 if the
     /// user wrote the name and lacks USAGE.
     Result<const SchemaDescriptor*> find_schema(std::string_view name, int location) const;
-    /// Performs the USAGE check of find_schema() if `name` is qualified.
+    /// Fails with 42501 if `name` is schema-qualified and the user lacks USAGE on that schema.
     Status use_schema_of(const ast::ObjectName& name) const;
 
     /// Looks up a stored relation. If it does not exist, returns null if `missing_ok` and otherwise fails with 42P01.
     Result<RelationPtr> find_relation(const ast::RelationName& name, bool missing_ok = false) const;
-    /// The relation or system table that a name in FROM refers to. Exactly one member is set.
+    /// The relation or system table that a name in FROM refers to. Exactly one field is set.
     struct Source {
         RelationPtr relation;
         const VirtualTable* system = nullptr;
     };
     Result<Source> find_source(const ast::RelationName& name) const;
-    /// Resolves a type name and its modifiers. Pass `is_used` = false if a stored tree should not record a dependency
-    /// on the type.
+    /// Resolves a type name and its modifiers. If `is_used` is false, the view or other definition being created
+    /// records no dependency on the type.
     Result<Type> bind_type_name(const ast::TypeName& name, bool is_used = true) const;
     std::string schema_name(const RelationDescriptor& relation) const;
 
-    /// See InsideDefinition.
+    /// Increases definition_depth(), the number of views, rules and policies being expanded, until the returned guard
+    /// is destroyed.
     [[nodiscard]] ScopedValue<int> enter_definition() { return {depth_, depth_ + 1}; }
     int definition_depth() const { return depth_; }
 

@@ -12,7 +12,7 @@ namespace aerolith {
 struct RowField {
     std::string name;
     Type type;
-    const Collation* collation = nullptr;  ///< null is the default
+    const Collation* collation = nullptr;  ///< null for the default collation
 };
 
 class StatementUses;
@@ -25,7 +25,8 @@ class RowTypes {
 
     /// Returns the fields of a user-defined composite type or table row type, or an empty list for any other type.
     std::vector<RowField> fields_of_type(Oid type) const;
-    /// Returns whether the base type of `type` has fields; see fields_of_type().
+    /// Returns whether `type`, or the base type of a domain, is a user-defined composite type or table row type with
+    /// fields.
     bool has_columns(Oid type) const;
     /// Returns the fields of a composite or record expression, such as a function call, a ROW(...) or a column derived
     /// from one. Returns an empty list if they are unknown.

@@ -21,7 +21,8 @@ class SetCalls {
 
     /// Fails with 0A000, naming `construct`, if a set-returning function was bound since the copy `before` was taken.
     Status reject_calls_since(const SetCalls& before, std::string_view construct) const;
-    /// Like reject_calls_since(), for a boolean argument of `construct`. Fails with 42804.
+    /// Fails with 42804 if a set-returning function was bound in a boolean argument of `construct` since the copy
+    /// `before` was taken.
     Status reject_boolean_calls_since(const SetCalls& before, std::string_view construct) const;
 
   private:

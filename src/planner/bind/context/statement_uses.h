@@ -23,7 +23,8 @@ class StatementUses {
     /// Applies the privileges of `role` until the returned guard is destroyed, as needed inside a view or rule.
     /// kInvalidOid selects the current user.
     [[nodiscard]] ScopedValue<Oid> read_as(Oid role) { return {check_as_, role}; }
-    /// Returns a guard that restores the current reader(). Use it with pass_to() when descending through nested views.
+    /// Returns a guard that, when destroyed, restores the role whose privileges apply (reader()). Use it with pass_to()
+    /// when descending through nested views.
     [[nodiscard]] ScopedValue<Oid> keep_reader() { return ScopedValue(check_as_); }
     void pass_to(Oid role) { check_as_ = role; }
 
@@ -44,7 +45,7 @@ class StatementUses {
     std::vector<ResultField> fields_of(const std::vector<OutputColumn>& columns) const;
     /// Records that the statement reads the table columns in `expr`, which requires the SELECT privilege.
     void note_columns(const Expr& expr);
-    /// Returns whether note_columns() has seen one of the columns.
+    /// Returns whether the statement reads any of `columns`, as recorded by note_columns().
     bool reads_any(const std::vector<ScanColumn>& columns) const;
     /// Disables note_columns() until the returned guard is destroyed. Used for a table's own expressions, such as
     /// constraints, which need no column privileges.
@@ -68,7 +69,8 @@ class StatementUses {
         return {denial_, &denial};
     }
     const std::vector<ObjectAccess>& objects() const { return objects_; }
-    /// See BindPurpose::kDescribe.
+    /// Marks the statement as bound only for inspection or printing, so that it cannot be executed. See
+    /// BindPurpose::kDescribe.
     void describe_only() { purpose_ = BindPurpose::kDescribe; }
     bool is_executable() const { return purpose_ == BindPurpose::kExecute; }
     /// Returns whether the row-level security policies of `table` are bypassed. See

@@ -22,7 +22,8 @@ class Symbols {
 
     struct State {
         const BoundTree* tree = nullptr;
-        BoundTree* recorded = nullptr;  ///< the same tree, while it is being created
+        /// Equals `tree` while that is being created; otherwise null
+        BoundTree* recorded = nullptr;
     };
     [[nodiscard]] ScopedValue<State> record(BoundTree& tree) { return {state_, {&tree, &tree}}; }
     [[nodiscard]] ScopedValue<State> replay(const BoundTree& tree) { return {state_, {&tree}}; }
@@ -32,7 +33,7 @@ class Symbols {
     bool is_recording() const { return state_.recorded != nullptr; }
     bool is_replaying() const { return is_active() && !is_recording(); }
 
-    /// These values are persisted and must never change.
+    /// The kind of object that a symbol names. These values are persisted and must never change.
     enum class Kind : char {
         kRelation = 'r',
         kType = 't',
@@ -41,50 +42,53 @@ class Symbols {
         kOperator = 'o',
         kConstraint = 'c',
     };
-    /// Returns the key of a name as written, with the operand types if the name is overloaded.
-    /// Returns an empty string while inactive, so that ordinary statements allocate nothing.
+    /// Returns the symbol table key for a name as written, including the operand `types` if the name is overloaded.
+    /// Returns an empty string unless recording or replaying, so that ordinary statements allocate nothing.
     std::string key(Kind kind, std::span<const std::string_view> name,
                     std::span<const Oid> types = {}) const;
     /// Returns the object recorded for `key`, or kInvalidOid if there is none or no tree is being replayed.
     Oid find(const std::string& key) const;
     /// Records that `key` resolved to `object`. Like all note*() methods, does nothing unless recording.
     void note(const std::string& key, Oid object);
-    /// Records a dependency of the tree on an object or column.
+    /// Records that the definition being created depends on an object or column.
     void note_use(ObjectUse use);
     void note_collation(const std::string& name);
-    /// Records a dependency on each column in `expr` that name_columns() has seen.
+    /// Records that the definition being created depends on the columns in `expr`, of those that name_columns()
+    /// registered.
     void note_columns(const Expr& expr);
 
-    /// Returns the value recorded for `literal` as `type`, or nullopt if there is none. Fails with 42804 if the type is
-    /// composite and the type of one of its fields has since changed.
+    /// Returns the value that `literal` had as `type` when the stored definition was created, or nullopt if none was
+    /// recorded. Fails with 42804 if the type is composite and the type of one of its fields has since changed.
     Result<std::optional<Value>> find_constant(std::string_view literal, Type type) const;
     void note_constant(std::string_view literal, Type type, const Value& value);
 
-    /// Returns the built-in cast, or the user-defined cast that existed when the tree was created; nullopt if there is
-    /// neither.
+    /// Returns the built-in cast, or the user-defined cast that existed when the stored definition was created; nullopt
+    /// if there is neither.
     std::optional<CastSpec> find_cast(Oid source, Oid target);
 
-    /// Returns the name that the relation's schema had when the tree was created.
+    /// Returns the name that the relation's schema had when the stored definition was created.
     std::string schema_name(const RelationDescriptor& relation);
-    /// Returns the name that the tree's own table had when the tree was created.
+    /// Returns the name that `table`, to which the stored definition belongs, had when the definition was created.
     std::string_view own_table_name(const RelationDescriptor& table) const;
 
-    /// Renames the columns of `table`, starting at position `first`, to the names that they had when the tree was
-    /// created, and hides those added later. `present` lists the corresponding current columns of `owner`, in order.
+    /// Renames the columns of `table`, starting at position `first`, to the names that they had when the stored
+    /// definition was created, and hides those added later. `present` lists the corresponding current columns of the
+    /// relation or type `owner`, in order.
     void name_columns(ScopeTable& table, Oid owner, std::span<const BoundColumn> present,
                       std::size_t first = 0);
-    /// Like name_columns(), for the fields of a composite type or table row type.
+    /// Renames the columns of `table`, starting at position `first`, to the names that the fields of the row type
+    /// `type` had when the stored definition was created. See name_columns().
     void name_fields(ScopeTable& table, Oid type, std::size_t first);
 
-    /// Returns the column that the tree calls `name`, or null. Records a dependency on it.
+    /// Returns the column that the stored definition calls `name`, or null. Records a dependency on it.
     const ColumnDescriptor* find_column(const RelationDescriptor& table, std::string_view name);
-    /// Returns the current name of the field that the tree calls `name`, and records a dependency on it.
+    /// Returns the current name of the field that the stored definition calls `name`, and records a dependency on it.
     std::string_view field_name(Oid type, std::string_view name);
-    /// Returns, for each current field of `type`, its name in the tree, or an empty name if it was added later. Records
-    /// a dependency on every field. Returns an empty list while inactive.
+    /// Returns, for each current field of `type`, its name in the stored definition, or an empty name if it was added
+    /// later. Records a dependency on every field. Returns an empty list unless recording or replaying.
     std::vector<std::string> field_names(Oid type);
-    /// Returns, for each current field of `type`, its position when the tree was created, or -1 if it was added later.
-    /// Returns an empty list unless a tree that uses the type is being replayed.
+    /// Returns, for each current field of `type`, its position when the stored definition was created, or -1 if it was
+    /// added later. Returns an empty list unless a definition that uses the type is being replayed.
     std::vector<std::ptrdiff_t> field_positions(Oid type);
 
   private:
@@ -102,7 +106,8 @@ class Symbols {
 
     const Catalog& catalog_;
     State state_;
-    std::map<ColumnId, ObjectUse> sources_;  // filled only while recording
+    // The catalog column behind each plan column; filled only while recording
+    std::map<ColumnId, ObjectUse> sources_;
 };
 
 /// Returns the numbers and names of the columns that are not dropped.

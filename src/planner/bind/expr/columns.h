@@ -15,7 +15,7 @@ struct ScopeTable;
 
 Result<ExprPtr> bind_column_ref(BindContext& context, const ast::ColumnRef& ref,
                                 const Scope& scope);
-/// Like bind_column_ref(), for a WHEN condition of MERGE, which rejects system columns other than tableoid (42P10).
+/// Binds a column reference in a WHEN condition of MERGE. Fails with 42P10 for system columns other than tableoid.
 Result<ExprPtr> bind_merge_column(BindContext& context, const ast::ColumnRef& ref,
                                   const Scope& scope);
 /// Binds a system column, adding it to the table's scan on first reference. For system tables the values are constants:

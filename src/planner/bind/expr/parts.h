@@ -10,7 +10,7 @@ namespace aerolith {
 class BindContext;
 class Scope;
 
-/// Describes the target of a partial assignment, for error messages.
+/// Describes the target of an assignment to a subfield or array element, for error messages.
 struct PartTarget {
     std::string_view column;
     int location = -1;
@@ -21,7 +21,7 @@ struct PartTarget {
 Result<ExprPtr> bind_indirection(BindContext& context, const ast::Expr& operand,
                                  ast::List<ast::IndirectionStep> steps, const Scope& scope,
                                  ExprPlace place, int location);
-/// Returns the type of the part that `steps` select in a value of `type`.
+/// Returns the type of the subfield, element or slice that `steps` select in a value of `type`.
 Result<Type> type_of_part(BindContext& context, Type type, ast::List<ast::IndirectionStep> steps,
                           PartTarget target);
 /// Coerces an assigned `value` to `type`, the type of the target subfield or element. Fails with 42804 if there is no

@@ -20,7 +20,8 @@ Result<ExprPtr> bind_row(BindContext& context, const ast::RowExpr& row, const Sc
 /// Returns a row of all columns of `table`. If `is_value` is true, the row is used as a value rather than expanded into
 /// columns, so it is NULL where an outer join found no match.
 ExprPtr whole_row(BindContext& context, const ScopeTable& table, int location, bool is_value);
-/// Returns the row for `alias.*` or `(row).*`, or null if `expr` is neither. For `is_value`, see whole_row().
+/// Returns the row for `alias.*` or `(row).*`, or null if `expr` is neither. If `is_value` is true, the row is NULL
+/// where an outer join found no match.
 Result<ExprPtr> bind_row_star(BindContext& context, const ast::Expr& expr, const Scope& scope,
                               ExprPlace place, bool is_value = false);
 /// Expands (record).* into a row of its fields. Returns null if the fields are unknown.

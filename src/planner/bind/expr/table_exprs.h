@@ -18,8 +18,8 @@ struct ScopeTable;
 Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syntax,
                                       const RelationDescriptor* table,
                                       const std::vector<ScanColumn>& row, ExprPlace place);
-/// Like bind_table_expression(), over the tables in `scope`. `collations` must already know their columns; see
-/// Collations::learn().
+/// Binds an expression that is not part of a query over the tables in `scope`. `collations` must already know their
+/// columns; see Collations::learn().
 Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax, const Scope& scope,
                                   Collations& collations, ExprPlace place);
 

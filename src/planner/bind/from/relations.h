@@ -24,8 +24,8 @@ Status check_views_allowed(BindContext& context, const RelationDescriptor& view)
 /// Returns the plan of the view's query and appends the view to `scope.tables`, like scan_table().
 Result<LogicalPtr> scan_view(BindContext& context, const RelationPtr& view, std::string_view alias,
                              Scope& scope);
-/// Makes the most recently appended table visible, under the names from `ref` and the symbol table. `relation` is null
-/// for a system table.
+/// Makes the table most recently appended to `scope` visible, under the aliases in `ref` and, inside a stored
+/// definition, the column names that it recorded. `relation` is null for a system table.
 Status name_last_table(BindContext& context, const RelationDescriptor* relation,
                        const ast::RelationRef& ref, Scope& scope);
 

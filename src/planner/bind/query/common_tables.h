@@ -62,7 +62,7 @@ class CommonTables {
         Status bind(const ast::WithClause* with, const Scope* outer) {
             return with ? ctes_.bind_with(*with, outer, definitions_) : Status();
         }
-        /// Returns `body` wrapped in the definitions of the clause's queries.
+        /// Returns `body` wrapped in the definitions of this clause's WITH queries.
         LogicalPtr around(LogicalPtr body);
 
       private:
@@ -79,18 +79,19 @@ class CommonTables {
     /// Returns whether the binder is currently inside a WITH query.
     bool is_inside() const { return !known_.frames.empty(); }
 
-    /// Marks `with` as the top-level clause, the only one that may contain data-modifying statements. Does nothing if
-    /// one is already set or the binder is inside a WITH query.
+    /// Marks `with` as the top-level WITH clause, the only one that may contain data-modifying statements. Does nothing
+    /// if one is already set or the binder is inside a WITH query.
     void set_top_level_if_unset(const ast::WithClause* with) {
         if (!top_with_ && !is_inside()) top_with_ = with;
     }
-    /// Clears the top-level clause until the returned guard is destroyed. Used for a rule action, which is a separate
-    /// statement.
+    /// Forgets the top-level WITH clause until the returned guard is destroyed. Used for a rule action, which is a
+    /// separate statement.
     [[nodiscard]] ScopedValue<const ast::WithClause*> clear_top_level() {
         return {top_with_, nullptr};
     }
     [[nodiscard]] ScopedValue<int> enter_query() { return {query_depth_, query_depth_ + 1}; }
-    /// Forbids recursive references until the returned guard is destroyed. kAllowed keeps any enclosing restriction.
+    /// Forbids recursive references, because of the enclosing construct `place`, until the returned guard is destroyed.
+    /// kAllowed keeps any enclosing restriction.
     [[nodiscard]] ScopedValue<RecursionContext> restrict_recursion(RecursionContext place) {
         return {recursion_, place == RecursionContext::kAllowed ? recursion_ : place};
     }

@@ -22,11 +22,13 @@ Error not_lockable(const ast::LockingClause& locking, std::string_view clause);
 Status check_locking(const ast::SelectStatement& select, const SelectLevel& level);
 /// Adds an operator on top of `plan` that locks rows as `scope.locking` specifies.
 Status bind_locking(BindContext& context, Scope& scope, LogicalPtr& plan);
-/// Returns a row mark for `entry` and makes its scan read the row key. REQUIRES: `entry.scan` is set.
+/// Returns the RowMark with which to lock or modify the rows of `entry`, and makes its scan output the rows' storage
+/// key.
+/// REQUIRES: `entry.scan` is set.
 RowMark mark_target(BindContext& context, const ScopeTable& entry, RowLockStrength strength);
 /// Refreshes the columns of `mark`, to include system columns referenced since it was created.
 void complete_mark(RowMark& mark, const ScopeTable& table);
-/// Returns the row key column of `scan`, adding it if necessary.
+/// Returns the column of `scan` that holds each row's storage key, adding it if necessary.
 ColumnId row_key_of(BindContext& context, LogicalScan& scan);
 
 }  // namespace aerolith

@@ -8,10 +8,11 @@ namespace aerolith {
 
 class BindContext;
 
-/// Binds a historical query nested in a statement that reads at another timestamp. It cannot reference outer columns or
-/// outer WITH queries.
+/// Binds a query with AS OF SYSTEM TIME that is nested in a statement reading at another timestamp. It cannot reference
+/// outer columns or outer WITH queries.
 Result<SelectOutput> bind_as_of_query(BindContext& context, const ast::SelectStatement& select);
-/// Binds the timestamp expression into `context.top.as_of`. Fails with 0A000 unless `select` is `context.top.in_past`.
+/// Binds the AS OF SYSTEM TIME expression of `select` into `context.top.as_of`. Fails with 0A000 unless `select` is
+/// `context.top.as_of_query`.
 Status bind_as_of(BindContext& context, const ast::SelectStatement& select);
 
 }  // namespace aerolith

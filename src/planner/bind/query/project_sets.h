@@ -10,7 +10,8 @@ class BindContext;
 struct SelectLevel;
 
 /// Adds operators on top of `plan` that evaluate the set-returning calls in `exprs`, innermost first, and replaces each
-/// call with its result. Equal calls are evaluated once and are also replaced in `readers`.
+/// call with its result. Equal calls are evaluated once, and are also replaced where they occur in the further
+/// expressions `readers`.
 void plan_set_calls(BindContext& context, std::span<ExprPtr* const> exprs,
                     std::span<ExprPtr* const> readers, LogicalPtr& plan);
 /// Returns a plan for a single row of VALUES that contains set-returning calls.
@@ -20,7 +21,7 @@ LogicalPtr plan_set_row(BindContext& context, LogicalValues& values);
 std::vector<ProjectItem> postpone_set_calls(BindContext& context, SelectLevel& level);
 /// Adds a projection of `targets` on top of `plan`, evaluating their set-returning calls first.
 void project_sets(BindContext& context, std::vector<ProjectItem> targets, LogicalPtr& plan);
-/// Applies plan_set_calls() to the targets of `level`.
+/// Adds operators to `level.plan` that evaluate the set-returning calls in the select list. See plan_set_calls().
 void plan_set_functions(BindContext& context, SelectLevel& level);
 
 }  // namespace aerolith

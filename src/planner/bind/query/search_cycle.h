@@ -14,10 +14,10 @@ class SearchCycle {
           search_(binding.syntax->search),
           cycle_(binding.syntax->cycle) {}
 
-    /// Adds the columns to the non-recursive term `first` and to the binding.
-    /// REQUIRES: the binding already has its other columns.
+    /// Adds the SEARCH and CYCLE columns to the non-recursive term `first` and to the CteBinding.
+    /// REQUIRES: the CteBinding already has its other columns.
     Status extend_first(const ast::SelectStatement& query, SelectOutput& first);
-    /// Binds the recursive term and adds the columns to it.
+    /// Binds the recursive term and adds the SEARCH and CYCLE columns to it.
     Result<SelectOutput> bind_next(const ast::SelectStatement& term, const Scope* outer);
 
   private:
@@ -26,8 +26,8 @@ class SearchCycle {
     ExprPtr row_of(ast::List<ast::Identifier> names, const std::vector<OutputColumn>& columns,
                    ExprPtr depth = nullptr) const;
     Result<ExprPtr> compute(std::string_view sql, ExprPtr key, const OutputColumn* before);
-    /// Appends the columns to `term`. `before` holds the added columns of the previous iteration, and is empty for the
-    /// non-recursive term.
+    /// Appends the SEARCH and CYCLE columns to `term`. `before` holds those columns from the previous iteration, and is
+    /// empty for the non-recursive term.
     Status extend(SelectOutput& term, std::span<const OutputColumn> before);
 
     BindContext& context_;

@@ -11,16 +11,17 @@ struct SelectLevel {
     Scope& scope;
     LogicalPtr plan;
     std::vector<ProjectItem> targets;
-    std::size_t visible_targets = 0;  // later targets are only for ORDER BY and DISTINCT ON
+    // The length of the select list; later targets are only for ORDER BY and DISTINCT ON
+    std::size_t visible_targets = 0;
     ExprPtr having;
     std::vector<SortKey> order;
     std::vector<ExprPtr> distinct_on;
     std::vector<ProjectItem> groups;
-    /// For each entry of `groups`, the index of the select list item that it is, or SIZE_MAX. With grouping sets, equal
-    /// items are separate keys, because one can be NULL where the other is not.
+    /// For each entry of `groups`, the index of the select list item that it refers to, or SIZE_MAX. With grouping
+    /// sets, equal items are separate keys, because one can be NULL where the other is not.
     std::vector<std::size_t> group_targets;
     bool has_grouping_sets = false;
-    /// Indexes into `groups`. Empty without GROUPING SETS, ROLLUP or CUBE.
+    /// Each grouping set, as indexes into `groups`. Empty without GROUPING SETS, ROLLUP or CUBE.
     std::vector<std::vector<std::size_t>> grouping_sets;
     struct Grouping {
         OutputColumn column;

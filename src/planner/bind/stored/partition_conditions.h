@@ -23,7 +23,8 @@ Result<ExprPtr> bind_bound_condition(BindContext& context, const PartitionBound&
                                      const RelationDescriptor& parent,
                                      const std::vector<ScanColumn>& row);
 
-/// Returns the conjunction of the bound conditions of `table` and all its ancestors, or null if it is not a partition.
+/// Returns the partition constraint of `table`: the AND of its own partition bound and those of all its ancestors.
+/// Returns null if it is not a partition.
 Result<ExprPtr> bind_partition_condition(BindContext& context, const RelationDescriptor& table,
                                          const std::vector<ScanColumn>& row);
 

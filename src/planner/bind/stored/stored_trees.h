@@ -6,14 +6,14 @@
 #include "planner/bind/bind_environment.h"
 #include "planner/bind/bound_statement.h"
 
-/// Turns stored trees into expressions and plans. Names are resolved from the tree's symbol table. Views, policies,
-/// rules, inheritance and privileges use their current definitions.
+/// Turns definitions stored in the catalog (BoundTree) into expressions and plans. Names are resolved from the tree's
+/// symbol table. Views, policies, rules, inheritance and privileges use their current definitions.
 namespace aerolith {
 
 class BindContext;
 class Scope;
 
-/// Binds an expression over `row`, which holds columns of `table`; `table` is null if the
+/// Binds an expression stored in the catalog over `row`, which holds columns of `table`; `table` is null if the
 /// expression has no columns. The result has the tree's target type, without its type modifier.
 Result<ExprPtr> bind_stored(BindContext& context, const BoundTree& tree,
                             const RelationDescriptor* table, const std::vector<ScanColumn>& row);
@@ -29,7 +29,7 @@ Result<BoundStatement> bind_stored_condition(const BoundTree& tree, const Relati
 /// Returns the pseudo-table that a domain's CHECK constraints see, with the single column VALUE.
 RelationDescriptor domain_row(Type base);
 
-/// In numbered_row(), the column ids of NEW start here.
+/// The offset that numbered_row() is given for the columns of NEW, so that their ids differ from those of OLD.
 inline constexpr ColumnId kNewRowOffset = 1 << 16;
 /// Returns the live columns of `table`, each with its number plus `offset` as its id.
 std::vector<ScanColumn> numbered_row(const RelationDescriptor& table, ColumnId offset = 0);
@@ -37,7 +37,8 @@ std::vector<ScanColumn> numbered_row(const RelationDescriptor& table, ColumnId o
 /// Returns a scope with OLD, NEW or both, whichever the tree of a trigger or rule can reference.
 Scope& old_and_new(BindContext& context, const BoundTree& tree, const RelationDescriptor& table);
 
-/// Binds the root of an expression tree. REQUIRES: the caller is recording or replaying `tree`.
+/// Binds `root`, the syntax tree of the stored expression `tree`, over the columns `row` of `table`.
+/// REQUIRES: the caller is recording or replaying the symbols of `tree`.
 Result<ExprPtr> bind_root(BindContext& context, const BoundTree& tree, const ast::Expr& root,
                           const RelationDescriptor* table, const std::vector<ScanColumn>& row);
 

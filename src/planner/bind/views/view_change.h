@@ -16,8 +16,8 @@ class ViewChange {
     static Result<RelationPtr> as_target(const RelationPtr& relation, std::uint8_t event,
                                          const BindEnvironment& environment);
 
-    /// `target` is the scope entry of the rows to modify, or null for INSERT. `conflict` is the ON CONFLICT clause, or
-    /// null.
+    /// Prepares to rewrite `change`. `target` is the scope entry of the rows to modify, or null for INSERT. `conflict`
+    /// is the ON CONFLICT clause, or null.
     ViewChange(BindContext& context, LogicalModify& change, const ScopeTable* target,
                const ast::OnConflict* conflict);
     /// Sets the columns for which the INSERT specifies DEFAULT.
