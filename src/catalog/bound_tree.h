@@ -11,8 +11,8 @@
 #include "common/oid.h"
 #include "types/type.h"
 
-/// Stored expressions and queries: defaults, checks, views, policies, rules and the like.
-/// docs/guides/stored-expressions.md describes the design.
+// Stored expressions and queries: defaults, checks, views, policies, rules and the like.
+// docs/guides/stored-expressions.md describes the design.
 namespace aerolith {
 
 struct RelationDescriptor;

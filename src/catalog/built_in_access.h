@@ -6,15 +6,15 @@
 #include "catalog/catalog.h"
 #include "catalog/virtual_table.h"
 
-/// Privileges on the objects that are compiled into the server. Each object has an initial rule (tables/access.def).
-/// GRANT and REVOKE store an ACL per database that overrides the rule. Thread-safe.
+// Privileges on the objects that are compiled into the server. Each object has an initial rule (tables/access.def).
+// GRANT and REVOKE store an ACL per database that overrides the rule. Thread-safe.
 namespace aerolith {
 
 /// Specifies which roles may use a built-in function, system table or setting in a new database.
 enum class BuiltInRule : std::uint8_t {
     /// No rule is declared. A function is then treated as kInternal, a table as kSuperuser and a setting as kSettings.
     kUndeclared,
-    kInternal,    ///< a function that SQL cannot name, not even as a superuser
+    kInternal,  ///< a function that SQL cannot name, not even as a superuser
     kSuperuser,
     kMonitor,     ///< members of pg_monitor
     kStatistics,  ///< members of pg_read_all_stats

@@ -6,8 +6,8 @@
 #include "catalog/type_descriptor.h"
 #include "types/type_info.h"
 
-/// Declares the code that extensions add to this layer. extensions/list.cpp defines these functions
-/// and the linker binds them, as with functions/extension_points.h.
+// Declares the code that extensions add to this layer. extensions/list.cpp defines these functions
+// and the linker binds them, as with functions/extension_points.h.
 namespace aerolith {
 
 struct OperatorClass;

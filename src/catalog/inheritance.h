@@ -2,12 +2,12 @@
 
 #include "catalog/catalog.h"
 
-/// Table inheritance (PostgreSQL manual, 5.10; docs/guides/inheritance.md).
+// Table inheritance (PostgreSQL manual, 5.10; docs/guides/inheritance.md).
 namespace aerolith {
 
 /// How to treat a partition that is being detached concurrently.
 enum class DetachPolicy : std::uint8_t {
-    kIncluded,  ///< For DDL: the partition is included until the detach completes.
+    kIncluded,    ///< For DDL: the partition is included until the detach completes.
     kBySnapshot,  ///< for queries: included if the REPEATABLE READ snapshot predates the detach
     kLeftOut,
 };

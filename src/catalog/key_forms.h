@@ -5,7 +5,7 @@
 #include "catalog/descriptors.h"
 #include "types/datum.h"
 
-/// How the values of an index column are encoded as keys; see IndexColumn::form.
+// How the values of an index column are encoded as keys; see IndexColumn::form.
 namespace aerolith {
 
 /// Sets IndexColumn::form for each column of an index that is about to be built. `excluding` holds the operator of each

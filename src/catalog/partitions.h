@@ -2,7 +2,7 @@
 
 #include "catalog/catalog.h"
 
-/// Partitioned tables (PostgreSQL manual, 5.11; docs/guides/partitions.md).
+// Partitioned tables (PostgreSQL manual, 5.11; docs/guides/partitions.md).
 namespace aerolith {
 
 /// Returns `table` followed by its parent, its grandparent and so on up to the root partitioned table.

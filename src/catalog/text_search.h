@@ -2,8 +2,8 @@
 
 #include "catalog/catalog.h"
 
-/// Lookup of built-in and user-defined text search configurations and dictionaries. The parameter `type` selects the
-/// kind: fts::kRegconfig or fts::kRegdictionary.
+// Lookup of built-in and user-defined text search configurations and dictionaries. The parameter `type` selects the
+// kind: fts::kRegconfig or fts::kRegdictionary.
 namespace aerolith {
 
 /// Returns the OID of a text search configuration (`type` is fts::kRegconfig) or dictionary (fts::kRegdictionary), or

@@ -8,9 +8,9 @@
 #include "parser/ast/expr.h"
 #include "parser/ast/statement.h"
 
-/// The stored form of syntax trees: each node's kind, then its fields in a fixed order, as varints
-/// and length-prefixed strings. Source locations are not stored and decode as -1. Changing the
-/// fields or enums of these nodes changes the data format (docs/operations/upgrades.md).
+// The stored form of syntax trees: each node's kind, then its fields in a fixed order, as varints
+// and length-prefixed strings. Source locations are not stored and decode as -1. Changing the
+// fields or enums of these nodes changes the data format (docs/operations/upgrades.md).
 namespace aerolith {
 
 /// Serializes an expression. Fails with 54001 if the tree is too deep.

@@ -7,7 +7,7 @@
 #include "parser/ast/notify.h"
 #include "parser/ast/select.h"
 
-/// The fields of each syntax node that tree_codec.cpp stores, in their stored order.
+// The fields of each syntax node that tree_codec.cpp stores, in their stored order.
 namespace aerolith::tree_fields {
 
 // NOLINTBEGIN(bugprone-macro-parentheses): Node is a type

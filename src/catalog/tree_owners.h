@@ -7,7 +7,7 @@
 
 #include "catalog/descriptors.h"
 
-/// Enumerates the stored trees of a relation, and defines how the system catalogs refer to them.
+// Enumerates the stored trees of a relation, and defines how the system catalogs refer to them.
 namespace aerolith {
 
 /// Identifies a stored expression or query within the catalog. An index's key expressions share one address, as do a

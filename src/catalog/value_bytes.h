@@ -5,8 +5,8 @@
 
 #include "types/value.h"
 
-/// The encoding of values inside descriptors, which is the same as in a stored row. Unlike a value's text form, it does
-/// not depend on settings or on the labels of an enum.
+// The encoding of values inside descriptors, which is the same as in a stored row. Unlike a value's text form, it does
+// not depend on settings or on the labels of an enum.
 namespace aerolith {
 
 /// Returns `value` in the binary encoding of stored rows, for use in descriptors. REQUIRES: `value` is not NULL.

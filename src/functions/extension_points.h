@@ -5,9 +5,9 @@
 
 #include "functions/function.h"
 
-/// Declares the code that extensions add to this layer. extensions/list.cpp defines these functions
-/// and the linker binds them, so a program registers nothing when it starts. All results refer to
-/// constants that are valid for the life of the process.
+// Declares the code that extensions add to this layer. extensions/list.cpp defines these functions
+// and the linker binds them, so a program registers nothing when it starts. All results refer to
+// constants that are valid for the life of the process.
 namespace aerolith {
 
 namespace fts {

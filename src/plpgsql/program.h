@@ -14,8 +14,8 @@
 #include "plpgsql/scalar_code.h"
 #include "types/user_defined/user_defined_type.h"
 
-/// The executable form of a PL/pgSQL function: a tree of steps with resolved variables and cached plans. Each session
-/// compiles its own.
+// The executable form of a PL/pgSQL function: a tree of steps with resolved variables and cached plans. Each session
+// compiles its own.
 namespace aerolith::plpgsql {
 
 class Activation;
@@ -149,7 +149,7 @@ class Activation {
     std::vector<Value> values;
     std::vector<const Shape*> shapes;  // current shape of each record; nullptr if unassigned
     const Step* current = nullptr;
-    std::string_view doing;        // replaces the step's name in CONTEXT
+    std::string_view doing;  // replaces the step's name in CONTEXT
     // Use the calling statement's snapshot, because the function is not volatile.
     bool reads_as_caller = false;
     bool in_procedure = false;

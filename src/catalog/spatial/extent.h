@@ -7,7 +7,7 @@
 #include "types/datum.h"
 #include "types/type.h"
 
-/// Bounding intervals and boxes of ranges, networks and shapes, for GiST indexes. See docs/guides/indexes.md.
+// Bounding intervals and boxes of ranges, networks and shapes, for GiST indexes. See docs/guides/indexes.md.
 namespace aerolith {
 
 using Coordinate = unsigned __int128;

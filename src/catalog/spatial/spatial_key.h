@@ -5,9 +5,9 @@
 
 #include "catalog/spatial/extent.h"
 
-/// Maps extents to ordered keys. An extent is at level L if it is shorter than 2^L on every axis. Within a level, keys
-/// are ordered by the low corner; in two dimensions this is the Z-order (Morton 1966). An extent of level L that
-/// intersects a window therefore starts at most 2^L before the window.
+// Maps extents to ordered keys. An extent is at level L if it is shorter than 2^L on every axis. Within a level, keys
+// are ordered by the low corner; in two dimensions this is the Z-order (Morton 1966). An extent of level L that
+// intersects a window therefore starts at most 2^L before the window.
 namespace aerolith {
 
 /// The index key of a bounding interval or box. `level` is its size class (it is shorter than 2^level on every axis),

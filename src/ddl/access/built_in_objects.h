@@ -3,7 +3,7 @@
 #include "catalog/built_in_access.h"
 #include "ddl/statement_context.h"
 
-/// Finds the built-in objects that GRANT and REVOKE name.
+// Finds the built-in objects that GRANT and REVOKE name.
 namespace aerolith {
 
 /// A built-in function, type or language that is the target of GRANT or REVOKE.

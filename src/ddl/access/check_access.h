@@ -3,7 +3,7 @@
 #include "ddl/statement_context.h"
 #include "planner/bind/bound_statement.h"
 
-/// The authorization point: every plan passes it before it is optimized or run (docs/operations/security.md).
+// The authorization point: every plan passes it before it is optimized or run (docs/operations/security.md).
 namespace aerolith {
 
 /// Checks each relation access as the role recorded in it, and access to functions and schemas as the current user. The

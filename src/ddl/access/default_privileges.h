@@ -5,7 +5,7 @@
 #include "ddl/access/acl_change.h"
 #include "ddl/statement_context.h"
 
-/// Default privileges (ALTER DEFAULT PRIVILEGES) are stored in the database descriptor.
+// Default privileges (ALTER DEFAULT PRIVILEGES) are stored in the database descriptor.
 namespace aerolith {
 
 /// Returns the ACL for a new object, or nullopt if the built-in default_acl() applies. Pass kInvalidOid as `schema`

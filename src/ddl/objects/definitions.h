@@ -3,7 +3,7 @@
 #include "ddl/objects/objects.h"
 #include "parser/ast/option.h"
 
-/// Helpers shared by the DDL statements for aggregates, operators and casts.
+// Helpers shared by the DDL statements for aggregates, operators and casts.
 namespace aerolith {
 
 /// Returns the option's value, written as a name or a string, as text. Fails with 42601 if it has no value.

@@ -7,7 +7,7 @@
 #include "parser/ast/object.h"
 #include "parser/ast/routine.h"
 
-/// Generic lookup and DDL operations for the object kinds in catalog/object_kinds.h.
+// Generic lookup and DDL operations for the object kinds in catalog/object_kinds.h.
 namespace aerolith {
 
 /// A catalog object of any kind in catalog/object_kinds.h, with the names that messages and the name index use.

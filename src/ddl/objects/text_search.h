@@ -3,7 +3,7 @@
 #include "ddl/objects/objects.h"
 #include "parser/ast/text_search.h"
 
-/// Helpers for CREATE and ALTER TEXT SEARCH DICTIONARY and TEXT SEARCH CONFIGURATION.
+// Helpers for CREATE and ALTER TEXT SEARCH DICTIONARY and TEXT SEARCH CONFIGURATION.
 namespace aerolith {
 
 /// Like find_object(), for a text search dictionary or configuration. Fails with 0A000 for a built-in one.

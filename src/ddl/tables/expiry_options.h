@@ -4,7 +4,7 @@
 #include "jobs/cron_schedule.h"
 #include "parser/ast/option.h"
 
-/// Table options for row expiry (TTL, see docs/guides/row-expiry.md). The option names follow CockroachDB.
+// Table options for row expiry (TTL, see docs/guides/row-expiry.md). The option names follow CockroachDB.
 namespace aerolith {
 
 inline constexpr std::string_view kExpiryJob = "ROW EXPIRY";

@@ -3,7 +3,7 @@
 #include "ddl/statement_context.h"
 #include "parser/ast/create_table.h"
 
-/// Table inheritance: the columns and constraints that a table takes from its parents.
+// Table inheritance: the columns and constraints that a table takes from its parents.
 namespace aerolith {
 
 /// Locks the table `name` and checks that `child` may inherit from it.

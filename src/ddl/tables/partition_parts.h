@@ -3,7 +3,7 @@
 #include "ddl/statement_context.h"
 #include "parser/ast/create_table.h"
 
-/// Validation of partitioned tables, and propagation of their indexes, foreign keys and triggers to partitions.
+// Validation of partitioned tables, and propagation of their indexes, foreign keys and triggers to partitions.
 namespace aerolith {
 
 inline constexpr const char* kFinalizeHint =

@@ -4,7 +4,7 @@
 #include "planner/bind/stored/define.h"
 #include "planner/deparse/print_tree.h"
 
-/// Comparison, rebinding and dependency checks of stored expression trees (catalog/bound_tree.h), for DDL statements.
+// Comparison, rebinding and dependency checks of stored expression trees (catalog/bound_tree.h), for DDL statements.
 namespace aerolith {
 
 /// Returns the options for printing SQL that the server will parse again: names of user-defined objects are

@@ -5,7 +5,7 @@
 #include "parser/ast/comment.h"
 #include "parser/ast/drop.h"
 
-/// DROP, RENAME and COMMENT for triggers, policies and rules, whose names are scoped to their table.
+// DROP, RENAME and COMMENT for triggers, policies and rules, whose names are scoped to their table.
 namespace aerolith {
 
 /// Returns true for triggers, policies and rules.

@@ -2,9 +2,9 @@
 
 #include "executor/foreign_keys/foreign_keys.h"
 
-/// Enforces exclusion constraints that are not backed by a unique index. A writer locks the row's values in the columns
-/// compared with = until its transaction ends, and then searches for a conflicting row. Of two such writers, the second
-/// therefore sees the row of the first.
+// Enforces exclusion constraints that are not backed by a unique index. A writer locks the row's values in the columns
+// compared with = until its transaction ends, and then searches for a conflicting row. Of two such writers, the second
+// therefore sees the row of the first.
 namespace aerolith {
 
 /// Fails with SQLSTATE 23P01 if a written row conflicts with another. `row` holds its values for the constraint's

@@ -3,7 +3,7 @@
 #include "types/format_settings.h"
 #include "types/value.h"
 
-/// Converts the bounds of an index scan to the type of the key column.
+// Converts the bounds of an index scan to the type of the key column.
 namespace aerolith {
 
 struct ConvertedBound {

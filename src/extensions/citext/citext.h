@@ -3,7 +3,7 @@
 #include "extensions/extensions.h"
 #include "types/type_info.h"
 
-/// The citext extension: a string type that preserves case but compares case-insensitively.
+// The citext extension: a string type that preserves case but compares case-insensitively.
 namespace aerolith {
 
 /// Creates the citext type. Values are stored as text, and are compared, hashed and encoded as keys after applying

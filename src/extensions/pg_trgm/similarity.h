@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-/// The similarity measures of pg_trgm, from 0 to 1 (PostgreSQL manual, F.35).
+// The similarity measures of pg_trgm, from 0 to 1 (PostgreSQL manual, F.35).
 namespace aerolith {
 
 /// Returns the number of trigrams that both strings share, divided by the number of distinct trigrams in either (the

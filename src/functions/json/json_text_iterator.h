@@ -2,8 +2,8 @@
 
 #include "types/json/json_tree.h"
 
-/// Helpers for navigating the text of a json value without parsing it into a tree.
-/// REQUIRES: the text passed to any of them is valid JSON.
+// Helpers for navigating the text of a json value without parsing it into a tree.
+// REQUIRES: the text passed to any of them is valid JSON.
 namespace aerolith {
 
 std::string_view trimmed_json(std::string_view text);

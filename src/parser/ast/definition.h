@@ -3,8 +3,8 @@
 #include "parser/ast/option.h"
 #include "parser/ast/routine.h"
 
-/// Statements that define aggregates, operators and casts. In their options, a function name is stored as
-/// Option::Type::kType and an operator name as Option::Type::kName.
+// Statements that define aggregates, operators and casts. In their options, a function name is stored as
+// Option::Type::kType and an operator name as Option::Type::kName.
 namespace aerolith::ast {
 
 struct CreateAggregateStatement : StatementOf<StatementKind::kCreateAggregate> {
@@ -29,7 +29,7 @@ struct AlterOperatorStatement : StatementOf<StatementKind::kAlterOperator> {
 
 struct CreateCastStatement : StatementOf<StatementKind::kCreateCast> {
     ObjectReference types;  ///< `types.argument_types` holds the source and target type.
-    char method = 'f';  ///< Encoded as in pg_cast.castmethod.
+    char method = 'f';      ///< Encoded as in pg_cast.castmethod.
     ObjectReference function;
     char context = 'e';  ///< Encoded as in pg_cast.castcontext.
 };

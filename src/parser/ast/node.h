@@ -4,11 +4,11 @@
 #include <span>
 #include <string_view>
 
-/// The abstract syntax tree. Its shape follows PostgreSQL's raw parse tree rather than our grammar.
-///
-/// Every node is allocated in the arena of its statement (RawStatement in parser.h) and is freed with the arena. Nodes
-/// are trivially destructible, hold raw pointers and views into the arena, and are immutable once parsed. A `location`
-/// is a byte offset into the parsed text, or -1 if unknown.
+// The abstract syntax tree. Its shape follows PostgreSQL's raw parse tree rather than our grammar.
+//
+// Every node is allocated in the arena of its statement (RawStatement in parser.h) and is freed with the arena. Nodes
+// are trivially destructible, hold raw pointers and views into the arena, and are immutable once parsed. A `location`
+// is a byte offset into the parsed text, or -1 if unknown.
 namespace aerolith::ast {
 
 template <class T>

@@ -7,13 +7,13 @@
 #include <variant>
 #include <vector>
 
-/// The syntax tree of a PL/pgSQL function. Embedded SQL is kept as text and is parsed later by the SQL parser.
+// The syntax tree of a PL/pgSQL function. Embedded SQL is kept as text and is parsed later by the SQL parser.
 namespace aerolith::plpgsql {
 
 /// A fragment of SQL text from the function body, with its position.
 struct Sql {
     std::string text;
-    int line = 0;  // 1-based line number in the body
+    int line = 0;       // 1-based line number in the body
     int position = -1;  // byte offset in the body
 
     bool empty() const { return text.empty(); }

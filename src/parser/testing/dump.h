@@ -4,7 +4,7 @@
 
 #include "parser/ast/select.h"
 
-/// Prints syntax trees as fully parenthesized text, for comparison with expected strings in tests.
+// Prints syntax trees as fully parenthesized text, for comparison with expected strings in tests.
 namespace aerolith::testing {
 
 std::string dump(const ast::Expr* expr);

@@ -3,7 +3,7 @@
 #include "catalog/catalog.h"
 #include "planner/logical/expr.h"
 
-/// The implicit cast from the row type of a child table or partition to that of an ancestor.
+// The implicit cast from the row type of a child table or partition to that of an ancestor.
 namespace aerolith {
 
 /// Returns whether both are row types of tables and the first table inherits from the second.

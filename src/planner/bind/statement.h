@@ -2,7 +2,7 @@
 
 #include "planner/bind/bound_statement.h"
 
-/// Top-level binding of a query or data-modifying statement.
+// Top-level binding of a query or data-modifying statement.
 namespace aerolith {
 
 class BindContext;

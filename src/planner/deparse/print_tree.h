@@ -5,9 +5,9 @@
 #include "catalog/bound_tree.h"
 #include "planner/deparse/catalog_names.h"
 
-/// Deparses definitions stored in the catalog (BoundTree) into SQL text, using the current names of the objects that
-/// they reference. Printing needs no privileges, and fails only if the catalog lacks an object that the definition
-/// uses.
+// Deparses definitions stored in the catalog (BoundTree) into SQL text, using the current names of the objects that
+// they reference. Printing needs no privileges, and fails only if the catalog lacks an object that the definition
+// uses.
 namespace aerolith {
 
 class EvalContext;

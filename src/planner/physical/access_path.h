@@ -4,7 +4,7 @@
 #include "planner/physical/key_bounds.h"
 #include "planner/physical/row_search.h"
 
-/// Matches the indexes of a table to the conditions of a scan.
+// Matches the indexes of a table to the conditions of a scan.
 namespace aerolith {
 
 /// One way to read a table: an index or the table's own key, and the range of it that the conditions select.
@@ -67,7 +67,7 @@ void add_nearest_paths(const LogicalScan& scan, const ConditionList& conditions,
 
 struct ProvidedOrder {
     std::size_t sorted_keys = 0;
-    bool reverse = false;         ///< the scan must run backward
+    bool reverse = false;  ///< the scan must run backward
     /// The scan has no bounds yet on the first sort key, so a merge join can add them
     bool has_open_range = false;
 };

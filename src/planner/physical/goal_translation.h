@@ -4,7 +4,7 @@
 
 #include "planner/physical/path_search.h"
 
-/// Rewrites the order and the conditions of a PathGoal in terms of an operator's input.
+// Rewrites the order and the conditions of a PathGoal in terms of an operator's input.
 namespace aerolith {
 
 /// Maps the output columns of an operator to expressions over its input, so that a PathGoal can be pushed down through

@@ -2,7 +2,7 @@
 
 #include "planner/physical/path.h"
 
-/// Finds the conditions that restrict a column of an ordered index.
+// Finds the conditions that restrict a column of an ordered index.
 namespace aerolith {
 
 /// One column of an ordered key: an index key or the table's row key.

@@ -2,7 +2,7 @@
 
 #include "planner/physical/path_search.h"
 
-/// Path generation for each kind of logical operator. path_search.cpp dispatches to these functions.
+// Path generation for each kind of logical operator. path_search.cpp dispatches to these functions.
 namespace aerolith {
 
 /// Returns the paths of a table scan. `own` holds the conditions of a filter directly above the scan, which are

@@ -3,7 +3,7 @@
 #include "catalog/spatial/extent.h"
 #include "planner/physical/key_bounds.h"
 
-/// Finds the conditions and the sort order that a spatial index column supports.
+// Finds the conditions and the sort order that a spatial index column supports.
 namespace aerolith {
 
 struct SpatialBound {

@@ -4,7 +4,7 @@
 #include "parser/ast/statement.h"
 #include "types/value.h"
 
-/// Derives the rows that event triggers see by comparing the catalog before and after a statement.
+// Derives the rows that event triggers see by comparing the catalog before and after a statement.
 namespace aerolith {
 
 /// A DDL statement and its effect on the catalog.

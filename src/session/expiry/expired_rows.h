@@ -6,9 +6,9 @@
 #include "catalog/descriptors.h"
 #include "types/value.h"
 
-/// The two steps of row expiry. Both run in the session's transaction, as its current role, and
-/// ignore row security. `table` has the expiration expression; `leaf` is the table itself or one of
-/// its descendants. Both are locked. Rows are identified by their ctid.
+// The two steps of row expiry. Both run in the session's transaction, as its current role, and
+// ignore row security. `table` has the expiration expression; `leaf` is the table itself or one of
+// its descendants. Both are locked. Rows are identified by their ctid.
 namespace aerolith {
 
 class Backend;

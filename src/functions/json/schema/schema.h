@@ -3,8 +3,8 @@
 #include "functions/eval_context.h"
 #include "types/json/jsonb.h"
 
-/// JSON Schema validation (drafts 6 to 2020-12, json-schema.org) directly on jsonb. Numbers are compared exactly,
-/// patterns are PostgreSQL regular expressions, and `format` is only an annotation.
+// JSON Schema validation (drafts 6 to 2020-12, json-schema.org) directly on jsonb. Numbers are compared exactly,
+// patterns are PostgreSQL regular expressions, and `format` is only an annotation.
 namespace aerolith {
 
 inline constexpr Oid kMatchesSchemaFunction = 15420;

@@ -4,8 +4,8 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// Binds aggregate calls and GROUPING. An aggregate belongs to the innermost query whose columns it references. For
-/// example, SELECT (SELECT sum(t.a)) FROM t sums over t once, and the subquery sees the result.
+// Binds aggregate calls and GROUPING. An aggregate belongs to the innermost query whose columns it references. For
+// example, SELECT (SELECT sum(t.a)) FROM t sums over t once, and the subquery sees the result.
 namespace aerolith {
 
 class BindContext;

@@ -3,7 +3,7 @@
 #include "parser/ast/expressions.h"
 #include "planner/logical/expr.h"
 
-/// Adapts the arguments of a call to the function's signature: order, types and defaults.
+// Adapts the arguments of a call to the function's signature: order, types and defaults.
 namespace aerolith {
 
 class BindContext;

@@ -3,7 +3,7 @@
 #include "planner/bind/bound_statement.h"
 #include "planner/bind/expr_place.h"
 
-/// Binds function and procedure calls. Aggregates and window functions are delegated to aggregates.h and windows.h.
+// Binds function and procedure calls. Aggregates and window functions are delegated to aggregates.h and windows.h.
 namespace aerolith {
 
 class BindContext;

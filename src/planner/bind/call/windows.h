@@ -4,7 +4,7 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// Binds window function calls, window definitions and frames, and plans the window operators.
+// Binds window function calls, window definitions and frames, and plans the window operators.
 namespace aerolith {
 
 class BindContext;

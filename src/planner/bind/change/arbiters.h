@@ -3,7 +3,7 @@
 #include "parser/ast/dml.h"
 #include "planner/logical/operators.h"
 
-/// Selects the arbiter indexes of ON CONFLICT: the unique indexes in which conflicts are detected.
+// Selects the arbiter indexes of ON CONFLICT: the unique indexes in which conflicts are detected.
 namespace aerolith {
 
 class BindContext;

@@ -3,7 +3,7 @@
 #include "parser/ast/dml.h"
 #include "planner/logical/operators.h"
 
-/// Binds the SET clause of UPDATE, ON CONFLICT DO UPDATE and MERGE.
+// Binds the SET clause of UPDATE, ON CONFLICT DO UPDATE and MERGE.
 namespace aerolith {
 
 class BindContext;

@@ -2,7 +2,7 @@
 
 #include "planner/bind/bound_statement.h"
 
-/// Binds COPY FROM as an INSERT whose source is the COPY stream.
+// Binds COPY FROM as an INSERT whose source is the COPY stream.
 namespace aerolith {
 
 class BindContext;

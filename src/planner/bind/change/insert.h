@@ -4,7 +4,7 @@
 #include "planner/bind/bound_statement.h"
 #include "planner/bind/expr_place.h"
 
-/// Binds INSERT. The functions for target columns and VALUES rows are shared with MERGE.
+// Binds INSERT. The functions for target columns and VALUES rows are shared with MERGE.
 namespace aerolith {
 
 class BindContext;

@@ -3,7 +3,7 @@
 #include "parser/ast/merge.h"
 #include "planner/bind/bound_statement.h"
 
-/// Binds MERGE as a join of the source and the target, plus the actions to apply to each joined row.
+// Binds MERGE as a join of the source and the target, plus the actions to apply to each joined row.
 namespace aerolith {
 
 class BindContext;

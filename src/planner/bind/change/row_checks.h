@@ -2,7 +2,7 @@
 
 #include "planner/logical/operators.h"
 
-/// Binds the processing of written rows: generated columns, constraints and foreign keys.
+// Binds the processing of written rows: generated columns, constraints and foreign keys.
 namespace aerolith {
 
 class BindContext;

@@ -3,8 +3,8 @@
 #include "parser/ast/dml.h"
 #include "planner/bind/bound_statement.h"
 
-/// Resolves the target table of INSERT, UPDATE, DELETE and MERGE, and adds its constraints and policies to the
-/// statement.
+// Resolves the target table of INSERT, UPDATE, DELETE and MERGE, and adds its constraints and policies to the
+// statement.
 namespace aerolith {
 
 class BindContext;

@@ -3,7 +3,7 @@
 #include "parser/ast/dml.h"
 #include "planner/bind/bound_statement.h"
 
-/// Binds UPDATE and DELETE for the named table only. InheritanceBinder adds its children.
+// Binds UPDATE and DELETE for the named table only. InheritanceBinder adds its children.
 namespace aerolith {
 
 class BindContext;

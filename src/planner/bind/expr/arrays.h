@@ -4,7 +4,7 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// Binds ARRAY[...] and subscripts of arrays, jsonb, `name` and geometric types.
+// Binds ARRAY[...] and subscripts of arrays, jsonb, `name` and geometric types.
 namespace aerolith {
 
 class BindContext;

@@ -3,7 +3,7 @@
 #include "common/result.h"
 #include "parser/ast/select.h"
 
-/// Builds undefined-column errors with PostgreSQL's "Perhaps you meant" hints.
+// Builds undefined-column errors with PostgreSQL's "Perhaps you meant" hints.
 namespace aerolith {
 
 class Scope;

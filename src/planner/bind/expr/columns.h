@@ -5,8 +5,8 @@
 #include "planner/bind/variables.h"
 #include "planner/logical/operators.h"
 
-/// Resolves names in expressions to columns, system columns, whole-row references or variables of the enclosing
-/// function.
+// Resolves names in expressions to columns, system columns, whole-row references or variables of the enclosing
+// function.
 namespace aerolith {
 
 class BindContext;

@@ -4,7 +4,7 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// Entry point for binding expressions. Dispatches on the node kind and implements the simple kinds.
+// Entry point for binding expressions. Dispatches on the node kind and implements the simple kinds.
 namespace aerolith {
 
 class BindContext;

@@ -4,7 +4,7 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// Binds operators and the constructs built on them: AND, OR, NOT, IN, BETWEEN, ANY, ALL and IS DISTINCT FROM.
+// Binds operators and the constructs built on them: AND, OR, NOT, IN, BETWEEN, ANY, ALL and IS DISTINCT FROM.
 namespace aerolith {
 
 class BindContext;

@@ -4,7 +4,7 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// Binds reads of and assignments to parts of a value: subfields, array elements and slices.
+// Binds reads of and assignments to parts of a value: subfields, array elements and slices.
 namespace aerolith {
 
 class BindContext;

@@ -4,7 +4,7 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// Row values: ROW(...), whole-row references, their fields and comparisons.
+// Row values: ROW(...), whole-row references, their fields and comparisons.
 namespace aerolith {
 
 class BindContext;

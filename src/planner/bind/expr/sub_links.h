@@ -4,7 +4,7 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// Binds subqueries in expressions: EXISTS, IN, ANY, ALL, ARRAY, and scalar and row subqueries.
+// Binds subqueries in expressions: EXISTS, IN, ANY, ALL, ARRAY, and scalar and row subqueries.
 namespace aerolith {
 
 class BindContext;

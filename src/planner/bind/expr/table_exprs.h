@@ -4,8 +4,8 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/operators.h"
 
-/// Binds expressions that are evaluated over a single table row outside any query: defaults, CHECK constraints and
-/// index expressions.
+// Binds expressions that are evaluated over a single table row outside any query: defaults, CHECK constraints and
+// index expressions.
 namespace aerolith {
 
 class BindContext;

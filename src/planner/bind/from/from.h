@@ -3,7 +3,7 @@
 #include "parser/ast/table_ref.h"
 #include "planner/logical/expr.h"
 
-/// Binds the FROM clause. Each item yields a plan and adds its table to the scope.
+// Binds the FROM clause. Each item yields a plan and adds its table to the scope.
 namespace aerolith {
 
 class BindContext;

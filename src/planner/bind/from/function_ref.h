@@ -3,7 +3,7 @@
 #include "parser/ast/table_ref.h"
 #include "planner/logical/expr.h"
 
-/// Binds functions in FROM, including ROWS FROM and WITH ORDINALITY.
+// Binds functions in FROM, including ROWS FROM and WITH ORDINALITY.
 namespace aerolith {
 
 class BindContext;

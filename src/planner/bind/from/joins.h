@@ -3,7 +3,7 @@
 #include "parser/ast/table_ref.h"
 #include "planner/logical/operators.h"
 
-/// Binds JOIN with ON, USING or NATURAL.
+// Binds JOIN with ON, USING or NATURAL.
 namespace aerolith {
 
 class BindContext;

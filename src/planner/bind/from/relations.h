@@ -4,8 +4,8 @@
 #include "parser/ast/table_ref.h"
 #include "planner/logical/expr.h"
 
-/// Binds a name in FROM, which may refer to a WITH query, a trigger's transition table, a system table, a view, a
-/// sequence or a table.
+// Binds a name in FROM, which may refer to a WITH query, a trigger's transition table, a system table, a view, a
+// sequence or a table.
 namespace aerolith {
 
 class BindContext;

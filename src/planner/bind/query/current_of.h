@@ -3,7 +3,7 @@
 #include "parser/ast/select.h"
 #include "planner/logical/expr.h"
 
-/// Implements WHERE CURRENT OF c as WHERE ctid = <ctid of the current row of c>.
+// Implements WHERE CURRENT OF c as WHERE ctid = <ctid of the current row of c>.
 namespace aerolith {
 
 class BindContext;

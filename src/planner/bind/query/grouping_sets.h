@@ -3,7 +3,7 @@
 #include "parser/ast/select.h"
 #include "planner/logical/expr.h"
 
-/// Binds GROUPING SETS, ROLLUP and CUBE. The input is materialized once and aggregated separately for each set.
+// Binds GROUPING SETS, ROLLUP and CUBE. The input is materialized once and aggregated separately for each set.
 namespace aerolith {
 
 class BindContext;

@@ -3,7 +3,7 @@
 #include "common/result.h"
 #include "parser/ast/select.h"
 
-/// Binds GROUP BY and checks that the expressions above it use only grouped columns and aggregates.
+// Binds GROUP BY and checks that the expressions above it use only grouped columns and aggregates.
 namespace aerolith {
 
 class BindContext;

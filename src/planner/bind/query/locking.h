@@ -3,8 +3,8 @@
 #include "parser/ast/select.h"
 #include "planner/logical/operators.h"
 
-/// Binds FOR UPDATE and the other locking clauses, and builds the row marks through which locks and writes locate
-/// stored rows.
+// Binds FOR UPDATE and the other locking clauses, and builds the row marks through which locks and writes locate
+// stored rows.
 namespace aerolith {
 
 class BindContext;

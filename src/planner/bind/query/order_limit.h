@@ -4,7 +4,7 @@
 #include "planner/bind/expr_place.h"
 #include "planner/bind/query/select_output.h"
 
-/// Binds ORDER BY, LIMIT and OFFSET.
+// Binds ORDER BY, LIMIT and OFFSET.
 namespace aerolith {
 
 class BindContext;

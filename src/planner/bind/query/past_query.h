@@ -3,7 +3,7 @@
 #include "parser/ast/select.h"
 #include "planner/bind/query/select_output.h"
 
-/// Binds queries with AS OF SYSTEM TIME.
+// Binds queries with AS OF SYSTEM TIME.
 namespace aerolith {
 
 class BindContext;

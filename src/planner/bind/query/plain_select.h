@@ -4,7 +4,7 @@
 #include "planner/bind/expr_place.h"
 #include "planner/bind/query/select_output.h"
 
-/// Binds SELECT ... FROM: collects its clauses in a SelectLevel, then builds the operators.
+// Binds SELECT ... FROM: collects its clauses in a SelectLevel, then builds the operators.
 namespace aerolith {
 
 class BindContext;

@@ -2,8 +2,8 @@
 
 #include "planner/logical/operators.h"
 
-/// Plans set-returning functions in the select list, grouping keys and windows. A ProjectSet operator runs them in
-/// lockstep below the operator that uses their results.
+// Plans set-returning functions in the select list, grouping keys and windows. A ProjectSet operator runs them in
+// lockstep below the operator that uses their results.
 namespace aerolith {
 
 class BindContext;

@@ -3,7 +3,7 @@
 #include "parser/ast/select.h"
 #include "planner/bind/query/select_output.h"
 
-/// Entry point for binding a query of any form: SELECT, VALUES or a set operation.
+// Entry point for binding a query of any form: SELECT, VALUES or a set operation.
 namespace aerolith {
 
 class BindContext;

@@ -3,8 +3,8 @@
 #include "parser/ast/select.h"
 #include "planner/bind/query/select_output.h"
 
-/// Binds WITH RECURSIVE. The non-recursive term defines the columns and the initial rows; the recursive term reads the
-/// rows of the previous iteration.
+// Binds WITH RECURSIVE. The non-recursive term defines the columns and the initial rows; the recursive term reads the
+// rows of the previous iteration.
 namespace aerolith {
 
 class BindContext;

@@ -3,7 +3,7 @@
 #include "parser/ast/select.h"
 #include "planner/bind/query/select_output.h"
 
-/// Binds UNION, INTERSECT and EXCEPT.
+// Binds UNION, INTERSECT and EXCEPT.
 namespace aerolith {
 
 class BindContext;

@@ -4,9 +4,9 @@
 #include "parser/ast/select.h"
 #include "planner/bind/bind_environment.h"
 
-/// Creates stored trees, the form in which the catalog keeps views, defaults, rules and other definitions. Their names
-/// and literals are resolved once, using the session's search path and settings. Each function fails with the binder's
-/// errors, or with 0A000 for SQL that cannot be deparsed.
+// Creates stored trees, the form in which the catalog keeps views, defaults, rules and other definitions. Their names
+// and literals are resolved once, using the session's search path and settings. Each function fails with the binder's
+// errors, or with 0A000 for SQL that cannot be deparsed.
 namespace aerolith {
 
 /// Returns the catalog's stored form of an expression other than a rule condition. `table` is null for a default and

@@ -4,9 +4,9 @@
 #include "planner/bind/bound_statement.h"
 #include "planner/deparse/query_record.h"
 
-/// Binds stored definitions in the form that Deparser prints. The results cannot be executed. The caller must already
-/// be recording or replaying the definition's symbols (see Symbols), and must keep the syntax tree alive while it uses
-/// the result.
+// Binds stored definitions in the form that Deparser prints. The results cannot be executed. The caller must already
+// be recording or replaying the definition's symbols (see Symbols), and must keep the syntax tree alive while it uses
+// the result.
 namespace aerolith {
 
 class BindContext;

@@ -5,9 +5,9 @@
 #include "catalog/descriptors.h"
 #include "planner/logical/operators.h"
 
-/// Builds partition keys and partition constraints as expressions. In each function, `row` may hold the columns of any
-/// table in the partition hierarchy; they are matched by name. Reading them needs no privilege, and values are compared
-/// with the operators of their types regardless of the search path.
+// Builds partition keys and partition constraints as expressions. In each function, `row` may hold the columns of any
+// table in the partition hierarchy; they are matched by name. Reading them needs no privilege, and values are compared
+// with the operators of their types regardless of the search path.
 namespace aerolith {
 
 class BindContext;

@@ -6,8 +6,8 @@
 #include "planner/bind/bind_environment.h"
 #include "planner/bind/bound_statement.h"
 
-/// Turns definitions stored in the catalog (BoundTree) into expressions and plans. Names are resolved from the tree's
-/// symbol table. Views, policies, rules, inheritance and privileges use their current definitions.
+// Turns definitions stored in the catalog (BoundTree) into expressions and plans. Names are resolved from the tree's
+// symbol table. Views, policies, rules, inheritance and privileges use their current definitions.
 namespace aerolith {
 
 class BindContext;
