@@ -220,6 +220,7 @@ TableFormat::Entry TableFormat::index_entry(const IndexDescriptor& index, const 
     entry.unique = index.unique && (!has_null || index.nulls_not_distinct);
     if (!entry.unique) entry.key.append(suffix);
     EntryValue::encode(suffix, entry.unique, index.stores_included, entry.value);
+    if (!index.stores_included) return;
     for (const std::int16_t number : stored_columns(index)) {
         const Vector& column = chunk.columns.begin()[live_position_.begin()[number]];
         EntryValue::append_column(number, stored_value(column, row), entry.value);

@@ -1,5 +1,6 @@
 #include "storage/rocksdb/rocks_load.h"
 
+#include <lz4.h>
 #include <rocksdb/sst_file_writer.h>
 #include <rocksdb/table.h>
 
@@ -26,10 +27,23 @@ void read_chunk(std::string_view chunk, const auto& visit) {
     }
 }
 
+/// Returns whether LZ4 saves at least a fifth of a few blocks that are spread over the chunk.
+bool compresses_well(std::string_view chunk) {
+    constexpr std::size_t kSamples = 8;
+    constexpr int kBlockBytes = 16 * 1024;
+    if (chunk.size() < kSamples * kBlockBytes) return true;
+    std::string compressed(LZ4_COMPRESSBOUND(kBlockBytes), 0);
+    std::size_t bytes = 0;
+    for (std::size_t sample = 0; sample < kSamples; ++sample)
+        bytes += LZ4_compress_default(chunk.data() + chunk.size() / kSamples * sample, compressed.data(), kBlockBytes, static_cast<int>(compressed.size()));
+    return bytes <= kSamples * kBlockBytes / 5 * 4;
+}
+
 /// Short values indicate a secondary index, which is scanned and needs no hash index in its blocks. If they are also
 /// equal, the index is not unique and is never probed for a missing key, so it needs no Bloom filter.
 rocksdb::Options options_for(std::string_view chunk, rocksdb::Options options) {
     constexpr std::size_t kShortValue = 16, kSampled = 64;
+    if (!compresses_well(chunk)) options.compression = rocksdb::kNoCompression;
     std::string first;
     std::size_t alike = 0;
     read_chunk(chunk, [&](std::string_view, std::string_view value) {

@@ -45,12 +45,15 @@ Result<SpillBlockPtr> SpillSection::read(std::size_t number) const {
     std::string stored;
     TRY(file_->read(handle.offset, handle.stored_bytes, stored));
     auto block = std::make_shared<SpillBlock>();
-    block->bytes.resize(handle.plain_bytes);
-    if (crc32c(0, stored) != handle.checksum ||
-        LZ4_decompress_safe(stored.data(), block->bytes.data(), static_cast<int>(stored.size()),
-                            static_cast<int>(handle.plain_bytes)) !=
-            static_cast<int>(handle.plain_bytes))
-        return corrupt_spill_block();
+    if (crc32c(0, stored) != handle.checksum) return corrupt_spill_block();
+    if (handle.stored_bytes == handle.plain_bytes) {
+        block->bytes = std::move(stored);
+    } else {
+        const auto plain_bytes = static_cast<int>(handle.plain_bytes);
+        block->bytes.resize(handle.plain_bytes);
+        if (LZ4_decompress_safe(stored.data(), block->bytes.data(), static_cast<int>(stored.size()), plain_bytes) != plain_bytes)
+            return corrupt_spill_block();
+    }
     block->entries.reserve(entries / blocks_.size() + 8);
     for (std::string_view rest = block->bytes; !rest.empty();) {
         SpillEntry& entry = block->entries.emplace_back();

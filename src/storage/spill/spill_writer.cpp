@@ -29,6 +29,7 @@ Status SpillWriter::begin_section(std::string_view key) {
     section_ = std::make_shared<SpillSection>(space_, file_, ++next_id_);
     section_->first_key = key;
     section_bytes_ = 0;
+    plain_blocks_left_ = 0;
     return {};
 }
 
@@ -60,15 +61,22 @@ Status SpillWriter::add(const SpillEntry& entry) {
     return {};
 }
 
-Status SpillWriter::end_block() {
-    const int plain_bytes = static_cast<int>(block_.size());
-    const int capacity = LZ4_compressBound(plain_bytes);
+std::string_view SpillWriter::stored_block() {
+    // Data that compresses poorly costs more time to compress than to write, so it is only sampled.
+    constexpr int kBlocksPerSample = 16;
+    if (plain_blocks_left_-- > 0 || block_.size() > LZ4_MAX_INPUT_SIZE) return block_;
+    const int capacity = static_cast<int>(block_.size() / 3 * 2);
     if (std::ssize(compressed_) < capacity) compressed_.resize(capacity);
-    const int size = LZ4_compress_default(block_.data(), compressed_.data(), plain_bytes, capacity);
-    if (size <= 0) return Error(SqlState::kProgramLimitExceeded, "row is too big to spill to disk");
-    const std::string_view stored(compressed_.data(), size);
-    section_->blocks_.push_back({TRY(file_->append(stored)), static_cast<std::uint32_t>(size),
-                                 static_cast<std::uint32_t>(plain_bytes), crc32c(0, stored),
+    const int size = LZ4_compress_default(block_.data(), compressed_.data(), static_cast<int>(block_.size()), capacity);
+    plain_blocks_left_ = size > 0 ? 0 : kBlocksPerSample - 1;
+    return size > 0 ? std::string_view(compressed_.data(), size) : block_;
+}
+
+Status SpillWriter::end_block() {
+    if (block_.size() > UINT32_MAX) return Error(SqlState::kProgramLimitExceeded, "row is too big to spill to disk");
+    const std::string_view stored = stored_block();
+    section_->blocks_.push_back({TRY(file_->append(stored)), static_cast<std::uint32_t>(stored.size()),
+                                 static_cast<std::uint32_t>(block_.size()), crc32c(0, stored),
                                  static_cast<std::uint32_t>(section_->separators_.size())});
     section_->last_key.assign(block_, last_key_at_, last_key_size_);
     section_->max_block_bytes = std::max(section_->max_block_bytes, block_.size());

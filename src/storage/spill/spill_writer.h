@@ -24,6 +24,8 @@ class SpillWriter {
 
   private:
     Status begin_section(std::string_view key);
+    /// Returns the current block compressed, or unchanged if compression would save less than a third.
+    std::string_view stored_block();
     Status end_block();
     Status end_section();
 
@@ -35,6 +37,7 @@ class SpillWriter {
     std::shared_ptr<SpillSection> section_;
     std::size_t section_bytes_ = 0;
     std::string block_, compressed_;
+    int plain_blocks_left_ = 0;  // blocks to store before compression is tried again
     std::size_t last_key_at_ = 0, last_key_size_ = 0;  // in block_
 };
 
