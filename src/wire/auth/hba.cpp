@@ -7,9 +7,8 @@ namespace {
 bool names_database(const std::vector<HbaRule::Word>& words, const HbaRequest& request) {
     for (const HbaRule::Word& word : words) {
         if (word.is("all")) return true;
-        if ((word.is("sameuser") || word.is("samerole")) && request.database == request.user)
-            return true;
-        if (!word.is("replication") && word.text == request.database) return true;
+        if (word.is("replication")) continue;
+        if (request.database == (word.is("sameuser") ? request.user : std::string_view(word.text))) return true;
     }
     return false;
 }

@@ -171,6 +171,9 @@ Result<HbaRule> parse_rule(const std::vector<Field>& fields) {
             }
         }
     }
+    for (const Word& word : rule.databases)
+        if (word.is("samerole") || word.is("samegroup"))
+            return invalid(fmt::format("{} is not supported in pg_hba.conf yet", word.text));
     std::size_t next = 3;
     bool is_local = rule.kind == HbaRule::Kind::kLocal;
     if (!is_local) next += TRY(parse_address(rule, fields));

@@ -68,6 +68,7 @@ TEST_CASE("a rule that cannot be followed is refused with its line") {
                              "host all all all cert",
                              "host all all all magic",
                              "local all +staff trust",
+                             "local samerole all trust",
                              "local \"all all trust",
                              "local all all peer map=x",
                              "host all all all trust clientcert=verify-ca",
