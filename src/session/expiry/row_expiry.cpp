@@ -8,7 +8,7 @@
 #include "runtime/failpoint.h"
 #include "session/backend/backend.h"
 #include "session/expiry/expired_rows.h"
-#include "session/expiry/trigger_trust.h"
+#include "session/routines/routine_calls.h"
 
 namespace aerolith {
 namespace {
@@ -90,11 +90,7 @@ class RowExpiry {
     /// Halves a batch that fails, so that one row cannot keep all others from expiring.
     Status remove(std::span<const std::string> ctids) {
         std::uint64_t deleted = 0;
-        Status trusted;
         Status removed = in_transaction([&]() -> Status {
-            trusted = check_triggers();
-            if (!trusted.ok()) return trusted.error().clone();
-            if (is_done_) return {};
             deleted = TRY(delete_expired_rows(*table_, progress_.leaf, ctids, session_));
             return job_.guard(session_.transaction());
         });
@@ -102,23 +98,12 @@ class RowExpiry {
             if (!is_done_) progress_.deleted += deleted;
             return {};
         }
-        if (!trusted.ok() || !is_row_failure(removed.error())) return removed;
+        if (!is_row_failure(removed.error())) return removed;
         if (ctids.size() > 1) {
             TRY(remove(ctids.first(ctids.size() / 2)));
             return remove(ctids.subspan(ctids.size() / 2));
         }
         if (failures_++ == 0) first_failure_ = removed.take_error();
-        return {};
-    }
-
-    Status check_triggers() {
-        TRY(session_.transaction().lock_relation(progress_.leaf, RelationLockMode::kRowExclusive));
-        TRY(read_definition());
-        if (is_done_) return {};
-        // Row triggers of a partition can be copies of those of any table above it.
-        for (const RelationPtr& member : family())
-            if (member->oid == progress_.leaf || member == table_ || member->partition_key)
-                TRY(require_trusted_triggers(*table_, *member, authority_of(session_)));
         return {};
     }
 
@@ -165,6 +150,7 @@ class RowExpiry {
 
     Status as_owner(const Work& work) {
         const ScopedRoleSwitch owner(table_->owner, session_);
+        const auto unattended = session_.routines().allow_only_trusted_triggers();
         // The owner of the database can set its search path, and so choose what triggers call.
         const Oid database_owner = session_.catalog().databases().at(session_.database())->owner;
         if (!authority_of(session_).owns(database_owner, table_->owner))
@@ -186,19 +172,15 @@ class RowExpiry {
         return RelationPtr();
     }
 
-    std::vector<RelationPtr> family() {
-        std::vector<RelationPtr> members =
-            descendants_of(table_->oid, session_.catalog(), DetachPolicy::kLeftOut);
-        members.push_back(table_);
-        return members;
-    }
-
     void list_leaves() {
         const Catalog& catalog = session_.catalog();
         if (std::exchange(listed_catalog_, catalog.number()) == catalog.number()) return;
+        std::vector<RelationPtr> family =
+            descendants_of(table_->oid, catalog, DetachPolicy::kLeftOut);
+        family.push_back(table_);
         leaves_.clear();
         double rows = 0;
-        for (const RelationPtr& member : family()) {
+        for (const RelationPtr& member : family) {
             if (!member->has_rows() || member->partition_key || member->temporary) continue;
             leaves_.insert(member->oid);
             if (const TableStatisticsPtr known = catalog.statistics(member->oid))

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/scoped_value.h"
 #include "executor/triggers/trigger_call.h"
 #include "plpgsql/program.h"
 #include "session/routines/session_sql.h"
@@ -39,6 +40,11 @@ class RoutineCalls {
     Result<TriggerOutcome> fire(const TriggerCall& call);
     /// Fires a BEFORE ROW trigger for a batch of rows. Implements InternalQueries::fire_batched().
     Chunk fire_batched(const TriggerCall& call, const Chunk* before, const Chunk& after);
+    /// While the result lives, fire() fails for a trigger that require_trusted_trigger() rejects. For background jobs,
+    /// whose statements no user has chosen to run.
+    [[nodiscard]] ScopedValue<bool> allow_only_trusted_triggers() {
+        return {only_trusted_triggers_, true};
+    }
     /// Calls the function of an event trigger.
     Status fire(const Routine& routine, const DdlEvent& event);
     /// Returns the innermost event whose trigger is running, or nullptr.
@@ -104,6 +110,7 @@ class RoutineCalls {
     };
     std::map<Oid, Condition> conditions_;  // by trigger OID
     int trigger_depth_ = 0;
+    bool only_trusted_triggers_ = false;
     const DdlEvent* event_ = nullptr;
     int depth_ = 0;
     bool may_end_transaction_ = false;

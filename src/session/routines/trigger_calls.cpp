@@ -3,6 +3,7 @@
 #include "plpgsql/compiler.h"
 #include "session/routines/built_in_triggers.h"
 #include "session/routines/caller.h"
+#include "session/routines/trigger_trust.h"
 #include "types/array/array.h"
 
 /// Calls the functions of table triggers.
@@ -139,6 +140,9 @@ Status RoutineCalls::begin_trigger(const TriggerCall& call, Activation& function
 }
 
 Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
+    if (only_trusted_triggers_)
+        TRY(require_trusted_trigger(*call.trigger, *call.table, session_.current_role(),
+                                    session_.catalog(), session_.database()));
     TriggerOutcome outcome;
     if (!TRY(holds(call))) {
         outcome.row.emplace();
@@ -190,7 +194,7 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
 Chunk RoutineCalls::fire_batched(const TriggerCall& call, const Chunk* before, const Chunk& after) {
     Chunk rows;
     const RoutinePtr routine = session_.catalog().routines().find(call.trigger->function);
-    if (!routine || !routine->descriptor.settings.empty()) return rows;
+    if (only_trusted_triggers_ || !routine || !routine->descriptor.settings.empty()) return rows;
     const Result<ProgramPtr> program = trigger_program(*routine, *call.table);
     if (!program.ok()) return rows;
     Activation function(**program, sql_);
