@@ -416,9 +416,9 @@ void Transaction::rollback() {
 
 void Transaction::finish() {
     active_ = false;
-    manager_.locks_.release_after(session_.locks_, 0);
     if (serializable_since_)
         manager_.commits_.end_serializable(session_.locks_, *serializable_since_);
+    manager_.locks_.release_after(session_.locks_, 0);
     session_.locks_.set_transaction_id(0);
     session_.oldest_snapshot_.store(SessionSlot::kNoSnapshot, std::memory_order_release);
     session_.transaction_start_micros_.store(0, std::memory_order_relaxed);

@@ -267,7 +267,7 @@ Result<std::vector<LockName>> GatewayLocks::held(LockOwner& owner) {
 
 void GatewayLocks::release_after(LockOwner& owner, std::size_t position) {
     GatewaySession& session = session_of(owner);
-    if (position == 0) return end_transaction(session);
+    if (position == 0 && !session.is_serializable) return end_transaction(session);
     bool needs_confirmation = false;
     {
         std::lock_guard lock(session.mutex);
