@@ -268,7 +268,15 @@ void single_tables(const std::string& binary, Server& source, const std::string&
     client.ask(
         "CREATE TYPE mood AS ENUM ('sad'); CREATE TABLE moody (m mood); GRANT SELECT ON wide TO "
         "ann");
-    client.ask("BACKUP TABLE wide, keyless, documents, moody TO " + place);
+    client.ask(
+        "CREATE FUNCTION twice(int) RETURNS int IMMUTABLE RETURN 2 * $1;"
+        "CREATE TABLE doubled (a int CHECK (twice(a) < 10), b int GENERATED ALWAYS AS (twice(a)) "
+        "STORED)");
+    client.ask("BACKUP TABLE wide, keyless, documents, moody, doubled TO " + place);
+    client.ask("DROP TABLE doubled");
+    client.ask("RESTORE TABLE doubled FROM " + place);
+    client.expect_rows("INSERT INTO doubled VALUES (2) RETURNING b", "4");
+    client.expect_error("INSERT INTO doubled VALUES (5)", "23514");
     client.expect_error("RESTORE TABLE wide FROM " + place, "42P07");
     client.ask("RESTORE TABLE wide AS copy, moody AS as_moody FROM " + place);
     client.expect_rows("SELECT count(*) FROM (TABLE wide EXCEPT ALL TABLE copy) d", "0");

@@ -128,7 +128,10 @@ Status decode_foreign_catalog_row(std::string_view key, std::string_view row, Ca
     switch (TRY(parse_descriptor_key(key)).object_class) {
         case ObjectClass::kFunction: {
             const FunctionDescriptor function = TRY(decode_object<FunctionDescriptor>(row));
-            if (function.result != kTriggerType || !function.parameters.empty()) return {};
+            const auto is_built_in = [](Oid type) { return type < kFirstUserOid; };
+            if (!is_built_in(function.result) ||
+                !std::ranges::all_of(function.parameters, is_built_in, &FunctionParameter::type))
+                return {};
             return add_row(key, row, catalog);
         }
         case ObjectClass::kDatabase:

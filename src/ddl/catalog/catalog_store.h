@@ -43,7 +43,8 @@ struct DescriptorKey {
 Result<DescriptorKey> parse_descriptor_key(std::string_view key);
 
 /// Decodes a catalog row into `catalog` if a table definition can refer to the object (a database, role, schema,
-/// relation, type or trigger function), and ignores other rows. `catalog` may describe another cluster, so its types
+/// relation, type, or function over built-in types), and ignores other rows.
+/// `catalog` may describe another cluster, so its types
 /// are not registered in this process, where the same OIDs may denote other types. Statements cannot be bound against
 /// such a catalog.
 Status decode_foreign_catalog_row(std::string_view key, std::string_view row, Catalog& catalog);
