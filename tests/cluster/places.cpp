@@ -215,7 +215,7 @@ void obey_labels(Cluster& cluster) {
     const std::string last =
         scalar(cluster, 1, "SELECT shard_id FROM aerolith.shards WHERE end_key IS NULL");
     refused(cluster, fmt::format("ALTER SHARD {} MOVE REPLICA FROM NODE 1 TO NODE 3", last),
-            "node 3 cannot have");
+            "cannot move these rows to node 3");
     expect_everywhere(cluster, "SELECT count(*) || ' ' || sum(id) FROM local", "5000 12502500");
     (void)scalar(cluster, 1, "ALTER TABLE local SET (placement = 'region=us')");
     await(cluster, 1, nodes_of("local"), "3");
