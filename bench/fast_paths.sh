@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures each fast path on and off in alternating rounds, on the workload that it is meant for, with 1 and 32 clients.
-# Prints the median throughput with the path enabled divided by that with it disabled, and the hits per transaction.
+# Prints the gain in throughput and in CPU time per transaction (medians; above 1 the path helps), and the hits per transaction.
 #   bench/fast_paths.sh BINARY [nodes, 1] [seconds per round, 1] [PATH...]
 set -euo pipefail
 binary=$1 nodes=${2:-1} seconds=${3:-1}
@@ -13,15 +13,15 @@ script select <<< $'\\set id random(1, 1000000)\nSELECT abalance FROM pgbench_ac
 script hot <<< $'\\set id random(1, 10000)\nSELECT abalance FROM pgbench_accounts WHERE aid = :id'
 script update <<< $'\\set id random(1, 1000000)\nUPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :id'
 script load <<< 'INSERT INTO events (device) SELECT random() * 1e6 FROM generate_series(1, 500)'
-script append <<< 'INSERT INTO log (n) SELECT generate_series(1, 20)'
+script append <<< 'SELECT append_rows(20)'
+script cold <<< $'\\set id random(1, 300000)\nSELECT abalance FROM cold WHERE aid = :id'
 script dequeue <<< 'SELECT min(id) FROM queue'
 script search <<< $'\\set tag random(1, 1000)\nSELECT count(*) FROM tagged WHERE tags @> ARRAY[:tag::int]'
 script routine <<< 'SELECT collatz(837799)'
-script lookups <<< $'\\set id random(1, 10000)\nSELECT balances(:id)'
 script range <<< $'\\set low :client_id * 10000 + 1\nBEGIN ISOLATION LEVEL REPEATABLE READ;\nSELECT 1;\nUPDATE pgbench_accounts SET abalance = 1 WHERE aid BETWEEN :low AND :low + 999;\nROLLBACK'
 declare -A workloads=([apply_during_sync]=update [btree_memtable]=load [commit_delay]=update [deleted_ranges]=dequeue
-    [direct_read]=hot [index_ceiling]=append [inline_commit]=update [long_polling]=update [operator_reuse]=lookups [polling]=hot
-    [read_ahead]=select [row_cache]=select [scalar_code]=routine [short_scan_cache]=search [unchanged_index]=range)
+    [direct_read]=hot [index_ceiling]=append [inline_commit]=update [operator_reuse]=append [polling]=hot
+    [read_ahead]=cold [row_cache]=select [scalar_code]=routine [short_scan_cache]=search [unchanged_index]=range)
 
 run_pgbench ours -i -s 10 -q 2> /dev/null
 sql ours << 'SQL'
@@ -32,8 +32,9 @@ DELETE FROM queue WHERE id <= 90000;
 CREATE TABLE tagged AS SELECT ARRAY[g % 1000, 1000 + g % 7] AS tags FROM generate_series(1, 10000) g; CREATE INDEX ON tagged USING gin (tags);
 CREATE FUNCTION collatz(n bigint) RETURNS int LANGUAGE plpgsql AS $$ DECLARE steps int := 0; BEGIN
     WHILE n > 1 LOOP IF n % 2 = 0 THEN n := n / 2; ELSE n := 3 * n + 1; END IF; steps := steps + 1; END LOOP; RETURN steps; END $$;
-CREATE FUNCTION balances(first int) RETURNS int LANGUAGE plpgsql AS $$ DECLARE total int := 0; one int; BEGIN
-    FOR id IN first..first + 19 LOOP SELECT abalance INTO one FROM pgbench_accounts WHERE aid = id; total := total + one; END LOOP; RETURN total; END $$;
+CREATE FUNCTION append_rows(count int) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+    FOR i IN 1..count LOOP INSERT INTO log (n) VALUES (i); END LOOP; END $$;
+CREATE TABLE cold (LIKE pgbench_accounts INCLUDING ALL) WITH (autovacuum_enabled = off);
 ANALYZE;
 SQL
 
@@ -48,15 +49,21 @@ hits() { sql ours -c "SELECT sum(value) FROM aerolith.node_metrics WHERE name = 
 prepare() {
     case $1 in
         btree_memtable) sql ours -c 'TRUNCATE events' -c CHECKPOINT ;;
-        read_ahead) sql ours -c 'CLUSTER pgbench_accounts USING pgbench_accounts_pkey' -c CHECKPOINT ;;  # empties the row cache
+        read_ahead) sql ours -c 'TRUNCATE cold; INSERT INTO cold SELECT * FROM pgbench_accounts WHERE aid <= 300000' -c CHECKPOINT ;;
         unchanged_index) run_pgbench ours -n -T "$seconds" -R 2000 -f "$work/append.sql" > /dev/null & ;;
     esac
 }
-rate() { run_pgbench ours -n -M prepared -T "$seconds" -c "$2" -f "$work/${workloads[$1]}.sql" | awk '/^tps/ { printf "%s ", $3 }'; }
+# Prints the transactions per second and the CPU milliseconds of all nodes.
+rate() {
+    local before
+    before=$(all_cpu_millis)
+    run_pgbench ours -n -M prepared -T "$seconds" -c "$2" -f "$work/${workloads[$1]}.sql" | awk '/^tps/ { printf "%s ", $3 }'
+    printf '%s ' $(($(all_cpu_millis) - before))
+}
 
 paths=("${@:4}")
 [ ${#paths[@]} -gt 0 ] || mapfile -t paths < <(printf '%s\n' "${!workloads[@]}" | sort)
-printf '%-20s %-9s %8s %10s %10s %7s %10s  %s\n' path workload clients 'tps on' 'tps off' ratio hits/txn 'all rounds'
+printf '%-20s %-9s %8s %10s %10s %7s %7s %10s  %s\n' path workload clients 'tps on' 'tps off' tps CPU hits/txn 'all rounds'
 for path in "${paths[@]}"; do
     for clients in 1 32; do
         disable ''; rate "$path" "$clients" > /dev/null
@@ -64,9 +71,10 @@ for path in "${paths[@]}"; do
         for _ in $(seq "${ROUNDS:-5}"); do
             for disabled in '' "$path"; do disable "$disabled"; prepare "$path"; rate "$path" "$clients"; done
             echo
-        done | awk '{ printf "%.2f %s\n", $1 / $2, $0 }' > "$work/rounds"
-        read -r ratio on off < <(middle < "$work/rounds")
+        done | awk '{ printf "%.2f %s %s %.2f\n", $1 / $3, $1, $3, ($4 / $3) / ($2 / $1) }' > "$work/rounds"
+        read -r ratio on off _ < <(middle < "$work/rounds")
+        cpu=$(cut -d ' ' -f 4 "$work/rounds" | middle)
         each=$(awk -v hits=$(($(hits "$path") - before)) -v s="$seconds" '{ n += $2 * s } END { print hits / n }' "$work/rounds")
-        printf '%-20s %-9s %8d %10.0f %10.0f %7.2f %10.2f  %s\n' "$path" "${workloads[$path]}" "$clients" "$on" "$off" "$ratio" "$each" "$(cut -d ' ' -f 1 "$work/rounds" | xargs)"
+        printf '%-20s %-9s %8d %10.0f %10.0f %7.2f %7.2f %10.2f  %s\n' "$path" "${workloads[$path]}" "$clients" "$on" "$off" "$ratio" "$cpu" "$each" "$(cut -d ' ' -f 1 "$work/rounds" | xargs)"
     done
 done

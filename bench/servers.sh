@@ -53,6 +53,7 @@ restart_as_cluster() {
     for _ in $(seq 300); do sql ours -p $((port[ours] + $1 - 1)) -c 'SELECT 1' > /dev/null 2>&1 && break; sleep 0.1; done
     mapfile -t our_pids < <(pgrep -P "$our_pid")
 }
+all_cpu_millis() { for pid in "${our_pids[@]}"; do our_pid=$pid our_cpu_millis; done | awk '{ sum += $1 } END { print sum }'; }
 
 "$binary" version
 declare -A host=([pg]=$work/pgsock [ours]=$work/oursock) port=([pg]=$(free_port) [ours]=$(free_port))

@@ -30,7 +30,6 @@ ALTER TABLE scratch_:client_id ADD COLUMN n int DEFAULT 0;
 DROP TABLE scratch_:client_id;
 SQL
 
-cpu_millis() { for pid in "${our_pids[@]}"; do our_pid=$pid our_cpu_millis; done | awk '{ sum += $1 } END { print sum }'; }
 memory_and_disk() {
     for pid in "${our_pids[@]}"; do cat "/proc/$pid/status"; done | awk '/^VmRSS/ { sum += $2 } END { printf "%d ", sum / 1024 }'
     { du -sm "$work/ours" 2> /dev/null || true; } | cut -f 1
@@ -39,12 +38,12 @@ seconds=$((minutes * 5)) throttle=()
 [ "$limit" = 0 ] || throttle=(-R "$limit")
 printf '%6s %8s %14s %10s %8s\n' minute tps 'CPU us per txn' 'memory MB' 'disk MB'
 for period in $(seq 12); do
-    before=$(cpu_millis)
+    before=$(all_cpu_millis)
     for _ in $(seq 10); do sleep $((seconds / 10)); memory_and_disk; done > "$work/samples" &
     rate=$(run_pgbench ours -n -c 4 -T "$seconds" "${throttle[@]}" -f "$work/queue.sql@500" -f "$work/update.sql@499" -f "$work/ddl.sql@1" |
         awk '/^tps/ { print $3 }')
     wait $!
-    awk -v minute=$((period * minutes / 12)) -v rate="$rate" -v cpu=$(($(cpu_millis) - before)) -v s="$seconds" '{ memory += $1; disk += $2 }
+    awk -v minute=$((period * minutes / 12)) -v rate="$rate" -v cpu=$(($(all_cpu_millis) - before)) -v s="$seconds" '{ memory += $1; disk += $2 }
         END { printf "%6d %8.0f %14.1f %10.0f %8.0f\n", minute, rate, cpu * 1000 / (rate * s), memory / NR, disk / NR }' "$work/samples"
 done | tee "$work/periods"
 awk 'NR == 5 || NR == 6 { for (i = 2; i <= 5; i++) early[i] += $i } NR > 10 { for (i = 2; i <= 5; i++) late[i] += $i }

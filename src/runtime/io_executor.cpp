@@ -73,7 +73,7 @@ void IoExecutor::run(Runner& runner) {
             spin.note_work();
         } else if (!spin.spin()) {
             io_.run_one();
-            spin.note_wakeup(has_one_client());
+            spin.note_wakeup();
         }
     }
     runner.ended.store(true, std::memory_order_release);

@@ -14,16 +14,13 @@ SpinPolicy::SpinPolicy(std::chrono::nanoseconds period)
     : period_(std::thread::hardware_concurrency() < 2 ? 0 : period.count()) {}
 
 void SpinPolicy::note_work() {
-    if (last_spin_ > last_work_)
-        count_hit(last_spin_ - last_work_ > kLong * period_ ? FastPath::kLongPolling
-                                                            : FastPath::kPolling);
+    if (last_spin_ > last_work_) count_hit(FastPath::kPolling);
     last_work_ = system_clock().monotonic_nanos();
 }
 
-void SpinPolicy::note_wakeup(bool has_one_client) {
+void SpinPolicy::note_wakeup() {
     const std::int64_t before = std::exchange(last_work_, system_clock().monotonic_nanos());
-    const bool is_longest = has_one_client && is_enabled(FastPath::kLongPolling);
-    const std::int64_t long_period = (is_longest ? kLongForOneClient : kLong) * period_;
+    const std::int64_t long_period = kLong * period_;
     next_period_ = last_work_ - before < long_period ? long_period : period_;
 }
 

@@ -17,8 +17,8 @@ class SpinPolicy {
     /// The loop must call this when it has finished work that it found without sleeping.
     void note_work();
     /// The loop must call this when it has finished work for which it was woken. If longer polling would have avoided
-    /// the sleep, the next polling period is longer, and longer still if the loop serves only one client.
-    void note_wakeup(bool has_one_client);
+    /// the sleep, the next polling period is longer.
+    void note_wakeup();
     /// Yields the core and returns true if the loop should poll again. Returns false if it should sleep.
     bool spin();
     /// Polls `is_ready` for up to two polling periods and returns whether it became true. Returns false if polling is
@@ -26,9 +26,9 @@ class SpinPolicy {
     bool spin_until(const std::function<bool()>& is_ready);
 
   private:
-    /// Polling times, as multiples of `period_`: for spin_until(), and the two extended ones of note_wakeup(), which
-    /// are longer than a sync of the log.
-    static constexpr std::int64_t kDirectRead = 2, kLong = 4, kLongForOneClient = 12;
+    /// Polling times, as multiples of `period_`: for spin_until(), and the extended one of note_wakeup(), which
+    /// is longer than a sync of the log.
+    static constexpr std::int64_t kDirectRead = 2, kLong = 4;
 
     bool yield_before(std::int64_t deadline);
 
