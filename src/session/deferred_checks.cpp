@@ -12,7 +12,7 @@ bool DeferredChecks::is_deferred(Oid constraint, bool initially) const {
     return said != modes_.deferred.end() ? said->second : modes_.all.value_or(initially);
 }
 
-Status DeferredChecks::add(ForeignKeyEvent event) {
+Status DeferredChecks::add(DeferredEvent event) {
     events_.add(std::move(event));
     return events_.bound_memory(temp_, kDeferredEventBytes);
 }
@@ -22,7 +22,7 @@ Status DeferredChecks::add(EventQueue events) {
 }
 
 Status DeferredChecks::for_each_unsettled(
-    const std::function<Status(std::size_t, const ForeignKeyEvent&)>& visit) const {
+    const std::function<Status(std::size_t, const DeferredEvent&)>& visit) const {
     const auto is_settled = [&](std::size_t at) {
         return at < is_settled_.size() && is_settled_[at];
     };
@@ -31,7 +31,7 @@ Status DeferredChecks::for_each_unsettled(
             ++at;
             continue;
         }
-        for (const ForeignKeyEvent& event : TRY(events_.read_batch(at))) {
+        for (const DeferredEvent& event : TRY(events_.read_batch(at))) {
             if (!is_settled(at)) TRY(visit(at, event));
             ++at;
         }
@@ -48,21 +48,20 @@ void DeferredChecks::mark_settled(std::size_t position) {
     ++settled_count_;
 }
 
-Status DeferredChecks::settle_due(const std::function<bool(const ForeignKeyEvent&)>& is_due,
-                                  const std::function<Status(const ForeignKeyEvent&)>& settle) {
+Status DeferredChecks::settle_due(const std::function<bool(const DeferredEvent&)>& is_due,
+                                  const std::function<Status(const DeferredEvent&)>& settle) {
     if (events_.empty()) return {};
     const ScopedValue settling(settling_, settling_ + 1);
-    return for_each_unsettled([&](std::size_t position, const ForeignKeyEvent& event) -> Status {
+    return for_each_unsettled([&](std::size_t position, const DeferredEvent& event) -> Status {
         if (!is_due(event)) return {};
         mark_settled(position);
         return settle(event);
     });
 }
 
-bool DeferredChecks::has_unsettled(
-    const std::function<bool(const ForeignKeyEvent&)>& matches) const {
+bool DeferredChecks::has_unsettled(const std::function<bool(const DeferredEvent&)>& matches) const {
     bool found = false;
-    const Status read = for_each_unsettled([&](std::size_t, const ForeignKeyEvent& event) {
+    const Status read = for_each_unsettled([&](std::size_t, const DeferredEvent& event) {
         found = found || matches(event);
         return Status();
     });
@@ -72,7 +71,7 @@ bool DeferredChecks::has_unsettled(
 Status DeferredChecks::discard_settled() {
     if (settled_count_ == 0 || settling_ > 0) return {};
     EventQueue left;
-    TRY(for_each_unsettled([&](std::size_t, const ForeignKeyEvent& event) {
+    TRY(for_each_unsettled([&](std::size_t, const DeferredEvent& event) {
         left.add(event);
         return left.bound_memory(temp_, kDeferredEventBytes);
     }));

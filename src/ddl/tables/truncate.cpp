@@ -82,8 +82,8 @@ Status fire_triggers(const std::vector<RelationPtr>& tables,
         TRY((triggers.*at)(TriggerDescriptor::kTruncate));
     }
     while (!exec->foreign_key_events.empty())
-        for (const ForeignKeyEvent& event : TRY(exec->foreign_key_events.pop_batch()))
-            TRY(fire_trigger(*event.trigger, *exec->internal));
+        for (const DeferredEvent& event : TRY(exec->foreign_key_events.pop_batch()))
+            TRY(fire_trigger(*as_trigger(event), *exec->internal));
     return {};
 }
 

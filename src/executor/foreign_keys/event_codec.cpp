@@ -49,51 +49,55 @@ std::size_t encoded_value_bytes(const Value& value) {
                                         : physical_width(physical);
 }
 
-std::uint32_t EventCodec::shape_of(const ForeignKeyEvent& event) {
-    const TriggerEvent* trigger = event.trigger.get();
-    ShapeKey key = trigger
-                       ? ShapeKey(event.kind, trigger->table.get(), trigger->change.get(), nullptr,
-                                  std::uint64_t{trigger->trigger} << 8 | trigger->operation,
-                                  trigger->ending, trigger->row)
-                       : ShapeKey(event.kind, event.use.table.get(), event.use.referenced.get(),
-                                  event.partition.get(), event.use.position, 0, {});
+std::uint32_t EventCodec::shape_of(const DeferredEvent& event) {
+    const TriggerEvent* trigger = as_trigger(event);
+    const auto* check = std::get_if<ConstraintEvent>(&event);
+    ShapeKey key =
+        trigger ? ShapeKey(std::nullopt, trigger->table.get(), trigger->change.get(), nullptr,
+                           std::uint64_t{trigger->trigger} << 8 | trigger->operation,
+                           trigger->ending, trigger->row)
+                : ShapeKey(check->kind, check->use.table.get(), check->use.referenced.get(),
+                           check->partition.get(), check->use.position, 0, {});
     if (const auto found = numbers_.find(key); found != numbers_.end()) return found->second;
-    ForeignKeyEvent shape{event.kind, event.use, {}, {}, nullptr, event.partition};
+    DeferredEvent shape;
     if (trigger) {
         TriggerEvent without_rows = *trigger;
         without_rows.before = without_rows.after = nullptr;
         without_rows.at = 0;
-        shape.trigger = std::make_shared<const TriggerEvent>(std::move(without_rows));
+        shape = std::make_shared<const TriggerEvent>(std::move(without_rows));
+    } else {
+        shape = ConstraintEvent{check->kind, check->use, {}, {}, check->partition};
     }
     // The number comes last: the codec outlives a statement that runs out of memory here.
     shapes_.push_back(std::move(shape));
     return numbers_[std::move(key)] = static_cast<std::uint32_t>(shapes_.size() - 1);
 }
 
-void EventCodec::encode(const ForeignKeyEvent& event, ByteWriter& writer) {
+void EventCodec::encode(const DeferredEvent& event, ByteWriter& writer) {
     writer.put(shape_of(event));
-    if (!event.trigger) {
-        encode_event_values(event.key, writer);
-        encode_event_values(event.new_key, writer);
+    if (const auto* check = std::get_if<ConstraintEvent>(&event)) {
+        encode_event_values(check->key, writer);
+        encode_event_values(check->new_key, writer);
         return;
     }
-    for (const Chunk* rows : {event.trigger->before.get(), event.trigger->after.get()}) {
+    const TriggerEvent& trigger = *as_trigger(event);
+    for (const Chunk* rows : {trigger.before.get(), trigger.after.get()}) {
         writer.put(std::uint8_t{rows != nullptr});
-        if (rows) encode_event_values(row_of(*rows, event.trigger->at), writer);
+        if (rows) encode_event_values(row_of(*rows, trigger.at), writer);
     }
 }
 
-Result<ForeignKeyEvent> EventCodec::decode(ByteReader& reader) const {
-    ForeignKeyEvent event = shapes_.at(TRY(reader.get<std::uint32_t>()));
-    if (!event.trigger) {
-        event.key = TRY(decode_event_values(reader));
-        event.new_key = TRY(decode_event_values(reader));
+Result<DeferredEvent> EventCodec::decode(ByteReader& reader) const {
+    DeferredEvent event = shapes_.at(TRY(reader.get<std::uint32_t>()));
+    if (auto* check = std::get_if<ConstraintEvent>(&event)) {
+        check->key = TRY(decode_event_values(reader));
+        check->new_key = TRY(decode_event_values(reader));
         return event;
     }
-    TriggerEvent trigger = *event.trigger;
+    TriggerEvent trigger = *as_trigger(event);
     trigger.before = TRY(decode_event_row(reader));
     trigger.after = TRY(decode_event_row(reader));
-    event.trigger = std::make_shared<const TriggerEvent>(std::move(trigger));
+    event = std::make_shared<const TriggerEvent>(std::move(trigger));
     return event;
 }
 

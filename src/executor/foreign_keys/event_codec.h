@@ -1,9 +1,10 @@
 #pragma once
 
 #include <map>
+#include <optional>
 
 #include "common/bytes.h"
-#include "executor/foreign_keys/foreign_key_event.h"
+#include "executor/foreign_keys/deferred_event.h"
 
 namespace aerolith {
 
@@ -12,19 +13,20 @@ namespace aerolith {
 /// codec.
 class EventCodec {
   public:
-    void encode(const ForeignKeyEvent& event, ByteWriter& writer);
+    void encode(const DeferredEvent& event, ByteWriter& writer);
     /// Reads an event that this codec has encoded.
-    Result<ForeignKeyEvent> decode(ByteReader& reader) const;
+    Result<DeferredEvent> decode(ByteReader& reader) const;
 
   private:
     /// Identifies the fields that many events share. Its pointers stay unique, because `shapes_` keeps their objects
-    /// alive.
-    using ShapeKey = std::tuple<ForeignKeyEvent::Kind, const void*, const void*, const void*,
-                                std::uint64_t, std::uint64_t, std::vector<std::int16_t>>;
-    std::uint32_t shape_of(const ForeignKeyEvent& event);
+    /// alive. A trigger has no kind.
+    using ShapeKey =
+        std::tuple<std::optional<ConstraintEvent::Kind>, const void*, const void*, const void*,
+                   std::uint64_t, std::uint64_t, std::vector<std::int16_t>>;
+    std::uint32_t shape_of(const DeferredEvent& event);
 
     std::map<ShapeKey, std::uint32_t> numbers_;
-    std::vector<ForeignKeyEvent> shapes_;
+    std::vector<DeferredEvent> shapes_;
 };
 
 /// Returns the size of the value's data in bytes. REQUIRES: the value is not NULL.

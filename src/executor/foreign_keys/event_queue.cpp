@@ -14,20 +14,24 @@ std::size_t string_bytes(const Vector& column, std::size_t row) {
 }
 
 /// Returns an estimate. `previous` is the event before, with which it may share its chunks.
-std::size_t event_bytes(const ForeignKeyEvent& event, const ForeignKeyEvent* previous) {
-    std::size_t bytes = sizeof event + (event.trigger ? sizeof *event.trigger : 0);
-    for (const std::vector<Value>* key : {&event.key, &event.new_key})
-        for (const Value& value : *key)
-            bytes += sizeof value + (value.is_null() ? 0 : encoded_value_bytes(value));
-    if (!event.trigger) return bytes;
-    const TriggerEvent* earlier = previous ? previous->trigger.get() : nullptr;
-    const bool shares_chunks = earlier && earlier->before == event.trigger->before &&
-                               earlier->after == event.trigger->after;
-    for (const Chunk* rows : {event.trigger->before.get(), event.trigger->after.get()}) {
+std::size_t event_bytes(const DeferredEvent& event, const DeferredEvent* previous) {
+    std::size_t bytes = sizeof event;
+    if (const auto* check = std::get_if<ConstraintEvent>(&event)) {
+        for (const std::vector<Value>* key : {&check->key, &check->new_key})
+            for (const Value& value : *key)
+                bytes += sizeof value + (value.is_null() ? 0 : encoded_value_bytes(value));
+        return bytes;
+    }
+    const TriggerEvent& trigger = *as_trigger(event);
+    bytes += sizeof trigger;
+    const TriggerEvent* earlier = previous ? as_trigger(*previous) : nullptr;
+    const bool shares_chunks =
+        earlier && earlier->before == trigger.before && earlier->after == trigger.after;
+    for (const Chunk* rows : {trigger.before.get(), trigger.after.get()}) {
         if (!rows) continue;
         for (const Vector& column : rows->columns)
             bytes +=
-                string_bytes(column, event.trigger->at) +
+                string_bytes(column, trigger.at) +
                 (shares_chunks ? 0 : sizeof column + column.capacity() * sizeof(std::uint64_t));
     }
     return bytes;
@@ -44,10 +48,10 @@ class EventQueue::Pages {
 
     explicit Pages(std::shared_ptr<TempFile> file) : file(std::move(file)) {}
 
-    Result<std::vector<ForeignKeyEvent>> read(const Page& page) const {
+    Result<std::vector<DeferredEvent>> read(const Page& page) const {
         std::string bytes;
         TRY(file->read(page.offset, page.bytes, bytes));
-        std::vector<ForeignKeyEvent> events;
+        std::vector<DeferredEvent> events;
         events.reserve(page.count);
         for (ByteReader reader(bytes); events.size() < page.count;)
             events.push_back(TRY(codec.decode(reader)));
@@ -74,7 +78,7 @@ EventQueue& EventQueue::operator=(EventQueue&& other) noexcept {
     return *this;
 }
 
-void EventQueue::add(ForeignKeyEvent event) {
+void EventQueue::add(DeferredEvent event) {
     recent_bytes_ += event_bytes(event, recent_.empty() ? nullptr : &recent_.back());
     recent_.push_back(std::move(event));
 }
@@ -82,7 +86,7 @@ void EventQueue::add(ForeignKeyEvent event) {
 Status EventQueue::spill(TempSpace& temp) {
     if (!pages_) pages_ = std::make_unique<Pages>(TRY(temp.create()));
     ByteWriter page;
-    for (const ForeignKeyEvent& event : recent_) pages_->codec.encode(event, page);
+    for (const DeferredEvent& event : recent_) pages_->codec.encode(event, page);
     const std::uint64_t offset = TRY(pages_->file->append(page.bytes()));
     pages_->pages.push_back({offset, page.bytes().size(), recent_.size()});
     spilled_count_ += recent_.size();
@@ -93,30 +97,30 @@ Status EventQueue::spill(TempSpace& temp) {
 
 Status EventQueue::append(EventQueue other, TempSpace& temp, std::size_t bytes) {
     while (!other.empty()) {
-        for (ForeignKeyEvent& event : TRY(other.pop_batch())) add(std::move(event));
+        for (DeferredEvent& event : TRY(other.pop_batch())) add(std::move(event));
         TRY(bound_memory(temp, bytes));
     }
     return {};
 }
 
-Result<std::vector<ForeignKeyEvent>> EventQueue::pop_batch() {
+Result<std::vector<DeferredEvent>> EventQueue::pop_batch() {
     if (spilled_count_ == 0) {
         recent_bytes_ = 0;
         return std::exchange(recent_, {});
     }
-    std::vector<ForeignKeyEvent> events = TRY(pages_->read(pages_->pages.front()));
+    std::vector<DeferredEvent> events = TRY(pages_->read(pages_->pages.front()));
     pages_->pages.pop_front();
     spilled_count_ -= events.size();
     return events;
 }
 
-Result<std::vector<ForeignKeyEvent>> EventQueue::read_batch(std::size_t first) const {
+Result<std::vector<DeferredEvent>> EventQueue::read_batch(std::size_t first) const {
     if (first >= spilled_count_)
         return std::vector(recent_.begin() + static_cast<std::ptrdiff_t>(first - spilled_count_),
                            recent_.end());
     auto page = pages_->pages.begin();
     for (; first >= page->count; ++page) first -= page->count;
-    std::vector<ForeignKeyEvent> events = TRY(pages_->read(*page));
+    std::vector<DeferredEvent> events = TRY(pages_->read(*page));
     events.erase(events.begin(), events.begin() + static_cast<std::ptrdiff_t>(first));
     return events;
 }

@@ -3,7 +3,7 @@
 #include <memory>
 #include <vector>
 
-#include "executor/foreign_keys/foreign_key_event.h"
+#include "executor/foreign_keys/deferred_event.h"
 
 namespace aerolith {
 
@@ -22,7 +22,7 @@ class EventQueue {
     std::size_t size() const { return spilled_count_ + recent_.size(); }
 
     /// Appends an event. Callers must call bound_memory() at least once for each chunk of rows.
-    void add(ForeignKeyEvent event);
+    void add(DeferredEvent event);
     /// Writes the events in memory to disk if they take more than `bytes`. `temp` must outlive the queue.
     Status bound_memory(TempSpace& temp, std::size_t bytes) {
         return recent_bytes_ > bytes ? spill(temp) : Status();
@@ -31,9 +31,9 @@ class EventQueue {
     Status append(EventQueue other, TempSpace& temp, std::size_t bytes);
 
     /// Removes and returns a batch of events from the front. The batch is empty only if the queue is.
-    Result<std::vector<ForeignKeyEvent>> pop_batch();
+    Result<std::vector<DeferredEvent>> pop_batch();
     /// Returns copies of a batch of events that starts at position `first`. REQUIRES: first < size().
-    Result<std::vector<ForeignKeyEvent>> read_batch(std::size_t first) const;
+    Result<std::vector<DeferredEvent>> read_batch(std::size_t first) const;
     /// Removes all events but the first `count`.
     void truncate(std::size_t count);
 
@@ -44,7 +44,7 @@ class EventQueue {
 
     std::unique_ptr<Pages> pages_;
     std::size_t spilled_count_ = 0;
-    std::vector<ForeignKeyEvent> recent_;
+    std::vector<DeferredEvent> recent_;
     std::size_t recent_bytes_ = 0;
 };
 

@@ -43,7 +43,8 @@ std::size_t count_nulls(const std::vector<Value>& values) {
 Status ForeignKeyEventCollector::add_referencing(const ForeignKeyUse& use, std::vector<Value> key) {
     const ConstraintDescriptor& constraint = use.constraint();
     if (constraint.kind == 'x') {
-        context_.foreign_key_events.add({ForeignKeyEvent::Kind::kUnique, use, std::move(key), {}});
+        context_.foreign_key_events.add(
+            ConstraintEvent{ConstraintEvent::Kind::kUnique, use, std::move(key), {}});
         return {};
     }
     std::size_t nulls = count_nulls(key);
@@ -63,9 +64,9 @@ Status ForeignKeyEventCollector::add_referencing(const ForeignKeyUse& use, std::
     if (context_.foreign_key_keys.size() * (kBytesPerKey + once.size()) > context_.hash_mem_bytes)
         context_.foreign_key_keys.clear();
     if (!context_.foreign_key_keys.insert(once).second) return {};
-    const auto kind = constraint.kind == 'f' ? ForeignKeyEvent::Kind::kReferencing
-                                             : ForeignKeyEvent::Kind::kUnique;
-    context_.foreign_key_events.add({kind, use, std::move(key), {}});
+    const auto kind = constraint.kind == 'f' ? ConstraintEvent::Kind::kReferencing
+                                             : ConstraintEvent::Kind::kUnique;
+    context_.foreign_key_events.add(ConstraintEvent{kind, use, std::move(key), {}});
     return {};
 }
 
@@ -121,10 +122,10 @@ void ForeignKeyEventCollector::add_referenced(const ForeignKeyUse& use, const Ch
         if (after) new_key = values_of(columns, node_.row, *after, row);
         if (count_nulls(old_key) > 0 || same_images(old_key, new_key)) continue;
         context_.foreign_key_events.add(
-            {after ? ForeignKeyEvent::Kind::kReferencedUpdate
-                   : ForeignKeyEvent::Kind::kReferencedDelete,
-             use, std::move(old_key), std::move(new_key), nullptr,
-             use.referenced->oid != node_.table->oid ? node_.table : nullptr});
+            ConstraintEvent{after ? ConstraintEvent::Kind::kReferencedUpdate
+                                  : ConstraintEvent::Kind::kReferencedDelete,
+                            use, std::move(old_key), std::move(new_key),
+                            use.referenced->oid != node_.table->oid ? node_.table : nullptr});
     }
 }
 

@@ -51,7 +51,7 @@ std::string texts_of(const std::vector<Value>& values, const FormatSettings& set
 }
 
 struct Check {
-    const ForeignKeyEvent& event;
+    const ConstraintEvent& event;
     InternalQueries& queries;
     const FormatSettings& settings;
     const ForeignKeyUse& use = event.use;
@@ -183,7 +183,7 @@ struct Check {
     }
 
     Status referenced_changed() const {
-        bool on_delete = event.kind == ForeignKeyEvent::Kind::kReferencedDelete;
+        bool on_delete = event.kind == ConstraintEvent::Kind::kReferencedDelete;
         switch (on_delete ? constraint.on_delete : constraint.on_update) {
             case 'r':
                 return restrict();
@@ -201,18 +201,16 @@ struct Check {
 };
 
 /// Returns true if the event is only a check, which a deferred constraint may postpone.
-bool can_wait(const ForeignKeyEvent& event) {
+bool can_wait(const ConstraintEvent& event) {
     const ConstraintDescriptor& constraint = event.use.constraint();
     switch (event.kind) {
-        case ForeignKeyEvent::Kind::kReferencing:
-        case ForeignKeyEvent::Kind::kUnique:
+        case ConstraintEvent::Kind::kReferencing:
+        case ConstraintEvent::Kind::kUnique:
             return true;
-        case ForeignKeyEvent::Kind::kReferencedDelete:
+        case ConstraintEvent::Kind::kReferencedDelete:
             return constraint.on_delete == 'a';
-        case ForeignKeyEvent::Kind::kReferencedUpdate:
+        case ConstraintEvent::Kind::kReferencedUpdate:
             return constraint.on_update == 'a';
-        case ForeignKeyEvent::Kind::kTrigger:
-            break;
     }
     return false;
 }
@@ -234,14 +232,15 @@ std::string qualified_operator(std::string_view name, Type left, Type right,
     return fmt::format("OPERATOR(pg_catalog.{})", name);
 }
 
-Status process_constraint_event(const ForeignKeyEvent& event, InternalQueries& queries,
-                                const FormatSettings& settings, bool at_commit) {
-    if (event.kind == ForeignKeyEvent::Kind::kTrigger) return fire_trigger(*event.trigger, queries);
+Status process_deferred_event(const DeferredEvent& queued, InternalQueries& queries,
+                              const FormatSettings& settings, bool at_commit) {
+    if (const TriggerEvent* trigger = as_trigger(queued)) return fire_trigger(*trigger, queries);
+    const auto& event = std::get<ConstraintEvent>(queued);
     if (event.use.constraint().kind == 'x')
         return check_exclusion(event.use, event.key, queries, settings);
     Check check{event, queries, settings};
-    if (event.kind == ForeignKeyEvent::Kind::kReferencing) return check.referencing(at_commit);
-    if (event.kind == ForeignKeyEvent::Kind::kUnique) return check.unique();
+    if (event.kind == ConstraintEvent::Kind::kReferencing) return check.referencing(at_commit);
+    if (event.kind == ConstraintEvent::Kind::kUnique) return check.unique();
     return check.referenced_changed();
 }
 
@@ -253,7 +252,7 @@ class HeldKeys {
     explicit HeldKeys(InternalQueries& queries) : queries_(queries) {}
 
     /// Refreshes the event's descriptors. Returns false if its constraint has been dropped.
-    Result<bool> renew(ForeignKeyEvent& event) {
+    Result<bool> renew(ConstraintEvent& event) {
         const auto [held, is_new] = held_.try_emplace(event.use.constraint().oid);
         if (is_new) {
             held->second = event.use;
@@ -274,22 +273,22 @@ class HeldKeys {
 Result<std::map<Oid, std::int64_t>> count_trigger_events(const EventQueue& events) {
     std::map<Oid, std::int64_t> counts;
     for (std::size_t next = 0; next < events.size();) {
-        for (const ForeignKeyEvent& event : TRY(events.read_batch(next))) {
-            if (event.trigger) ++counts[trigger_of(*event.trigger).oid];
+        for (const DeferredEvent& event : TRY(events.read_batch(next))) {
+            if (const TriggerEvent* trigger = as_trigger(event)) ++counts[trigger_of(*trigger).oid];
             ++next;
         }
     }
     return counts;
 }
 
-Status process_or_defer(ForeignKeyEvent event, HeldKeys& held, ExecContext& context) {
+Status process_or_defer(DeferredEvent event, HeldKeys& held, ExecContext& context) {
     InternalQueries& queries = *context.internal;
-    if (!event.trigger && !TRY(held.renew(event))) return {};
-    const bool waits = event.trigger
-                           ? queries.is_deferred(trigger_of(*event.trigger))
-                           : can_wait(event) && queries.is_deferred(event.use.constraint());
+    auto* check = std::get_if<ConstraintEvent>(&event);
+    if (check && !TRY(held.renew(*check))) return {};
+    const bool waits = check ? can_wait(*check) && queries.is_deferred(check->use.constraint())
+                             : queries.is_deferred(trigger_of(*as_trigger(event)));
     if (waits) return queries.defer(std::move(event));
-    return process_constraint_event(event, queries, context.eval.format(), false);
+    return process_deferred_event(event, queries, context.eval.format(), false);
 }
 
 }  // namespace
@@ -309,12 +308,12 @@ Status process_statement_events(ExecContext& context) {
     const ScopedValue batching(context.internal->trigger_batch,
                                queued.empty() ? context.internal->trigger_batch : &batch);
     while (!events.empty()) {
-        std::vector<ForeignKeyEvent> next = TRY(events.pop_batch());
+        std::vector<DeferredEvent> next = TRY(events.pop_batch());
         prelock_referenced_rows(next, context);
-        for (ForeignKeyEvent& event : next) {
+        for (DeferredEvent& event : next) {
             TRY(context.eval.check_interrupts());
-            if (event.trigger && !queued.empty())
-                batch.events_left = queued[trigger_of(*event.trigger).oid]--;
+            if (const TriggerEvent* trigger = as_trigger(event); trigger && !queued.empty())
+                batch.events_left = queued[trigger_of(*trigger).oid]--;
             TRY(process_or_defer(std::move(event), held, context));
             TRY(events.append(context.internal->take_events(), context.temp,
                               context.work_mem_bytes));

@@ -68,7 +68,7 @@ class InternalQueries {
     virtual bool has_deferred_events(Oid table) = 0;
     /// Queues the event for the end of the transaction. Fails with SQLSTATE 42501 in a security-restricted operation,
     /// because the event would then run with the caller's role.
-    virtual Status defer(ForeignKeyEvent event) = 0;
+    virtual Status defer(DeferredEvent event) = 0;
     /// Returns true if an error message may reveal the values of these columns to the current user.
     virtual bool may_show(Oid relation, std::span<const std::int16_t> columns) = 0;
     /// Calls the trigger's function if its WHEN condition holds.
@@ -96,8 +96,8 @@ std::string qualified_operator(std::string_view name, Type left, Type right,
 /// statement. Deferred events are moved to the transaction.
 Status process_statement_events(ExecContext& context);
 /// Processes one event. `at_commit` is true for the check of a deferred constraint.
-Status process_constraint_event(const ForeignKeyEvent& event, InternalQueries& queries,
-                                const FormatSettings& settings, bool at_commit);
+Status process_deferred_event(const DeferredEvent& event, InternalQueries& queries,
+                              const FormatSettings& settings, bool at_commit);
 
 /// Validates a new constraint against the existing rows. Fails with SQLSTATE 23503 for a foreign key, 23505 for a
 /// deferrable unique key and 23P01 for an exclusion constraint.

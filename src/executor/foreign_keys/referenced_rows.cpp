@@ -9,8 +9,8 @@ namespace {
 constexpr std::size_t kMaxAhead = 4096;
 
 /// Returns nullopt unless the constraint references exactly the table's primary key, with values of the same types.
-std::optional<std::string> referenced_row_key(const ForeignKeyEvent& event) {
-    if (event.kind != ForeignKeyEvent::Kind::kReferencing) return std::nullopt;
+std::optional<std::string> referenced_row_key(const ConstraintEvent& event) {
+    if (event.kind != ConstraintEvent::Kind::kReferencing) return std::nullopt;
     const RelationDescriptor& table = *event.use.referenced;
     const std::vector<std::int16_t>& referenced = event.use.constraint().referenced_columns;
     if (table.key_columns.empty() || table.partition_key ||
@@ -32,14 +32,13 @@ std::optional<std::string> referenced_row_key(const ForeignKeyEvent& event) {
 
 }  // namespace
 
-void prelock_referenced_rows(std::span<const ForeignKeyEvent> events, ExecContext& context) {
+void prelock_referenced_rows(std::span<const DeferredEvent> events, ExecContext& context) {
     if (events.size() < 2 || !context.transaction.locks_are_remote()) return;
     std::vector<std::string> keys;
-    for (const ForeignKeyEvent& event : events) {
-        if (event.kind == ForeignKeyEvent::Kind::kTrigger ||
-            context.internal->is_deferred(event.use.constraint()))
-            continue;
-        if (std::optional<std::string> key = referenced_row_key(event))
+    for (const DeferredEvent& event : events) {
+        const auto* check = std::get_if<ConstraintEvent>(&event);
+        if (!check || context.internal->is_deferred(check->use.constraint())) continue;
+        if (std::optional<std::string> key = referenced_row_key(*check))
             keys.push_back(std::move(*key));
     }
     std::vector<Transaction::RowToLock> rows;

@@ -186,10 +186,8 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
     if (after) new_rows = std::make_shared<const Chunk>(*after);
     for (std::size_t at = 0; at < count; ++at) {
         for (const TriggerDescriptor* trigger : firing) {
-            ForeignKeyEvent event{ForeignKeyEvent::Kind::kTrigger, {}, {}, {}};
-            event.trigger = std::make_shared<const TriggerEvent>(TriggerEvent{
-                table_, trigger->oid, operation, row_, old_rows, new_rows, at, change});
-            context_.foreign_key_events.add(std::move(event));
+            context_.foreign_key_events.add(std::make_shared<const TriggerEvent>(TriggerEvent{
+                table_, trigger->oid, operation, row_, old_rows, new_rows, at, change}));
         }
     }
     return {};
@@ -215,10 +213,8 @@ Status Triggers::after_statement(Operation operation) {
     ++change->ending;
     for (const TriggerDescriptor* trigger : triggers_) {
         if (!fires(*trigger, 'a', false, operation)) continue;
-        ForeignKeyEvent event{ForeignKeyEvent::Kind::kTrigger, {}, {}, {}};
-        event.trigger = std::make_shared<const TriggerEvent>(TriggerEvent{
-            table_, trigger->oid, operation, row_, nullptr, nullptr, 0, change, change->ending});
-        context_.foreign_key_events.add(std::move(event));
+        context_.foreign_key_events.add(std::make_shared<const TriggerEvent>(TriggerEvent{
+            table_, trigger->oid, operation, row_, nullptr, nullptr, 0, change, change->ending}));
     }
     return {};
 }

@@ -67,32 +67,32 @@ class AsTableOwner {
     const ScopedValue<std::string_view> pinned_;
 };
 
-Oid changed_table(const ForeignKeyEvent& event) {
-    using enum ForeignKeyEvent::Kind;
-    if (event.kind == kTrigger) return event.trigger->table->oid;
+Oid changed_table(const DeferredEvent& queued) {
+    using enum ConstraintEvent::Kind;
+    if (const TriggerEvent* trigger = as_trigger(queued)) return trigger->table->oid;
+    const auto& event = std::get<ConstraintEvent>(queued);
     if (event.kind == kReferencing || event.kind == kUnique) return event.use.table->oid;
     return (event.partition ? event.partition : event.use.referenced)->oid;
 }
 
 /// The transaction can have renamed or dropped something since the event was queued, and the SQL of
 /// a check names tables and columns. Returns nullopt if the constraint or trigger is gone.
-std::optional<ForeignKeyEvent> with_present_definitions(ForeignKeyEvent event,
-                                                        const Catalog& catalog) {
-    const bool is_trigger = event.kind == ForeignKeyEvent::Kind::kTrigger;
-    const RelationPtr table =
-        catalog.relation((is_trigger ? event.trigger->table : event.use.table)->oid);
-    if (!table) return std::nullopt;
-    if (is_trigger) {
-        if (std::ranges::count(table->triggers, event.trigger->trigger, &TriggerDescriptor::oid) ==
-            0)
+std::optional<DeferredEvent> with_present_definitions(DeferredEvent event, const Catalog& catalog) {
+    if (const TriggerEvent* trigger = as_trigger(event)) {
+        const RelationPtr table = catalog.relation(trigger->table->oid);
+        if (!table ||
+            std::ranges::count(table->triggers, trigger->trigger, &TriggerDescriptor::oid) == 0)
             return std::nullopt;
         return event;
     }
-    const auto found = std::ranges::find(table->constraints, event.use.constraint().oid,
-                                         &ConstraintDescriptor::oid);
+    ForeignKeyUse& use = std::get<ConstraintEvent>(event).use;
+    const RelationPtr table = catalog.relation(use.table->oid);
+    if (!table) return std::nullopt;
+    const auto found =
+        std::ranges::find(table->constraints, use.constraint().oid, &ConstraintDescriptor::oid);
     if (found == table->constraints.end()) return std::nullopt;
-    event.use = foreign_key_use(table, static_cast<std::size_t>(found - table->constraints.begin()),
-                                catalog);
+    use = foreign_key_use(table, static_cast<std::size_t>(found - table->constraints.begin()),
+                          catalog);
     return event;
 }
 
@@ -227,26 +227,26 @@ Chunk ConstraintQueries::fire_batched(const TriggerCall& call, const Chunk* befo
 
 bool ConstraintQueries::has_deferred_events(Oid table) {
     return deferred_.has_unsettled(
-        [&](const ForeignKeyEvent& event) { return changed_table(event) == table; });
+        [&](const DeferredEvent& event) { return changed_table(event) == table; });
 }
 
-Status ConstraintQueries::defer(ForeignKeyEvent event) {
+Status ConstraintQueries::defer(DeferredEvent event) {
     TRY(check_unrestricted("fire deferred trigger", backend_));
     return deferred_.add(std::move(event));
 }
 
 Status ConstraintQueries::settle_deferred(bool all) {
-    auto is_due = [&](const ForeignKeyEvent& event) {
-        const bool is_trigger = event.kind == ForeignKeyEvent::Kind::kTrigger;
-        return all || !(is_trigger ? is_deferred(trigger_of(*event.trigger))
-                                   : is_deferred(event.use.constraint()));
+    auto is_due = [&](const DeferredEvent& event) {
+        const TriggerEvent* trigger = as_trigger(event);
+        return all || !(trigger ? is_deferred(trigger_of(*trigger))
+                                : is_deferred(std::get<ConstraintEvent>(event).use.constraint()));
     };
-    TRY(deferred_.settle_due(is_due, [&](const ForeignKeyEvent& queued) -> Status {
+    TRY(deferred_.settle_due(is_due, [&](const DeferredEvent& queued) -> Status {
         TRY(backend_.cancel_token().check());
-        const std::optional<ForeignKeyEvent> event =
+        const std::optional<DeferredEvent> event =
             with_present_definitions(queued, backend_.catalog());
         if (!event) return {};
-        TRY(process_constraint_event(*event, *this, backend_.format(), true));
+        TRY(process_deferred_event(*event, *this, backend_.format(), true));
         return deferred_.add(take_events());
     }));
     if (backend_.transaction_state().savepoint_depth() == 0) TRY(deferred_.discard_settled());

@@ -38,7 +38,7 @@ class ConstraintQueries final : public InternalQueries {
     bool may_show(Oid relation, std::span<const std::int16_t> columns) override;
     EventQueue take_events() override;
     bool has_deferred_events(Oid table) override;
-    Status defer(ForeignKeyEvent event) override;
+    Status defer(DeferredEvent event) override;
     Result<TriggerOutcome> fire(const TriggerCall& call) override;
     Chunk fire_batched(const TriggerCall& call, const Chunk* before, const Chunk& after) override;
     bool is_deferred(const TriggerDescriptor& trigger) override;
