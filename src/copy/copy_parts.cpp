@@ -32,7 +32,7 @@ Result<bool> copy_to_in_parallel(const PhysicalNode& plan, StatementContext& ses
     divided.min_parts = static_cast<std::size_t>(
         std::min(session.stored_bytes(table) / kStoredBytesOfPart, kMaxCopyParts));
     ParallelPipeline pipeline(divided, context);
-    context.workers = crew.pool;
+    context.node.workers = crew.pool;
     if (!TRY(pipeline.prepare())) return false;
     // The caller always processes the first range, which begins the stream.
     for (const auto& worker : pipeline.workers())

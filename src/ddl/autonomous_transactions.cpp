@@ -14,9 +14,9 @@ Status AutonomousTransactions::run(const std::function<Status(ExecContext&)>& wo
         context_.storage().transactions().begin(*slot_);
     const Snapshot snapshot = TRY(transaction->begin_statement());
     const std::unique_ptr<ExecContext> own = context_.make_exec_context();
-    ExecContext exec{*transaction, snapshot, context_.eval(), context_.row_ids(), own->temp};
-    exec.catalog = own->catalog;
-    exec.cluster = own->cluster;
+    ExecContext exec{*transaction, snapshot, context_.eval(), own->temp, {context_.row_ids()}};
+    exec.session.catalog = own->session.catalog;
+    exec.node.cluster = own->node.cluster;
     TRY(work(exec));
     return transaction->commit();
 }

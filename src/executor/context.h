@@ -84,91 +84,120 @@ struct ParallelScope {
     PartitionSource* partitions = nullptr;  // set if `source` is a partitioned join
 };
 
+/// The rows and time that EXPLAIN ANALYZE reports for one plan node.
+struct PlanNodeStatistics {
+    std::uint64_t rows = 0;
+    std::uint64_t loops = 0;
+    std::int64_t nanoseconds = 0;
+    std::int64_t first_row_nanoseconds = 0;
+    // Blocks of columnar segments, on this node
+    std::uint64_t blocks_read = 0, blocks_skipped = 0;
+    std::uint64_t large_values_read = 0;
+    std::uint64_t pieces_read = 0;   // pieces of large jsonb documents
+    std::uint64_t filtered = 0;      // rows rejected by runtime filters
+    std::vector<std::string> notes;  // extra EXPLAIN lines from the last run
+};
+
+/// The services of the node that a statement may use. They are shared by all sessions and outlive the statement.
+struct NodeServices {
+    RowIdSource& row_ids;
+    WorkerPool* workers = nullptr;               // null: everything runs on the statement's fiber
+    ClusterNode* cluster = nullptr;              // null: no work is sent to other nodes
+    FragmentService* fragments = nullptr;        // null in single-node mode
+    PendingListMerger* pending_lists = nullptr;  // null: GIN pending lists are not used
+    CountTable* counts = nullptr;                // null: scans are not counted
+};
+
+/// The identity and services of the session that runs a statement. Parallel query workers and plan fragments have at
+/// most `database`.
+struct SessionServices {
+    CatalogPtr catalog;
+    SystemViewContext* views = nullptr;
+    InternalQueries* internal = nullptr;
+    StatementUse* use = nullptr;           // resource accounting; set with NodeServices::workers
+    TransactionCounts* changes = nullptr;  // null: written rows are not counted
+    Oid database = kInvalidOid;
+    Oid role = kInvalidOid;  // the current user
+    TraceContext trace;
+};
+
+/// The settings that the executor reads, as of the start of the statement.
+struct ExecSettings {
+    std::size_t work_mem_bytes = 4u << 20;      // limit per sort or row store
+    std::size_t hash_mem_bytes = 8u << 20;      // limit per hash table
+    std::size_t pending_list_bytes = 4u << 20;  // gin_pending_list_limit
+    bool enforces_foreign_keys = true;          // false: the rows were checked at their origin
+};
+
+/// The inputs and results of one execution of a statement. A parallel worker gets copies of the inputs that it needs.
+struct StatementState {
+    RunningPlan running;  // marks the plan's tables as in use by the session
+    std::vector<Value> parameters;
+    /// The variables of the routine that runs the statement. If set, they replace `parameters`.
+    const std::vector<Value>* variables = nullptr;
+    RowSource* copy_source = nullptr;
+    /// In a plan fragment: the encoded build-side rows that the coordinator sent with it.
+    const std::vector<std::string>* shipped = nullptr;
+    /// The CTEs that the running operators may read, by id.
+    std::map<std::uint32_t, CteSource*> ctes;
+    bool in_turn = false;  // rows must be processed one at a time
+    /// Set for one-off scans such as a dump, which should neither fill the cache nor build columnar segments.
+    bool reads_once = false;
+
+    /// The constraint checks, referential actions and AFTER triggers to run at the end of the statement.
+    EventQueue events;
+    /// The keys whose checks are already in `events`, to avoid duplicates.
+    std::set<std::string> queued_keys;
+    /// The statement's changes as its triggers see them, shared with its foreign key actions. Null until a trigger
+    /// needs it.
+    std::shared_ptr<StatementChanges> trigger_state;
+    std::uint64_t rows_affected = 0;
+};
+
+/// The state that the operators and evaluators of one operator tree pass to each other. The statement's fiber and each
+/// parallel worker have their own.
+struct WorkerState {
+    /// Values of outer references, indexed by parameter index minus kFirstCorrelation.
+    std::vector<Value> correlations;
+    /// The subquery's row in SET (a, b) = (SELECT ...), kept for the later assignments; see FieldRef::sharing.
+    Vector assigned_row;
+    std::vector<PublishedFilter> filters;
+    const ParallelScope* scope = nullptr;  // set in parallel workers
+    /// In a parallel worker: the key range that the scan `scope->source` reads.
+    const KeySpan* scan_range = nullptr;
+    /// In a parallel worker: the number of its current scan range or join partition.
+    std::size_t partition = 0;
+    const PrefetchedRows* prefetched = nullptr;  // rows a join has fetched for its inner side
+    /// While `takes_slices` is set, an expression whose values need too much memory for a whole chunk sets
+    /// `needs_slices` and fails. The caller then evaluates it again on fewer rows.
+    bool takes_slices = false;
+    bool needs_slices = false;
+    /// Set by EXPLAIN ANALYZE, so that operators count rows and time. Null otherwise.
+    std::map<const PhysicalNode*, PlanNodeStatistics>* statistics = nullptr;
+};
+
 /// Everything a running statement needs besides its plan. Owned by the statement and used by one fiber at a time.
 struct ExecContext {
     Transaction& transaction;
     Snapshot snapshot;
     EvalContext& eval;
-    RowIdSource& row_ids;
     TempSpace& temp;
-    RunningPlan running;  // marks the plan's tables as in use by the session
-    CatalogPtr catalog;  // null when running a plan fragment for another node
-    SystemViewContext* views = nullptr;
-    InternalQueries* internal = nullptr;
-    StatementUse* use = nullptr;        // resource accounting; set whenever `workers` is
-    bool enforces_foreign_keys = true;  // false: the rows were checked at their origin
-    /// Foreign key checks and actions to run at the end of the statement, and the lookup keys already queued (to avoid
-    /// duplicates).
-    EventQueue foreign_key_events;
-    std::set<std::string> foreign_key_keys;
-    /// The statement's changes as its triggers see them, shared with its foreign key actions. Null until a trigger
-    /// needs it.
-    std::shared_ptr<StatementChanges> trigger_state;
-    RowSource* copy_source = nullptr;
-    std::size_t work_mem_bytes = 4u << 20;      // limit per sort or row store
-    std::size_t hash_mem_bytes = 8u << 20;      // limit per hash table
-    std::size_t pending_list_bytes = 4u << 20;  // gin_pending_list_limit
-    std::vector<Value> parameters;
-    /// The variables of the routine that runs the statement. If set, they replace `parameters`.
-    const std::vector<Value>* variables = nullptr;
-    // Values of outer references, indexed by parameter index minus kFirstCorrelation.
-    std::vector<Value> correlations;
-    // The subquery's row in SET (a, b) = (SELECT ...), kept for the later assignments; see FieldRef::sharing.
-    Vector assigned_row;
-    /// The CTEs that the running operators may read, by id.
-    std::map<std::uint32_t, CteSource*> ctes;
-    std::vector<PublishedFilter> filters;
-    std::uint64_t rows_affected = 0;
-    bool in_turn = false;  // rows must be processed one at a time
-    WorkerPool* workers = nullptr;         // null: everything runs on the statement's fiber
-    ClusterNode* cluster = nullptr;        // null: no work is sent to other nodes
-    FragmentService* fragments = nullptr;  // null in single-node mode
-    PendingListMerger* folder = nullptr;  // null: GIN pending lists are not used
-    CountTable* counts = nullptr;          // null: scans are not counted
-    TransactionCounts* changes = nullptr;  // null: written rows are not counted
-    Oid database = kInvalidOid;
-    Oid role = kInvalidOid;  // the current user; invalid outside of a session
-    TraceContext trace;
-    const ParallelScope* scope = nullptr;   // set in parallel workers
-    // In a parallel worker: the key range that the scan `scope->source` reads.
-    const KeySpan* part = nullptr;
-    // In a parallel worker: the number of its current scan range or join partition.
-    std::size_t partition = 0;
-    const PrefetchedRows* ahead = nullptr;  // rows a join has prefetched for its inner side
-    // In a plan fragment: the encoded build-side rows that the coordinator sent with it.
-    const std::vector<std::string>* shipped = nullptr;
-    /// While `takes_slices` is set, an expression whose values need too much memory for a whole chunk sets
-    /// `needs_slices` and fails. The caller then evaluates it again on fewer rows.
-    bool takes_slices = false;
-    bool needs_slices = false;
-    /// Set for one-off scans such as a dump, which should neither fill the cache nor build columnar segments.
-    bool reads_once = false;
-    /// The rows and time that EXPLAIN ANALYZE reports for one plan node.
-    struct NodeStatistics {
-        std::uint64_t rows = 0;
-        std::uint64_t loops = 0;
-        std::int64_t nanoseconds = 0;
-        std::int64_t first_row_nanoseconds = 0;
-        // Blocks of columnar segments, on this node
-        std::uint64_t blocks_read = 0, blocks_skipped = 0;
-        std::uint64_t large_values_read = 0;
-        std::uint64_t pieces_read = 0;  // pieces of large jsonb documents
-        std::uint64_t filtered = 0;      // rows rejected by runtime filters
-        std::vector<std::string> notes;  // extra EXPLAIN lines from the last run
-    };
-    /// Set by EXPLAIN ANALYZE, so that operators count rows and time. Null otherwise.
-    std::map<const PhysicalNode*, NodeStatistics>* statistics = nullptr;
+    NodeServices node;
+    SessionServices session;
+    ExecSettings settings;
+    StatementState statement;
+    WorkerState worker;
 
-    /// Sets the extra lines that EXPLAIN ANALYZE prints for `node`. REQUIRES: `statistics` is not null.
+    /// Sets the extra lines that EXPLAIN ANALYZE prints for `node`. REQUIRES: `worker.statistics` is not null.
     void note(const PhysicalNode& node, std::vector<std::string> lines) {
-        (*statistics)[&node].notes = std::move(lines);
+        (*worker.statistics)[&node].notes = std::move(lines);
     }
 
     /// Returns the value of a statement parameter or routine variable, or, from kFirstCorrelation on, of an outer
     /// reference.
     const Value& parameter(std::uint32_t index) const {
-        if (index >= kFirstCorrelation) return correlations[index - kFirstCorrelation];
-        return variables ? (*variables)[index] : parameters[index];
+        if (index >= kFirstCorrelation) return worker.correlations[index - kFirstCorrelation];
+        return statement.variables ? (*statement.variables)[index] : statement.parameters[index];
     }
 };
 

@@ -47,7 +47,7 @@ Result<Value> PreparedExpression::evaluate(FunctionSql& sql, const std::vector<V
         instance.context = sql.expression_context();
         instance.evaluator = make_evaluator(*expr_, *instance.context);
     }
-    instance.context->variables = &variables;
+    instance.context->statement.variables = &variables;
     Vector result = TRY(instance.evaluator->evaluate(single_row()));
     Value value = result.value(0);
     value.set_type(expr_->type);

@@ -14,8 +14,8 @@ class TablesInUse {
   public:
     /// Marks the tables of `plan` as in use until `context` is destroyed.
     void add(ExecContext& context, PhysicalPlanPtr plan) {
-        context.running.plan = std::move(plan);
-        plans_.push_back(context.running);
+        context.statement.running.plan = std::move(plan);
+        plans_.push_back(context.statement.running);
     }
 
     /// Marks a table as in use for the lifetime of this object. Hold objects must be destroyed in reverse order of

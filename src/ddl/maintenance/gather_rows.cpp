@@ -13,13 +13,13 @@ namespace {
 class IndexedRowReader {
   public:
     IndexedRowReader(const RelationPtr& table, const IndexDescriptor& index,
-                     const ExecContext& statement, EvalContext& eval)
-        : exec_{statement.transaction, statement.snapshot, eval, statement.row_ids, statement.temp},
+                     const ExecContext& parent, EvalContext& eval)
+        : exec_{parent.transaction, parent.snapshot, eval, parent.temp, {parent.node.row_ids}},
           format_(table_format(table)),
           computed_(table, exec_),
           request_(segment_request(table)) {
         request_.columns = {};
-        exec_.catalog = statement.catalog;
+        exec_.session.catalog = parent.session.catalog;
         batch_.read_once();
         for (const std::int16_t number : format_->live_columns()) {
             const Type type = table->column(number).type;
@@ -149,7 +149,7 @@ Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const
     for (IndexedRowReader& worker : workers) worker.begin(make, threads);
     const std::vector<KeySpan> parts =
         TRY(context.transaction().divide(span, threads * kPartsPerThread));
-    return run_parts_on(context.workers(), threads, parts.size(), *exec->use, stop,
+    return run_parts_on(context.workers(), threads, parts.size(), *exec->session.use, stop,
                         [&](std::size_t thread, std::size_t part) {
                             return workers[thread].read(parts[part], count);
                         });

@@ -81,9 +81,9 @@ Status fire_triggers(const std::vector<RelationPtr>& tables,
         Triggers triggers(table, std::move(row), *exec);
         TRY((triggers.*at)(TriggerDescriptor::kTruncate));
     }
-    while (!exec->foreign_key_events.empty())
-        for (const DeferredEvent& event : TRY(exec->foreign_key_events.pop_batch()))
-            TRY(fire_trigger(*as_trigger(event), *exec->internal));
+    while (!exec->statement.events.empty())
+        for (const DeferredEvent& event : TRY(exec->statement.events.pop_batch()))
+            TRY(fire_trigger(*as_trigger(event), *exec->session.internal));
     return {};
 }
 

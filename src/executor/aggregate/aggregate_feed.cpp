@@ -115,7 +115,7 @@ Status AggregateFeed::drop_duplicates(Input& input) {
 Status AggregateFeed::sort_later(const Input& input, const Selection& rows) {
     if (!sorter_) {
         sorter_ = std::make_unique<ExternalSorter>(step_.argument_types, context_.temp,
-                                                   context_.eval, context_.work_mem_bytes);
+                                                   context_.eval, context_.settings.work_mem_bytes);
     }
     std::vector<Vector> order;
     order.reserve(step_.order.size());

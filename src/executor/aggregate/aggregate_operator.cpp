@@ -38,7 +38,7 @@ class AggregateOperator final : public Operator {
         statistics_ = {};
         if (!presorted_.empty()) return aggregate_presorted(target);
         TRY(aggregate_all(target));
-        if (context_.statistics && !node_.groups.empty()) {
+        if (context_.worker.statistics && !node_.groups.empty()) {
             std::string disk =
                 statistics_.disk_bytes > 0
                     ? fmt::format("  Disk Usage: {}kB", (statistics_.disk_bytes + 1023) / 1024)
@@ -134,7 +134,7 @@ class AggregateOperator final : public Operator {
         }
         if (node_.groups.empty() && all->size() == 0) all->add_empty_group();
         std::vector<std::string> notes = pipeline.report();
-        if (context_.statistics) context_.note(node_, std::move(notes));
+        if (context_.worker.statistics) context_.note(node_, std::move(notes));
         TRY(all->emit(target));
         return true;
     }

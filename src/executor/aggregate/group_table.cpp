@@ -35,10 +35,10 @@ GroupTable::GroupTable(const AggregateSteps& steps, const std::vector<Type>& gro
     : steps_(steps),
       value_slots_(value_slots),
       context_(context),
-      budget_(context.hash_mem_bytes),
-      cache_(std::min<std::size_t>(context.hash_mem_bytes / 4, 2u << 20)),
+      budget_(context.settings.hash_mem_bytes),
+      cache_(std::min<std::size_t>(context.settings.hash_mem_bytes / 4, 2u << 20)),
       values_(group_types),
-      spilled_(context.temp, level, context.hash_mem_bytes) {
+      spilled_(context.temp, level, context.settings.hash_mem_bytes) {
     for (const AggregateStep& step : steps) feeds_.emplace_back(step, *arena_, context);
 }
 

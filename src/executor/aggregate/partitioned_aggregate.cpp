@@ -13,7 +13,7 @@ namespace {
 /// Per-thread state of the first phase, which partitions the input.
 struct Partitioner final : RowSink {
     Partitioner(const PhysicalAggregate& node, ExecContext& context)
-        : input(node, context), partitions(context.temp, 0, context.hash_mem_bytes) {}
+        : input(node, context), partitions(context.temp, 0, context.settings.hash_mem_bytes) {}
 
     Result<bool> push(Chunk& rows) override {
         keys.encode(input.encoder(), TRY(input.group_values(rows)), rows.size);
@@ -31,14 +31,11 @@ struct Partitioner final : RowSink {
 
 /// Per-thread state of the second phase, which aggregates partitions.
 struct PartitionAggregator {
-    PartitionAggregator(const PhysicalAggregate& node, const ExecContext& statement,
-                        EvalContext& eval)
-        : context{statement.transaction, statement.snapshot, eval, statement.row_ids,
-                  statement.temp} {
-        context.work_mem_bytes = statement.work_mem_bytes;
-        context.hash_mem_bytes = statement.hash_mem_bytes;
-        context.parameters = statement.parameters;
-        context.correlations = statement.correlations;
+    PartitionAggregator(const PhysicalAggregate& node, const ExecContext& parent, EvalContext& eval)
+        : context{parent.transaction, parent.snapshot, eval, parent.temp, {parent.node.row_ids}} {
+        context.settings = parent.settings;
+        context.statement.parameters = parent.statement.parameters;
+        context.worker.correlations = parent.worker.correlations;
         input.emplace(node, context);
     }
 
@@ -82,7 +79,7 @@ Result<bool> run_partitioned_aggregate(const PhysicalAggregate& node, ExecContex
     PartitionRuns rows = TRY(partition_rows(node, pipeline));
     std::vector<std::string> notes = pipeline.report();
     notes.push_back(fmt::format("Partitions: {}", rows.size()));
-    if (context.statistics) context.note(node, std::move(notes));
+    if (context.worker.statistics) context.note(node, std::move(notes));
 
     std::atomic<bool> stop{false};
     WorkerEval eval(context.eval, stop);
@@ -93,9 +90,9 @@ Result<bool> run_partitioned_aggregate(const PhysicalAggregate& node, ExecContex
     for (std::size_t first = 0; first < rows.size(); first += wave) {
         std::deque<RowSpool> groups;
         while (groups.size() < std::min(wave, rows.size() - first))
-            groups.emplace_back(node.types, context.temp, context.work_mem_bytes);
-        TRY(run_parts_on(*context.workers, threads.size(), groups.size(), *context.use, stop,
-                         [&](std::size_t thread, std::size_t part) {
+            groups.emplace_back(node.types, context.temp, context.settings.work_mem_bytes);
+        TRY(run_parts_on(*context.node.workers, threads.size(), groups.size(), *context.session.use,
+                         stop, [&](std::size_t thread, std::size_t part) {
                              return threads[thread].aggregate(std::move(rows[first + part]),
                                                               groups[part]);
                          }));

@@ -57,7 +57,7 @@ std::shared_ptr<const UserAggregate> UserAggregate::of(const AggregateFunction& 
                                                        const ExecContext& context) {
     if (function.spec->oid < kFirstUserOid) return nullptr;
     auto made = std::make_shared<UserAggregate>();
-    made->catalog_ = context.catalog;
+    made->catalog_ = context.session.catalog;
     made->resolved_ = made->resolve(function.spec->oid, call, context.eval);
     return made;
 }

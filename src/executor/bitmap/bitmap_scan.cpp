@@ -27,9 +27,9 @@ class BitmapScan final : public Operator {
 
     Status run(PushTarget& target) override {
         counter_.begin_run();
-        const bool is_part = context_.scope && context_.scope->source == &node_;
-        const KeySpan span =
-            is_part ? *context_.part : KeySpan::of_prefix(index_prefix(node_.table->storage));
+        const bool is_part = context_.worker.scope && context_.worker.scope->source == &node_;
+        const KeySpan span = is_part ? *context_.worker.scan_range
+                                     : KeySpan::of_prefix(index_prefix(node_.table->storage));
         // A worker's key ranges are usually ascending, so its index search can be continued.
         if (!is_part || !rows_ || span.start < searched_to_)
             rows_ = TRY(IndexSearchResult::open(node_, context_));

@@ -32,7 +32,7 @@ ImpactOrder::ImpactOrder(const RankedSearch& ranked, ExecContext& context, PushT
       context_(context),
       target_(target),
       rank_(make_evaluator(*ranked.rank, context)),
-      room_(context.work_mem_bytes) {}
+      room_(context.settings.work_mem_bytes) {}
 
 Result<std::unique_ptr<ImpactOrder>> ImpactOrder::open(const BitmapSearch& search,
                                                        const PostingParts& index,

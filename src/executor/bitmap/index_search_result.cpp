@@ -65,8 +65,8 @@ IndexSearchResult::IndexSearchResult(const PhysicalScan& scan, ExecContext& cont
     : scan_(scan),
       context_(context),
       keys_(index_prefix(scan.table->storage)),
-      room_(context.work_mem_bytes),
-      kept_{context.hash_mem_bytes} {}
+      room_(context.settings.work_mem_bytes),
+      kept_{context.settings.hash_mem_bytes} {}
 
 Result<std::unique_ptr<IndexSearchResult>> IndexSearchResult::open(const PhysicalScan& scan,
                                                                    ExecContext& context) {

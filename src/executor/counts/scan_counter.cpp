@@ -17,8 +17,8 @@ void add_searched_indexes(const RowSearch& search, const RelationDescriptor& tab
 ScanCounter::ScanCounter(const PhysicalScan& scan, const ExecContext& context)
     : scan_(scan),
       context_(context),
-      counts_(scan.by_ctid ? nullptr : context.counts),
-      database_(context.database),
+      counts_(scan.by_ctid ? nullptr : context.node.counts),
+      database_(context.session.database),
       table_(scan.table->oid) {
     if (scan.search) {
         access_ = Access::kBitmap;

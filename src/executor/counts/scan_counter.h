@@ -18,8 +18,8 @@ class ScanCounter {
 
     /// Counts one execution. A parallel scan counts once, however many key ranges it has.
     void begin_run() {
-        const bool is_part = context_.scope && context_.scope->source == &scan_;
-        runs_ += !is_part || context_.partition == 0;
+        const bool is_part = context_.worker.scope && context_.worker.scope->source == &scan_;
+        runs_ += !is_part || context_.worker.partition == 0;
     }
     /// Counts rows read, before filtering.
     void read(std::size_t rows) { rows_ += static_cast<std::int64_t>(rows); }

@@ -35,7 +35,7 @@ Result<PartitionedRows> partition_rows(const PhysicalExchange& node, const KeyFi
                                        const std::function<Status(PushTarget&)>& run) {
     const std::vector<EvaluatorPtr> keys = make_evaluators(node.keys, context);
     const KeyEncoder encoder(key_columns(node.key_types));
-    Partitions partitions(context.temp, 0, context.hash_mem_bytes);
+    Partitions partitions(context.temp, 0, context.settings.hash_mem_bytes);
     PartitionedRows rows{{}, KeyFilter(filtering.filter_bytes)};
     PartitionTarget target(partitions, filtering.partners, rows.keys);
     KeyingTarget keyed(keys, encoder, context.eval, target);

@@ -130,7 +130,7 @@ Status FragmentRun::prepare(CancelToken& cancel) {
     Eval eval(*this, cancel, closing_);
     std::unique_ptr<ExecContext> context = make_context(eval);
     TRY(build_joins(pipeline_of(*plan_), *context));
-    filters_ = context->filters;
+    filters_ = context->worker.filters;
     return {};
 }
 
@@ -168,16 +168,16 @@ Status FragmentRun::decode(CancelToken& cancel) {
 
 std::unique_ptr<ExecContext> FragmentRun::make_context(EvalContext& eval) {
     auto context = std::make_unique<ExecContext>(
-        ExecContext{*transaction_, snapshot_, eval, host_.row_ids, temp_});
-    context->work_mem_bytes = request_.work_mem;
-    context->hash_mem_bytes = request_.hash_mem;
-    context->parameters = parameters_;
-    context->filters = filters_;
-    context->shipped = &request_.shipped;
-    context->cluster = host_.cluster;
-    context->fragments = &service_;
-    context->counts = host_.counts;
-    context->database = request_.database;
+        ExecContext{*transaction_, snapshot_, eval, temp_, {host_.row_ids}});
+    context->settings.work_mem_bytes = request_.work_mem;
+    context->settings.hash_mem_bytes = request_.hash_mem;
+    context->statement.parameters = parameters_;
+    context->worker.filters = filters_;
+    context->statement.shipped = &request_.shipped;
+    context->node.cluster = host_.cluster;
+    context->node.fragments = &service_;
+    context->node.counts = host_.counts;
+    context->session.database = request_.database;
     return context;
 }
 
@@ -186,7 +186,7 @@ Status FragmentRun::build_joins(const PhysicalNode& node, ExecContext& context) 
     if (&node == scope_.source) return {};
     if (node.kind == PlanKind::kHashJoin) {
         const auto& join = static_cast<const PhysicalHashJoin&>(node);
-        context.hash_mem_bytes = SIZE_MAX / 4;
+        context.settings.hash_mem_bytes = SIZE_MAX / 4;
         builds_.push_back(TRY(build_hash_join(join, context)));
         scope_.joins[&node] = &builds_.back()->table();
     }
@@ -223,16 +223,16 @@ Result<PartRows> FragmentRun::run(const RunPart& request, CancelToken& cancel) {
     const std::int64_t start = system_clock().monotonic_nanos();
     Eval eval(*this, cancel, closing_);
     KeySpan span{request.start, request.end};
-    std::map<const PhysicalNode*, ExecContext::NodeStatistics> statistics;
+    std::map<const PhysicalNode*, PlanNodeStatistics> statistics;
     std::unique_ptr<ExecContext> context = make_context(eval);
-    context->scope = &scope_;
-    context->part = &span;
-    context->partition = request.part;
-    if (request_.measures) context->statistics = &statistics;
+    context->worker.scope = &scope_;
+    context->worker.scan_range = &span;
+    context->worker.partition = request.part;
+    if (request_.measures) context->worker.statistics = &statistics;
     const std::shared_ptr<Part> part = TRY(run_part(request, *context));
     if (request_.measures) {
         each_node(*plan_, [&](const PhysicalNode& node) {
-            const ExecContext::NodeStatistics& of = statistics[&node];
+            const PlanNodeStatistics& of = statistics[&node];
             part->measurements.push_back(
                 {of.rows, of.loops, of.nanoseconds, of.first_row_nanoseconds});
         });

@@ -23,7 +23,7 @@ class RunTarget final : public RowSink {
 
 template <class Answer, class Request>
 Result<Answer> call(RaftNode node, const Request& request, ExecContext& context) {
-    const std::string bytes = TRY(context.cluster->network().call(
+    const std::string bytes = TRY(context.node.cluster->network().call(
         node, PeerService::kFragments, encode_fragment_request(request), Deadline::never(),
         &context.transaction.session().cancel()));
     FieldReader reader(bytes);
@@ -45,8 +45,9 @@ Result<PartitionRows> ask(RaftNode node, const FetchPartition& request, ExecCont
 Result<std::vector<RowRun>> take_share(RaftNode owner, std::uint64_t fragment,
                                        const ExchangeShare& share, std::size_t partition,
                                        const std::vector<Type>& types, ExecContext& context) {
-    if (share.node == context.cluster->configuration().node)
-        return TRY(context.fragments->exchange_rows(owner, fragment))->take(partition, share.parts);
+    if (share.node == context.node.cluster->configuration().node)
+        return TRY(context.node.fragments->exchange_rows(owner, fragment))
+            ->take(partition, share.parts);
     RowWriter writer(TRY(context.temp.create()), kBlockBytes);
     RunTarget target(writer);
     FetchPartition request{owner, fragment, static_cast<std::uint32_t>(partition), share.parts};

@@ -38,15 +38,15 @@ EncodedFragment encode_fragment(FragmentParts parts, ExecContext& context) {
     request.process_id = session.process_id();
     request.plan = encode_plan(fragment);
     request.row_bound = parts.bound;
-    request.parameters = encode_values(context.parameters);
+    request.parameters = encode_values(context.statement.parameters);
     request.shipped = std::move(parts.shipped);
     request.sides = std::move(parts.sides);
     request.partners = parts.filtering.partners.encode();
     request.filter_bytes = parts.filtering.filter_bytes;
-    request.work_mem = context.work_mem_bytes;
-    request.hash_mem = context.hash_mem_bytes;
+    request.work_mem = context.settings.work_mem_bytes;
+    request.hash_mem = context.settings.hash_mem_bytes;
     request.temp_file_limit = context.temp.limit();
-    request.measures = context.statistics != nullptr;
+    request.measures = context.worker.statistics != nullptr;
     request.transaction_time = context.eval.transaction_time();
     request.statement_time = context.eval.statement_time();
     request.date_style = format.date_style;
@@ -68,8 +68,8 @@ RemoteFragment::RemoteFragment(const EncodedFragment& order, RaftNode node, Exec
 
 Result<std::string> RemoteFragment::call(std::string request, Deadline deadline) {
     Result<std::string> answer =
-        context_.cluster->network().call(node_, PeerService::kFragments, std::move(request),
-                                         deadline, &context_.transaction.session().cancel());
+        context_.node.cluster->network().call(node_, PeerService::kFragments, std::move(request),
+                                              deadline, &context_.transaction.session().cancel());
     if (!answer.ok() && is_node_failure(answer.error()))
         lost_.store(true, std::memory_order_relaxed);
     return answer;
@@ -84,10 +84,10 @@ Status RemoteFragment::open() {
                      "cannot open plan fragment: the remote node is unavailable");
     asked_.store(true, std::memory_order_relaxed);
     TRY(call(order_.request, Deadline::after(kOpening * failure_timeout_scale)));
-    if (context_.trace)
-        context_.cluster->network().send(
+    if (context_.session.trace)
+        context_.node.cluster->network().send(
             node_, PeerService::kFragments,
-            encode_fragment_request(TraceFragment{order_.fragment, context_.trace}));
+            encode_fragment_request(TraceFragment{order_.fragment, context_.session.trace}));
     opened_.store(true, std::memory_order_release);
     return {};
 }
@@ -102,8 +102,8 @@ RemoteFragment::~RemoteFragment() {
 }
 
 void RemoteFragment::close() {
-    context_.cluster->network().send(node_, PeerService::kFragments,
-                                     encode_fragment_request(CloseFragment{order_.fragment}));
+    context_.node.cluster->network().send(node_, PeerService::kFragments,
+                                          encode_fragment_request(CloseFragment{order_.fragment}));
 }
 
 template <class Request>
@@ -118,8 +118,9 @@ Result<PartRows> RemoteFragment::ask(const Request& request) {
 }
 
 RowSpool RemoteFragment::new_spool() const {
-    return RowSpool(order_.types, context_.temp,
-                    std::max<std::size_t>(context_.work_mem_bytes / 8, std::size_t{1} << 16));
+    return RowSpool(
+        order_.types, context_.temp,
+        std::max<std::size_t>(context_.settings.work_mem_bytes / 8, std::size_t{1} << 16));
 }
 
 Result<RemoteFragment::PartResult> RemoteFragment::run(std::size_t part, const KeySpan& span,

@@ -5,9 +5,9 @@
 namespace aerolith {
 
 Status ShippedRows::run(PushTarget& target) {
-    if (!context_.shipped || node_.number >= context_.shipped->size())
+    if (!context_.statement.shipped || node_.number >= context_.statement.shipped->size())
         return Error(SqlState::kProtocolViolation, "plan fragment from another node is missing its input rows");
-    return push_chunks((*context_.shipped)[node_.number], node_.types, target);
+    return push_chunks((*context_.statement.shipped)[node_.number], node_.types, target);
 }
 
 }  // namespace aerolith

@@ -9,12 +9,12 @@
 namespace aerolith {
 
 /// Chooses how many rows an operator evaluates at once. Volatile functions must not be called for rows that the target
-/// will not consume. If ExecContext::in_turn is set, they must also not be called before the side effects of the
+/// will not consume. If StatementState::in_turn is set, they must also not be called before the side effects of the
 /// preceding rows have happened.
 class BatchSizer {
   public:
     BatchSizer(bool is_volatile, const ExecContext& context)
-        : is_volatile_(is_volatile), in_turn_(context.in_turn) {}
+        : is_volatile_(is_volatile), in_turn_(context.statement.in_turn) {}
     BatchSizer(const std::vector<ExprPtr>& exprs, const ExecContext& context)
         : BatchSizer(std::ranges::any_of(exprs,
                                          [](const ExprPtr& expr) {

@@ -44,7 +44,8 @@ class FunctionNode final : public Evaluator {
             arguments_[i] = TRY(children_[i]->evaluate(chunk));
             all_constant = all_constant && arguments_[i].is_constant();
         }
-        if (chunk.size == 1 && (context_.running.plan || !std::exchange(was_called_, true)))
+        if (chunk.size == 1 &&
+            (context_.statement.running.plan || !std::exchange(was_called_, true)))
             return call_for_one();
         if (by_entries_ && chunk.size > 1) {
             if (auto values =
@@ -58,8 +59,8 @@ class FunctionNode final : public Evaluator {
             out_.reset();
         Status status = call_function(function_, context_.eval, arguments_, count, out_);
         if (!status.ok() && status.error().state() == SqlState::kOutOfMemory && count > 1) {
-            context_.needs_slices = context_.takes_slices;
-            if (!context_.takes_slices) status = call_in_pieces(count);
+            context_.worker.needs_slices = context_.worker.takes_slices;
+            if (!context_.worker.takes_slices) status = call_in_pieces(count);
         }
         for (Vector& argument : arguments_) argument = Vector();
         if (!status.ok()) return status.take_error();

@@ -31,7 +31,8 @@ struct HashedSubquery::Build final : RowSink {
 };
 
 Status HashedSubquery::build(Operator& subquery) {
-    values_ = std::make_unique<KeySet>(context_.temp, context_.eval, context_.hash_mem_bytes);
+    values_ =
+        std::make_unique<KeySet>(context_.temp, context_.eval, context_.settings.hash_mem_bytes);
     has_null_ = false;
     Build rows(*this);
     return subquery.run(rows);

@@ -46,9 +46,9 @@ class FieldNode final : public Evaluator {
           context_(context) {}
 
     Result<Vector> evaluate(const Chunk& chunk) override {
-        const Vector rows = sharing_ == FieldRef::Sharing::kReuses ? context_.assigned_row
+        const Vector rows = sharing_ == FieldRef::Sharing::kReuses ? context_.worker.assigned_row
                                                                    : TRY(row_->evaluate(chunk));
-        if (sharing_ == FieldRef::Sharing::kKeeps) context_.assigned_row = rows;
+        if (sharing_ == FieldRef::Sharing::kKeeps) context_.worker.assigned_row = rows;
         Vector out(type_, std::max<std::size_t>(1, chunk.size));
         for (std::size_t row = 0; row < chunk.size; ++row) {
             if (rows.is_null(row)) {

@@ -11,15 +11,15 @@ namespace aerolith {
 class SlicedAttempt {
   public:
     explicit SlicedAttempt(ExecContext& context)
-        : context_(context), outer_(std::exchange(context.takes_slices, true)) {
-        context.needs_slices = false;
+        : context_(context), outer_(std::exchange(context.worker.takes_slices, true)) {
+        context.worker.needs_slices = false;
     }
-    ~SlicedAttempt() { context_.takes_slices = outer_; }
+    ~SlicedAttempt() { context_.worker.takes_slices = outer_; }
     SlicedAttempt(const SlicedAttempt&) = delete;
     SlicedAttempt& operator=(const SlicedAttempt&) = delete;
 
     /// Call after a failed evaluation. Returns true if it should be retried with fewer rows.
-    bool failed() { return std::exchange(context_.needs_slices, false); }
+    bool failed() { return std::exchange(context_.worker.needs_slices, false); }
 
   private:
     ExecContext& context_;

@@ -47,7 +47,8 @@ class SubqueryNode final : public Evaluator {
             outer.push_back(TRY(evaluator->evaluate(chunk)));
         for (std::size_t row = 0; row < chunk.size; ++row) {
             for (std::size_t i = 0; i < outer.size(); ++i) {
-                context_.correlations[subquery_.correlations[i].parameter - kFirstCorrelation] =
+                context_.worker
+                    .correlations[subquery_.correlations[i].parameter - kFirstCorrelation] =
                     outer[i].value(row);
             }
             if (subquery_.comparison) {
@@ -89,19 +90,20 @@ class SubqueryNode final : public Evaluator {
     /// All evaluators of an init plan share its result. A parameter without a type is not set yet.
     Result<Value> init_plan_result() {
         const std::size_t slot = subquery_.result_parameter - kFirstCorrelation;
-        if (slot >= context_.correlations.size()) context_.correlations.resize(slot + 1);
-        if (context_.correlations[slot].type().oid == kInvalidOid) {
+        if (slot >= context_.worker.correlations.size())
+            context_.worker.correlations.resize(slot + 1);
+        if (context_.worker.correlations[slot].type().oid == kInvalidOid) {
             Value result = TRY(result_of_run());
-            context_.correlations[slot] = std::move(result);
+            context_.worker.correlations[slot] = std::move(result);
         }
-        return context_.correlations[slot];
+        return context_.worker.correlations[slot];
     }
 
     Status keep_rows() {
         if (!tree_) tree_ = make_operator_tree(*subquery_.plan, context_);
         if (hashed_) return hashed_->build(*tree_);
         rows_ = std::make_unique<RowSpool>(subquery_.plan->types, context_.temp,
-                                           context_.work_mem_bytes);
+                                           context_.settings.work_mem_bytes);
         SpoolTarget spool(*rows_);
         TRY(run(spool));
         return rows_->finish();

@@ -43,7 +43,7 @@ std::size_t count_nulls(const std::vector<Value>& values) {
 Status ForeignKeyEventCollector::add_referencing(const ForeignKeyUse& use, std::vector<Value> key) {
     const ConstraintDescriptor& constraint = use.constraint();
     if (constraint.kind == 'x') {
-        context_.foreign_key_events.add(
+        context_.statement.events.add(
             ConstraintEvent{ConstraintEvent::Kind::kUnique, use, std::move(key), {}});
         return {};
     }
@@ -61,12 +61,13 @@ Status ForeignKeyEventCollector::add_referencing(const ForeignKeyUse& use, std::
     std::string once = fmt::format("{}:", constraint.oid);
     for (const Value& value : key) type_info(value.type().oid).encode_key(value.datum(), once);
     constexpr std::size_t kBytesPerKey = 128;
-    if (context_.foreign_key_keys.size() * (kBytesPerKey + once.size()) > context_.hash_mem_bytes)
-        context_.foreign_key_keys.clear();
-    if (!context_.foreign_key_keys.insert(once).second) return {};
+    if (context_.statement.queued_keys.size() * (kBytesPerKey + once.size()) >
+        context_.settings.hash_mem_bytes)
+        context_.statement.queued_keys.clear();
+    if (!context_.statement.queued_keys.insert(once).second) return {};
     const auto kind = constraint.kind == 'f' ? ConstraintEvent::Kind::kReferencing
                                              : ConstraintEvent::Kind::kUnique;
-    context_.foreign_key_events.add(ConstraintEvent{kind, use, std::move(key), {}});
+    context_.statement.events.add(ConstraintEvent{kind, use, std::move(key), {}});
     return {};
 }
 
@@ -99,7 +100,8 @@ void ForeignKeyEventCollector::deleted(const Chunk& rows) {
 
 void ForeignKeyEventCollector::moved(const Chunk& before, const Chunk* after) {
     for (const ForeignKeyUse& use : node_.referenced_by) {
-        const bool stays = is_part_of(*node_.route->table, use.referenced->oid, *context_.catalog);
+        const bool stays =
+            is_part_of(*node_.route->table, use.referenced->oid, *context_.session.catalog);
         add_referenced(use, before, stays ? after : nullptr);
     }
 }
@@ -121,7 +123,7 @@ void ForeignKeyEventCollector::add_referenced(const ForeignKeyUse& use, const Ch
         std::vector<Value> old_key = values_of(columns, node_.row, before, row), new_key;
         if (after) new_key = values_of(columns, node_.row, *after, row);
         if (count_nulls(old_key) > 0 || same_images(old_key, new_key)) continue;
-        context_.foreign_key_events.add(
+        context_.statement.events.add(
             ConstraintEvent{after ? ConstraintEvent::Kind::kReferencedUpdate
                                   : ConstraintEvent::Kind::kReferencedDelete,
                             use, std::move(old_key), std::move(new_key),

@@ -21,7 +21,7 @@ class ForeignKeyEventCollector {
   private:
     /// Returns true if foreign key enforcement is disabled for the session or the table.
     bool is_disabled() const {
-        return !context_.enforces_foreign_keys || node_.table->triggers_disabled;
+        return !context_.settings.enforces_foreign_keys || node_.table->triggers_disabled;
     }
     /// Returns the referenced columns, numbered as in the modified table.
     std::vector<std::int16_t> referenced_columns(const ForeignKeyUse& use) const;

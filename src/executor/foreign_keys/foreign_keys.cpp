@@ -282,7 +282,7 @@ Result<std::map<Oid, std::int64_t>> count_trigger_events(const EventQueue& event
 }
 
 Status process_or_defer(DeferredEvent event, HeldKeys& held, ExecContext& context) {
-    InternalQueries& queries = *context.internal;
+    InternalQueries& queries = *context.session.internal;
     auto* check = std::get_if<ConstraintEvent>(&event);
     if (check && !TRY(held.renew(*check))) return {};
     const bool waits = check ? can_wait(*check) && queries.is_deferred(check->use.constraint())
@@ -294,19 +294,20 @@ Status process_or_defer(DeferredEvent event, HeldKeys& held, ExecContext& contex
 }  // namespace
 
 Status process_statement_events(ExecContext& context) {
-    std::shared_ptr<StatementChanges> changes = std::exchange(context.trigger_state, nullptr);
-    if (context.foreign_key_events.empty()) return {};
-    const ScopedValue shared(context.internal->trigger_state,
+    std::shared_ptr<StatementChanges> changes =
+        std::exchange(context.statement.trigger_state, nullptr);
+    if (context.statement.events.empty()) return {};
+    const ScopedValue shared(context.session.internal->trigger_state,
                              changes ? std::move(changes) : std::make_shared<StatementChanges>());
-    EventQueue events = std::move(context.foreign_key_events);
-    context.foreign_key_keys.clear();
-    HeldKeys held(*context.internal);
+    EventQueue events = std::move(context.statement.events);
+    context.statement.queued_keys.clear();
+    HeldKeys held(*context.session.internal);
     TriggerBatch batch;
     std::map<Oid, std::int64_t> queued;  // events by trigger
-    if (!context.internal->trigger_batch && context.transaction.locks_are_remote())
+    if (!context.session.internal->trigger_batch && context.transaction.locks_are_remote())
         queued = TRY(count_trigger_events(events));
-    const ScopedValue batching(context.internal->trigger_batch,
-                               queued.empty() ? context.internal->trigger_batch : &batch);
+    const ScopedValue batching(context.session.internal->trigger_batch,
+                               queued.empty() ? context.session.internal->trigger_batch : &batch);
     while (!events.empty()) {
         std::vector<DeferredEvent> next = TRY(events.pop_batch());
         prelock_referenced_rows(next, context);
@@ -315,8 +316,8 @@ Status process_statement_events(ExecContext& context) {
             if (const TriggerEvent* trigger = as_trigger(event); trigger && !queued.empty())
                 batch.events_left = queued[trigger_of(*trigger).oid]--;
             TRY(process_or_defer(std::move(event), held, context));
-            TRY(events.append(context.internal->take_events(), context.temp,
-                              context.work_mem_bytes));
+            TRY(events.append(context.session.internal->take_events(), context.temp,
+                              context.settings.work_mem_bytes));
         }
     }
     return {};

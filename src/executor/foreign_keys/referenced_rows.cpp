@@ -37,7 +37,7 @@ void prelock_referenced_rows(std::span<const DeferredEvent> events, ExecContext&
     std::vector<std::string> keys;
     for (const DeferredEvent& event : events) {
         const auto* check = std::get_if<ConstraintEvent>(&event);
-        if (!check || context.internal->is_deferred(check->use.constraint())) continue;
+        if (!check || context.session.internal->is_deferred(check->use.constraint())) continue;
         if (std::optional<std::string> key = referenced_row_key(*check))
             keys.push_back(std::move(*key));
     }

@@ -70,7 +70,7 @@ class InvertedWriter final : public IndexWriter {
     /// Every search reads the whole pending list, so SERIALIZABLE writers would all conflict.
     bool may_pend() const {
         const std::string_view fast = option("fastupdate");
-        return context_.folder && index_.valid && !table_.temporary &&
+        return context_.node.pending_lists && index_.valid && !table_.temporary &&
                context_.transaction.isolation() != IsolationLevel::kSerializable &&
                (fast.empty() || parse_boolean_word(fast).value_or(true));
     }
@@ -80,8 +80,8 @@ class InvertedWriter final : public IndexWriter {
         constexpr double kBytesOfPosting = 16;
         if (new_terms_.size() == 0 || !may_pend()) return false;
         const auto most = static_cast<std::size_t>(pending_limit() / kBytesOfPosting);
-        if (!context_.folder->admits({context_.database, table_.oid, index_.storage},
-                                     new_terms_.size(), most))
+        if (!context_.node.pending_lists->admits(
+                {context_.session.database, table_.oid, index_.storage}, new_terms_.size(), most))
             return false;
         const auto epoch = TRY(PendingState::open_epoch(index_.storage, context_.transaction));
         if (epoch) TRY(put_pending(index_.storage, *epoch, row, new_terms_, context_));
@@ -108,7 +108,7 @@ class InvertedWriter final : public IndexWriter {
     /// Returns the index's gin_pending_list_limit in bytes, or else the session's.
     double pending_limit() const {
         const std::string_view own = option("gin_pending_list_limit");
-        if (own.empty()) return static_cast<double>(context_.pending_list_bytes);
+        if (own.empty()) return static_cast<double>(context_.settings.pending_list_bytes);
         double kilobytes = 0;
         std::from_chars(own.begin(), own.end(), kilobytes);
         return kilobytes * 1024;

@@ -77,7 +77,7 @@ Status put_pending(IndexId storage, std::uint64_t epoch, std::string_view row,
                    const TermList& terms, ExecContext& context) {
     std::string key = posting_prefix(storage, PostingKind::kPending), entry;
     append_big(key, epoch);
-    append_big(key, static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1))));
+    append_big(key, static_cast<std::uint64_t>(TRY(context.node.row_ids.next_row_ids(1))));
     constexpr std::size_t kUsualTermBytes = 16;
     entry.reserve(sizeof(Timestamp) + row.size() + (terms.size() + 1) * kUsualTermBytes);
     append_little(entry, context.snapshot.timestamp.value);

@@ -122,7 +122,7 @@ Status PendingListMerger::in_transaction(const Index& index,
     transaction->pin(snapshot);
     if (!has_valid_index(*TRY(node_.catalog(index.database)), index)) return {};
     PendingMergeEval eval(stop_);
-    ExecContext context{*transaction, snapshot, eval, node_.row_ids, node_.temp};
+    ExecContext context{*transaction, snapshot, eval, node_.temp, {node_.row_ids}};
     bool threw = false;
     TRY(guarded(threw, [&] { return work(context); }));
     return transaction->commit({.synchronous = false});

@@ -100,7 +100,7 @@ Status merge_pending_list(IndexId storage, std::uint64_t end_epoch, ExecContext&
     const auto pending = TRY(PendingPostings::read(epochs, transaction, context.snapshot));
     if (pending->size() == 0) return state.put(storage, transaction);
 
-    PendingState::Run made{static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1))),
+    PendingState::Run made{static_cast<std::uint64_t>(TRY(context.node.row_ids.next_row_ids(1))),
                            pending->exact_through()};
     TRY(pending->erase_keys(transaction));
     PostingBlockWriter writer;
@@ -130,7 +130,7 @@ Status merge_runs(IndexId storage, ExecContext& context) {
     std::vector<BlockSource> merged;
     merged.reserve(runs.parts.size());
     for (const PostingPart& part : runs.parts) merged.push_back(take_blocks(part, context));
-    const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));
+    const auto number = static_cast<std::uint64_t>(TRY(context.node.row_ids.next_row_ids(1)));
     const auto put = [&](std::vector<PostingBlock> blocks) {
         return put_blocks(PostingPart::run(storage, number), std::move(blocks), context);
     };

@@ -253,7 +253,7 @@ Status RunBuilder::read(std::string_view first, std::string_view end, const Visi
 Status RunBuilder::write_run(IndexId storage, Timestamp exact_through, ExecContext& context,
                              const WorkerGroup& crew) {
     constexpr std::size_t kRangesPerThread = 8;
-    const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));
+    const auto number = static_cast<std::uint64_t>(TRY(context.node.row_ids.next_row_ids(1)));
     if (has_spilled()) {
         TRY(write_spilled_run(PostingPart::run(storage, number), context));
         return put_run_entry(storage, number, exact_through, context.transaction);

@@ -38,13 +38,13 @@ class HashJoinOperator final : public Operator {
           context_(context) {}
 
     Status run(PushTarget& target) override {
-        if (context_.scope && context_.scope->joins.contains(&plan_.node))
-            return probe_shared(*context_.scope->joins.at(&plan_.node), target);
-        if (context_.scope && context_.scope->source == &plan_.node)
-            return join_partition(*context_.scope->partitions, target);
+        if (context_.worker.scope && context_.worker.scope->joins.contains(&plan_.node))
+            return probe_shared(*context_.worker.scope->joins.at(&plan_.node), target);
+        if (context_.worker.scope && context_.worker.scope->source == &plan_.node)
+            return join_partition(*context_.worker.scope->partitions, target);
         statistics_ = {};
         TRY(plan_.node.left_first ? join_left_first(target) : join_all(*left_, target));
-        if (context_.statistics) {
+        if (context_.worker.statistics) {
             context_.note(plan_.node, {describe_hash(statistics_.buckets, statistics_.batches,
                                                      statistics_.kilobytes)});
         }
@@ -65,11 +65,13 @@ class HashJoinOperator final : public Operator {
 
     /// In a parallel worker: joins one partition of the already partitioned inputs.
     Status join_partition(PartitionSource& partitions, PushTarget& target) {
-        const std::vector<RowRun> right = TRY(partitions.take(1, context_.partition, context_));
+        const std::vector<RowRun> right =
+            TRY(partitions.take(1, context_.worker.partition, context_));
         if (right.empty() && !plan_.keeps_left()) return {};
-        const std::vector<RowRun> left = TRY(partitions.take(0, context_.partition, context_));
+        const std::vector<RowRun> left =
+            TRY(partitions.take(0, context_.worker.partition, context_));
         TRY(join(stored(left, 0), stored(right, 1), 1, target));
-        if (context_.statistics) {
+        if (context_.worker.statistics) {
             context_.note(plan_.node, {describe_hash(statistics_.buckets,
                                                      Partitions::kCount + statistics_.batches - 1,
                                                      statistics_.kilobytes, Partitions::kCount)});
@@ -90,7 +92,7 @@ class HashJoinOperator final : public Operator {
     /// The rows of the left side, read before the join begins.
     struct KeptSide final : RowSink, Operator {
         KeptSide(const PhysicalHashJoin& join, ExecContext& context)
-            : rows(join.child(0).types, context.temp, context.work_mem_bytes),
+            : rows(join.child(0).types, context.temp, context.settings.work_mem_bytes),
               filters(join, 0, context),
               eval(context.eval) {}
         Result<bool> push(Chunk& chunk) override {
@@ -140,7 +142,7 @@ class HashJoinOperator final : public Operator {
         build.finish();
         std::vector<RowRun> right_parts = TRY(build.spilled().finish());
         count(build);
-        Partitions waiting(context_.temp, level, context_.hash_mem_bytes);
+        Partitions waiting(context_.temp, level, context_.settings.hash_mem_bytes);
         HashJoinProbe probe(plan_, build.table(), target);
         bool divided = build.resident() < Partitions::kCount;
         if (divided) probe.divide(build.resident(), right_parts, waiting);
@@ -199,7 +201,7 @@ class HashJoinOperator final : public Operator {
     }
 
     Status fill(HashJoinTable& table, RowReader& reader) {
-        MemoryBudget budget(context_.hash_mem_bytes);
+        MemoryBudget budget(context_.settings.hash_mem_bytes);
         while (!budget.exceeded(table.bytes()) || table.size() == 0) {
             TRY(context_.eval.check_interrupts());
             Chunk rows;
@@ -266,7 +268,7 @@ Result<std::unique_ptr<HashJoinBuild>> build_hash_join(const PhysicalHashJoin& n
     if (filters_left_side(node)) build->filter_left_side(node);
     TRY(right->run(keyed));
     build->finish();
-    if (context.statistics) {
+    if (context.worker.statistics) {
         context.note(node, {describe_hash(build->table().bucket_count(),
                                           1 + Partitions::kCount - build->resident(),
                                           build->budget().peak_kilobytes())});

@@ -75,9 +75,9 @@ class HashJoinBuild final : public KeyedTarget {
           level_(level),
           keep_incomplete_(keep_incomplete),
           context_(context),
-          budget_(context.hash_mem_bytes),
+          budget_(context.settings.hash_mem_bytes),
           table_(std::make_unique<HashJoinTable>(std::move(types))),
-          spilled_(context.temp, level, context.hash_mem_bytes) {}
+          spilled_(context.temp, level, context.settings.hash_mem_bytes) {}
 
     Result<bool> push(Chunk& rows, const KeyBatch& keys) override;
     std::uint64_t wanted() const override { return UINT64_MAX; }

@@ -19,20 +19,22 @@ void JoinFilters::add(const Chunk& rows) {
         append_filter_keys(rows.columns[column.slot], rows.size, column.keys);
         count += column.keys.capacity();
     }
-    if (count * sizeof(std::int64_t) > context_.hash_mem_bytes / 2) columns_.clear();
+    if (count * sizeof(std::int64_t) > context_.settings.hash_mem_bytes / 2) columns_.clear();
 }
 
 void JoinFilters::publish() {
-    std::erase_if(context_.filters, [](const auto& known) { return known.filter.expired(); });
+    std::erase_if(context_.worker.filters,
+                  [](const auto& known) { return known.filter.expired(); });
     for (const Column& column : std::exchange(columns_, {})) {
         published_.push_back(std::make_shared<const RuntimeFilter>(column.keys));
-        context_.filters.push_back({column.target.scan, column.target.slot, published_.back()});
+        context_.worker.filters.push_back(
+            {column.target.scan, column.target.slot, published_.back()});
     }
 }
 
 void ScanFilters::renew() {
     uses_.clear();
-    for (const PublishedFilter& known : context_.filters)
+    for (const PublishedFilter& known : context_.worker.filters)
         if (auto filter = known.scan == &scan_ ? known.filter.lock() : nullptr)
             uses_.push_back({known.slot, filter.get()});
 }
@@ -42,7 +44,8 @@ SelectionPtr ScanFilters::matching(Use& use, const Chunk& rows) {
     SelectionPtr passed = use.filter->matching(rows.columns[use.slot], rows.size);
     use.asked += rows.size;
     use.passed += passed->size();
-    if (context_.statistics) (*context_.statistics)[&scan_].filtered += rows.size - passed->size();
+    if (context_.worker.statistics)
+        (*context_.worker.statistics)[&scan_].filtered += rows.size - passed->size();
     return passed->size() == rows.size ? nullptr : passed;
 }
 

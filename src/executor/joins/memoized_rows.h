@@ -13,7 +13,7 @@ class MemoizedRows {
   public:
     /// `inner` must return the same rows whenever its parameters are the same.
     MemoizedRows(Operator& inner, const ExecContext& context)
-        : inner_(inner), budget_(context.hash_mem_bytes) {}
+        : inner_(inner), budget_(context.settings.hash_mem_bytes) {}
 
     /// Pushes the rows for the parameters in row `row` of `parameters`, which the caller has also
     /// assigned to the correlation parameters.

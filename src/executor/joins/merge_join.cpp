@@ -39,7 +39,7 @@ class MergeJoinOperator final : public Operator {
             for (std::uint32_t row = 0; row < left_.size; ++row)
                 if (op_.left_keys_.complete(row)) keyed_.push_back(row);
             if (!keyed_.empty()) {
-                std::vector<Value>& bounds = op_.context_.correlations;
+                std::vector<Value>& bounds = op_.context_.worker.correlations;
                 bounds[node_.first_key - kFirstCorrelation] = keys.value(keyed_.front());
                 bounds[node_.last_key - kFirstCorrelation] = keys.value(keyed_.back());
                 TRY(op_.right_->run(*this));

@@ -35,8 +35,8 @@ class NestedLoopJoinOperator final : public Operator {
             const RowSpool& rows;
         } source(remaining);
         TRY(remaining.finish());
-        const ScopedValue<CteSource*> offered(context_.ctes[PhysicalNestedLoopJoin::kRemainingRows],
-                                              &source);
+        const ScopedValue<CteSource*> offered(
+            context_.statement.ctes[PhysicalNestedLoopJoin::kRemainingRows], &source);
         if (!fallback_) fallback_ = make_operator_tree(node_.child(2), context_);
         return fallback_->run(target);
     }
@@ -51,7 +51,7 @@ class NestedLoopJoinOperator final : public Operator {
             if ((seen += chunk.size) > op.node_.max_loops) {
                 if (!remaining)
                     remaining.emplace(op.node_.child(0).types, op.context_.temp,
-                                      op.context_.work_mem_bytes);
+                                      op.context_.settings.work_mem_bytes);
                 TRY(remaining->add(chunk));
                 return true;
             }
@@ -63,9 +63,10 @@ class NestedLoopJoinOperator final : public Operator {
             if (is_ahead)
                 TRY(op.ahead_.get(chunk.size, [&](std::size_t row) { correlate(outer, row); }));
             const auto before =
-                std::exchange(op.context_.ahead, is_ahead ? &op.ahead_.rows() : op.context_.ahead);
+                std::exchange(op.context_.worker.prefetched,
+                              is_ahead ? &op.ahead_.rows() : op.context_.worker.prefetched);
             Result<bool> more = join_rows(chunk, outer);
-            op.context_.ahead = before;
+            op.context_.worker.prefetched = before;
             return more;
         }
 
@@ -80,7 +81,7 @@ class NestedLoopJoinOperator final : public Operator {
         /// Runs at the first left row, so that the right side is skipped if the left is empty.
         Status spool_right_rows() {
             right_rows.emplace(op.node_.child(1).types, op.context_.temp,
-                               op.context_.work_mem_bytes);
+                               op.context_.settings.work_mem_bytes);
             SpoolTarget spool(*right_rows);
             TRY(op.right_->run(spool));
             return right_rows->finish();
@@ -88,7 +89,8 @@ class NestedLoopJoinOperator final : public Operator {
 
         void correlate(const std::vector<Vector>& outer, std::size_t row) {
             for (std::size_t i = 0; i < outer.size(); ++i)
-                op.context_.correlations[op.node_.correlations[i].parameter - kFirstCorrelation] =
+                op.context_.worker
+                    .correlations[op.node_.correlations[i].parameter - kFirstCorrelation] =
                     outer[i].value(row);
         }
 

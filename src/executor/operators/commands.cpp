@@ -12,20 +12,20 @@ class CommandsOperator final : public Operator {
         struct Discard final : RowSink {
             Result<bool> push(Chunk&) override { return true; }
         } discard;
-        std::uint64_t affected = context_.rows_affected;
+        std::uint64_t affected = context_.statement.rows_affected;
         for (std::size_t i = 0; i < node_.children.size(); ++i) {
             if (i > 0) {
                 TRY(process_statement_events(context_));
                 context_.snapshot.visible_before =
                     context_.transaction.advance_command().visible_before;
             }
-            context_.rows_affected = 0;
+            context_.statement.rows_affected = 0;
             // Operators capture their snapshot when they are constructed.
             TRY(make_operator_tree(node_.child(i), context_)
                     ->run(i == node_.returning ? target : discard));
-            if (i == node_.counted) affected += context_.rows_affected;
+            if (i == node_.counted) affected += context_.statement.rows_affected;
         }
-        context_.rows_affected = affected;
+        context_.statement.rows_affected = affected;
         return {};
     }
 

@@ -16,16 +16,16 @@ class CteOperator final : public Operator {
 
     Status run(PushTarget& target) override {
         Definition definition(*this);
-        CteSource*& entry = context_.ctes[node_.cte];
+        CteSource*& entry = context_.statement.ctes[node_.cte];
         CteSource* outer = std::exchange(entry, &definition);
         Status status = body_->run(target);
         if (status.ok() && node_.changes_data) {
             if (auto ran = definition.all(); !ran.ok()) status = ran.take_error();
         }
         if (outer)
-            context_.ctes[node_.cte] = outer;
+            context_.statement.ctes[node_.cte] = outer;
         else
-            context_.ctes.erase(node_.cte);
+            context_.statement.ctes.erase(node_.cte);
         return status;
     }
 
@@ -37,18 +37,18 @@ class CteOperator final : public Operator {
             if (rows) return rows.get();
             ExecContext& context = op.context_;
             // This runs in the middle of another operator, whose temporary context state must not apply.
-            const bool takes_slices = std::exchange(context.takes_slices, false);
-            const PrefetchedRows* ahead = std::exchange(context.ahead, nullptr);
-            const std::uint64_t affected = context.rows_affected;
+            const bool takes_slices = std::exchange(context.worker.takes_slices, false);
+            const PrefetchedRows* ahead = std::exchange(context.worker.prefetched, nullptr);
+            const std::uint64_t affected = context.statement.rows_affected;
             auto read = std::make_unique<RowSpool>(op.node_.child(0).types, context.temp,
-                                                   context.work_mem_bytes);
+                                                   context.settings.work_mem_bytes);
             SpoolTarget spool(*read);
             TRY(op.definition_->run(spool));
             TRY(read->finish());
             // Rows that a WITH query changes do not count as the statement's.
-            context.rows_affected = affected;
-            context.ahead = ahead;
-            context.takes_slices = takes_slices;
+            context.statement.rows_affected = affected;
+            context.worker.prefetched = ahead;
+            context.worker.takes_slices = takes_slices;
             rows = std::move(read);
             return rows.get();
         }
@@ -85,9 +85,10 @@ class CteScanOperator final : public Operator {
             const std::vector<std::uint32_t>& slots;
             PushTarget& target;
         } output(node_.output, target);
-        const auto source = context_.ctes.find(node_.cte);
+        const auto source = context_.statement.ctes.find(node_.cte);
         // A cursor can outlive its trigger, so it does not get the trigger's rows.
-        if (source == context_.ctes.end()) return not_supported("a cursor over a transition table");
+        if (source == context_.statement.ctes.end())
+            return not_supported("a cursor over a transition table");
         if (node_.is_only_reader) return source->second->stream(output, context_.eval);
         const RowSpool* rows = TRY(source->second->all());
         TRY(rows->read(output, context_.eval));

@@ -5,7 +5,7 @@ namespace aerolith {
 void DistinctRows::start(int level) {
     seen_ = std::make_unique<KeyTable>();
     frozen_ = false;
-    spilled_ = std::make_unique<Partitions>(context_.temp, level, context_.hash_mem_bytes);
+    spilled_ = std::make_unique<Partitions>(context_.temp, level, context_.settings.hash_mem_bytes);
     ++batches_;
 }
 

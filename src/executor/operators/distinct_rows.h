@@ -12,7 +12,7 @@ class DistinctRows final : public KeyedTarget {
     DistinctRows(std::vector<Type> types, ExecContext& context, PushTarget& target)
         : types_(std::move(types)),
           context_(context),
-          budget_(context.hash_mem_bytes),
+          budget_(context.settings.hash_mem_bytes),
           target_(target) {
         start(0);
     }

@@ -11,7 +11,7 @@ class GatedScan final : public Operator {
 
     Status run(PushTarget& target) override {
         if (is_known_false(*node_.gate, context_)) {
-            if (context_.statistics) context_.note(node_, {"Pruned: true"});
+            if (context_.worker.statistics) context_.note(node_, {"Pruned: true"});
             return {};
         }
         if (!scan_) scan_ = make_scan(node_, context_);

@@ -39,8 +39,8 @@ class IncrementalSortOperator final : public Operator, PresortedBatches::Consume
     Status add(Chunk& rows) override {
         TRY(context_.eval.check_interrupts());
         if (!sorter_)
-            sorter_.emplace(node_.types, context_.temp, context_.eval, context_.work_mem_bytes,
-                            bound_);
+            sorter_.emplace(node_.types, context_.temp, context_.eval,
+                            context_.settings.work_mem_bytes, bound_);
         std::vector<Vector> values;
         values.reserve(keys_.size());
         for (const EvaluatorPtr& key : keys_) values.push_back(TRY(key->evaluate(rows)));

@@ -19,8 +19,8 @@ class InsertOperator final : public ReusableOperator, RowInserter {
         TRY(triggers_.before_statement(Change::kInsert));
         if (updates) TRY(triggers_.before_statement(Change::kUpdate));
         // If functions or triggers may read the table meanwhile, each row must be written immediately.
-        const bool is_alone = !context_.in_turn && context_.ctes.empty() && !node_.has_returning &&
-                              !triggers_.fires_before(Change::kInsert);
+        const bool is_alone = !context_.statement.in_turn && context_.statement.ctes.empty() &&
+                              !node_.has_returning && !triggers_.fires_before(Change::kInsert);
         if (is_alone && !updates) writer_->begin_load();
         TRY(child_->run(sink));
         TRY(writer_->end_load());

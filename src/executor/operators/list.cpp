@@ -91,7 +91,7 @@ std::int64_t nanoseconds_now() {
 /// parent.
 class MeasuredOperator final : public Operator {
   public:
-    MeasuredOperator(OperatorPtr inner, ExecContext::NodeStatistics& statistics)
+    MeasuredOperator(OperatorPtr inner, PlanNodeStatistics& statistics)
         : inner_(std::move(inner)), statistics_(statistics) {}
 
     Status run(PushTarget& target) override {
@@ -106,7 +106,7 @@ class MeasuredOperator final : public Operator {
 
   private:
     struct Counter final : PushTarget {
-        Counter(PushTarget& target, ExecContext::NodeStatistics& statistics)
+        Counter(PushTarget& target, PlanNodeStatistics& statistics)
             : target(target), statistics(statistics) {}
         Result<bool> push(Chunk& chunk) override {
             std::int64_t before = nanoseconds_now();
@@ -119,21 +119,22 @@ class MeasuredOperator final : public Operator {
         }
         std::uint64_t wanted() const override { return target.wanted(); }
         PushTarget& target;
-        ExecContext::NodeStatistics& statistics;
+        PlanNodeStatistics& statistics;
         std::int64_t start = 0;
         std::int64_t spent_above = 0;
     };
 
     OperatorPtr inner_;
-    ExecContext::NodeStatistics& statistics_;
+    PlanNodeStatistics& statistics_;
 };
 
 }  // namespace
 
 OperatorPtr make_operator_tree(const PhysicalNode& node, ExecContext& context) {
     OperatorPtr plain = make_plain(node, context);
-    if (!context.statistics) return plain;
-    return std::make_unique<MeasuredOperator>(std::move(plain), (*context.statistics)[&node]);
+    if (!context.worker.statistics) return plain;
+    return std::make_unique<MeasuredOperator>(std::move(plain),
+                                              (*context.worker.statistics)[&node]);
 }
 
 }  // namespace aerolith

@@ -100,7 +100,7 @@ class MergeOperator final : public Operator, ModifyBase {
         TRY(for_each_operation(&Triggers::before_statement));
         TRY(child_->run(sink));
         TRY(for_each_operation(&Triggers::after_statement));
-        if (context_.statistics) context_.note(node_, counts());
+        if (context_.worker.statistics) context_.note(node_, counts());
         return {};
     }
 
@@ -256,12 +256,12 @@ class MergeOperator final : public Operator, ModifyBase {
             Chunk before, after;
             if (has_before) before = row_at(clause.before, at);
             if (clause.kind != Kind::kDelete) after = row_at(clause.after, at);
-            const std::uint64_t affected = context_.rows_affected;
+            const std::uint64_t affected = context_.statement.rows_affected;
             TRY(clause.kind == Kind::kInsert
                     ? insert_one(after)
                     : change_one(clause.kind, clause.row_keys.at(at).as<std::string_view>(), before,
                                  after));
-            clause.total += context_.rows_affected - affected;
+            clause.total += context_.statement.rows_affected - affected;
         }
         return {};
     }
@@ -270,7 +270,7 @@ class MergeOperator final : public Operator, ModifyBase {
         if (router_) return router_->insert(row, unreturned_);
         if (!TRY(admit(Change::kInsert, nullptr, &row))) return {};
         TRY(writer_->insert(row));
-        ++context_.rows_affected;
+        ++context_.statement.rows_affected;
         return note(Change::kInsert, nullptr, &row);
     }
 
@@ -281,7 +281,7 @@ class MergeOperator final : public Operator, ModifyBase {
             return {};
         TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
         TRY(updates ? writer_->update(key, before, after, 0) : writer_->erase(key, before, 0));
-        ++context_.rows_affected;
+        ++context_.statement.rows_affected;
         return note(operation_of(kind), &before, updates ? &after : nullptr);
     }
 
@@ -296,7 +296,7 @@ class MergeOperator final : public Operator, ModifyBase {
         for (const auto& clause : clauses_) {
             if (clause->rows.empty() || goes_row_by_row(clause->kind)) continue;
             clause->total += clause->rows.size();
-            context_.rows_affected += clause->rows.size();
+            context_.statement.rows_affected += clause->rows.size();
             TRY(note(operation_of(clause->kind),
                      clause->kind == Kind::kInsert ? nullptr : &clause->before,
                      clause->kind == Kind::kDelete ? nullptr : &clause->after));

@@ -48,7 +48,8 @@ class MergeInput final : private PushTarget {
         constexpr std::uint64_t kGrowth = 4;
         page_.reset();
         next_page_ = 0;
-        spool_.emplace(node_.types, context_.temp, context_.work_mem_bytes / node_.children.size());
+        spool_.emplace(node_.types, context_.temp,
+                       context_.settings.work_mem_bytes / node_.children.size());
         seen_ = 0;
         end_ = taken_ == 0 ? node_.first_rows[arm_] : taken_ * kGrowth;
         is_complete_ = true;

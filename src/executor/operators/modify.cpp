@@ -36,7 +36,7 @@ void ModifyBase::begin_statement() {
     if (writer_) return;
     command_ = context_.snapshot.visible_before;
     writer_.emplace(modify_.table, context_);
-    writer_->count_in(context_.changes);
+    writer_->count_in(context_.session.changes);
     writer_->expect(unread_);
     if (!modify_.system.empty()) writer_->record(written_);
 }
@@ -139,7 +139,7 @@ Result<bool> ModifyBase::admit_change(Triggers::Operation operation, std::string
 Status ModifyBase::check_not_self_modified(std::string_view key, CommandId seen_at,
                                            std::string_view change) {
     // A data-changing WITH query writes under the statement's own command, whenever it is first read.
-    const CommandId first_foreign = context_.ctes.empty() ? seen_at + 1 : seen_at;
+    const CommandId first_foreign = context_.statement.ctes.empty() ? seen_at + 1 : seen_at;
     if (context_.transaction.command() < first_foreign) [[likely]]
         return {};
     const LatestVersion latest = TRY(context_.transaction.latest(key, latest_));
@@ -154,7 +154,7 @@ Status ModifyBase::check_not_self_modified(std::string_view key, CommandId seen_
 }
 
 Status ModifyBase::note(Triggers::Operation operation, const Chunk* before, const Chunk* after) {
-    TRY(context_.foreign_key_events.bound_memory(context_.temp, context_.work_mem_bytes));
+    TRY(context_.statement.events.bound_memory(context_.temp, context_.settings.work_mem_bytes));
     if (after) TRY(check_for_target_relation(RowCheck::Kind::kViewOption, operation, *after));
     if (operation == Change::kInsert) TRY(foreign_keys_.inserted(*after));
     if (operation == Change::kUpdate) TRY(foreign_keys_.updated(*before, *after));
@@ -213,7 +213,7 @@ std::vector<Vector> ModifyBase::system_columns() {
 }
 
 Result<bool> ModifyBase::push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target) {
-    context_.rows_affected += rows.size;
+    context_.statement.rows_affected += rows.size;
     ModifyBase& named = origin_ ? origin_->change : *this;
     if (!named.modify_.has_returning || rows.size == 0) return true;
     TRY(named.push_returned(origin_ ? (*as_origin_)(rows) : rows, system_columns(),

@@ -104,7 +104,7 @@ Status PartitionRouter::find(Stop& stop, const Chunk& rows, Selection some,
         return find(*next, rows, TRY(next->take(rows, candidates)), found);
     };
     constexpr std::size_t kMinIndexedPartitions = 8;
-    if (stop.next.size() >= kMinIndexedPartitions && context_.catalog && !some.empty()) {
+    if (stop.next.size() >= kMinIndexedPartitions && context_.session.catalog && !some.empty()) {
         for (auto& [partition, guessed] :
              TRY(guess_partitions(stop, rows, std::exchange(some, {})))) {
             if (partition < stop.next.size()) TRY(offer(partition, guessed));
@@ -120,7 +120,7 @@ Result<std::map<std::size_t, Selection>> PartitionRouter::guess_partitions(Stop&
                                                                            const Chunk& rows,
                                                                            const Selection& some) {
     if (!stop.index) {
-        stop.index = PartitionIndex::of(*stop.route.table, *context_.catalog);
+        stop.index = PartitionIndex::of(*stop.route.table, *context_.session.catalog);
         stop.first_key = make_evaluator(*stop.route.key[0], context_);
     }
     // Partitions are sorted by OID, except for the default partition at the end.
@@ -159,7 +159,7 @@ Error PartitionRouter::no_partition(const Stop& stop, const Chunk& rows, std::si
             return none;
         key.columns.push_back(std::move(*value));
         Result<std::string> name =
-            print_key(column, table, {{*context_.catalog, {}}, context_.eval});
+            print_key(column, table, {{*context_.session.catalog, {}}, context_.eval});
         if (!name.ok()) return none;
         names.push_back(std::move(*name));
     }

@@ -12,10 +12,10 @@ class AsOfQueryOperator final : public Operator {
 
     Status run(PushTarget& target) override {
         if (!rows_) {
-            auto rows =
-                std::make_unique<RowSpool>(node_.types, context_.temp, context_.work_mem_bytes);
+            auto rows = std::make_unique<RowSpool>(node_.types, context_.temp,
+                                                   context_.settings.work_mem_bytes);
             SpoolTarget spool(*rows);
-            TRY(context_.internal->run_past(*node_.past, context_, spool));
+            TRY(context_.session.internal->run_past(*node_.past, context_, spool));
             TRY(rows->finish());
             rows_ = std::move(rows);
         }

@@ -19,7 +19,8 @@ class RecursiveOperator final : public Operator {
           context_(context) {}
 
     Status run(PushTarget& target) override {
-        seen_ = std::make_unique<KeySet>(context_.temp, context_.eval, context_.hash_mem_bytes);
+        seen_ = std::make_unique<KeySet>(context_.temp, context_.eval,
+                                         context_.settings.hash_mem_bytes);
         Round round(*this, node_.inputs[0], target);
         round.rows = new_rows();
         TRY(initial_->run(round));
@@ -27,15 +28,15 @@ class RecursiveOperator final : public Operator {
             TRY(context_.eval.check_interrupts());
             WorkingTable working(std::exchange(round.rows, new_rows()));
             TRY(working.rows->finish());
-            auto outer = context_.ctes.find(node_.cte);
-            CteSource* saved = outer == context_.ctes.end() ? nullptr : outer->second;
-            context_.ctes[node_.cte] = &working;
+            auto outer = context_.statement.ctes.find(node_.cte);
+            CteSource* saved = outer == context_.statement.ctes.end() ? nullptr : outer->second;
+            context_.statement.ctes[node_.cte] = &working;
             round.inputs = &node_.inputs[1];
             Status status = recursive_->run(round);
             if (saved)
-                context_.ctes[node_.cte] = saved;
+                context_.statement.ctes[node_.cte] = saved;
             else
-                context_.ctes.erase(node_.cte);
+                context_.statement.ctes.erase(node_.cte);
             TRY(std::move(status));
         }
         return {};
@@ -49,7 +50,8 @@ class RecursiveOperator final : public Operator {
     };
 
     std::unique_ptr<RowSpool> new_rows() const {
-        return std::make_unique<RowSpool>(node_.types, context_.temp, context_.work_mem_bytes);
+        return std::make_unique<RowSpool>(node_.types, context_.temp,
+                                          context_.settings.work_mem_bytes);
     }
 
     struct Round final : PushTarget {

@@ -140,8 +140,8 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
     TRY(writer_->format().decode(keys, rows, 1, node_.row, types, existing));
     OverflowReader values(writer_->format(), node_.row, context_.transaction, node_.unread);
     TRY(values.read_latest(existing, {&latest, 1}));
-    if (context_.statistics)
-        (*context_.statistics)[&node_].large_values_read += values.values_read();
+    if (context_.worker.statistics)
+        (*context_.worker.statistics)[&node_].large_values_read += values.values_read();
     // Before any expression of the statement sees the row: an error or a notice could print it.
     TRY(check_for_target_relation(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, existing));
     TRY(check_for_target_relation(RowCheck::Kind::kViewOfOldRow, Change::kUpdate, existing));

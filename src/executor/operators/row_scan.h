@@ -21,7 +21,7 @@ class RowScan final : public BatchSource {
           context_(request.context),
           format_(format),
           runtime_filters_(request.scan, request.context) {
-        if (context_.reads_once) batch_.read_once();
+        if (context_.statement.reads_once) batch_.read_once();
     }
 
     /// Scans `span`. Returns false if `target` needs no more rows.
@@ -53,7 +53,8 @@ class RowScan final : public BatchSource {
 
     /// Looks up one unique key without an iterator. Returns false if `target` needs no more rows.
     Result<bool> look_up(std::string key, PushTarget& target) {
-        if (!TRY(context_.transaction.get(context_.snapshot, key, row_, context_.ahead)))
+        if (!TRY(
+                context_.transaction.get(context_.snapshot, key, row_, context_.worker.prefetched)))
             return true;
         if (scan_.index && may_have_reused_keys(*scan_.table, context_))
             return run(KeySpan::of_key(key), target);
@@ -62,7 +63,8 @@ class RowScan final : public BatchSource {
             !TRY(decode_entries(&entry, &value, 1, chunk))) {
             if (scan_.index) {
                 key = TRY(format_.row_key_of(key, row_.view()));
-                if (!TRY(context_.transaction.get(context_.snapshot, key, row_, context_.ahead)))
+                if (!TRY(context_.transaction.get(context_.snapshot, key, row_,
+                                                  context_.worker.prefetched)))
                     return missing_row();
             }
             const std::string_view row_key = key, row = row_.view();

@@ -30,8 +30,8 @@ class ScanOperator final : public ReusableOperator {
             return {};
         }
         if (!of_segments_) of_segments_ = segment_request(node_, context_);
-        if (context_.scope && context_.scope->source == &node_) {
-            TRY(run_span(*context_.part, target));
+        if (context_.worker.scope && context_.worker.scope->source == &node_) {
+            TRY(run_span(*context_.worker.scan_range, target));
             return {};
         }
         std::vector<KeySpan> spans = TRY(key_spans(node_, context_));
@@ -77,7 +77,7 @@ class ScanOperator final : public ReusableOperator {
                 if (!TRY(segments_->run(*piece.cursor, target))) return false;
             } else {
                 if (!TRY(rows_->run(piece.span, target))) return false;
-                if (!context_.reads_once)
+                if (!context_.statement.reads_once)
                     transaction.missed_segments(*of_segments_, piece.span, rows_->rows_read());
             }
             span.start = std::move(piece.span.end);

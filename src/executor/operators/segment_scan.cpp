@@ -17,8 +17,8 @@ constexpr std::size_t kFirstSlice = 64;
 
 /// Counts a block for EXPLAIN ANALYZE.
 void count_block(bool is_read, const PhysicalScan& scan, ExecContext& context) {
-    if (!context.statistics) return;
-    ExecContext::NodeStatistics& counted = (*context.statistics)[&scan];
+    if (!context.worker.statistics) return;
+    PlanNodeStatistics& counted = (*context.worker.statistics)[&scan];
     ++(is_read ? counted.blocks_read : counted.blocks_skipped);
 }
 
@@ -102,7 +102,7 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan,
     const IndexRange& range = scan.range;
     const bool has_range = !range.equal.empty() || range.low || range.high;
     if (scan.index || scan.reverse || scan.by_ctid || range.skips_first ||
-        (has_range && !context.scope && scan.scanned_rows < kMinRangeRows) ||
+        (has_range && !context.worker.scope && scan.scanned_rows < kMinRangeRows) ||
         std::ranges::any_of(scan.output, [](std::int16_t number) { return number <= 0; }))
         return std::nullopt;
     SegmentRequest request = segment_request(scan.table);

@@ -14,9 +14,9 @@ class SetOpCounter {
     SetOpCounter(Mode mode, int level, ExecContext& context, PushTarget& target)
         : mode_(mode),
           target_(target),
-          budget_(context.hash_mem_bytes),
-          right_waiting_(context.temp, level, context.hash_mem_bytes),
-          left_waiting_(context.temp, level, context.hash_mem_bytes) {}
+          budget_(context.settings.hash_mem_bytes),
+          right_waiting_(context.temp, level, context.settings.hash_mem_bytes),
+          left_waiting_(context.temp, level, context.settings.hash_mem_bytes) {}
 
     /// Push all right rows to right(), call end_right(), then push the left rows to left().
     KeyedTarget& right() { return right_; }

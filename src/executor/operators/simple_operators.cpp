@@ -26,7 +26,7 @@ class ValuesOperator final : public ReusableOperator {
 
     Status run(PushTarget& target) override {
         if (node_.from_copy) return run_copy(target);
-        const std::size_t most = context_.in_turn ? 1 : kVectorSize;
+        const std::size_t most = context_.statement.in_turn ? 1 : kVectorSize;
         for (std::size_t begin = 0; begin < node_.tuples.size(); begin += most) {
             std::size_t end = std::min(node_.tuples.size(), begin + most);
             Chunk chunk;
@@ -53,7 +53,7 @@ class ValuesOperator final : public ReusableOperator {
     Status run_copy(PushTarget& target) {
         for (;;) {
             Chunk chunk;
-            TRY(context_.copy_source->next(chunk));
+            TRY(context_.statement.copy_source->next(chunk));
             if (chunk.size == 0) return {};
             TRY(context_.eval.check_interrupts());
             if (!TRY(target.push(chunk))) return {};

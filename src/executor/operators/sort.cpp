@@ -68,7 +68,7 @@ class SortOperator final : public Operator {
             TRY(child_->run(feed_));
         }
         TRY(sorter.finish(target));
-        if (context_.statistics) {
+        if (context_.worker.statistics) {
             std::vector<std::string> notes = {describe_sort(sorter)};
             if (node_.division.any()) std::ranges::move(parts_notes, std::back_inserter(notes));
             context_.note(node_, std::move(notes));
@@ -78,8 +78,8 @@ class SortOperator final : public Operator {
 
   private:
     ExternalSorter new_sorter(ExecContext& context) const {
-        return ExternalSorter(node_.types, context.temp, context.eval, context.work_mem_bytes,
-                              bound_);
+        return ExternalSorter(node_.types, context.temp, context.eval,
+                              context.settings.work_mem_bytes, bound_);
     }
 
     /// Sorts in parallel with one sorter per worker and hands their runs to `all`. With a LIMIT, other nodes send only

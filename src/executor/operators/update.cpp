@@ -88,7 +88,7 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
         if (chunk.size == 0) return true;
         Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
         Chunk new_rows = TRY(assigned(chunk, old_rows));
-        if (!context_.ctes.empty()) TRY(drop_written_by_cte(chunk, old_rows, new_rows));
+        if (!context_.statement.ctes.empty()) TRY(drop_written_by_cte(chunk, old_rows, new_rows));
         if (chunk.size == 0) return true;
         if (!router_ || TRY(checks_.belong(new_rows)))
             return check_and_write(chunk, old_rows, new_rows, target);

@@ -50,8 +50,8 @@ Result<bool> OverflowScan::push(Chunk& rows, PushTarget& target) {
             TRY(context_.eval.check_interrupts());
             return asked == conditions_.size() ? target.push(some) : filter_.push(some, target);
         });
-    if (context_.statistics) {
-        ExecContext::NodeStatistics& counted = (*context_.statistics)[&scan_];
+    if (context_.worker.statistics) {
+        PlanNodeStatistics& counted = (*context_.worker.statistics)[&scan_];
         counted.large_values_read += reader_.values_read() - values;
         counted.pieces_read += reader_.pieces_read() - pieces;
     }

@@ -109,7 +109,7 @@ Result<std::optional<ValueReference>> OverflowWriter::place(const TableFormat::L
         had->second.compression == reference.compression)
         reference = take_old();
     else
-        reference.number = static_cast<std::uint64_t>(TRY(context_.row_ids.next_row_ids(1)));
+        reference.number = static_cast<std::uint64_t>(TRY(context_.node.row_ids.next_row_ids(1)));
     reference.size = value.size();
     if (is_document) {
         const DocumentPieces pieces = split_document(JsonbView(value));

@@ -18,7 +18,7 @@ class GatherOperator final : public Operator {
         } else {
             TRY(make_operator_tree(node_.child(), context_)->run(target));
         }
-        if (context_.statistics) {
+        if (context_.worker.statistics) {
             context_.note(node_, parallel ? pipeline.report()
                                           : std::vector<std::string>{"Workers Launched: 0"});
         }
@@ -34,7 +34,7 @@ class GatherOperator final : public Operator {
             worker->work = [&, worker = worker.get()](std::size_t part) -> Status {
                 rows[part] = std::make_unique<RowSpool>(
                     node_.types, context_.temp,
-                    std::max<std::size_t>(context_.work_mem_bytes / ahead, 1 << 16));
+                    std::max<std::size_t>(context_.settings.work_mem_bytes / ahead, 1 << 16));
                 SpoolTarget spool(*rows[part]);
                 TRY(worker->run(part, spool));
                 return rows[part]->finish();

@@ -6,7 +6,7 @@ namespace aerolith {
 namespace {
 
 RaftNode self_of(const ExecContext& context) {
-    return context.cluster ? context.cluster->configuration().node : 0;
+    return context.node.cluster ? context.node.cluster->configuration().node : 0;
 }
 
 const PhysicalExchange& exchange_of(const PhysicalHashJoin& join, std::size_t side) {
@@ -24,11 +24,11 @@ PartitionedSide::PartitionedSide(const PhysicalExchange& node, const Parallelism
       self_(self_of(context)),
       rows_(std::make_shared<ExchangeRows>(filtering_.filter_bytes)),
       pipeline_({node.child(), division, node, UINT64_MAX, number_, filtering_}, context) {
-    if (self_ != 0) context_.fragments->publish(self_, number_, rows_);
+    if (self_ != 0) context_.node.fragments->publish(self_, number_, rows_);
 }
 
 PartitionedSide::~PartitionedSide() {
-    if (self_ != 0) context_.fragments->withdraw(self_, number_);
+    if (self_ != 0) context_.node.fragments->withdraw(self_, number_);
 }
 
 Status PartitionedSide::run() {
@@ -124,7 +124,7 @@ Status PartitionedSide::recompute_parts_of(RaftNode lost) {
 void PartitionedSide::report() {
     std::vector<std::string> notes = {"Workers Launched: 0"};
     if (divided_) notes = pipeline_.report();
-    if (context_.statistics) context_.note(node_, std::move(notes));
+    if (context_.worker.statistics) context_.note(node_, std::move(notes));
 }
 
 PartitionedSides::PartitionedSides(const PhysicalHashJoin& join, const Parallelism& division,

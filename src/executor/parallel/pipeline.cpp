@@ -55,13 +55,14 @@ std::vector<RaftNode> ParallelPipeline::helper_nodes() const {
     const Transaction& transaction = context_.transaction;
     const bool tracked =
         transaction.isolation() == IsolationLevel::kSerializable && !transaction.read_only();
-    if (divided_.division.nodes == 0 || !context_.cluster || transaction.has_writes() || tracked)
+    if (divided_.division.nodes == 0 || !context_.node.cluster || transaction.has_writes() ||
+        tracked)
         return {};
-    return context_.cluster->scan_helpers();
+    return context_.node.cluster->scan_helpers();
 }
 
 Result<bool> ParallelPipeline::prepare() {
-    if (!context_.workers || context_.scope) return false;
+    if (!context_.node.workers || context_.worker.scope) return false;
     const std::vector<RaftNode> nodes = helper_nodes();
     const auto threads = static_cast<std::size_t>(divided_.division.workers) + 1;
     const std::size_t wanted = nodes.empty()
@@ -151,8 +152,8 @@ void ParallelPipeline::start_parts(std::size_t limit) {
 /// REQUIRES: the mutex is held.
 ParallelPipeline::Worker& ParallelPipeline::take_idle(std::size_t part) {
     auto chosen = std::prev(idle_.end());
-    if (context_.cluster && !sides_) {
-        const Placement& placement = context_.cluster->rows().placement();
+    if (context_.node.cluster && !sides_) {
+        const Placement& placement = context_.node.cluster->rows().placement();
         const auto near = std::ranges::find_if(idle_, [&](const Worker* worker) {
             const RaftNode node = worker->remote ? worker->remote->node() : placement.self();
             return placement.is_at(node, spans_[part]);
@@ -168,13 +169,13 @@ ParallelPipeline::Worker& ParallelPipeline::take_idle(std::size_t part) {
 void ParallelPipeline::start_part(Worker& worker, std::size_t part) {
     auto body = [this, &worker, part] { run_part(worker, part); };
     if (worker.remote || sides_)
-        Fiber::start(*context_.workers, std::move(body));
+        Fiber::start(*context_.node.workers, std::move(body));
     else
-        context_.workers->post(std::move(body));
+        context_.node.workers->post(std::move(body));
 }
 
 void ParallelPipeline::run_part(Worker& worker, std::size_t part) {
-    Status status = metered(*context_.use, [&] { return worker.work(part); });
+    Status status = metered(*context_.session.use, [&] { return worker.work(part); });
     std::lock_guard lock(mutex_);
     const bool lost = !status.ok() && worker.remote && worker.remote->lost() && !worker.passes_rows;
     if (lost && !stop_.load(std::memory_order_relaxed)) {

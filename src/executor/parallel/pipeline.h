@@ -42,7 +42,7 @@ class ParallelPipeline {
         ParallelPipeline& pipeline;
         RemoteFragment* const remote;  // null if the worker runs on this node
         WorkerEval eval;
-        std::map<const PhysicalNode*, ExecContext::NodeStatistics> statistics;
+        std::map<const PhysicalNode*, PlanNodeStatistics> statistics;
         ExecContext context;
         OperatorPtr tree;
         std::function<Status(std::size_t part)> work;

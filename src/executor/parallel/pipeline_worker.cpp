@@ -38,33 +38,35 @@ ParallelPipeline::Worker::Worker(ParallelPipeline& pipeline, RemoteFragment* rem
     : pipeline(pipeline),
       remote(remote),
       eval(pipeline.context_.eval, pipeline.stop_),
-      context{pipeline.context_.transaction, pipeline.context_.snapshot, eval,
-              pipeline.context_.row_ids, pipeline.context_.temp} {
-    context.work_mem_bytes = pipeline.context_.work_mem_bytes;
-    context.hash_mem_bytes = pipeline.context_.hash_mem_bytes;
-    context.parameters = pipeline.context_.parameters;
-    context.correlations = pipeline.context_.correlations;
-    context.filters = pipeline.context_.filters;
-    context.cluster = pipeline.context_.cluster;
-    context.fragments = pipeline.context_.fragments;
-    context.counts = pipeline.context_.counts;
-    context.database = pipeline.context_.database;
-    context.reads_once = pipeline.context_.reads_once;
-    context.scope = &pipeline.scope_;
-    if (pipeline.context_.statistics) context.statistics = &statistics;
+      context{pipeline.context_.transaction,
+              pipeline.context_.snapshot,
+              eval,
+              pipeline.context_.temp,
+              {pipeline.context_.node.row_ids}} {
+    context.settings = pipeline.context_.settings;
+    context.statement.parameters = pipeline.context_.statement.parameters;
+    context.worker.correlations = pipeline.context_.worker.correlations;
+    context.worker.filters = pipeline.context_.worker.filters;
+    context.node.cluster = pipeline.context_.node.cluster;
+    context.node.fragments = pipeline.context_.node.fragments;
+    context.node.counts = pipeline.context_.node.counts;
+    context.session.database = pipeline.context_.session.database;
+    context.statement.reads_once = pipeline.context_.statement.reads_once;
+    context.worker.scope = &pipeline.scope_;
+    if (pipeline.context_.worker.statistics) context.worker.statistics = &statistics;
     if (!remote) tree = make_operator_tree(pipeline.divided_.pipeline, context);
 }
 
 Status ParallelPipeline::Worker::run(std::size_t part, PushTarget& target) {
-    context.part = &pipeline.spans_[part];
-    context.partition = part;
+    context.worker.scan_range = &pipeline.spans_[part];
+    context.worker.partition = part;
     TRY(remote ? run_there(part, target) : run_here(target));
     ++counted.parts;
     return {};
 }
 
 Status ParallelPipeline::Worker::run_here(PushTarget& target) {
-    if (!context.statistics) return tree->run(target);
+    if (!context.worker.statistics) return tree->run(target);
     const std::int64_t start = nanoseconds_of_clock();
     CountingTarget counting(target, counted.rows);
     TRY(tree->run(counting));
@@ -92,7 +94,7 @@ void ParallelPipeline::Worker::add(const std::vector<NodeMeasurement>& measureme
     each_below(fragment, [&](const PhysicalNode& node) {
         if (at >= measurements.size()) return;
         const NodeMeasurement& of = measurements[at++];
-        ExecContext::NodeStatistics& total = statistics[&node];
+        PlanNodeStatistics& total = statistics[&node];
         total.rows += of.rows;
         total.loops += of.loops;
         total.nanoseconds += of.nanoseconds;
@@ -102,12 +104,12 @@ void ParallelPipeline::Worker::add(const std::vector<NodeMeasurement>& measureme
 }
 
 std::vector<std::string> ParallelPipeline::report() {
-    if (!context_.statistics) return {};
+    if (!context_.worker.statistics) return {};
     if (sides_) sides_->report();
     std::map<RaftNode, Worker::Counted> nodes;
     for (const std::unique_ptr<Worker>& worker : workers_) {
         for (auto& [node, counted] : worker->statistics) {
-            ExecContext::NodeStatistics& total = (*context_.statistics)[node];
+            PlanNodeStatistics& total = (*context_.worker.statistics)[node];
             total.rows += counted.rows;
             total.blocks_read += counted.blocks_read;
             total.blocks_skipped += counted.blocks_skipped;

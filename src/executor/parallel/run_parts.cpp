@@ -43,7 +43,7 @@ WorkerGroup WorkerGroup::for_maintenance(WorkerPool& pool, const ExecContext& st
         number_setting(statement.eval, "max_parallel_maintenance_workers"));
     return {&pool,
             std::min<std::size_t>(1 + more, std::max(2u, std::thread::hardware_concurrency())),
-            statement.use};
+            statement.session.use};
 }
 
 Status WorkerGroup::run(std::size_t parts,

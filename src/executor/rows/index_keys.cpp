@@ -22,10 +22,13 @@ Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
     // Stored trees resolve no names, so the search path is empty.
     static const Catalog nothing;
     Parser parser;
-    BindEnvironment environment{
-        context_.catalog ? *context_.catalog : nothing, {}, {}, context_.eval, parser};
-    environment.role = context_.role != kInvalidOid ? context_.role : table_->owner;
-    environment.database_oid = context_.database;
+    BindEnvironment environment{context_.session.catalog ? *context_.session.catalog : nothing,
+                                {},
+                                {},
+                                context_.eval,
+                                parser};
+    environment.role = context_.session.role != kInvalidOid ? context_.session.role : table_->owner;
+    environment.database_oid = context_.session.database;
     environment.constrained_tables = {table_->oid};
     ParameterTypes parameters({}, false);
     std::vector<ScanColumn> row;
@@ -87,8 +90,8 @@ Result<IndexKeys::Values> IndexKeys::compute(const IndexDescriptor& index, const
     Chunk one = rows;
     one.select(std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)}));
     // The functions of a deleted row's key run only because this store has to find the entry.
-    Status evaluated = is_deleted_ && prepared->calls_routines && context_.internal
-                           ? context_.internal->with_safe_search_path(
+    Status evaluated = is_deleted_ && prepared->calls_routines && context_.session.internal
+                           ? context_.session.internal->with_safe_search_path(
                                  [&] { return evaluate(*prepared, one, out); })
                            : evaluate(*prepared, one, out);
     if (evaluated.ok()) return out;

@@ -25,8 +25,9 @@ Error OrderedWriter::duplicate(const IndexedRow& row, const std::vector<Value>& 
             "pg_get_indexdef", {Value::int4(static_cast<std::int32_t>(index_.oid)),
                                 Value::int4(number), Value::boolean(true)});
         if (text.ok() && !text->is_null()) return std::string(text->as<std::string_view>());
-        const Result<std::string> qualified = print_key(
-            column, table_.format.table(), {{*table_.context.catalog, {}}, table_.context.eval});
+        const Result<std::string> qualified =
+            print_key(column, table_.format.table(),
+                      {{*table_.context.session.catalog, {}}, table_.context.eval});
         return qualified.ok() ? *qualified : std::string("expr");
     };
     for (const IndexColumn& column : index_.columns) {

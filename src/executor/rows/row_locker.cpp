@@ -34,7 +34,7 @@ Result<RowLocker::Fate> RowLocker::lock_one(std::string& key, RowLockStrength st
 }
 
 Result<bool> RowLocker::written_by_cte(std::string_view key) {
-    if (context_.ctes.empty() || !context_.transaction.has_writes()) return false;
+    if (context_.statement.ctes.empty() || !context_.transaction.has_writes()) return false;
     LatestVersion latest = TRY(context_.transaction.latest(key, buffer_));
     return latest.source == LatestVersion::Source::kOwn &&
            latest.command >= context_.snapshot.visible_before;

@@ -30,7 +30,7 @@ void SeenKeys::clear() {
 
 Result<bool> SeenKeys::insert(std::string_view key) {
     if (TRY(is_spilled(key)) || !recent_->insert(key).inserted) return false;
-    if (recent_->bytes() > context_.hash_mem_bytes)
+    if (recent_->bytes() > context_.settings.hash_mem_bytes)
         if (SpillSpace* space = context_.transaction.spill_space()) TRY(spill(*space));
     return true;
 }

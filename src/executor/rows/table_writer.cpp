@@ -95,7 +95,8 @@ Result<std::vector<std::string_view>> TableWriter::new_keys(const Chunk& rows) {
     std::int64_t row_id = 0;
     for (std::size_t row = 0; row < rows.size; ++row) {
         if (format_->has_hidden_key() && row % kVectorSize == 0)
-            row_id = TRY(context_.row_ids.next_row_ids(std::min(rows.size - row, kVectorSize)));
+            row_id =
+                TRY(context_.node.row_ids.next_row_ids(std::min(rows.size - row, kVectorSize)));
         format_->encode_key(rows, row, row_id++, key_);
         key_bytes_ += key_;
         ends.push_back(key_bytes_.size());
@@ -288,7 +289,8 @@ Status TableWriter::note_change(std::string_view row_key) {
 
 void TableWriter::lock_reserved_keys(Chunk row, std::string_view key) {
     const RelationDescriptor& table = format_->table();
-    const TriggerBatch* batch = context_.internal ? context_.internal->trigger_batch : nullptr;
+    const TriggerBatch* batch =
+        context_.session.internal ? context_.session.internal->trigger_batch : nullptr;
     if (!batch || table.key_columns.size() != 1 || context_.transaction.has_locked(key)) return;
     const std::vector<std::int16_t>& live = format_->live_columns();
     Vector& column =

@@ -105,7 +105,8 @@ const SystemRows::Index& SystemRows::index(const std::vector<std::int16_t>& colu
 }
 
 Result<SystemRowsPtr> SystemRows::of(const VirtualTable& table, ExecContext& context) {
-    const std::string version = table.version ? table.version(*context.views) : std::string();
+    const std::string version =
+        table.version ? table.version(*context.session.views) : std::string();
     if (table.version)
         if (SystemRowsPtr cached = SystemRowsCache::instance().find(table.oid, version))
             return cached;
@@ -123,7 +124,7 @@ Result<SystemRowsPtr> SystemRows::of(const VirtualTable& table, ExecContext& con
         RowStore& rows;
     } store(made->rows_);
     TRY(produce_rows(table, columns, context, store));
-    if (table.version && version == table.version(*context.views))
+    if (table.version && version == table.version(*context.session.views))
         SystemRowsCache::instance().add(table.oid, version, made);
     return SystemRowsPtr(std::move(made));
 }
@@ -139,7 +140,7 @@ Status produce_rows(const VirtualTable& table, const std::vector<std::int16_t>& 
         wants_more = TRY(target.push(full));
         return {};
     };
-    TRY(table.produce(*context.views, [&](std::vector<Value> row) -> Status {
+    TRY(table.produce(*context.session.views, [&](std::vector<Value> row) -> Status {
         if (!wants_more) return {};
         for (std::size_t i = 0; i < columns.size(); ++i) {
             const auto position = static_cast<std::size_t>(columns[i]) - 1;

@@ -15,7 +15,7 @@ constexpr std::uint32_t kFirstTransitionTable = 1u << 30;
 class SpooledRows final : public CteSource {
   public:
     SpooledRows(std::vector<Type> types, ExecContext& context)
-        : spool(std::move(types), context.temp, context.work_mem_bytes) {}
+        : spool(std::move(types), context.temp, context.settings.work_mem_bytes) {}
     Result<const RowSpool*> all() override {
         if (!std::exchange(finished_, true)) TRY(spool.finish());
         return &spool;
@@ -61,7 +61,7 @@ Triggers::Triggers(const RelationPtr& table, std::vector<std::int16_t> row, Exec
     : table_(table), root_(std::move(root)), row_(std::move(row)), context_(context) {
     for (const TriggerDescriptor& trigger : table->triggers) {
         const bool awake = trigger.enabled == 'A' ||
-                           trigger.enabled == (context.enforces_foreign_keys ? 'O' : 'R');
+                           trigger.enabled == (context.settings.enforces_foreign_keys ? 'O' : 'R');
         if (awake && !(trigger.each_row && table->partition_key)) triggers_.push_back(&trigger);
     }
 }
@@ -109,7 +109,7 @@ Chunk Triggers::before_rows_batched(Operation operation, const Chunk* before, co
     for (const TriggerDescriptor* trigger : triggers_) {
         if (rows.size == 0 || !fires(*trigger, 'b', true, operation)) continue;
         call.trigger = trigger;
-        rows = context_.internal->fire_batched(call, before, rows);
+        rows = context_.session.internal->fire_batched(call, before, rows);
     }
     is_quiet_ = rows.size == after.size;
     return rows;
@@ -125,7 +125,7 @@ Result<bool> Triggers::before_row(Operation operation, const Chunk* before, Chun
     for (const TriggerDescriptor* trigger : triggers_) {
         if (!fires(*trigger, table_->has_rows() ? 'b' : 'i', true, operation)) continue;
         call.trigger = trigger;
-        auto outcome = TRY(context_.internal->fire(call));
+        auto outcome = TRY(context_.session.internal->fire(call));
         if (!outcome.row) return false;
         if (after && outcome.was_called) new_row = std::move(*outcome.row);
     }
@@ -138,9 +138,11 @@ Result<bool> Triggers::before_row(Operation operation, const Chunk* before, Chun
 }
 
 std::shared_ptr<TableChange> Triggers::change_of(Operation operation) {
-    if (!context_.trigger_state) context_.trigger_state = std::make_shared<StatementChanges>();
+    if (!context_.statement.trigger_state)
+        context_.statement.trigger_state = std::make_shared<StatementChanges>();
     std::shared_ptr<TableChange>& change =
-        context_.trigger_state->by_table_and_operation[{(root_ ? root_ : table_)->oid, operation}];
+        context_.statement.trigger_state
+            ->by_table_and_operation[{(root_ ? root_ : table_)->oid, operation}];
     if (!change || change->is_closed) change = std::make_shared<TableChange>();
     return change;
 }
@@ -186,7 +188,7 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
     if (after) new_rows = std::make_shared<const Chunk>(*after);
     for (std::size_t at = 0; at < count; ++at) {
         for (const TriggerDescriptor* trigger : firing) {
-            context_.foreign_key_events.add(std::make_shared<const TriggerEvent>(TriggerEvent{
+            context_.statement.events.add(std::make_shared<const TriggerEvent>(TriggerEvent{
                 table_, trigger->oid, operation, row_, old_rows, new_rows, at, change}));
         }
     }
@@ -201,7 +203,7 @@ Status Triggers::before_statement(Operation operation) {
         if (!fires(*trigger, 'b', false, operation)) continue;
         TriggerCall call = call_for(operation);
         call.trigger = trigger;
-        TRY(context_.internal->fire(call));
+        TRY(context_.session.internal->fire(call));
     }
     return {};
 }
@@ -213,7 +215,7 @@ Status Triggers::after_statement(Operation operation) {
     ++change->ending;
     for (const TriggerDescriptor* trigger : triggers_) {
         if (!fires(*trigger, 'a', false, operation)) continue;
-        context_.foreign_key_events.add(std::make_shared<const TriggerEvent>(TriggerEvent{
+        context_.statement.events.add(std::make_shared<const TriggerEvent>(TriggerEvent{
             table_, trigger->oid, operation, row_, nullptr, nullptr, 0, change, change->ending}));
     }
     return {};

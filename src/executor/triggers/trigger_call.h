@@ -24,7 +24,7 @@ struct TriggerCall {
     const std::vector<Value>* old_row = nullptr;  // null if the operation has none
     const std::vector<Value>* new_row = nullptr;
     std::span<const std::int16_t> updated;  // attnums that UPDATE assigns; BEFORE only
-    /// The transition tables, keyed by their ids in ExecContext::ctes.
+    /// The transition tables, keyed by their ids in StatementState::ctes.
     std::map<std::uint32_t, CteSource*> tables;
     std::vector<std::string> table_names;  // in the order of their ids
 };

@@ -9,7 +9,7 @@ constexpr Type kStartType{type_oid::kInt8};
 
 // Half of the memory for the rows, the rest for the groups and for pages read back.
 WindowPartition::WindowPartition(const std::vector<Type>& types, ExecContext& context)
-    : memory_(context.work_mem_bytes),
+    : memory_(context.settings.work_mem_bytes),
       rows_(types, context.temp, memory_ / 2),
       group_starts_({kStartType}, context.temp, memory_ / 8) {}
 

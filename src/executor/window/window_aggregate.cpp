@@ -99,7 +99,7 @@ class WindowAggregateRun final : public WindowCallRun {
                 TRY(spec_.combine(context_.eval, split.suffixes.back(), suffix, split.arena));
             split.suffixes.push_back(suffix);
             if (split.suffixes.size() > 1 &&
-                split.arena.bytes_reserved() > context_.work_mem_bytes) {
+                split.arena.bytes_reserved() > context_.settings.work_mem_bytes) {
                 // The states hold large values, so use fewer and larger blocks.
                 min_block_rows_ = split.block_rows * 4;
                 split_.reset();

@@ -46,7 +46,7 @@ class Variables {
     virtual Conflict conflict() const { return Conflict::kRefuse; }
     /// A trigger's transition table, which the function can read by name.
     struct Rows {
-        std::uint32_t number = 0;  // the key of the table's rows in ExecContext::ctes
+        std::uint32_t number = 0;  // the key of the table's rows in StatementState::ctes
         std::vector<Place> columns;
     };
     virtual std::optional<Rows> find_rows(std::string_view) { return {}; }

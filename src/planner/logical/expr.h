@@ -188,7 +188,7 @@ struct FieldRef {
     // Used only by the binder; null for the default collation
     const Collation* collation = nullptr;
     /// For SET (a, b) = (SELECT ...) with a query that must not run twice: the first assignment (kKeeps) saves the row
-    /// in ExecContext::assigned_row, and the others (kReuses) read it from there instead of evaluating their child.
+    /// in WorkerState::assigned_row, and the others (kReuses) read it from there instead of evaluating their child.
     enum class Sharing : std::uint8_t { kNone, kKeeps, kReuses } sharing = Sharing::kNone;
 };
 

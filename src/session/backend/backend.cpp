@@ -105,31 +105,31 @@ Result<Oid> Backend::temporary_schema() {
 Result<std::uint64_t> Backend::run_plan(const PhysicalPlanPtr& plan, PushTarget& target) {
     StatementRun run(plan, *this);
     ExecContext& context = run.open_at(transaction().advance_command());
-    context.variables = frame_.embedding.values;
+    context.statement.variables = frame_.embedding.values;
     TRY(run.run(target));
-    return context.rows_affected;
+    return context.statement.rows_affected;
 }
 
 ExecContext Backend::exec_context(const Snapshot& snapshot) {
-    ExecContext context{transaction(), snapshot, eval_, *process_.node.row_ids, temp_};
-    context.catalog = catalog_.current();
-    context.views = &view_context_;
-    context.work_mem_bytes = settings_.hot().work_mem_bytes;
-    context.hash_mem_bytes = static_cast<std::size_t>(
+    ExecContext context{transaction(), snapshot, eval_, temp_, {*process_.node.row_ids}};
+    context.session.catalog = catalog_.current();
+    context.session.views = &view_context_;
+    context.settings.work_mem_bytes = settings_.hot().work_mem_bytes;
+    context.settings.hash_mem_bytes = static_cast<std::size_t>(
         static_cast<double>(settings_.hot().work_mem_bytes) * settings_.hot().hash_mem_multiplier);
-    context.pending_list_bytes = settings_.hot().pending_list_bytes;
-    context.internal = &constraints_;
-    context.use = &process_.use;
-    context.enforces_foreign_keys = settings_.hot().enforces_foreign_keys;
-    context.cluster = process_.node.storage->cluster();
-    context.fragments = &process_.node.fragments;
-    context.folder = process_.node.folder.get();
-    context.database = process_.database;
-    context.role = process_.role;
-    context.trace = process_.trace();
+    context.settings.pending_list_bytes = settings_.hot().pending_list_bytes;
+    context.session.internal = &constraints_;
+    context.session.use = &process_.use;
+    context.settings.enforces_foreign_keys = settings_.hot().enforces_foreign_keys;
+    context.node.cluster = process_.node.storage->cluster();
+    context.node.fragments = &process_.node.fragments;
+    context.node.pending_lists = process_.node.folder.get();
+    context.session.database = process_.database;
+    context.session.role = process_.role;
+    context.session.trace = process_.trace();
     if (settings_.hot().counts_tables) {
-        context.counts = &process_.node.counts;
-        context.changes = &statistics_.counts();
+        context.node.counts = &process_.node.counts;
+        context.session.changes = &statistics_.counts();
     }
     return context;
 }

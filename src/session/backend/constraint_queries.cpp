@@ -180,13 +180,14 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
     Snapshot snapshot = backend_.transaction().advance_command();
     snapshot.timestamp = timestamp.value_or(backend_.storage().transactions().visible());
     ExecContext& context = run.open_at(snapshot);
-    context.parameters = std::move(parameters);
-    context.trigger_state = trigger_state;
+    context.statement.parameters = std::move(parameters);
+    context.statement.trigger_state = trigger_state;
     CountTarget rows;
     rows.first_row = first_row;
     EventQueue events = TRY(run.run_operators(rows));
-    TRY(internal_events_.append(std::move(events), context.temp, context.work_mem_bytes));
-    return prepared->kind == ast::StatementKind::kSelect ? rows.rows : context.rows_affected;
+    TRY(internal_events_.append(std::move(events), context.temp, context.settings.work_mem_bytes));
+    return prepared->kind == ast::StatementKind::kSelect ? rows.rows
+                                                         : context.statement.rows_affected;
 }
 
 Status ConstraintQueries::run_past(const HistoricalQuery& query, const ExecContext& outer,
@@ -197,7 +198,8 @@ Status ConstraintQueries::run_past(const HistoricalQuery& query, const ExecConte
     prepared.is_query = true;
     prepared.as_of_mode = AsOfMode::kStatement;
     prepared.variables = query.variables.get();
-    for (const Value& value : outer.parameters) prepared.parameters.push_back(value.type().oid);
+    for (const Value& value : outer.statement.parameters)
+        prepared.parameters.push_back(value.type().oid);
     if (query.variables) prepared.parameters = query.variables->parameter_types();
     for (const OutputColumn& column : query.columns)
         prepared.fields.emplace_back().type = column.type;

@@ -100,7 +100,7 @@ Result<std::uint64_t> run_on_ctids(const std::string& sql, std::span<const std::
     StatementRun run = TRY(StatementRun::begin(*prepared, session));
     const ExecContext* context = TRY(run.open(std::move(parameters)));
     TRY(run.run(target));
-    return context->rows_affected;
+    return context->statement.rows_affected;
 }
 
 }  // namespace

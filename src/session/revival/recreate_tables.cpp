@@ -142,7 +142,7 @@ class Revival {
                 table->name);
         const std::unique_ptr<ExecContext> context = session_.make_exec_context();
         TableWriter writer(table, *context);
-        writer.count_in(context->changes);
+        writer.count_in(context->session.changes);
         writer.begin_load();
         TRY(contents_.scan(old, [&](const Chunk& rows, const std::string_view*) {
             for (const RelationPtr& sequence : sequences_) note_values(*sequence, *old, rows);

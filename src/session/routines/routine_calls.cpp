@@ -271,8 +271,8 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::rows_of(const Routine& routine,
         routine.descriptor.result, routine.descriptor.input_types(), types_of(arguments));
     const ProgramPtr program = TRY(program_of(routine, arguments));
     const std::unique_ptr<ExecContext> context = sql_.expression_context();
-    auto rows =
-        std::make_unique<ReturnedRows>(std::move(fields), context->temp, context->work_mem_bytes);
+    auto rows = std::make_unique<ReturnedRows>(std::move(fields), context->temp,
+                                               context->settings.work_mem_bytes);
     Activation function(*program, sql_);
     function.result_type = {result};
     function.result_columns = rows->fields;

@@ -70,11 +70,12 @@ Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>
         TRY(check_snapshot_access(prepared.accesses, callers->timestamp, backend));
     ExecContext* context = reads_as_caller && callers ? &run.open_at(*callers, variables)
                                                       : TRY(run.open_with_variables(variables));
-    context->variables = &variables;
-    if (rows) context->ctes = *rows;
+    context->statement.variables = &variables;
+    if (rows) context->statement.ctes = *rows;
     CountingTarget counted(target);
     TRY(run.run(counted));
-    return prepared.kind == ast::StatementKind::kSelect ? counted.rows : context->rows_affected;
+    return prepared.kind == ast::StatementKind::kSelect ? counted.rows
+                                                        : context->statement.rows_affected;
 }
 
 Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Client& client,

@@ -5,7 +5,7 @@ namespace aerolith {
 ExplainedNode measured_plan(const PhysicalPlan& plan, bool verbose, PlanStatistics* statistics) {
     return explain_plan(plan, verbose, [&](const PhysicalNode& node) -> std::optional<Measured> {
         if (!statistics) return std::nullopt;
-        const ExecContext::NodeStatistics& of = (*statistics)[&node];
+        const PlanNodeStatistics& of = (*statistics)[&node];
         Measured measured{of.rows, of.loops, milliseconds(of.first_row_nanoseconds),
                           milliseconds(of.nanoseconds), of.notes};
         if (of.blocks_read + of.blocks_skipped > 0)

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-using PlanStatistics = std::map<const PhysicalNode*, ExecContext::NodeStatistics>;
+using PlanStatistics = std::map<const PhysicalNode*, PlanNodeStatistics>;
 
 /// Returns the plan tree for EXPLAIN. `statistics` holds the measurements of an execution, or is nullptr if the plan
 /// was not run.

@@ -8,7 +8,7 @@ namespace aerolith {
 
 Status PlanInstance::run(PushTarget& target) {
     // Instrumented operators differ from the normal ones, so they are never kept.
-    if (context_->statistics || !std::exchange(has_run_, true) ||
+    if (context_->worker.statistics || !std::exchange(has_run_, true) ||
         !is_enabled(FastPath::kOperatorReuse))
         return make_operator_tree(*plan_->root, *context_)->run(target);
     if (kept_) count_hit(FastPath::kOperatorReuse);

@@ -39,14 +39,15 @@ Status run_explained(StatementRun& run, ExecContext& context, const Prepared& pr
     const PhysicalPlanPtr plan = run.plan();
     PlanStatistics statistics;
     const ScopedValue measured(
-        context.statistics,
+        context.worker.statistics,
         backend.settings().boolean("auto_explain.log_analyze") ? &statistics : nullptr);
     const std::int64_t begin = system_clock().monotonic_nanos();
     TRY(run.run(target));
     const std::int64_t nanos = system_clock().monotonic_nanos() - begin;
     if (milliseconds(nanos) >= static_cast<double>(min_millis))
         backend.log().plan(prepared.text,
-                           format_plan(measured_plan(*plan, false, context.statistics), {}), nanos);
+                           format_plan(measured_plan(*plan, false, context.worker.statistics), {}),
+                           nanos);
     return {};
 }
 
@@ -114,8 +115,9 @@ Status run_query(Portal& portal, bool describes, Client& client, Backend& backen
     // Outside a transaction block, run the deferred checks before success is reported to the client.
     if (!backend.in_transaction_block()) TRY(backend.constraints().settle_deferred(true));
     portal.done = true;
-    std::uint64_t rows =
-        prepared.kind == ast::StatementKind::kSelect ? target.rows : context->rows_affected;
+    std::uint64_t rows = prepared.kind == ast::StatementKind::kSelect
+                             ? target.rows
+                             : context->statement.rows_affected;
     return client.complete(query_tag(prepared.kind, rows));
 }
 

@@ -38,7 +38,7 @@ Result<Timestamp> system_time(const Prepared& prepared, const std::vector<Value>
         return Error(SqlState::kFeatureNotSupported,
                      "AS OF SYSTEM TIME can only be used in a read-only query");
     ExecContext context = backend.exec_context(backend.transaction().snapshot());
-    context.variables = &parameters;
+    context.statement.variables = &parameters;
     const Value value = TRY(evaluate_scalar(*prepared.as_of, context));
     if (value.is_null())
         return Error(SqlState::kInvalidParameterValue, "AS OF SYSTEM TIME must not be NULL");
@@ -163,7 +163,7 @@ Result<Snapshot> StatementRun::prepare_snapshot(const std::vector<Value>& parame
 
 Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
     ExecContext& context = open_at(TRY(prepare_snapshot(parameters)), parameters);
-    context.parameters = std::move(parameters);
+    context.statement.parameters = std::move(parameters);
     return &context;
 }
 
@@ -173,14 +173,15 @@ Result<ExecContext*> StatementRun::open_with_variables(const std::vector<Value>&
 }
 
 Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
-    const std::vector<Value>& parameters = outer.variables ? *outer.variables : outer.parameters;
+    const std::vector<Value>& parameters =
+        outer.statement.variables ? *outer.statement.variables : outer.statement.parameters;
     const Timestamp moment = TRY(choose_moment(parameters));
     const PastSnapshot past = TRY(backend_->transaction().past_snapshot_at(moment));
     TRY(plan_for_past(*prepared_, moment, *backend_));
     TRY(check_readable(prepared_->tables));
     ExecContext& context = open_at(*past);
-    context.variables = &parameters;
-    context.ctes = outer.ctes;
+    context.statement.variables = &parameters;
+    context.statement.ctes = outer.statement.ctes;
     return run(target);
 }
 
@@ -201,8 +202,8 @@ ExecContext& StatementRun::open_at(const Snapshot& snapshot, std::span<const Val
         if (prepared_ && plan_ == prepared_->plan) prepared_->instance = instance_;
     }
     ExecContext& context = instance_->open(backend_->exec_context(snapshot));
-    context.correlations.resize(plan_->correlation_count);
-    context.in_turn = plan_->in_turn;
+    context.worker.correlations.resize(plan_->correlation_count);
+    context.statement.in_turn = plan_->in_turn;
     backend_->tables_in_use().add(context, plan_);
     return context;
 }
@@ -211,7 +212,7 @@ void StatementRun::allow_workers() {
     // A routine may write, and no other thread may read the transaction's data while it does.
     if (prepared_->routines.empty() &&
         (backend_->settings().hot().parallel || backend_->storage().cluster()))
-        instance_->context().workers = backend_->parts().workers.get();
+        instance_->context().node.workers = backend_->parts().workers.get();
 }
 
 Status StatementRun::run(PushTarget& target) {
@@ -225,7 +226,7 @@ Result<EventQueue> StatementRun::run_operators(PushTarget& target) {
     const ScopedValue<std::optional<Snapshot>> innermost(backend_->frame().snapshot,
                                                          instance_->context().snapshot);
     TRY(instance_->run(target));
-    return std::move(instance_->context().foreign_key_events);
+    return std::move(instance_->context().statement.events);
 }
 
 }  // namespace aerolith

@@ -67,9 +67,10 @@ class CountedRows final : public RowSource, public PushTarget {
     /// Also reports how many of the rows that were read the statement of `context` has inserted.
     void report_inserts(const ExecContext& context, CommandProgress& progress, bool has_where) {
         before_next_ = [this, &context, &progress, has_where] {
-            progress.set("tuples_processed", context.rows_affected);
+            progress.set("tuples_processed", context.statement.rows_affected);
             if (has_where)
-                progress.set("tuples_excluded", job_.record().done - context.rows_affected);
+                progress.set("tuples_excluded",
+                             job_.record().done - context.statement.rows_affected);
         };
     }
 
@@ -170,12 +171,12 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     CountedRows counted(*reader, job);
     StatementRun run(plan, session);
     ExecContext& context = run.open_at(session.transaction().advance_command());
-    context.copy_source = &counted;
+    context.statement.copy_source = &counted;
     counted.report_inserts(context, client.progress(), statement.where != nullptr);
     reader->set_crew(WorkerGroup::for_maintenance(session.workers(), context));
     CollectTarget none;
     TRY(run.run(none));
-    return fmt::format("COPY {}", context.rows_affected);
+    return fmt::format("COPY {}", context.statement.rows_affected);
 }
 
 Result<BoundStatement> bind_copied_query(const ast::Statement& query, Backend& session) {
@@ -278,8 +279,8 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
     CountedRows counted(writer, job);
     StatementRun run(plan, session);
     ExecContext& context = run.open_at(session.transaction().advance_command());
-    context.variables = session.frame().embedding.values;
-    context.reads_once = !statement.query;
+    context.statement.variables = session.frame().embedding.values;
+    context.statement.reads_once = !statement.query;
     writer.set_crew(WorkerGroup::for_maintenance(session.workers(), context));
     if (statement.query || !TRY(copy_to_in_parallel(*plan->root, session, context, writer, job)))
         TRY(run.run(counted));

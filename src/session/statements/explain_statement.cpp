@@ -110,8 +110,8 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
     if (request.analyze) {
         ExecContext* context = TRY(from.values ? run.open_with_variables(*from.values)
                                                : run.open(std::move(parameters)));
-        context->statistics = &statistics;
-        context->variables = from.values;
+        context->worker.statistics = &statistics;
+        context->statement.variables = from.values;
         // Hide the variables from the functions that the statement calls.
         const ScopedValue names(session.frame().embedding, Embedding{});
         if (!from.values || from.values->empty()) run.allow_workers();

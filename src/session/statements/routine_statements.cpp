@@ -59,8 +59,8 @@ Result<std::string> execute_call(const ast::Statement& syntax, std::string_view,
     Binder::BoundCall call = TRY(binder.bind_call(*statement.call));
     const FunctionDescriptor& procedure = call.routine->descriptor;
     const std::unique_ptr<ExecContext> context = session.make_exec_context();
-    context->variables = from.values;
-    context->parameters.assign(given.begin(), given.end());
+    context->statement.variables = from.values;
+    context->statement.parameters.assign(given.begin(), given.end());
     std::vector<Value> inputs;
     std::vector<std::size_t> outputs;
     for (std::size_t i = 0; i < procedure.parameters.size(); ++i) {

@@ -77,8 +77,8 @@ DocumentSession::DocumentSession(DocumentWorld& world, SessionSlot& slot)
       transaction_(world.transactions.begin(
           slot, {world.random.below(3) ? IsolationLevel::kReadCommitted
                                        : IsolationLevel::kRepeatableRead})),
-      context_{*transaction_, {}, *this, world.row_ids, world.temp} {
-    context_.folder = &world.folder;
+      context_{*transaction_, {}, *this, world.temp, {world.row_ids}} {
+    context_.node.pending_lists = &world.folder;
 }
 
 Status DocumentSession::check_interrupts() {
