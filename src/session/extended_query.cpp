@@ -340,10 +340,11 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
     const std::int64_t begin = system_clock().monotonic_nanos();
     active_statement_ = portal->statement;
     const SessionLog::Request request{.portal = portal.get()};
-    TracedRequest traced(active_statement_->text, backend_);
+    TracedRequest traced(active_statement_->text, backend_.process(), backend_.settings());
     if (active_statement_->raw) {
         backend_.log().begins(request, {&*active_statement_->raw, 1});
-        TracedRequest::describe(*active_statement_->raw, active_statement_->text, backend_);
+        TracedRequest::describe(*active_statement_->raw, active_statement_->text,
+                                backend_.process());
     }
     const bool is_first = executed_in_ != transaction_.count();
     // The statement can be retried only if it is alone in its transaction and no other portal is open.

@@ -7,13 +7,13 @@
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
 #include "ddl/access/authorize.h"
+#include "ddl/catalog/catalog_view.h"
 #include "functions/registry.h"
 #include "functions/text/text_functions.h"
 #include "functions/type_functions.h"
 #include "parser/parser.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
-#include "session/backend/backend.h"
 #include "session/catalog_functions/stored_text.h"
 #include "types/type_info.h"
 
@@ -45,7 +45,7 @@ Result<Oid> find_function(std::string_view text, const std::string& name,
 
 class SessionNames final : public ObjectNames {
   public:
-    explicit SessionNames(Backend& session) : session_(session) {}
+    explicit SessionNames(CatalogView& session) : session_(session) {}
 
     std::string name_of(Oid type, Oid object) override {
         switch (type) {
@@ -227,12 +227,12 @@ class SessionNames final : public ObjectNames {
         return {};
     }
 
-    Backend& session_;
+    CatalogView& session_;
 };
 
 }  // namespace
 
-std::unique_ptr<ObjectNames> make_object_names(Backend& session) {
+std::unique_ptr<ObjectNames> make_object_names(CatalogView& session) {
     return std::make_unique<SessionNames>(session);
 }
 

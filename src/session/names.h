@@ -9,12 +9,12 @@
 
 namespace aerolith {
 
-class Backend;
+class CatalogView;
 struct Signature;
 
 /// Returns the name resolver for regclass, regtype and the other reg* types. It uses the catalog and search path of
 /// `session`, which must outlive it.
-std::unique_ptr<ObjectNames> make_object_names(Backend& session);
+std::unique_ptr<ObjectNames> make_object_names(CatalogView& session);
 
 /// Returns the signature of a built-in function, or nullptr if there is none with this OID.
 const Signature* function_signature_of(Oid oid);

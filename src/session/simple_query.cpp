@@ -14,7 +14,7 @@ Status SessionImpl::simple_query(std::string_view sql, Client& client) {
     if (!transaction_.is_open()) settings_.apply_reloaded_files();
     CancelTimer timer = begin_message("active", sql);
     const std::int64_t begin = system_clock().monotonic_nanos();
-    TracedRequest traced(sql, backend_);
+    TracedRequest traced(sql, backend_.process(), backend_.settings());
     Status ran = run_string(sql, timer, client);
     traced.note_outcome(ran);
     if (!ran.ok()) transaction_.abort_statement();
@@ -39,7 +39,7 @@ Status SessionImpl::run_string(std::string_view sql, CancelTimer& timer, Client&
     const std::span<const RawStatement> statements = cached ? std::span(cached, 1) : parsed;
     backend_.log().begins({sql}, statements);
     if (statements.empty()) return client.empty_query();
-    TracedRequest::describe(statements.front(), parsed_text, backend_);
+    TracedRequest::describe(statements.front(), parsed_text, backend_.process());
     const bool is_idle = transaction_.state() == TransactionState::kIdle;
     const ScopedValue frame(backend_.frame(),
                             StatementFrame{.is_multi_statement = statements.size() > 1,

@@ -126,7 +126,6 @@ class Backend final : public StatementContext {
     SessionEval eval_{*this};
     TempSpace temp_{*process_.node.temp};
     SessionStatistics statistics_{process_, settings_, temp_};
-    SessionLog log_{*this};
     TablesInUse tables_in_use_;
     SystemViewContext view_context_{*this, *this};
     SequenceCache sequence_cache_, system_sequences_;
@@ -134,6 +133,7 @@ class Backend final : public StatementContext {
     SessionTransaction transaction_{*this};
     std::unique_ptr<RoutineCalls> routines_;
     PreparedStatements statements_;
+    SessionLog log_{process_, settings_, statements_};
     QueryCache query_cache_{*this};
     Portals portals_;
     ConstraintQueries constraints_{*this, temp_};

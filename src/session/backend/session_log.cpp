@@ -7,7 +7,9 @@
 #include "parser/ast/copy.h"
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
-#include "session/backend/backend.h"
+#include "session/backend/backend_process.h"
+#include "session/backend/portals.h"
+#include "session/backend/session_settings.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -16,7 +18,7 @@ namespace {
 /// The values of log_statement. Each level includes the previous ones.
 enum class StatementLevel : std::uint8_t { kDdl, kMod, kAll };
 
-StatementLevel level_of(const ast::Statement& statement, Backend& backend) {
+StatementLevel level_of(const ast::Statement& statement, PreparedStatements& prepared) {
     using Kind = ast::StatementKind;
     switch (statement.kind) {
         case Kind::kSelect:
@@ -32,11 +34,11 @@ StatementLevel level_of(const ast::Statement& statement, Backend& backend) {
             return statement.as<ast::CopyStatement>().is_from ? StatementLevel::kMod
                                                               : StatementLevel::kAll;
         case Kind::kPrepare:
-            return level_of(*statement.as<ast::PrepareStatement>().query, backend);
+            return level_of(*statement.as<ast::PrepareStatement>().query, prepared);
         case Kind::kExecute: {
             const Result<PreparedPtr> found =
-                backend.prepared_statements().find(statement.as<ast::ExecuteStatement>().name);
-            return found.ok() && (*found)->is_query ? level_of(*(*found)->raw->statement, backend)
+                prepared.find(statement.as<ast::ExecuteStatement>().name);
+            return found.ok() && (*found)->is_query ? level_of(*(*found)->raw->statement, prepared)
                                                     : StatementLevel::kAll;
         }
         case Kind::kExplain: {
@@ -44,7 +46,7 @@ StatementLevel level_of(const ast::Statement& statement, Backend& backend) {
             const bool runs = std::ranges::any_of(explain.options, [](const ast::Option& option) {
                 return option.name == "analyze" && option_is_on(option);
             });
-            return runs ? level_of(*explain.statement, backend) : StatementLevel::kAll;
+            return runs ? level_of(*explain.statement, prepared) : StatementLevel::kAll;
         }
         case Kind::kAlterSystem:
         case Kind::kCreateDatabase:
@@ -75,23 +77,22 @@ bool SessionLog::passes(Severity severity, std::string_view setting) {
                                             "error",  "log",    "fatal",  "panic"};
     constexpr std::ptrdiff_t kRanks[] = {4, 9, 5, 6, 7, 8, 10, 11};  // by Severity
     return kRanks[static_cast<std::size_t>(severity)] >=
-           std::ranges::find(kLevels, backend_.settings().value(setting)) - std::begin(kLevels);
+           std::ranges::find(kLevels, settings_.value(setting)) - std::begin(kLevels);
 }
 
 void SessionLog::report(const Diagnostic& diagnostic, std::string_view statement) {
     if (!passes(diagnostic.severity, "log_min_messages")) return;
-    const BackendProcess& process = backend_.process();
-    const SessionOptions& options = process.options;
-    const LogOrigin origin{process.id,
+    const SessionOptions& options = process_.options;
+    const LogOrigin origin{process_.id,
                            options.user,
                            options.database,
-                           backend_.settings().value("application_name"),
+                           settings_.value("application_name"),
                            options.client_address,
                            options.client_port,
-                           process.activity->backend_start,
+                           process_.activity->backend_start,
                            ++lines_};
     if (!passes(diagnostic.severity, "log_min_error_statement")) statement = {};
-    process.node.options.log({diagnostic, statement, &origin});
+    process_.node.options.log({diagnostic, statement, &origin});
 }
 
 void SessionLog::note(std::string message, std::string detail) {
@@ -104,28 +105,27 @@ void SessionLog::note(std::string message, std::string detail) {
 
 void SessionLog::connected() {
     is_connected_ = true;
-    if (!backend_.settings().boolean("log_connections")) return;
-    const SessionOptions& options = backend_.process().options;
+    if (!settings_.boolean("log_connections")) return;
+    const SessionOptions& options = process_.options;
     note(fmt::format(
         "connection authorized: user={} database={}{}", options.user, options.database,
         options.application_name.empty() ? "" : " application_name=" + options.application_name));
 }
 
 void SessionLog::disconnected() {
-    if (!is_connected_ || !backend_.settings().boolean("log_disconnections")) return;
-    const BackendProcess& process = backend_.process();
+    if (!is_connected_ || !settings_.boolean("log_disconnections")) return;
     const std::int64_t millis =
-        (system_clock().wall_micros() - process.activity->backend_start) / 1000;
+        (system_clock().wall_micros() - process_.activity->backend_start) / 1000;
     note(fmt::format(
         "disconnection: session time: {}:{:02}:{:02}.{:03} user={} database={} host={}{}",
         millis / 3'600'000, millis / 60'000 % 60, millis / 1000 % 60, millis % 1000,
-        process.options.user, process.options.database, process.options.client_address,
-        process.options.client_port < 0 ? ""
-                                        : fmt::format(" port={}", process.options.client_port)));
+        process_.options.user, process_.options.database, process_.options.client_address,
+        process_.options.client_port < 0 ? ""
+                                         : fmt::format(" port={}", process_.options.client_port)));
 }
 
 std::string SessionLog::parameters_of(const Portal& portal) {
-    const std::int64_t longest = backend_.settings().integer("log_parameter_max_length");
+    const std::int64_t longest = settings_.integer("log_parameter_max_length");
     std::string all;
     for (std::size_t i = 0; i < portal.parameters.size() && longest != 0; ++i) {
         all += fmt::format("{}${} = ", i == 0 ? "parameters: " : ", ", i + 1);
@@ -156,19 +156,19 @@ void SessionLog::note_request(std::string_view before, const Request& request) {
 
 void SessionLog::begins(const Request& request, std::span<const RawStatement> statements) {
     is_request_logged_ = false;
-    if (!backend_.settings().hot().logs_statements) return;
-    const std::string& wanted = backend_.settings().value("log_statement");
+    if (!settings_.hot().logs_statements) return;
+    const std::string& wanted = settings_.value("log_statement");
     const StatementLevel logged = wanted == "ddl"   ? StatementLevel::kDdl
                                   : wanted == "mod" ? StatementLevel::kMod
                                                     : StatementLevel::kAll;
     is_request_logged_ = std::ranges::any_of(statements, [&](const RawStatement& raw) {
-        return level_of(*raw.statement, backend_) <= logged;
+        return level_of(*raw.statement, prepared_) <= logged;
     });
     if (is_request_logged_) note_request({}, request);
 }
 
 void SessionLog::ended(const Request& request, std::int64_t nanos) {
-    const HotSettings& settings = backend_.settings().hot();
+    const HotSettings& settings = settings_.hot();
     const bool is_slow = has_taken(nanos, settings.logged_statement_ms);
     if (is_slow && !is_request_logged_)
         note_request(duration_text(nanos) + "  ", request);

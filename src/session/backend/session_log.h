@@ -8,13 +8,17 @@
 
 namespace aerolith {
 
-class Backend;
+class PreparedStatements;
+class SessionSettings;
+struct BackendProcess;
 
 /// Writes a session's messages to the server log, as its logging settings require (PostgreSQL manual, 20.8). Uses
 /// PostgreSQL's wording, which log analyzers depend on.
 class SessionLog {
   public:
-    explicit SessionLog(Backend& backend) : backend_(backend) {}
+    SessionLog(const BackendProcess& process, const SessionSettings& settings,
+               PreparedStatements& prepared)
+        : process_(process), settings_(settings), prepared_(prepared) {}
 
     /// Logs an error or notice if log_min_messages allows it. Includes `statement` if log_min_error_statement allows
     /// it.
@@ -41,7 +45,9 @@ class SessionLog {
     /// Returns true if `severity` reaches the level in the setting named `setting`.
     bool passes(Severity severity, std::string_view setting);
 
-    Backend& backend_;
+    const BackendProcess& process_;
+    const SessionSettings& settings_;
+    PreparedStatements& prepared_;
     std::uint64_t lines_ = 0;
     bool is_connected_ = false;
     bool is_request_logged_ = false;

@@ -12,7 +12,7 @@ namespace aerolith {
 namespace {
 
 /// ON COMMIT DELETE ROWS. As with TRUNCATE, no rule, trigger, policy or foreign key action applies.
-Status empty_table(const RelationPtr& table, Backend& backend) {
+Status empty_table(const RelationPtr& table, StatementContext& backend) {
     for (const ForeignKeyUse& use : referencing_constraints(*table, backend.catalog()))
         if (use.table->on_commit != 'd')
             return Error(SqlState::kFeatureNotSupported,

@@ -1,8 +1,10 @@
 #pragma once
 
 #include "common/scoped_value.h"
+#include "parser/parser.h"
 #include "runtime/trace.h"
-#include "session/backend/backend.h"
+#include "session/backend/backend_process.h"
+#include "session/backend/session_settings.h"
 
 namespace aerolith {
 
@@ -10,18 +12,19 @@ namespace aerolith {
 /// the request belongs to a trace.
 class TracedRequest {
   public:
-    TracedRequest(std::string_view sql, Backend& session)
-        : span_(spans().is_on() ? parent_of(sql, session) : TraceContext(), "postgresql",
+    TracedRequest(std::string_view sql, BackendProcess& process, const SessionSettings& settings)
+        : span_(spans().is_on() ? parent_of(sql, settings) : TraceContext(), "postgresql",
                 SpanRecord::Kind::kServer),
-          current_(session.process().span, &span_) {}
+          current_(process.span, &span_) {}
 
     void note_outcome(const auto& result) { span_.note_outcome(result); }
     /// Sets the span's name and attributes from the request's first statement. `sql` is the text from which `raw` was
     /// parsed.
-    static void describe(const RawStatement& raw, std::string_view sql, Backend& session);
+    static void describe(const RawStatement& raw, std::string_view sql,
+                         const BackendProcess& process);
 
   private:
-    static TraceContext parent_of(std::string_view sql, Backend& session);
+    static TraceContext parent_of(std::string_view sql, const SessionSettings& settings);
 
     Span span_;
     const ScopedValue<Span*> current_;

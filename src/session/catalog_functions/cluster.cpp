@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-Result<ClusterNode*> cluster_for(Backend& session) {
+Result<ClusterNode*> cluster_for(CatalogView& session) {
     ClusterNode* cluster = session.storage().cluster();
     if (!cluster)
         return error(SqlState::kObjectNotInPrerequisiteState,
@@ -23,7 +23,7 @@ Result<RaftNode> node_number(const Value& argument) {
                  number);
 }
 
-Result<Value> transfer_leadership(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> transfer_leadership(CatalogView& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session));
     const bool of_group = arguments.size() == 2;
     const auto group =
@@ -33,7 +33,7 @@ Result<Value> transfer_leadership(Backend& session, const std::vector<Value>& ar
         TRY(cluster->administration().transfer_leadership(group, node, &session.cancel_token())));
 }
 
-Result<Value> drain_node(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> drain_node(CatalogView& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session));
     const RaftNode node = TRY(node_number(arguments[0]));
     return Value::boolean(TRY(cluster->administration().drain_node(node, &session.cancel_token())));
@@ -42,7 +42,7 @@ Result<Value> drain_node(Backend& session, const std::vector<Value>& arguments) 
 using NodeVerb = Status (ClusterAdministration::*)(RaftNode, CancelToken*);
 
 template <NodeVerb verb>
-Result<Value> change_node(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> change_node(CatalogView& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session));
     const RaftNode node = TRY(node_number(arguments[0]));
     ClusterAdministration administration = cluster->administration();
@@ -50,7 +50,7 @@ Result<Value> change_node(Backend& session, const std::vector<Value>& arguments)
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> label_node(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> label_node(CatalogView& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session));
     const RaftNode node = TRY(node_number(arguments[0]));
     const NodeLabels changes = TRY(parse_labels(arguments[1].as<std::string_view>()));
@@ -58,14 +58,14 @@ Result<Value> label_node(Backend& session, const std::vector<Value>& arguments) 
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> set_replication(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> set_replication(CatalogView& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session));
     TRY(cluster->administration().set_replication(arguments[0].as<std::string_view>(),
                                                   &session.cancel_token()));
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> upgrade(Backend& session, const std::vector<Value>&) {
+Result<Value> upgrade(CatalogView& session, const std::vector<Value>&) {
     ClusterNode* cluster = TRY(cluster_for(session));
     TRY(cluster->administration().upgrade(&session.cancel_token()));
     return Value::of<std::string_view>({type_oid::kVoid}, "");
@@ -92,7 +92,7 @@ Result<Value> receipt(Backend& session, const std::vector<Value>& arguments) {
     return Value::of<std::string_view>({type_oid::kJson}, receipt_to_json(receipt));
 }
 
-Result<Value> read_as(Backend& session, const Value& given, Type type) {
+Result<Value> read_as(CatalogView& session, const Value& given, Type type) {
     if (given.type().oid == type.oid) return given;
     std::string text;
     type_info(given.type().oid).print(given.datum(), session.format(), text);
@@ -106,7 +106,7 @@ Result<Value> read_as(Backend& session, const Value& given, Type type) {
 
 /// Returns the storage key of the row with the primary key `values`. A value of another type is converted to the
 /// column's type through its text form.
-Result<std::string> row_key(Backend& session, const RelationPtr& table,
+Result<std::string> row_key(CatalogView& session, const RelationPtr& table,
                             std::span<const Value> values) {
     const TableFormat format(table);
     if (format.has_hidden_key())

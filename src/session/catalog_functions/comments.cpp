@@ -2,8 +2,8 @@
 
 #include "catalog/plpgsql_oids.h"
 #include "catalog/virtual_table.h"
+#include "ddl/catalog/catalog_view.h"
 #include "ddl/catalog/large_object_store.h"
-#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 
 namespace aerolith {
@@ -71,7 +71,7 @@ namespace {
     return lists[shared];
 }
 
-Value find_comment(Backend& session, const std::vector<Value>& arguments, bool shared,
+Value find_comment(CatalogView& session, const std::vector<Value>& arguments, bool shared,
                    std::int32_t column, std::string_view catalog_name) {
     const VirtualTable* table = VirtualTables::find("pg_catalog", catalog_name);
     const Oid wanted = table ? table->oid : kInvalidOid;
@@ -89,7 +89,7 @@ std::string_view catalog_argument(const std::vector<Value>& arguments) {
     return arguments.size() > 1 ? arguments[1].as<std::string_view>() : std::string_view();
 }
 
-Result<Value> object_description(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> object_description(CatalogView& session, const std::vector<Value>& arguments) {
     if (catalog_argument(arguments) == "pg_largeobject") {
         const auto object = TRY(LargeObjectStore(session).find(
             session.transaction().snapshot(), static_cast<Oid>(arguments[0].as<std::int32_t>())));
@@ -99,11 +99,11 @@ Result<Value> object_description(Backend& session, const std::vector<Value>& arg
     return find_comment(session, arguments, false, 0, catalog_argument(arguments));
 }
 
-Result<Value> shared_description(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> shared_description(CatalogView& session, const std::vector<Value>& arguments) {
     return find_comment(session, arguments, true, 0, catalog_argument(arguments));
 }
 
-Result<Value> column_description(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> column_description(CatalogView& session, const std::vector<Value>& arguments) {
     return find_comment(session, arguments, false, arguments[1].as<std::int32_t>(), "pg_class");
 }
 

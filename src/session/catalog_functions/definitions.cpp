@@ -4,12 +4,12 @@
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/partitions.h"
 #include "catalog/tree_owners.h"
+#include "ddl/catalog/catalog_view.h"
 #include "ddl/objects/objects.h"
 #include "executor/triggers/row_triggers.h"
 #include "planner/bind/settings_update.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/deparse/catalog_names.h"
-#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/event_triggers/addresses.h"
@@ -18,11 +18,11 @@
 namespace aerolith {
 namespace {
 
-std::string quoted(Backend& session, std::string_view name) {
+std::string quoted(CatalogView& session, std::string_view name) {
     return quoted_name(name, session.format().quotes_all_names);
 }
 
-std::string column_list(Backend& session, const RelationDescriptor& table,
+std::string column_list(CatalogView& session, const RelationDescriptor& table,
                         const std::vector<std::int16_t>& numbers) {
     std::string text;
     for (std::int16_t number : numbers)
@@ -30,7 +30,7 @@ std::string column_list(Backend& session, const RelationDescriptor& table,
     return text;
 }
 
-Result<std::string> index_column_text(Backend& session, const RelationDescriptor& table,
+Result<std::string> index_column_text(CatalogView& session, const RelationDescriptor& table,
                                       const IndexColumn& column, bool pretty) {
     if (column.number != 0) return quoted(session, table.column(column.number).name);
     std::string text = TRY(shown_expression(session, column.expression, &table, pretty));
@@ -39,7 +39,7 @@ Result<std::string> index_column_text(Backend& session, const RelationDescriptor
     return call ? text : "(" + text + ")";
 }
 
-std::string operator_class_text(Backend& session, const IndexColumn& column) {
+std::string operator_class_text(CatalogView& session, const IndexColumn& column) {
     const Catalog& catalog = session.catalog();
     const ExtensionDescriptor* extension =
         extension_of_class(column, *catalog.databases().at(session.database()));
@@ -49,7 +49,7 @@ std::string operator_class_text(Backend& session, const IndexColumn& column) {
     return quoted(session, schema->name) + "." + column.operator_class;
 }
 
-std::string index_column_options(Backend& session, const IndexColumn& column) {
+std::string index_column_options(CatalogView& session, const IndexColumn& column) {
     std::string text =
         column.collation.empty() ? "" : " COLLATE " + quoted(session, column.collation);
     if (!column.operator_class.empty()) text += " " + operator_class_text(session, column);
@@ -57,7 +57,7 @@ std::string index_column_options(Backend& session, const IndexColumn& column) {
     return text + (column.nulls_first ? " NULLS FIRST" : "");
 }
 
-Result<Value> get_index_definition(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_index_definition(CatalogView& session, const std::vector<Value>& arguments) {
     Catalog::IndexLocation place = session.catalog().listed_index(oid_at(arguments, 0));
     if (!place.index) return no_text();
     std::int32_t number = arguments.size() > 1 ? arguments[1].as<std::int32_t>() : 0;
@@ -73,7 +73,7 @@ Result<Value> get_index_definition(Backend& session, const std::vector<Value>& a
         TRY(index_column_text(session, *place.table, place.index->columns[at], pretty)));
 }
 
-Result<Value> get_constraint_definition(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_constraint_definition(CatalogView& session, const std::vector<Value>& arguments) {
     bool pretty = arguments.size() > 1 && arguments[1].as<bool>();
     for (const auto& [oid, relation] : session.catalog().relations()) {
         for (const ConstraintDescriptor& constraint : relation->constraints) {
@@ -98,7 +98,7 @@ Result<Value> get_constraint_definition(Backend& session, const std::vector<Valu
     return no_text();
 }
 
-Result<std::vector<std::string>> shown_trees(Backend& session, const TreeAddress& address,
+Result<std::vector<std::string>> shown_trees(CatalogView& session, const TreeAddress& address,
                                              bool pretty) {
     const Catalog& catalog = session.catalog();
     std::vector<std::string> texts;
@@ -122,7 +122,7 @@ Result<std::vector<std::string>> shown_trees(Backend& session, const TreeAddress
     return texts;
 }
 
-Result<Value> get_expression(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_expression(CatalogView& session, const std::vector<Value>& arguments) {
     const std::string_view text = arguments[0].as<std::string_view>();
     const std::optional<TreeAddress> address = TreeAddress::parse(text);
     // Partition bounds and the defaults of built-in functions are shown as SQL already.
@@ -132,7 +132,7 @@ Result<Value> get_expression(Backend& session, const std::vector<Value>& argumen
     return texts.empty() ? no_text() : Value::text(fmt::to_string(fmt::join(texts, ", ")));
 }
 
-Result<Value> get_view_definition(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_view_definition(CatalogView& session, const std::vector<Value>& arguments) {
     Oid oid = arguments[0].type().oid == type_oid::kText
                   ? TRY(session.eval().relation_oid(arguments[0].as<std::string_view>()))
                   : oid_at(arguments, 0);
@@ -148,7 +148,7 @@ Result<Value> get_view_definition(Backend& session, const std::vector<Value>& ar
         TRY(print_system_view(*table, {shown_names(session), session.eval(), pretty})) + ";");
 }
 
-Result<Value> get_serial_sequence(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_serial_sequence(CatalogView& session, const std::vector<Value>& arguments) {
     Oid table_oid = TRY(session.eval().relation_oid(arguments[0].as<std::string_view>()));
     RelationPtr table = session.catalog().relation(table_oid);
     if (!table) return no_text();
@@ -168,7 +168,7 @@ Result<Value> get_serial_sequence(Backend& session, const std::vector<Value>& ar
     return no_text();
 }
 
-Result<Value> get_rule_definition(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_rule_definition(CatalogView& session, const std::vector<Value>& arguments) {
     for (const auto& [oid, table] : session.catalog().relations())
         for (const RuleDescriptor& rule : table->rules)
             if (rule.oid == oid_at(arguments, 0))
@@ -180,13 +180,13 @@ Result<Value> get_rule_definition(Backend& session, const std::vector<Value>& ar
                                    rule->name, rule->action));
 }
 
-Result<Value> get_partition_key(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_partition_key(CatalogView& session, const std::vector<Value>& arguments) {
     const RelationPtr table = session.catalog().relation(oid_at(arguments, 0));
     if (!table || !table->partition_key) return no_text();
     return Value::text(TRY(partition_key_definition(session, *table)));
 }
 
-Result<Value> get_partition_condition(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_partition_condition(CatalogView& session, const std::vector<Value>& arguments) {
     const RelationPtr table = session.catalog().relation(oid_at(arguments, 0));
     if (!table) return no_text();
     const std::string sql =
@@ -194,12 +194,12 @@ Result<Value> get_partition_condition(Backend& session, const std::vector<Value>
     return sql.empty() ? no_text() : Value::text(sql);
 }
 
-Result<Value> get_nothing(Backend&, const std::vector<Value>&) {
+Result<Value> get_nothing(CatalogView&, const std::vector<Value>&) {
     return no_text();
 }
 
 /// Supports only the object kinds in catalog/object_kinds.h, and returns NULL for others.
-Result<Value> describe_object(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> describe_object(StatementContext& session, const std::vector<Value>& arguments) {
     const auto catalog = static_cast<Oid>(arguments[0].as<std::int32_t>()),
                object = static_cast<Oid>(arguments[1].as<std::int32_t>());
     if (catalog == kInvalidOid || session.catalog().catalog_of(object) != catalog)
@@ -219,7 +219,7 @@ ObjectAddress find_address(const ObjectAddress& wanted, const Catalog& catalog) 
 }
 
 /// Produces one row. See SessionRows for the calling convention.
-Result<Value> identify_object(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> identify_object(CatalogView& session, const std::vector<Value>& arguments) {
     if (arguments.size() == 3) return Value::int8(1);
     const ObjectAddress address =
         find_address({oid_at(arguments, 0), oid_at(arguments, 1), arguments[2].as<std::int32_t>()},
@@ -263,7 +263,7 @@ std::string option_list(const std::vector<std::string>& options) {
     return text;
 }
 
-Result<std::string> rule_definition(Backend& session, const RelationDescriptor& table,
+Result<std::string> rule_definition(CatalogView& session, const RelationDescriptor& table,
                                     const RuleDescriptor& rule, bool pretty) {
     const CatalogNames names{session.catalog(), pretty ? session.search_path() : std::vector<Oid>{},
                              session.format().quotes_all_names};
@@ -281,7 +281,8 @@ Result<std::string> rule_definition(Backend& session, const RelationDescriptor& 
     return text + ");";
 }
 
-Result<std::string> partition_key_definition(Backend& session, const RelationDescriptor& table) {
+Result<std::string> partition_key_definition(CatalogView& session,
+                                             const RelationDescriptor& table) {
     std::string columns;
     for (const IndexColumn& column : table.partition_key->columns)
         columns +=
@@ -294,7 +295,7 @@ Result<std::string> partition_key_definition(Backend& session, const RelationDes
                        columns);
 }
 
-Result<std::string> index_definition(Backend& session, const RelationDescriptor& table,
+Result<std::string> index_definition(CatalogView& session, const RelationDescriptor& table,
                                      const IndexDescriptor& index, bool pretty) {
     CatalogNames names{session.catalog(), pretty ? session.search_path() : std::vector<Oid>{},
                        session.format().quotes_all_names};
@@ -334,7 +335,7 @@ std::string_view action_name(char action) {
     }
 }
 
-std::string foreign_key_definition(Backend& session, const RelationDescriptor& table,
+std::string foreign_key_definition(CatalogView& session, const RelationDescriptor& table,
                                    const ConstraintDescriptor& constraint) {
     RelationPtr referenced = session.catalog().relation(constraint.referenced_table);
     if (!referenced) return {};
@@ -354,7 +355,7 @@ std::string foreign_key_definition(Backend& session, const RelationDescriptor& t
     return text;
 }
 
-Result<std::string> exclusion_definition(Backend& session, const RelationDescriptor& table,
+Result<std::string> exclusion_definition(CatalogView& session, const RelationDescriptor& table,
                                          const IndexDescriptor& index, bool pretty) {
     const std::vector<std::string>& operators = table.constraint_of(index)->operators;
     std::string text = "EXCLUDE USING " + index.method + " (";
@@ -371,7 +372,7 @@ Result<std::string> exclusion_definition(Backend& session, const RelationDescrip
 
 }  // namespace
 
-Result<std::string> constraint_definition(Backend& session, const RelationDescriptor& table,
+Result<std::string> constraint_definition(CatalogView& session, const RelationDescriptor& table,
                                           const ConstraintDescriptor& constraint, bool pretty) {
     std::string text;
     if (constraint.kind == 'f') {

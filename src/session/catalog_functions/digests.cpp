@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-Result<Value> take_digests(Backend& session, const std::vector<Value>&) {
+Result<Value> take_digests(CatalogView& session, const std::vector<Value>&) {
     const std::uint64_t index = TRY(session.storage().take_digests(session.cancel_token()));
     return Value::int8(static_cast<std::int64_t>(index));
 }
@@ -17,7 +17,7 @@ Result<Value> scrub(Backend& session, const std::vector<Value>&) {
     return Value::int8(static_cast<std::int64_t>(rows));
 }
 
-Result<Value> cancel_scrub(Backend& session, const std::vector<Value>&) {
+Result<Value> cancel_scrub(CatalogView& session, const std::vector<Value>&) {
     return Value::boolean(session.storage().cancel_scrub());
 }
 

@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "catalog/index_methods.h"
-#include "session/backend/backend.h"
+#include "ddl/catalog/catalog_view.h"
 #include "session/catalog_functions/list.h"
 
 namespace aerolith {
@@ -15,7 +15,7 @@ Value no_answer() {
     return Value::null({type_oid::kBool});
 }
 
-const IndexDescriptor* find_index(Backend& session, const Value& oid) {
+const IndexDescriptor* find_index(CatalogView& session, const Value& oid) {
     return session.catalog().listed_index(static_cast<Oid>(oid.as<std::int32_t>())).index;
 }
 
@@ -48,7 +48,7 @@ Value property_of_key(const IndexColumn& column, std::string_view property) {
                : no_answer();
 }
 
-Result<Value> column_property(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> column_property(CatalogView& session, const std::vector<Value>& arguments) {
     const IndexDescriptor* index = find_index(session, arguments[0]);
     const std::int32_t number = arguments[1].as<std::int32_t>();
     const auto property = arguments[2].as<std::string_view>();
@@ -62,7 +62,7 @@ Result<Value> column_property(Backend& session, const std::vector<Value>& argume
                                                                : no_answer();
 }
 
-Result<Value> index_property(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> index_property(CatalogView& session, const std::vector<Value>& arguments) {
     const IndexDescriptor* index = find_index(session, arguments[0]);
     const auto property = arguments[1].as<std::string_view>();
     const bool is_known =
@@ -70,7 +70,7 @@ Result<Value> index_property(Backend& session, const std::vector<Value>& argumen
     return is_known ? Value::boolean(!lacks(*index, property)) : no_answer();
 }
 
-Result<Value> method_property(Backend&, const std::vector<Value>& arguments) {
+Result<Value> method_property(CatalogView&, const std::vector<Value>& arguments) {
     const bool is_known =
         is_among(arguments[1].as<std::string_view>(),
                  {"can_order", "can_unique", "can_multi_col", "can_exclude", "can_include"});

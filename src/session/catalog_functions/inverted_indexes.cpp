@@ -12,7 +12,7 @@ namespace aerolith {
 namespace {
 
 Result<std::size_t> posting_bytes(const IndexDescriptor& index, PostingKind kind,
-                                  Backend& session) {
+                                  StatementContext& session) {
     Transaction& transaction = session.transaction();
     const auto tail = TRY(transaction.scan(
         transaction.advance_command(), KeySpan::of_prefix(posting_prefix(index.storage, kind))));
@@ -28,7 +28,7 @@ Result<std::size_t> posting_bytes(const IndexDescriptor& index, PostingKind kind
 }
 
 /// Compacts the index as VACUUM does if it has a tail or a pending list. Returns their size in 8 kB pages.
-Result<Value> clean_pending_list(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> clean_pending_list(StatementContext& session, const std::vector<Value>& arguments) {
     constexpr std::size_t kPageBytes = 8192;
     const Oid oid = oid_at(arguments, 0);
     const Catalog::IndexLocation place = session.catalog().index(oid);

@@ -26,13 +26,13 @@ Value bytes_value(std::string_view bytes) {
     return Value::of<std::string_view>({type_oid::kBytea}, bytes);
 }
 
-bool asks_no_privileges(Backend& session) {
-    return session.settings().value("lo_compat_privileges") == "on";
+bool asks_no_privileges(SessionSettings& settings) {
+    return settings.value("lo_compat_privileges") == "on";
 }
 
 Status require(const LargeObjectDescriptor& object, Privileges needed, Backend& session) {
     TRY(session.transaction_state().check_not_in_past("use a large object"));
-    if (asks_no_privileges(session)) return {};
+    if (asks_no_privileges(session.settings())) return {};
     constexpr AclKind kKind = AclKind::kLargeObject;
     const Acl acl = effective_acl(object.acl, kKind, object.owner);
     if (authority_of(session).granted(session.current_role(), acl, kKind) & needed) return {};
@@ -40,7 +40,7 @@ Status require(const LargeObjectDescriptor& object, Privileges needed, Backend& 
                  object.oid);
 }
 
-Status require_writable(std::string_view function, Backend& session) {
+Status require_writable(std::string_view function, CatalogView& session) {
     if (!session.transaction().read_only()) return {};
     return error(SqlState::kReadOnlySqlTransaction,
                  "cannot execute {}() in a read-only transaction", function);
@@ -97,7 +97,7 @@ Result<Value> lo_unlink(Backend& session, const ObjectArguments& arguments) {
     LargeObjectStore objects(session);
     const Oid oid = object_oid(arguments[0]);
     const LargeObjectDescriptor object = TRY(objects.get(objects.now(), oid));
-    if (!asks_no_privileges(session)) TRY(require_owner(object, session));
+    if (!asks_no_privileges(session.settings())) TRY(require_owner(object, session));
     TRY(objects.erase(oid));
     session.transaction_state().large_objects().close_object(oid, session.transaction());
     return Value::int4(1);

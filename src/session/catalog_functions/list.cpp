@@ -7,8 +7,7 @@
 namespace aerolith {
 namespace {
 
-using CallByName =
-    std::map<std::string_view, Result<Value> (*)(Backend&, const std::vector<Value>&)>;
+using CallByName = std::map<std::string_view, decltype(CatalogFunction::call)>;
 
 const CallByName& calls() {
     static const CallByName instance = [] {
@@ -48,7 +47,7 @@ Result<Value> call_catalog_function(Backend& session, std::string_view name,
                                     const std::vector<Value>& arguments) {
     auto found = calls().find(name);
     if (found == calls().end()) return not_supported(fmt::format("the function {}", name));
-    return found->second(session, arguments);
+    return std::visit([&](auto call) { return call(session, arguments); }, found->second);
 }
 
 }  // namespace aerolith

@@ -2,6 +2,7 @@
 
 #include <span>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "common/result.h"
@@ -10,12 +11,24 @@
 namespace aerolith {
 
 class Backend;
+class CatalogView;
+class StatementContext;
 
 /// A built-in SQL function that needs the session, the catalog or the node. A strict function is never called with NULL
-/// arguments.
+/// arguments. Its first parameter is the narrowest view of the session that it needs.
 struct CatalogFunction {
+    template <class Context>
+    using Call = Result<Value> (*)(Context& session, const std::vector<Value>& arguments);
+
+    constexpr CatalogFunction(std::string_view sql_name, Call<CatalogView> function)
+        : name(sql_name), call(function) {}
+    constexpr CatalogFunction(std::string_view sql_name, Call<StatementContext> function)
+        : name(sql_name), call(function) {}
+    constexpr CatalogFunction(std::string_view sql_name, Call<Backend> function)
+        : name(sql_name), call(function) {}
+
     std::string_view name;
-    Result<Value> (*call)(Backend& session, const std::vector<Value>& arguments);
+    std::variant<Call<CatalogView>, Call<StatementContext>, Call<Backend>> call;
 };
 
 /// Returns argument number `at` as an OID.

@@ -1,5 +1,5 @@
+#include "ddl/catalog/catalog_view.h"
 #include "planner/bind/views/simple_view.h"
-#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "types/oid/object_names.h"
 
@@ -8,7 +8,7 @@ namespace {
 
 /// Implements to_regclass() and the other to_reg*() functions: returns NULL if the object does not exist.
 template <Oid type>
-Result<Value> look_up(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> look_up(CatalogView& session, const std::vector<Value>& arguments) {
     Result<Oid> found =
         ObjectNames::of(session.format())->find(type, arguments[0].as<std::string_view>());
     if (found.ok()) return Value::of<std::int32_t>({type}, static_cast<std::int32_t>(*found));
@@ -19,32 +19,32 @@ Result<Value> look_up(Backend& session, const std::vector<Value>& arguments) {
     return Value::null({type});
 }
 
-Result<Value> encoding_name(Backend&, const std::vector<Value>& arguments) {
+Result<Value> encoding_name(CatalogView&, const std::vector<Value>& arguments) {
     const Encoding* encoding = find_encoding(arguments[0].as<std::int32_t>());
     return Value::of<std::string_view>({type_oid::kName}, encoding ? encoding->name : "");
 }
 
-Result<Value> encoding_number(Backend&, const std::vector<Value>& arguments) {
+Result<Value> encoding_number(CatalogView&, const std::vector<Value>& arguments) {
     const Encoding* encoding = find_encoding(arguments[0].as<std::string_view>());
     return Value::int4(encoding ? encoding->number : -1);
 }
 
-Result<Value> database_encoding(Backend&, const std::vector<Value>&) {
+Result<Value> database_encoding(CatalogView&, const std::vector<Value>&) {
     return Value::of<std::string_view>({type_oid::kName}, "UTF8");
 }
 
-Result<Value> schema_name(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> schema_name(CatalogView& session, const std::vector<Value>& arguments) {
     const SchemaDescriptor* schema =
         session.catalog().schema(static_cast<Oid>(arguments[0].as<std::int32_t>()));
     return schema ? Value::text(schema->name) : Value::null({type_oid::kText});
 }
 
-Result<Value> always_true(Backend&, const std::vector<Value>&) {
+Result<Value> always_true(CatalogView&, const std::vector<Value>&) {
     return Value::boolean(true);
 }
 
 /// Returns PostgreSQL's bit mask: 4 for UPDATE, 8 for INSERT, 16 for DELETE.
-Result<std::int32_t> change_bits(Backend& session, const std::vector<Value>& arguments,
+Result<std::int32_t> change_bits(CatalogView& session, const std::vector<Value>& arguments,
                                  std::int16_t column) {
     const RelationPtr relation =
         session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
@@ -56,18 +56,18 @@ Result<std::int32_t> change_bits(Backend& session, const std::vector<Value>& arg
            (events & TriggerDescriptor::kDelete ? 16 : 0);
 }
 
-Result<Value> relation_is_updatable(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> relation_is_updatable(CatalogView& session, const std::vector<Value>& arguments) {
     return Value::int4(TRY(change_bits(session, arguments, 0)));
 }
 
-Result<Value> column_is_updatable(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> column_is_updatable(CatalogView& session, const std::vector<Value>& arguments) {
     constexpr std::int32_t kUpdateAndDelete = 20;
     const auto column = arguments[1].as<std::int16_t>();
     return Value::boolean(column > 0 && (TRY(change_bits(session, arguments, column)) &
                                          kUpdateAndDelete) == kUpdateAndDelete);
 }
 
-Result<Value> replica_identity_index(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> replica_identity_index(CatalogView& session, const std::vector<Value>& arguments) {
     RelationPtr relation =
         session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
     const IndexDescriptor* primary = relation ? relation->primary_key() : nullptr;
@@ -76,13 +76,13 @@ Result<Value> replica_identity_index(Backend& session, const std::vector<Value>&
 }
 
 /// Finds a role by its exact name, without the identifier parsing of to_regrole().
-Result<Value> role_by_exact_name(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> role_by_exact_name(CatalogView& session, const std::vector<Value>& arguments) {
     const RoleDescriptor* role = session.catalog().find_role(arguments[0].as<std::string_view>());
     return role ? Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(role->oid))
                 : Value::null({type_oid::kOid});
 }
 
-Result<Value> is_other_temp_schema(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> is_other_temp_schema(CatalogView& session, const std::vector<Value>& arguments) {
     const SchemaDescriptor* schema = session.catalog().schema(oid_at(arguments, 0));
     return Value::boolean(schema && schema->name.starts_with(kTemporarySchema) &&
                           schema->name != session.temporary_schema_name());

@@ -19,20 +19,20 @@ constexpr std::int64_t kBlockBytes = 8192;
 constexpr Oid kPgLsn = 3220;
 
 /// Rounds up to whole blocks, like the size of a PostgreSQL file.
-std::int64_t stored_bytes(Backend& session, IndexId index) {
+std::int64_t stored_bytes(CatalogView& session, IndexId index) {
     std::uint64_t bytes =
         session.storage().approximate_bytes(KeySpan::of_prefix(index_prefix(index)));
     return (static_cast<std::int64_t>(bytes) + kBlockBytes - 1) / kBlockBytes * kBlockBytes;
 }
 
-std::int64_t table_bytes(Backend& session, const RelationDescriptor& table) {
+std::int64_t table_bytes(CatalogView& session, const RelationDescriptor& table) {
     if (table.sequence) return kBlockBytes;
     return stored_bytes(session, table.storage) +
            (table.overflow != 0 ? stored_bytes(session, table.overflow) : 0);
 }
 
 /// Counts only indexes with their own storage. The primary key index is the table itself.
-std::int64_t index_bytes(Backend& session, const RelationDescriptor& table) {
+std::int64_t index_bytes(CatalogView& session, const RelationDescriptor& table) {
     std::int64_t bytes = 0;
     for (const IndexDescriptor& index : table.indexes) {
         if (index.storage != table.storage) bytes += stored_bytes(session, index.storage);
@@ -42,7 +42,7 @@ std::int64_t index_bytes(Backend& session, const RelationDescriptor& table) {
 
 /// Returns NULL if the OID is not a relation, and 0 for system tables, which are computed when read.
 template <bool with_rows, bool with_indexes>
-Result<Value> relation_size(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> relation_size(CatalogView& session, const std::vector<Value>& arguments) {
     Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     if (RelationPtr table = session.catalog().relation(oid)) {
         return Value::int8((with_rows ? table_bytes(session, *table) : 0) +
@@ -107,7 +107,7 @@ Result<Value> tablespace_size(Backend& session, const std::vector<Value>& argume
     return Value::int8(bytes);
 }
 
-Result<Value> relation_filenode(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> relation_filenode(CatalogView& session, const std::vector<Value>& arguments) {
     Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     Oid node = kInvalidOid;
     if (const RelationPtr relation = session.catalog().relation(oid))
@@ -119,7 +119,7 @@ Result<Value> relation_filenode(Backend& session, const std::vector<Value>& argu
 }
 
 /// Returns the sessions that block this one by holding a lock or by being ahead in its wait queue.
-Result<Value> blocking_sessions(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> blocking_sessions(CatalogView& session, const std::vector<Value>& arguments) {
     ArrayBuilder array(type_oid::kInt4);
     for (std::int32_t blocker : session.storage().transactions().lock_manager().blockers(
              arguments[0].as<std::int32_t>())) {
@@ -131,7 +131,7 @@ Result<Value> blocking_sessions(Backend& session, const std::vector<Value>& argu
 }
 
 /// For PostgreSQL's isolation tester: returns whether one of the listed sessions blocks this one.
-Result<Value> is_blocked_by(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> is_blocked_by(CatalogView& session, const std::vector<Value>& arguments) {
     std::vector<std::int32_t> blockers =
         session.storage().transactions().lock_manager().blockers(arguments[0].as<std::int32_t>());
     ArrayView named(arguments[1].as<std::string_view>());
@@ -155,11 +155,11 @@ Result<Value> load_time(Backend& session, const std::vector<Value>&) {
                                    session.parts().setting_files->loaded_at() - kUnixMicrosAt2000);
 }
 
-Result<Value> transaction_number(Backend& session, const std::vector<Value>&) {
+Result<Value> transaction_number(CatalogView& session, const std::vector<Value>&) {
     return Value::int8(static_cast<std::int64_t>(session.transaction().transaction_id()));
 }
 
-Result<Value> assigned_transaction_number(Backend& session, const std::vector<Value>&) {
+Result<Value> assigned_transaction_number(CatalogView& session, const std::vector<Value>&) {
     auto assigned = session.transaction().transaction_id_if_assigned();
     return assigned ? Value::int8(static_cast<std::int64_t>(*assigned))
                     : Value::null({type_oid::kInt8});
@@ -170,7 +170,7 @@ Result<Value> running_query(Backend& session, const std::vector<Value>&) {
     return Value::text(session.process().activity->query);
 }
 
-Result<Value> notification_usage(Backend&, const std::vector<Value>&) {
+Result<Value> notification_usage(CatalogView&, const std::vector<Value>&) {
     return Value::of<double>({type_oid::kFloat8}, Mailbox::usage());
 }
 
@@ -183,7 +183,7 @@ Result<Value> notify(Backend& session, const std::vector<Value>& arguments) {
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> null_text(Backend&, const std::vector<Value>&) {
+Result<Value> null_text(CatalogView&, const std::vector<Value>&) {
     return Value::null({type_oid::kText});
 }
 template <int SessionOptions::*port>
@@ -218,12 +218,12 @@ Result<Value> temporary_files(Backend& session, const std::vector<Value>& argume
     return Value::text(lines);
 }
 /// Returns 0 if the session has no temporary schema yet.
-Result<Value> my_temp_schema(Backend& session, const std::vector<Value>&) {
+Result<Value> my_temp_schema(CatalogView& session, const std::vector<Value>&) {
     const SchemaDescriptor* schema = session.catalog().find_schema(session.temporary_schema_name());
     return Value::of<std::int32_t>({type_oid::kOid},
                                    schema ? static_cast<std::int32_t>(schema->oid) : 0);
 }
-Result<Value> is_false(Backend&, const std::vector<Value>&) {
+Result<Value> is_false(CatalogView&, const std::vector<Value>&) {
     return Value::boolean(false);
 }
 Result<Value> reload_configuration(Backend& session, const std::vector<Value>&) {
@@ -237,10 +237,10 @@ Result<Value> reload_configuration(Backend& session, const std::vector<Value>&) 
     return Value::boolean(reload != nullptr);
 }
 /// Does nothing: log files are rotated only by size.
-Result<Value> rotate_log(Backend&, const std::vector<Value>&) {
+Result<Value> rotate_log(CatalogView&, const std::vector<Value>&) {
     return Value::boolean(false);
 }
-Result<Value> empty_text(Backend&, const std::vector<Value>&) {
+Result<Value> empty_text(CatalogView&, const std::vector<Value>&) {
     return Value::text("");
 }
 
@@ -249,13 +249,13 @@ Result<Value> export_snapshot(Backend& session, const std::vector<Value>&) {
 }
 
 /// Returns the newest visible commit timestamp as an LSN, so that it advances with every commit.
-Result<Value> log_position(Backend& session, const std::vector<Value>&) {
+Result<Value> log_position(CatalogView& session, const std::vector<Value>&) {
     return Value::of<std::int64_t>(
         {kPgLsn}, static_cast<std::int64_t>(session.storage().transactions().visible().value));
 }
 
 /// See SessionRows for the calling convention.
-Result<Value> extension_rows(Backend&, const std::vector<Value>& arguments) {
+Result<Value> extension_rows(CatalogView&, const std::vector<Value>& arguments) {
     const std::vector<AvailableExtension> all = available_extensions();
     if (arguments.empty()) return Value::int8(std::ssize(all) + 1);
     const auto row = static_cast<std::size_t>(arguments[0].as<std::int64_t>());

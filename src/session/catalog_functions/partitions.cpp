@@ -1,7 +1,7 @@
 // Functions on the partition trees of tables and indexes.
 #include "catalog/partitions.h"
 
-#include "session/backend/backend.h"
+#include "ddl/catalog/catalog_view.h"
 #include "session/catalog_functions/list.h"
 
 namespace aerolith {
@@ -55,7 +55,7 @@ Value regclass(Oid oid) {
 
 /// See SessionRows for the calling convention.
 template <auto nodes_of>
-Result<Value> rows(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> rows(CatalogView& session, const std::vector<Value>& arguments) {
     const std::vector<TreeNode> nodes =
         nodes_of(static_cast<Oid>(arguments[0].as<std::int32_t>()), session.catalog());
     if (arguments.size() == 1) return Value::int8(std::ssize(nodes));
@@ -65,7 +65,7 @@ Result<Value> rows(Backend& session, const std::vector<Value>& arguments) {
     return row[arguments[2].as<std::int64_t>()];
 }
 
-Result<Value> root(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> root(CatalogView& session, const std::vector<Value>& arguments) {
     const std::vector<TreeNode> nodes =
         ancestors_of(static_cast<Oid>(arguments[0].as<std::int32_t>()), session.catalog());
     return regclass(nodes.empty() ? kInvalidOid : nodes.back().oid);

@@ -1,8 +1,8 @@
 #include "catalog/built_in_access.h"
 #include "catalog/row_security.h"
 #include "common/name_list.h"
+#include "ddl/catalog/catalog_view.h"
 #include "functions/registry.h"
-#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "types/array/array.h"
 #include "types/oid/object_names.h"
@@ -60,7 +60,7 @@ struct Arguments {
     std::vector<Value> rest;
 };
 
-Result<Oid> role_named(Backend& session, const Value& value) {
+Result<Oid> role_named(CatalogView& session, const Value& value) {
     if (is_oid(value)) return oid_of(value);
     std::string_view name = value.as<std::string_view>();
     if (name == "public") return kInvalidOid;
@@ -68,7 +68,7 @@ Result<Oid> role_named(Backend& session, const Value& value) {
     return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", name);
 }
 
-Result<Arguments> split_arguments(Backend& session, const std::vector<Value>& arguments,
+Result<Arguments> split_arguments(CatalogView& session, const std::vector<Value>& arguments,
                                   std::size_t without_role) {
     Arguments split;
     bool given = arguments.size() > without_role;
@@ -77,30 +77,30 @@ Result<Arguments> split_arguments(Backend& session, const std::vector<Value>& ar
     return split;
 }
 
-Result<Oid> relation_of(Backend& session, const Value& value) {
+Result<Oid> relation_of(CatalogView& session, const Value& value) {
     return is_oid(value) ? Result<Oid>(oid_of(value))
                          : session.eval().relation_oid(value.as<std::string_view>());
 }
 
-AccessChecker authority(Backend& session) {
+AccessChecker authority(CatalogView& session) {
     return {session.catalog(), session.database()};
 }
 
-bool answer_for(Backend& session, const std::vector<Question>& questions, Oid role, const Acl& acl,
-                Oid owner, AclKind kind) {
+bool answer_for(CatalogView& session, const std::vector<Question>& questions, Oid role,
+                const Acl& acl, Oid owner, AclKind kind) {
     return answer(questions, authority(session).granted(role, acl, kind),
                   authority(session).grantable(role, acl, owner, kind));
 }
 
 /// Returns a relation of any kind, system tables included; null if there is none.
-RelationPtr relation_with_acl(Backend& session, Oid oid) {
+RelationPtr relation_with_acl(CatalogView& session, Oid oid) {
     if (RelationPtr relation = session.catalog().relation(oid)) return relation;
     const VirtualTable* table = VirtualTables::find(oid);
     if (!table) return nullptr;
     return std::make_shared<const RelationDescriptor>(system_relation(*table, session.catalog()));
 }
 
-Result<Value> has_relation_privilege(Backend& session, const std::vector<Value>& arguments,
+Result<Value> has_relation_privilege(CatalogView& session, const std::vector<Value>& arguments,
                                      Privileges allowed) {
     Arguments split = TRY(split_arguments(session, arguments, 2));
     Oid oid = TRY(relation_of(session, split.rest[0]));
@@ -114,12 +114,12 @@ Result<Value> has_relation_privilege(Backend& session, const std::vector<Value>&
                                      relation->owner, kind));
 }
 
-Result<Value> has_table_privilege(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> has_table_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     return has_relation_privilege(
         session, arguments, all_privileges(AclKind::kTable) | all_privileges(AclKind::kSequence));
 }
 
-Result<Value> has_sequence_privilege(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> has_sequence_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     Oid oid = TRY(relation_of(session, arguments[arguments.size() - 2]));
     RelationPtr relation = session.catalog().relation(oid);
     if (relation && !relation->sequence)
@@ -127,7 +127,7 @@ Result<Value> has_sequence_privilege(Backend& session, const std::vector<Value>&
     return has_relation_privilege(session, arguments, all_privileges(AclKind::kSequence));
 }
 
-Result<Value> has_column_privilege(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> has_column_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 3));
     Oid oid = TRY(relation_of(session, split.rest[0]));
     std::vector<Question> questions = TRY(
@@ -155,7 +155,7 @@ Result<Value> has_column_privilege(Backend& session, const std::vector<Value>& a
         answer_for(session, questions, split.role, acl, relation->owner, AclKind::kTable));
 }
 
-Result<Value> has_any_column_privilege(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> has_any_column_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 2));
     Oid oid = TRY(relation_of(session, split.rest[0]));
     std::vector<Question> questions = TRY(
@@ -174,7 +174,7 @@ Result<Value> has_any_column_privilege(Backend& session, const std::vector<Value
 /// unknown OID then yields NULL, and an unknown name an error.
 template <class Descriptor>
 Result<Value> answer_on(const Descriptor* object, AclKind kind, std::string_view what,
-                        SqlState unknown, Backend& session, const Arguments& split) {
+                        SqlState unknown, CatalogView& session, const Arguments& split) {
     const Value& name = split.rest[0];
     if (!object && is_oid(name)) return Value::null({type_oid::kBool});
     if (!object)
@@ -185,7 +185,7 @@ Result<Value> answer_on(const Descriptor* object, AclKind kind, std::string_view
     return Value::boolean(answer_for(session, questions, split.role, acl, object->owner, kind));
 }
 
-Result<Value> has_schema_privilege(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> has_schema_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 2));
     const Value& name = split.rest[0];
     const SchemaDescriptor* schema =
@@ -199,7 +199,7 @@ Result<Value> has_schema_privilege(Backend& session, const std::vector<Value>& a
                      split);
 }
 
-Result<Value> has_database_privilege(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> has_database_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 2));
     const Value& name = split.rest[0];
     const DatabaseDescriptor* database = nullptr;
@@ -212,17 +212,17 @@ Result<Value> has_database_privilege(Backend& session, const std::vector<Value>&
 }
 
 /// Returns the OID of an object given by OID or by a name in regprocedure or regtype syntax.
-Result<Oid> registered_oid(Oid type, const Value& name, Backend& session) {
+Result<Oid> registered_oid(Oid type, const Value& name, CatalogView& session) {
     if (is_oid(name)) return oid_of(name);
     return ObjectNames::of(session.format())->find(type, name.as<std::string_view>());
 }
 
-ObjectHead head_of_built_in(Backend& session, AclKind kind, Oid oid) {
+ObjectHead head_of_built_in(CatalogView& session, AclKind kind, Oid oid) {
     return {oid, kPgCatalogSchema, "", kBootstrapRole, built_in_acl(session.catalog(), kind, oid),
             ""};
 }
 
-Result<Value> has_function_privilege(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> has_function_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     const Arguments split = TRY(split_arguments(session, arguments, 2));
     const Oid oid = TRY(registered_oid(type_oid::kRegprocedure, split.rest[0], session));
     const RoutinePtr own = session.catalog().routines().find(oid);
@@ -232,7 +232,7 @@ Result<Value> has_function_privilege(Backend& session, const std::vector<Value>&
                      session, split);
 }
 
-Result<Value> has_type_privilege(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> has_type_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     const Arguments split = TRY(split_arguments(session, arguments, 2));
     const TypeInfo* info =
         find_type(TRY(registered_oid(type_oid::kRegtype, split.rest[0], session)));
@@ -247,7 +247,7 @@ Result<Value> has_type_privilege(Backend& session, const std::vector<Value>& arg
     return answer_on(type, AclKind::kType, "type", SqlState::kUndefinedObject, session, split);
 }
 
-Result<Value> has_language_privilege(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> has_language_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     const Arguments split = TRY(split_arguments(session, arguments, 2));
     const Value& name = split.rest[0];
     const Language* language =
@@ -259,14 +259,14 @@ Result<Value> has_language_privilege(Backend& session, const std::vector<Value>&
 }
 
 /// Tablespaces have the default privileges, which cannot be changed.
-Result<Value> has_tablespace_privilege(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> has_tablespace_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     const Arguments split = TRY(split_arguments(session, arguments, 2));
     const ObjectHead head = head_of_built_in(session, AclKind::kTablespace, kInvalidOid);
     return answer_on(&head, AclKind::kTablespace, "tablespace", SqlState::kUndefinedObject, session,
                      split);
 }
 
-Result<Value> has_role(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> has_role(CatalogView& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 2));
     Oid group = TRY(role_named(session, split.rest[0]));
     bool has_any = false;
@@ -287,7 +287,7 @@ Result<Value> has_role(Backend& session, const std::vector<Value>& arguments) {
 }
 
 /// acldefault(kind, owner): the letters are those of pg_default_acl and pg_dump.
-Result<Value> default_privileges(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> default_privileges(CatalogView& session, const std::vector<Value>& arguments) {
     static constexpr std::pair<char, AclKind> kKinds[] = {
         {'c', AclKind::kColumn},        {'r', AclKind::kTable},
         {'s', AclKind::kSequence},      {'d', AclKind::kDatabase},
@@ -321,14 +321,14 @@ Result<Value> default_privileges(Backend& session, const std::vector<Value>& arg
     return Value::of<std::string_view>({type_oid::kAclItemArray}, bytes);
 }
 
-Result<Value> user_name_by_oid(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> user_name_by_oid(CatalogView& session, const std::vector<Value>& arguments) {
     Oid oid = oid_of(arguments[0]);
     const RoleDescriptor* role = session.catalog().role(oid);
     std::string name = role ? role->name : fmt::format("unknown (OID={})", oid);
     return Value::of<std::string_view>({type_oid::kName}, name);
 }
 
-Result<Value> row_security_is_active(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> row_security_is_active(CatalogView& session, const std::vector<Value>& arguments) {
     const RelationPtr table = session.catalog().relation(TRY(relation_of(session, arguments[0])));
     return Value::boolean(table &&
                           has_row_security(*table, session.current_role(), authority(session)));

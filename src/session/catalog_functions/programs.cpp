@@ -13,11 +13,11 @@
 namespace aerolith {
 namespace {
 
-RoutinePtr routine_at(Backend& session, const std::vector<Value>& arguments) {
+RoutinePtr routine_at(CatalogView& session, const std::vector<Value>& arguments) {
     return session.catalog().routines().find(oid_at(arguments, 0));
 }
 
-Result<std::string> parameter_text(Backend& session, const FunctionDescriptor& function,
+Result<std::string> parameter_text(CatalogView& session, const FunctionDescriptor& function,
                                    const FunctionParameter& parameter, bool defaults) {
     std::string text = parameter.mode == 'v'   ? "VARIADIC "
                        : parameter.mode == 'b' ? "INOUT "
@@ -31,7 +31,7 @@ Result<std::string> parameter_text(Backend& session, const FunctionDescriptor& f
     return text;
 }
 
-Result<std::string> parameter_list(Backend& session, const FunctionDescriptor& function,
+Result<std::string> parameter_list(CatalogView& session, const FunctionDescriptor& function,
                                    bool defaults) {
     std::string text;
     for (const FunctionParameter& parameter : function.parameters) {
@@ -42,7 +42,7 @@ Result<std::string> parameter_list(Backend& session, const FunctionDescriptor& f
     return text;
 }
 
-std::string result_text(Backend& session, const FunctionDescriptor& function) {
+std::string result_text(CatalogView& session, const FunctionDescriptor& function) {
     std::string columns;
     for (const FunctionParameter& parameter : function.parameters) {
         if (parameter.mode != 't') continue;
@@ -96,11 +96,11 @@ std::string dollar_quoted(const std::string& body, std::string tag) {
     return "$" + tag + "$" + body + "$" + tag + "$";
 }
 
-Result<std::string> standard_body(Backend& session, const FunctionDescriptor& function) {
+Result<std::string> standard_body(CatalogView& session, const FunctionDescriptor& function) {
     return print_standard_body(function, {shown_names(session), session.eval()});
 }
 
-Result<Value> get_function_definition(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_function_definition(CatalogView& session, const std::vector<Value>& arguments) {
     const RoutinePtr routine = routine_at(session, arguments);
     if (!routine) {
         if (function_signature_of(oid_at(arguments, 0)))
@@ -127,7 +127,7 @@ Result<Value> get_function_definition(Backend& session, const std::vector<Value>
 }
 
 template <bool defaults>
-Result<Value> get_arguments(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_arguments(CatalogView& session, const std::vector<Value>& arguments) {
     if (const RoutinePtr routine = routine_at(session, arguments))
         return Value::text(TRY(parameter_list(session, routine->descriptor, defaults)));
     const Signature* signature = function_signature_of(oid_at(arguments, 0));
@@ -142,7 +142,7 @@ Result<Value> get_arguments(Backend& session, const std::vector<Value>& argument
     return Value::text(text);
 }
 
-Result<Value> get_result(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_result(CatalogView& session, const std::vector<Value>& arguments) {
     if (const RoutinePtr routine = routine_at(session, arguments))
         return routine->is_procedure() ? no_text()
                                        : Value::text(result_text(session, routine->descriptor));
@@ -151,7 +151,7 @@ Result<Value> get_result(Backend& session, const std::vector<Value>& arguments) 
     return Value::text((signature->returns_set ? "SETOF " : "") + format_type({signature->result}));
 }
 
-Result<Value> get_argument_default(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_argument_default(CatalogView& session, const std::vector<Value>& arguments) {
     const RoutinePtr routine = routine_at(session, arguments);
     const std::int32_t number = arguments[1].as<std::int32_t>();
     if (!routine || number < 1 ||
@@ -162,13 +162,13 @@ Result<Value> get_argument_default(Backend& session, const std::vector<Value>& a
     return value ? Value::text(TRY(shown_expression(session, value, nullptr))) : no_text();
 }
 
-Result<Value> get_function_body(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_function_body(CatalogView& session, const std::vector<Value>& arguments) {
     const RoutinePtr routine = routine_at(session, arguments);
     if (!routine || !routine->descriptor.standard_body) return no_text();
     return Value::text(TRY(standard_body(session, routine->descriptor)));
 }
 
-Result<Value> get_trigger_definition(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> get_trigger_definition(CatalogView& session, const std::vector<Value>& arguments) {
     const bool pretty = arguments.size() > 1 && arguments[1].as<bool>();
     for (const auto& [oid, table] : session.catalog().relations()) {
         for (const TriggerDescriptor& trigger : table->triggers)
@@ -201,7 +201,7 @@ constexpr CatalogFunction kProgramFunctions[] = {
 
 }  // namespace
 
-Result<std::string> trigger_definition(Backend& session, const RelationDescriptor& table,
+Result<std::string> trigger_definition(CatalogView& session, const RelationDescriptor& table,
                                        const TriggerDescriptor& trigger, bool pretty) {
     const Catalog& catalog = session.catalog();
     std::string text = trigger.constraint ? "CREATE CONSTRAINT TRIGGER " : "CREATE TRIGGER ";

@@ -6,10 +6,10 @@
 
 namespace aerolith {
 
-class Backend;
+class CatalogView;
 
 /// Returns the CREATE TRIGGER statement for `trigger`. `pretty` omits schemas that are in the search path.
-Result<std::string> trigger_definition(Backend& session, const RelationDescriptor& table,
+Result<std::string> trigger_definition(CatalogView& session, const RelationDescriptor& table,
                                        const TriggerDescriptor& trigger, bool pretty);
 
 }  // namespace aerolith

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-Status check_may_stop(Backend& session, Oid owner, CancelReason reason) {
+Status check_may_stop(CatalogView& session, Oid owner, CancelReason reason) {
     const bool cancels = reason == CancelReason::kUserRequest;
     const AccessChecker authority(session.catalog(), session.database());
     const Oid role = session.current_role();

@@ -5,9 +5,9 @@
 
 namespace aerolith {
 
-class Backend;
+class CatalogView;
 
 /// Fails with 42501 unless the current role may cancel or terminate a session of `owner`.
-Status check_may_stop(Backend& session, Oid owner, CancelReason reason);
+Status check_may_stop(CatalogView& session, Oid owner, CancelReason reason);
 
 }  // namespace aerolith

@@ -1,8 +1,8 @@
 #include <algorithm>
 
 #include "catalog/text_search.h"
+#include "ddl/catalog/catalog_view.h"
 #include "functions/function.h"
-#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/names.h"
@@ -20,7 +20,7 @@ bool is_bare(std::string_view name) {
 }
 
 /// Returns whether the relation's unqualified name resolves to it in the search path.
-Result<Value> table_is_visible(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> table_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
     Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     std::string name = session.eval().relation_name(oid);
     if (name.empty()) return Value::null({type_oid::kBool});
@@ -29,7 +29,7 @@ Result<Value> table_is_visible(Backend& session, const std::vector<Value>& argum
 }
 
 /// Built-in functions are in pg_catalog, which is always searched, except for those in the schema aerolith.
-Result<Value> function_is_visible(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> function_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
     const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     if (const RoutinePtr routine = session.catalog().routines().find(oid))
         return Value::boolean(is_bare(shown_routine(session, routine->descriptor)));
@@ -38,26 +38,26 @@ Result<Value> function_is_visible(Backend& session, const std::vector<Value>& ar
     return Value::boolean(std::ranges::count(session.search_path(), kAerolithSchema) > 0);
 }
 
-Result<Value> type_is_visible(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> type_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
     const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     return Value::boolean(oid < kFirstCatalogType || is_bare(shown_type(session, {oid})));
 }
 
-Result<Value> operator_is_visible(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> operator_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
     const auto own =
         session.catalog().operators().find(static_cast<Oid>(arguments[0].as<std::int32_t>()));
     return Value::boolean(!own || shown_names(session).operator_name(own->spec) == own->spec.name);
 }
 
 template <Oid type>
-Result<Value> text_search_is_visible(Backend& session, const std::vector<Value>& arguments) {
+Result<Value> text_search_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
     const auto head = text_search_head(type, oid_at(arguments, 0), session.catalog());
     if (!head) return Value::null({type_oid::kBool});
     return Value::boolean(is_bare(shown_names(session).text_search(type, *head)));
 }
 
 /// For object kinds that exist only in pg_catalog.
-Result<Value> is_visible(Backend&, const std::vector<Value>&) {
+Result<Value> is_visible(CatalogView&, const std::vector<Value>&) {
     return Value::boolean(true);
 }
 

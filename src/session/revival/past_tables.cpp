@@ -1,7 +1,7 @@
 #include "session/revival/past_tables.h"
 
 #include "catalog/inheritance.h"
-#include "session/backend/backend.h"
+#include "ddl/catalog/catalog_view.h"
 
 namespace aerolith {
 namespace {
@@ -110,7 +110,7 @@ const RoleDescriptor* PastTables::role_now(Oid role, const Catalog& now) const {
     return old ? now.find_role(old->name) : nullptr;
 }
 
-std::vector<std::string> schemas_to_search(const ast::RelationName& name, Backend& session) {
+std::vector<std::string> schemas_to_search(const ast::RelationName& name, CatalogView& session) {
     if (!name.schema.empty()) return {std::string(name.schema)};
     std::vector<std::string> schemas;
     for (const Oid oid : session.search_path())

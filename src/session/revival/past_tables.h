@@ -10,6 +10,7 @@
 namespace aerolith {
 
 class Backend;
+class CatalogView;
 class Client;
 
 /// A set of tables to recreate, as defined in the catalog of a backup or in an earlier version of this database's
@@ -52,6 +53,6 @@ Status recreate_tables(const PastTables& past, const PastContents& contents, Bac
                        Client& client);
 
 /// Returns the schemas to search for `name`, in order: its own schema if it is qualified, or else the search path.
-std::vector<std::string> schemas_to_search(const ast::RelationName& name, Backend& session);
+std::vector<std::string> schemas_to_search(const ast::RelationName& name, CatalogView& session);
 
 }  // namespace aerolith

@@ -71,9 +71,9 @@ Status run_before_sending(StatementRun& run, PushTarget& target, Backend& backen
 }
 
 /// Each running cursor has a stack of its own, so the depth of a stack does not bound recursion here.
-Status check_cursor_count(Backend& backend) {
+Status check_cursor_count(Portals& open) {
     constexpr std::ptrdiff_t kMaxRunningCursors = 2000;
-    const Portals::Map& portals = backend.portals().all();
+    const Portals::Map& portals = open.all();
     const auto is_running = [](const auto& entry) { return entry.second->run != nullptr; };
     if (std::ssize(portals) < kMaxRunningCursors ||
         std::ranges::count_if(portals, is_running) < kMaxRunningCursors)
@@ -122,7 +122,7 @@ Status run_query(Portal& portal, bool describes, Client& client, Backend& backen
 }
 
 Status open_cursor(Portal& portal, Backend& backend) {
-    TRY(check_cursor_count(backend));
+    TRY(check_cursor_count(backend.portals()));
     Prepared& prepared = *portal.statement;
     if (portal.is_positioned && !std::exchange(prepared.is_for_cursor, true))
         prepared.catalog_number = prepared.catalog_version = 0;  // forces replanning

@@ -104,7 +104,8 @@ Status check_may_run(const ast::BackupStatement& statement, Backend& session) {
     return {};
 }
 
-Result<BackupScope> scope_of_backup(const ast::BackupStatement& statement, Backend& session) {
+Result<BackupScope> scope_of_backup(const ast::BackupStatement& statement,
+                                    StatementContext& session) {
     BackupScope scope;
     std::set<std::string> names;
     for (const ast::Identifier& name : statement.databases) {

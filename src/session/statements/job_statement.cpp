@@ -19,14 +19,14 @@ Error wrong_state(const JobRecord& job) {
                  name_of(job.state));
 }
 
-Status check_owner(Oid owner, Backend& session) {
+Status check_owner(Oid owner, CatalogView& session) {
     if (authority_of(session).owns(session.current_role(), owner)) return {};
     return Error(SqlState::kInsufficientPrivilege,
                  "must be superuser or the role that started the job");
 }
 
 /// Changes a durable job's state. This node claims a paused job, and its JobScheduler then resumes or cleans it up.
-Status steer(StoredJob& job, JobVerb verb, Backend& session) {
+Status steer(StoredJob& job, JobVerb verb, CatalogView& session) {
     TRY(check_owner(job.origin.role, session));
     JobRecord& record = job.record;
     const JobState wanted = state_after(verb);

@@ -13,12 +13,12 @@ struct SessionStatementEntry {
 };
 
 /// Returns whether SET or SHOW of this setting depends on what the current role may do.
-bool depends_on_roles(const ast::Statement& statement, Backend& session) {
+bool depends_on_roles(const ast::Statement& statement, SessionSettings& settings) {
     const auto* show = statement.try_as<ast::ShowStatement>();
     const std::string_view name = show ? show->name : statement.as<ast::SetStatement>().name;
     if (!show && (name == "role" || name == "session_authorization")) return true;
     const SettingSpec* spec = find_setting(name);
-    if (!spec || session.settings().hot().reads_without_leader) return false;
+    if (!spec || settings.hot().reads_without_leader) return false;
     return show ? is_restricted(*spec) : spec->context == SettingContext::kSuperuser;
 }
 
@@ -63,7 +63,7 @@ SessionStatementHandler find_session_statement(ast::StatementKind kind) {
 bool needs_newest_catalog(const ast::Statement& statement, Backend& session) {
     const SessionStatementEntry* entry = find_entry(statement.kind);
     if (!entry || entry->looks == Looks::kAtCatalog) return true;
-    return entry->looks == Looks::kAtRoles && depends_on_roles(statement, session);
+    return entry->looks == Looks::kAtRoles && depends_on_roles(statement, session.settings());
 }
 
 }  // namespace aerolith

@@ -318,7 +318,8 @@ bool is_lockable(const RelationDescriptor& relation) {
 }
 
 /// SELECT privilege allows ACCESS SHARE. Stronger locks require a privilege to modify the table.
-bool may_lock(Oid role, const RelationDescriptor& table, RelationLockMode mode, Backend& session) {
+bool may_lock(Oid role, const RelationDescriptor& table, RelationLockMode mode,
+              CatalogView& session) {
     Privileges any = privilege::kUpdate | privilege::kDelete | privilege::kTruncate;
     if (mode == RelationLockMode::kAccessShare) any = privilege::kSelect;
     if (mode == RelationLockMode::kRowExclusive) any |= privilege::kInsert;

@@ -16,10 +16,9 @@ ResultField text_field(std::string_view name) {
     return {std::string(name), {type_oid::kText}, 0};
 }
 
-Result<const SettingSpec*> setting_named(std::string_view name, Backend& session,
+Result<const SettingSpec*> setting_named(std::string_view name, SessionSettings& settings,
                                          bool declare = false) {
-    const SettingSpec* spec =
-        declare ? session.settings().find_or_declare(name) : session.settings().find(name);
+    const SettingSpec* spec = declare ? settings.find_or_declare(name) : settings.find(name);
     if (!spec)
         return error(SqlState::kUndefinedObject, "unrecognized configuration parameter \"{}\"",
                      name);
@@ -69,19 +68,19 @@ std::string list_text(const ast::SetStatement& statement) {
     return text;
 }
 
-Status set_session_characteristics(const ast::TransactionModes& modes, Backend& session) {
+Status set_session_characteristics(const ast::TransactionModes& modes, SessionSettings& settings) {
     if (modes.isolation != ast::IsolationLevel::kDefault) {
         static constexpr std::string_view kNames[] = {"", "read uncommitted", "read committed",
                                                       "repeatable read", "serializable"};
-        TRY(session.settings().set(*find_setting("default_transaction_isolation"),
-                                   kNames[static_cast<int>(modes.isolation)], false));
+        TRY(settings.set(*find_setting("default_transaction_isolation"),
+                         kNames[static_cast<int>(modes.isolation)], false));
     }
     if (modes.read_only_given)
-        TRY(session.settings().set(*find_setting("default_transaction_read_only"),
-                                   modes.read_only ? "on" : "off", false));
+        TRY(settings.set(*find_setting("default_transaction_read_only"),
+                         modes.read_only ? "on" : "off", false));
     if (modes.deferrable_given)
-        TRY(session.settings().set(*find_setting("default_transaction_deferrable"),
-                                   modes.deferrable ? "on" : "off", false));
+        TRY(settings.set(*find_setting("default_transaction_deferrable"),
+                         modes.deferrable ? "on" : "off", false));
     return {};
 }
 
@@ -100,20 +99,20 @@ Result<std::string> execute_set(const ast::Statement& syntax, std::string_view, 
     };
     switch (statement.set_kind) {
         case ast::SetKind::kValue: {
-            const SettingSpec* spec = TRY(setting_named(statement.name, session, true));
+            const SettingSpec* spec = TRY(setting_named(statement.name, session.settings(), true));
             if (statement.is_local) outside_block("SET LOCAL");
             TRY(session.settings().set(*spec, list_text(statement), statement.is_local));
             return std::string("SET");
         }
         case ast::SetKind::kDefault: {
-            const SettingSpec* spec = TRY(setting_named(statement.name, session));
+            const SettingSpec* spec = TRY(setting_named(statement.name, session.settings()));
             Settings& settings = session.settings();
             TRY(statement.is_local ? settings.set(*spec, settings.initial_value(*spec), true)
                                    : settings.reset(*spec));
             return std::string("SET");
         }
         case ast::SetKind::kReset: {
-            const SettingSpec* spec = TRY(setting_named(statement.name, session));
+            const SettingSpec* spec = TRY(setting_named(statement.name, session.settings()));
             TRY(session.settings().reset(*spec));
             return std::string("RESET");
         }
@@ -125,7 +124,7 @@ Result<std::string> execute_set(const ast::Statement& syntax, std::string_view, 
             TRY(apply_modes(statement.modes, session));
             return std::string("SET");
         case ast::SetKind::kSessionCharacteristics:
-            TRY(set_session_characteristics(statement.modes, session));
+            TRY(set_session_characteristics(statement.modes, session.settings()));
             return std::string("SET");
         case ast::SetKind::kTransactionSnapshot:
             outside_block("SET TRANSACTION");
@@ -139,11 +138,11 @@ Result<std::string> execute_set(const ast::Statement& syntax, std::string_view, 
 
 /// Returns the value to store, or nullopt for RESET.
 static Result<std::optional<std::string>> value_to_keep(const ast::SetStatement& statement,
-                                                        Backend& session) {
-    (void)session.settings().find_or_declare(statement.name);  // as in PostgreSQL
+                                                        SessionSettings& settings) {
+    (void)settings.find_or_declare(statement.name);  // as in PostgreSQL
     std::optional<std::string> value;
     if (statement.set_kind == ast::SetKind::kCurrent)
-        value = session.settings().show(*TRY(setting_named(statement.name, session)));
+        value = settings.show(*TRY(setting_named(statement.name, settings)));
     else if (statement.set_kind == ast::SetKind::kValue)
         value = list_text(statement);
     return value;
@@ -151,7 +150,7 @@ static Result<std::optional<std::string>> value_to_keep(const ast::SetStatement&
 
 Result<SettingChange> Backend::read_setting(const ast::SetStatement& statement) {
     SettingChange change;
-    change.value = TRY(value_to_keep(statement, *this));
+    change.value = TRY(value_to_keep(statement, settings_));
     change.name = TRY(try_setting(statement.name, change.value, roles_.is_superuser()));
     if (change.name == "role" && change.value && *change.value != "none" &&
         !catalog().find_role(*change.value))
@@ -177,7 +176,7 @@ Result<std::string> execute_alter_system(const ast::Statement& syntax, std::stri
     if (is_all) {
         TRY(files.reset_all());
     } else {
-        const std::optional<std::string> value = TRY(value_to_keep(statement, session));
+        const std::optional<std::string> value = TRY(value_to_keep(statement, session.settings()));
         TRY(files.alter(TRY(try_file_setting(statement.name, value)), value));
     }
     return std::string("ALTER SYSTEM");
@@ -206,7 +205,7 @@ Result<std::string> execute_show(const ast::Statement& syntax, std::string_view,
                          std::string(spec.summary)});
         }
     } else {
-        const SettingSpec* spec = TRY(setting_named(statement.name, session));
+        const SettingSpec* spec = TRY(setting_named(statement.name, session.settings()));
         add_row({TRY(session.roles().shown_setting(*spec))});
     }
     TRY(client.describe_rows(description.fields, {}));

@@ -17,7 +17,7 @@ IsolationLevel isolation_of(ast::IsolationLevel level) {
                                                          : IsolationLevel::kReadCommitted;
 }
 
-void warn(SqlState state, std::string message, Backend& backend) {
+void warn(SqlState state, std::string message, StatementContext& backend) {
     backend.notice(Error(state, std::move(message)).severity(Severity::kWarning).diagnostic());
 }
 
@@ -26,8 +26,8 @@ void warn_outside_block(Backend& backend) {
         warn(SqlState::kNoActiveSqlTransaction, "there is no transaction in progress", backend);
 }
 
-Status only_in_block(std::string_view command, Backend& backend) {
-    if (backend.transaction_state().is_in_block()) return {};
+Status only_in_block(std::string_view command, SessionTransaction& transaction) {
+    if (transaction.is_in_block()) return {};
     return error(SqlState::kNoActiveSqlTransaction, "{} can only be used in transaction blocks",
                  command);
 }
@@ -35,7 +35,9 @@ Status only_in_block(std::string_view command, Backend& backend) {
 /// COMMIT and ROLLBACK
 Result<std::string> end_block(bool commits, bool chain, Backend& backend) {
     SessionTransaction& transaction = backend.transaction_state();
-    if (chain) TRY(only_in_block(commits ? "COMMIT AND CHAIN" : "ROLLBACK AND CHAIN", backend));
+    if (chain)
+        TRY(only_in_block(commits ? "COMMIT AND CHAIN" : "ROLLBACK AND CHAIN",
+                          backend.transaction_state()));
     warn_outside_block(backend);
     const TransactionOptions options =
         chain ? transaction.current().options() : TransactionOptions();
@@ -141,15 +143,15 @@ Result<std::string> execute_transaction(const ast::Statement& syntax, Backend& b
         case Kind::kRollback:
             return end_block(statement.transaction == Kind::kCommit, statement.chain, backend);
         case Kind::kSavepoint:
-            TRY(only_in_block("SAVEPOINT", backend));
+            TRY(only_in_block("SAVEPOINT", backend.transaction_state()));
             transaction.add_savepoint(statement.name);
             return std::string("SAVEPOINT");
         case Kind::kRelease:
-            TRY(only_in_block("RELEASE SAVEPOINT", backend));
+            TRY(only_in_block("RELEASE SAVEPOINT", backend.transaction_state()));
             transaction.release(TRY(transaction.find_savepoint(statement.name)));
             return std::string("RELEASE");
         case Kind::kRollbackTo:
-            TRY(only_in_block("ROLLBACK TO SAVEPOINT", backend));
+            TRY(only_in_block("ROLLBACK TO SAVEPOINT", backend.transaction_state()));
             TRY(transaction.roll_back_to(TRY(transaction.find_savepoint(statement.name))));
             return std::string("ROLLBACK");
         case Kind::kPrepare:
