@@ -130,10 +130,10 @@ void PlanWriter::write(const Value& value) {
     if (value.is_null()) return;
     dispatch_physical(physical_of_type(value.type().oid), [&]<class T>() {
         if constexpr (std::is_same_v<T, std::string_view>) {
-            writer_.put(value.as<T>());
+            write(value.as<T>());
         } else {
             T plain = value.as<T>();
-            writer_.put(std::string_view(reinterpret_cast<const char*>(&plain), sizeof(T)));
+            write(std::string_view(reinterpret_cast<const char*>(&plain), sizeof(T)));
         }
     });
 }

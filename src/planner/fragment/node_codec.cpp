@@ -221,10 +221,11 @@ void PlanReader::read(RelationPtr& relation) {
     (*this)(oid, digest);
     if (failed()) return;
     Result<RelationPtr> found = relations_(oid, digest);
-    if (found.ok())
-        relation = std::move(*found);
-    else
-        fail(found.take_error());
+    if (!found.ok()) {
+        lookup_error_ = found.take_error();
+        return fail();
+    }
+    relation = std::move(*found);
 }
 
 void PlanWriter::write_node(const PhysicalNode& node) {

@@ -8,7 +8,7 @@ template <class Answer>
 std::string LeaderTerm::done(const Answer& answer) {
     FieldWriter writer;
     writer(answer);
-    return encode_reply(Verdict::kDone, parts_.replica.visible(), writer.bytes().bytes());
+    return encode_reply(Verdict::kDone, parts_.replica.visible(), writer.take());
 }
 
 }  // namespace aerolith

@@ -98,7 +98,7 @@ TEST_CASE("cluster: answers and errors come back as they were") {
         CHECK_FALSE(decode_reply(bytes.substr(0, size)).ok());
     FieldWriter writer;
     writer(AcquireAnswer{LockOutcome::kWaited});
-    Reply done = decode_reply(encode_reply(Verdict::kDone, {1}, writer.bytes().bytes())).value();
+    Reply done = decode_reply(encode_reply(Verdict::kDone, {1}, writer.take())).value();
     CHECK(done.as<AcquireAnswer>().value().outcome == LockOutcome::kWaited);
     CHECK_FALSE(done.as<TimestampAnswer>().ok());
 }

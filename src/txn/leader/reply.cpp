@@ -12,7 +12,7 @@ constexpr std::uint8_t kReplyVersion = 1;
 std::string encode_reply(Verdict verdict, Timestamp visible, std::string_view body) {
     FieldWriter writer;
     writer(kReplyVersion, verdict, visible);
-    writer.bytes().bytes().append(body);
+    writer.append_encoded(body);
     return writer.take();
 }
 
