@@ -2,6 +2,7 @@
 #include <curl/curl.h>
 
 #include "backup/object_store.h"
+#include "backup/s3_response.h"
 #include "security/digest.h"
 #include "security/hash.h"
 
@@ -23,17 +24,6 @@ std::string uri_encoded(std::string_view text, bool keeps_slashes) {
         encoded += stays ? std::string(1, static_cast<char>(c)) : fmt::format("%{:02X}", c);
     }
     return encoded;
-}
-
-/// Returns the text of every XML element with the given name. The elements used here have no attributes.
-std::vector<std::string_view> xml_texts(std::string_view xml, std::string_view element) {
-    const std::string tag = fmt::format("<{}>", element);
-    std::vector<std::string_view> texts;
-    for (std::size_t at = xml.find(tag); at != xml.npos; at = xml.find(tag)) {
-        xml.remove_prefix(at + tag.size());
-        texts.push_back(xml.substr(0, xml.find('<')));
-    }
-    return texts;
 }
 
 class S3Store final : public ObjectStore {
@@ -67,12 +57,11 @@ class S3Store final : public ObjectStore {
             std::string query = "?list-type=2&prefix=" + uri_encoded(prefix, false);
             if (!names.empty())
                 query += "&start-after=" + uri_encoded(prefix + names.back(), false);
-            const std::string page = TRY(ask("GET", query));
+            const S3Response page = parse_s3_response(TRY(ask("GET", query)));
             const std::size_t before = names.size();
-            for (const std::string_view key : xml_texts(page, "Key"))
+            for (const std::string_view key : page.keys)
                 if (!key.ends_with('/')) names.emplace_back(key.substr(key.rfind('/') + 1));
-            const std::vector<std::string_view> is_truncated = xml_texts(page, "IsTruncated");
-            if (!is_truncated.empty() && is_truncated.front() == "false") break;
+            if (page.is_last_page) break;
             if (names.size() == before || (before > 0 && names.back() <= names[before - 1]))
                 return error(SqlState::kIoError, "could not list files in {}: the response is not a valid S3 listing",
                              bucket_url_);
@@ -110,14 +99,12 @@ class S3Store final : public ObjectStore {
 
     Error failure_of(std::string_view method, const std::string& target,
                      const Answer& answer) const {
-        const std::vector<std::string_view> codes = xml_texts(answer.body, "Code");
-        const bool is_missing = !codes.empty() && codes.front() == "NoSuchKey";
-        return error(is_missing ? SqlState::kUndefinedFile : SqlState::kIoError,
+        const std::string code = parse_s3_response(answer.body).error_code;
+        return error(code == "NoSuchKey" ? SqlState::kUndefinedFile : SqlState::kIoError,
                      "could not {} {}{}: {}", method, bucket_url_, target,
                      answer.status == 0
                          ? answer.body
-                         : fmt::format("status {} {}", answer.status,
-                                       uri_encoded(codes.empty() ? "" : codes.front(), false)));
+                         : fmt::format("status {} {}", answer.status, uri_encoded(code, false)));
     }
 
     Answer ask_once(std::string_view method, const std::string& url, std::string_view body) const {
