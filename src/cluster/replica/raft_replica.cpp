@@ -242,9 +242,9 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
     if (gate_.signs()) {
         for (const std::string& bytes : frame.evidence) {
             Result<Evidence> evidence = decode_evidence(bytes);
-            if (evidence.ok()) gate_.accuse(std::move(evidence).value());
+            if (evidence.ok()) gate_.attestations().accuse(std::move(evidence).value());
         }
-        gate_.certified_at(from, frame.certified);
+        gate_.sender().certified_at(from, frame.certified);
         gate_.take(frame.statements);
         gate_.take_backing(from, frame.backing);
     }
@@ -255,7 +255,7 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
         if (message.from != from || too_early_to_vote(message) || is_from_deposed(message) ||
             !gate_.admit(message))
             continue;
-        for (RaftMessage& before : gate_.take_truncation_messages())
+        for (RaftMessage& before : gate_.appends().take_truncation_messages())
             take(core_->receive(std::move(before)));
         const bool of_leader = std::holds_alternative<AppendEntries>(message.body) ||
                                std::holds_alternative<InstallSnapshot>(message.body);
@@ -270,7 +270,8 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
         leader_spoke_at_ = runtime_.clock.monotonic_nanos();
         votes_from_ = runtime_.clock.monotonic_nanos() + nanos(options_.raft.election_timeout);
     }
-    for (RaftMessage& reply : gate_.replies()) outbox_[reply.to].push_back(std::move(reply));
+    for (RaftMessage& reply : gate_.appends().replies())
+        outbox_[reply.to].push_back(std::move(reply));
     take_released();
 }
 
@@ -369,11 +370,11 @@ void RaftReplica::take(RaftUpdate update) {
 }
 
 void RaftReplica::store_hard_state() {
-    storage_.put(hard_state_, gate_.anchor(), gate_.certificates_to_store());
+    storage_.put(hard_state_, gate_.log().anchor(), gate_.certificates().certificates_to_store());
 }
 
 void RaftReplica::take_released() {
-    for (RaftMessage& message : gate_.released()) take(core_->receive(std::move(message)));
+    for (RaftMessage& message : gate_.held().released()) take(core_->receive(std::move(message)));
 }
 
 /// An entry must wait until it is on disk, or a crash could leave effects that contradict the log. It also waits for
@@ -474,7 +475,7 @@ void RaftReplica::publish() {
         followed_at_ = followed;
         status_ = std::move(status);
         published_index_ = machine_.applied().index;
-        if (gate_.signs()) certificate_ = gate_.certificate();
+        if (gate_.signs()) certificate_ = gate_.certificates().status();
         if (convicted_.size() != gate_.convicted().size()) {
             for (const auto& [node, evidence] : gate_.convicted()) {
                 if (!convicted_.contains(node)) new_convictions.push_back(evidence);

@@ -11,6 +11,7 @@
 #include "cluster/replica/raft_storage.h"
 #include "cluster/replica/stored_replica.h"
 #include "cluster/replica/thrifty_appends.h"
+#include "cluster/signing/signing_gate.h"
 #include "cluster/state/state_machine.h"
 #include "common/assert.h"
 

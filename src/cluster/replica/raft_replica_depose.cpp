@@ -73,7 +73,7 @@ void RaftReplica::dispute_commit(const SignedAttestation& attestation) {
         std::optional<Evidence> evidence = evidence_of_entries(said.term, {said.index});
         if (!evidence) return;
         evidence->first = attestation;
-        gate_.accuse(std::move(*evidence));
+        gate_.attestations().accuse(std::move(*evidence));
     });
 }
 
@@ -91,14 +91,15 @@ void RaftReplica::dispute_timestamp(const CommitDecision& decision) {
         const std::optional<Timestamp> high = commit_of(*earlier->data);
         if (!high || *high < *low) continue;
         if (auto evidence = evidence_of_entries(decision.term, {index, decision.index}))
-            gate_.accuse(std::move(*evidence));
+            gate_.attestations().accuse(std::move(*evidence));
         return;
     }
 }
 
 std::optional<Evidence> RaftReplica::evidence_of_entries(
     RaftTerm term, const std::vector<RaftIndex>& indexes) const {
-    std::optional<Evidence> evidence = gate_.signed_range(term, indexes.front(), indexes.back());
+    std::optional<Evidence> evidence =
+        gate_.attestations().signed_range(term, indexes.front(), indexes.back());
     for (const RaftIndex index : indexes) {
         const RaftEntry* entry = evidence ? core_->entry(index) : nullptr;
         if (!entry || entry->data->size() > Evidence::kMaxEntryBytes) return std::nullopt;

@@ -33,7 +33,7 @@ Result<std::set<RaftNode>> RaftReplica::accused() const {
 void RaftReplica::convict(const Evidence& evidence) {
     enqueue([this, evidence] {
         if (gate_.signs() && !gate_.convicted().contains(evidence.accused()))
-            gate_.convict(evidence);
+            gate_.attestations().convict(evidence);
     });
 }
 
@@ -49,7 +49,7 @@ void RaftReplica::note_evidence(std::string_view entry) {
 }
 
 void RaftReplica::verify_stored_evidence() {
-    for (const Evidence& evidence : stored_evidence_) gate_.accuse(evidence);
+    for (const Evidence& evidence : stored_evidence_) gate_.attestations().accuse(evidence);
     std::erase_if(stored_evidence_, [this](const Evidence& evidence) {
         return gate_.convicted().contains(evidence.accused());
     });
@@ -60,7 +60,7 @@ void RaftReplica::gossip() {
     if (!gate_.signs() || now < gossip_at_) return;
     gossip_at_ = now + 2 * nanos(options_.raft.heartbeat);
     verify_stored_evidence();
-    std::vector<SignedAttestation> heard = gate_.recent_attestations();
+    std::vector<SignedAttestation> heard = gate_.attestations().recent_attestations();
     const bool is_news = heard != gossip_ || gate_.convicted().size() != recorded_.size();
     if (!is_news && now < gossip_again_at_) return;
     gossip_again_at_ = now + kGossipAgainNanos;
@@ -69,7 +69,7 @@ void RaftReplica::gossip() {
     frame.sent_at = now;
     frame.certified = gate_.certified();
     frame.statements = gossip_;
-    frame.backing = gate_.backing(0, {});
+    frame.backing = gate_.sender().backing(0, {});
     for (const auto& [node, evidence] : gate_.convicted())
         frame.evidence.push_back(encode_evidence(evidence));
     if (frame.statements.empty() && frame.evidence.empty()) return;

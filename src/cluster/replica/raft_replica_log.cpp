@@ -18,11 +18,11 @@ RaftSnapshot RaftReplica::snapshot_of(const AppliedState& applied) const {
 /// In byzantine mode, other replicas accept a snapshot only at an index whose confirmation can be proven.
 RaftSnapshot RaftReplica::provable_snapshot(RaftIndex first_index) const {
     AppliedState applied = machine_.applied();
-    const RaftIndex provable = gate_.provable();
+    const RaftIndex provable = gate_.certificates().provable();
     if (gate_.is_byzantine_mode() && provable < applied.index && provable + 1 >= first_index &&
-        provable >= applied.configuration_index && gate_.link_at(provable)) {
+        provable >= applied.configuration_index && gate_.chain().at(provable)) {
         applied.index = provable;
-        applied.term = gate_.link_at(provable)->term;
+        applied.term = gate_.chain().at(provable)->term;
         applied.head = head_of(provable);
     }
     return snapshot_of(applied);
@@ -34,7 +34,7 @@ ChainAnchor RaftReplica::applied_anchor() const {
 }
 
 Digest RaftReplica::head_of(RaftIndex index) const {
-    const Digest* head = gate_.head_at(index);
+    const Digest* head = gate_.chain().head_at(index);
     return head ? *head : Digest{};
 }
 
@@ -46,7 +46,7 @@ Result<ChainAnchor> RaftReplica::find_anchor(const RecoveredLog& log) const {
             .hint("Set \"replication unsigned\" in node.conf on every node.");
     const RaftIndex first = log.persisted.first_index;
     if (!log.anchor) {
-        ChainAnchor genesis = gate_.genesis(first - 1);
+        ChainAnchor genesis = gate_.log().genesis(first - 1);
         if (genesis.index > 0) genesis.term = applied.term;
         return genesis;
     }
@@ -77,7 +77,7 @@ Status RaftReplica::recover(RecoveredLog log) {
         // The state covers the log. It came from another member, or from the node in single-node mode.
         persisted.first_index = applied + 1;
         persisted.entries.clear();
-        anchor = founds ? gate_.genesis(applied) : applied_anchor();
+        anchor = founds ? gate_.log().genesis(applied) : applied_anchor();
         if (applied > 0) anchor.term = machine_.applied().term;
         // A group that was split off begins in the term of its first state.
         if (!founds) persisted.hard_state.term = std::max(persisted.hard_state.term, anchor.term);
@@ -96,8 +96,8 @@ Status RaftReplica::recover(RecoveredLog log) {
     const bool alone = founds && persisted.hard_state.term <= 1;
     gate_.begin(anchor, machine_.applied().configuration, machine_.applied().configuration_index,
                 persisted.entries, applied_anchor());
-    TRY(gate_.restore(log.certificates));
-    const Digest* head = gate_.head_at(applied);
+    TRY(gate_.certificates().restore(log.certificates));
+    const Digest* head = gate_.chain().head_at(applied);
     if (!founds && head && *head != machine_.applied().head)
         return error(SqlState::kDataCorrupted, "the Raft log was modified at or before entry {}",
                      applied)
@@ -117,7 +117,7 @@ Status RaftReplica::recover(RecoveredLog log) {
     delivered_ = persisted.applied;
     min_state_.store(persisted.first_index - 1);
     applied_index_.store(persisted.applied);
-    certified_index_.store(gate_.highest_certified());
+    certified_index_.store(gate_.certificates().highest_certified());
     flushed_index_.store(persisted.applied);
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     votes_from_ = hard_state_.term > 1 ? now + nanos(options_.raft.election_timeout) : now;
@@ -162,7 +162,7 @@ Status RaftReplica::found(RaftPersisted& persisted) {
         const LogRecord record{LogRecordKind::kConfiguration, options_.raft.group, next, 1,
                                *entry.data};
         gate_.appended(append);
-        storage_.put(RaftHardState{1, 0}, gate_.anchor(), {});
+        storage_.put(RaftHardState{1, 0}, gate_.log().anchor(), {});
         storage_.put(std::move(append));
         TRY(storage_.write());
         TRY(machine_.apply({&record, 1}, heads()));
@@ -221,7 +221,7 @@ void RaftReplica::forget(std::size_t kept_bytes) {
     if (suspended_.load() || !durable.ok() || durable->index <= 1) return;
     if (durable->index > delivered_) return;  // the snapshot is ahead of the log
     if (gate_.is_byzantine_mode() &&
-        durable->index > std::min(gate_.provable(), core_->status().commit))
+        durable->index > std::min(gate_.certificates().provable(), core_->status().commit))
         return;
     RaftIndex first = kept_.front().first;
     std::size_t bytes = kept_bytes_;

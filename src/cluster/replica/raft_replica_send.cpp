@@ -59,13 +59,13 @@ void RaftReplica::announce_commit() {
 void RaftReplica::send_news() {
     if (!gate_.is_byzantine_mode()) return;
     for (const RaftMember& member : core_->status().configuration) {
-        if (member.id == self() || !gate_.has_news_for(member.id)) continue;
+        if (member.id == self() || !gate_.sender().has_news_for(member.id)) continue;
         RaftFrame frame;
         frame.sent_at = runtime_.clock.monotonic_nanos();
         frame.released = lease_.released();
         frame.certified = gate_.certified();
-        gate_.add_confirmation(frame.statements);
-        frame.backing = gate_.backing(member.id, {});
+        gate_.sender().add_confirmation(frame.statements);
+        frame.backing = gate_.sender().backing(member.id, {});
         send_(member.id, encode_frame(frame));
     }
 }
@@ -91,7 +91,7 @@ void RaftReplica::send_messages() {
     for (auto& [to, message] : std::exchange(unbacked_, {})) outbox_[to].push_back(message);
     for (auto& [to, messages] : outbox_) {
         std::erase_if(messages, [&, to = to](RaftMessage& message) {
-            if (gate_.may_send(message)) return false;
+            if (gate_.sender().may_send(message)) return false;
             unbacked_[to] = std::move(message);
             return true;
         });
@@ -101,14 +101,14 @@ void RaftReplica::send_messages() {
                                      ? std::min(append->commit, applied)
                                      : std::min(known, append->prev_index + append->entries.size());
             }
-            gate_.bound(message);
-            gate_.prepare(message);
+            gate_.appends().bound(message);
+            gate_.sender().prepare(message);
         }
     }
-    gate_.prepare_own();
+    gate_.sender().prepare_own();
     gate_.sign();
     // Before a confirmation leaves: ReadQuorum relies on it.
-    if (gate_.is_byzantine_mode()) certified_index_.store(gate_.highest_certified());
+    if (gate_.is_byzantine_mode()) certified_index_.store(gate_.certificates().highest_certified());
     std::erase_if(outbox_, [](const auto& each) { return each.second.empty(); });
     if (!outbox_.empty()) {
         std::lock_guard lock(mutex_);
@@ -131,17 +131,17 @@ void RaftReplica::send_messages() {
                 for (const RaftEntry& entry : append->entries) size += entry.data->size();
             }
             if (bytes > 0 && bytes + size > kMessageBytes) {
-                frame.backing = gate_.backing(to, frame.messages);
+                frame.backing = gate_.sender().backing(to, frame.messages);
                 send_(to, encode_frame(frame));
                 frame.messages.clear();
                 frame.statements.clear();
                 bytes = 0;
             }
             bytes += size;
-            gate_.accompany(message, frame.statements);
+            gate_.sender().accompany(message, frame.statements);
             frame.messages.push_back(std::move(message));
         }
-        frame.backing = gate_.backing(to, frame.messages);
+        frame.backing = gate_.sender().backing(to, frame.messages);
         send_(to, encode_frame(frame));
     }
     send_news();

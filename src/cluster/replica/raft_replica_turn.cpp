@@ -36,7 +36,7 @@ bool RaftReplica::settle() {
         take_released();
         if (core_->leads()) apply_committed();
         if (!write_first_) send_messages();
-        if (gate_.wants_stored()) store_hard_state();
+        if (gate_.certificates().wants_stored()) store_hard_state();
     } while ((core_->leads() && appliable() > 0) ||
              (!write_first_ && (!outbox_.empty() || gate_.is_busy())));
     writing_since_ = runtime_.clock.monotonic_nanos();
@@ -70,7 +70,7 @@ void RaftReplica::note_write_time() {
 void RaftReplica::written() {
     note_write_time();
     storage_.written();
-    gate_.stored();
+    gate_.certificates().stored();
     write_first_ = false;
     for (const auto& [index, term] : std::exchange(written_, {})) {
         gate_.durable(index, term);

@@ -4,7 +4,7 @@
 #include <span>
 
 #include "cluster/raft/raft_core.h"
-#include "cluster/signing/signing_gate.h"
+#include "cluster/signing/signed_log.h"
 #include "storage/log/log_store.h"
 
 namespace aerolith {

@@ -1,138 +1,182 @@
-// Tracking the local log and its certified prefix.
 #include "cluster/signing/signing_gate.h"
+
 #include "common/assert.h"
 
 namespace aerolith {
+namespace {
+/// No honest group advances by this many terms while a member is away.
+constexpr RaftTerm kTermsAhead = 1u << 20;
+}  // namespace
 
 SigningGate::SigningGate(SigningOptions options, std::uint64_t group, RaftNode self)
-    : options_(std::move(options)),
-      group_(group),
-      self_(self),
-      context_(signing_context(options_.cluster, group, signed_name(options_.replication))),
-      origin_(signing_context(options_.cluster, group, name_of(options_.replication.first))) {
-    DEBUG_ASSERT(!signs() || options_.signatures);
-}
-
-ChainAnchor SigningGate::genesis(RaftIndex index) const {
-    return {index, 0, HashChain::genesis(origin_, index)};
-}
-
-ChainAnchor SigningGate::anchor() const {
-    const RaftIndex index = chain_.base_index();
-    return {index, chain_.term_at(index), *chain_.head_at(index)};
+    : member_{std::move(options), group, self},
+      log_(signing_context(member_.options.cluster, group,
+                           name_of(member_.options.replication.first))) {
+    DEBUG_ASSERT(!signs() || member_.options.signatures);
 }
 
 void SigningGate::begin(const ChainAnchor& anchor, const RaftConfiguration& members,
                         RaftIndex members_index, std::span<const RaftEntry> entries,
                         const ChainAnchor& applied) {
-    if (!signs()) return;
-    chain_.reset(anchor.index, anchor.term, anchor.head);
-    members_ = {{std::min(members_index, anchor.index), members}};
-    starts_.clear();
+    if (!member_.signs()) return;
+    log_.reset(anchor, members, members_index);
     appended({anchor.index + 1, {entries.begin(), entries.end()}});
-    durable_ = chain_.last_index();
-    applied_ = applied;
-    confirmed_ = applied.index;
-    certified_ = std::max(applied.index, certificate_.index);
-    own_ack_.reset();
-    own_certack_.reset();
-    accepted_ = {};
-    released_.clear();
+    log_.set_recovered(applied);
+    certificates_.restart_at(applied.index);
+    attestations_.clear_own_acknowledgements();
+    elections_.clear_accepted();
+    held_.clear_released();
+}
+
+void SigningGate::set_term(RaftTerm term, bool leads) {
+    if (term != member_.term) {
+        held_.begin_term();
+        sender_.begin_term();
+    }
+    if (leads && (!member_.leads || term != member_.term)) elections_.begin_leading();
+    member_.term = term;
+    member_.leads = leads;
 }
 
 void SigningGate::appended(const RaftAppend& append) {
-    if (!signs()) return;
-    chain_.append(append.first, append.entries);
-    judged_.clear();
-    durable_ = std::min(durable_, append.first - 1);
-    members_.erase(members_.lower_bound(append.first), members_.end());
-    std::erase_if(starts_, [&](const auto& each) { return each.second >= append.first; });
-    RaftIndex index = append.first;
-    for (const RaftEntry& entry : append.entries) {
-        if (chain_.term_at(index - 1) != entry.term) starts_[entry.term] = index;
-        if (entry.kind == RaftEntryKind::kConfiguration)
-            members_[index] = decode_configuration(*entry.data).value();
-        ++index;
-    }
-    if (is_byzantine_mode() && !std::exchange(is_replacing_, false)) {
-        accept_new_term();
+    if (!member_.signs()) return;
+    log_.extend(append);
+    if (member_.is_byzantine_mode() && !appends_.end_replacement()) {
+        elections_.accept_new_term();
         certify();
     }
 }
 
 void SigningGate::durable(RaftIndex index, RaftTerm term) {
-    if (!signs() || chain_.term_at(index) != term) return;  // replaced meanwhile
-    durable_ = std::max(durable_, index);
+    if (!member_.signs() || log_.chain().term_at(index) != term) return;  // replaced meanwhile
+    log_.set_durable(index);
     certify();
 }
 
-const RaftConfiguration& SigningGate::members() const {
-    return members_.rbegin()->second;
+void SigningGate::take(const std::vector<SignedAttestation>& statements) {
+    attestations_.add_received(statements);
+    certify();
 }
 
-Digest SigningGate::members_at(RaftIndex index) const {
-    auto behind = members_.upper_bound(index);
-    if (behind != members_.begin()) --behind;
-    return digest_of(encode_configuration(behind->second));
+void SigningGate::take_backing(RaftNode from, std::string_view bytes) {
+    appends_.begin_frame();
+    if (!member_.is_byzantine_mode() || bytes.empty()) return;
+    Result<Backing> decoded = decode_backing(bytes);
+    if (!decoded.ok()) {
+        ++member_.refused;
+        return;
+    }
+    certificates_.take_certificates(from, std::move(decoded->certificates));
+    elections_.take_election_proofs(from, *decoded);
+    appends_.take_log_proofs(from, *decoded);
+    elections_.accept_new_term();
+    certify();
 }
 
-const Digest* SigningGate::known_head(RaftIndex index) const {
-    if (index > judged_from_ && index <= judged_from_ + judged_.size())
-        return &judged_[index - judged_from_ - 1].head;
-    return chain_.head_at(index);
+bool SigningGate::admit(RaftMessage& message) {
+    if (!member_.signs() || message.term < member_.term) return true;  // the core rejects old terms
+    if (message.term > member_.term + kTermsAhead) return member_.refuse();
+    const bool of_leader = std::holds_alternative<AppendEntries>(message.body) ||
+                           std::holds_alternative<InstallSnapshot>(message.body);
+    if (of_leader && member_.leads && message.term == member_.term)
+        return member_.refuse();  // two leaders in one term
+    if (auto* append = std::get_if<AppendEntries>(&message.body))
+        return appends_.admit_entries(message, *append);
+    if (auto* result = std::get_if<AppendEntriesResult>(&message.body)) {
+        if (member_.is_byzantine_mode() && message.term == member_.term)
+            return held_.hold_result(message, *result);
+        return admit_acknowledgement(message, *result);
+    }
+    if (auto* request = std::get_if<RequestVote>(&message.body)) {
+        if (member_.is_byzantine_mode()) elections_.rewrite_vote_request(message, *request);
+        return true;
+    }
+    if (const auto* install = std::get_if<InstallSnapshot>(&message.body))
+        return appends_.admit_snapshot(message, *install);
+    if (std::holds_alternative<RequestVoteResult>(message.body)) return admit_vote(message);
+    return true;
 }
 
-RaftTerm SigningGate::known_term(RaftIndex index) const {
-    if (index > judged_from_ && index <= judged_from_ + judged_.size())
-        return judged_[index - judged_from_ - 1].term;
-    return chain_.term_at(index);
+void SigningGate::sign() {
+    if (!sender_.has_prepared()) return;
+    attestations_.add_own(
+        sign_attestations(member_.context, *member_.options.signatures, sender_.take_prepared()));
+    certify();
 }
 
-bool SigningGate::agrees(const Attestation& statement) const {
-    const Digest* head = known_head(statement.index);
-    return head && *head == statement.head;
+std::optional<Receipt> SigningGate::receipt(RaftIndex index, const RaftEntry& entry) {
+    const Digest* previous = log_.chain().head_at(index - 1);
+    if (!member_.signs() || !previous || !log_.chain().at(index) ||
+        index > certificates_.certified())
+        return std::nullopt;
+    const AttestationQuorum& said =
+        member_.is_byzantine_mode() ? attestations_.certacks() : attestations_.acks();
+    const std::optional<SignedAttestation>& own =
+        member_.is_byzantine_mode() ? attestations_.own_certack() : attestations_.own_ack();
+    sender_.prepare_for_receipt();
+    sign();
+    std::vector<const SignedAttestation*> acks =
+        said.covering(member_.term, index, member_.self,
+                      [this](const Attestation& each) { return log_.agrees(each); });
+    if (attestations_.reach_of(own) >= index) acks.push_back(&*own);
+    const Digest configuration = log_.members_at(log_.chain().last_index());
+    std::erase_if(acks, [&](const SignedAttestation* ack) {
+        return !is_voter(log_.members(), ack->statement.signer) ||
+               ack->statement.configuration != configuration;
+    });
+    std::ranges::sort(acks, {}, [](const SignedAttestation* ack) { return ack->statement.index; });
+    const std::size_t quorum =
+        quorum_of(member_.options.replication.mode, count_voters(log_.members()));
+    // The acknowledgements must end at an entry of their own term.
+    while (acks.size() > quorum &&
+           log_.chain().term_at(acks.front()->statement.index) != member_.term)
+        acks.erase(acks.begin());
+    if (acks.size() < quorum || log_.chain().term_at(acks.front()->statement.index) != member_.term)
+        return std::nullopt;
+    acks.resize(quorum);
+    Receipt receipt{member_.options.cluster,
+                    member_.group,
+                    member_.options.replication,
+                    index,
+                    *log_.chain().at(index),
+                    {},
+                    *previous};
+    if (entry.data->size() <= Receipt::kMaxData) receipt.data = *entry.data;
+    for (RaftIndex next = index + 1; next <= acks.back()->statement.index; ++next)
+        receipt.links.push_back(*log_.chain().at(next));
+    receipt.members = log_.members();
+    for (const SignedAttestation* ack : acks) {
+        receipt.acknowledgements.push_back(*ack);
+        const RaftNode signer = ack->statement.signer;
+        receipt.certificates[signer] = member_.options.signatures->certificate_of(signer);
+    }
+    return receipt;
 }
 
-/// Returns the index that this replica has acknowledged in the current term.
-RaftIndex SigningGate::own_index() const {
-    if (leads_) return durable_;
-    return own_ack_ && own_ack_->statement.term == term_ ? own_ack_->statement.index : 0;
-}
-
-RaftIndex SigningGate::certified() const {
-    if (!signs() || !guards(SigningGuards::kCertificates)) return UINT64_MAX;
-    return is_byzantine_mode() && guards(SigningGuards::kSecondPhase) ? confirmed_ : certified_;
-}
-
-CertificateStatus SigningGate::certificate() const {
-    const AttestationQuorum& said = is_byzantine_mode() ? certacks_ : acks_;
-    const RaftIndex own = is_byzantine_mode() ? reach_of(own_certack_) : own_index();
-    CertificateStatus status;
-    status.index = is_byzantine_mode() ? confirmed_ : certified_;
-    status.refused = refused_;
-    if (const Digest* head = chain_.head_at(status.index)) status.head = *head;
-    status.term = chain_.term_at(status.index);
-    if (own >= status.index) status.signers.push_back(self_);
-    for (const SignedAttestation* each : said.covering(
-             term_, status.index, 0, [this](const Attestation& one) { return agrees(one); }))
-        status.signers.push_back(each->statement.signer);
-    std::ranges::sort(status.signers);
-    return status;
-}
-
-/// As in Raft, entries of earlier terms are certified only together with one of the current term.
 void SigningGate::certify() {
-    if (is_byzantine_mode()) return certify_in_two_phases();
-    RaftIndex covered =
-        acks_.covered(options_.replication.mode, members(), term_, self_, own_index(),
-                      [this](const Attestation& ack) { return agrees(ack); });
-    // Stop before a configuration entry that is not appended yet, because it changes the quorum.
-    const auto changes =
-        std::ranges::find(judged_, RaftEntryKind::kConfiguration, &ChainLink::kind);
-    if (changes != judged_.end())
-        covered =
-            std::min(covered, judged_from_ + static_cast<RaftIndex>(changes - judged_.begin()));
-    if (covered > certified_ && known_term(covered) == term_) certified_ = covered;
+    certificates_.advance();
+    if (member_.is_byzantine_mode()) held_.release_results();
+}
+
+bool SigningGate::admit_acknowledgement(const RaftMessage& message,
+                                        const AppendEntriesResult& result) {
+    if (result.rejected != 0 || message.term > member_.term) return true;
+    if (result.last_index < log_.chain().base_index())
+        return true;  // cannot advance the commit index
+    const SignedAttestation* ack = attestations_.acks().of(message.from, message.term);
+    return (ack && ack->statement.index >= result.last_index && log_.agrees(ack->statement)) ||
+           member_.refuse();
+}
+
+bool SigningGate::admit_vote(const RaftMessage& message) {
+    const auto& result = std::get<RequestVoteResult>(message.body);
+    if (!result.granted || result.pre_vote) return true;
+    if (member_.is_byzantine_mode())
+        return message.term == member_.term && held_.hold_vote(message);
+    const auto vote = attestations_.votes().find({message.term, message.from});
+    return (vote != attestations_.votes().end() &&
+            vote->second.statement.candidate == member_.self) ||
+           member_.refuse();
 }
 
 }  // namespace aerolith

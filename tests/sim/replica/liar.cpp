@@ -76,7 +76,7 @@ void Liar::twist_message(RaftFrame& frame, RaftMessage& message, const RaftRepli
                 ack.signer = other;
                 ack.term = message.term;
                 ack.index = append->commit;
-                if (const Digest* head = honest.gate().head_at(ack.index)) ack.head = *head;
+                if (const Digest* head = honest.gate().chain().head_at(ack.index)) ack.head = *head;
                 if (other != message.from) sign_again(frame, std::move(ack));
             }
             return;
@@ -225,7 +225,7 @@ void Liar::rewrite(RaftFrame& frame, const RaftReplica& honest) {
     if (!filled_ || frame.messages.empty() || filled_->term != frame.messages.back().term) return;
     RaftMessage again = *filled_;
     auto& append = std::get<AppendEntries>(again.body);
-    const Digest* head = honest.gate().head_at(append.prev_index);
+    const Digest* head = honest.gate().chain().head_at(append.prev_index);
     if (!head) return;
     append.entries.back().data = changed(append.entries.back().data);
     HashChain forged;
@@ -250,7 +250,7 @@ void Liar::equivocate(RaftFrame& frame, RaftMessage& message, AppendEntries& app
     const bool goes_on = lied_in_ == message.term && prev >= forged_.base_index() &&
                          prev <= forged_.last_index() && forged_.term_at(prev) == append.prev_term;
     if (!goes_on) {
-        const Digest* head = honest.gate().head_at(prev);
+        const Digest* head = honest.gate().chain().head_at(prev);
         RaftEntry& last = append.entries.back();
         if (!head || last.kind != RaftEntryKind::kCommand || last.term != message.term ||
             last.data->size() < 20 || random_.below(4))

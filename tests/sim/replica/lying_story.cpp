@@ -114,17 +114,17 @@ bool LyingStory::some_honest_pair(
 bool LyingStory::have_diverged() {
     return some_honest_pair([](const RaftReplica& one, const RaftReplica& other) {
         const RaftIndex index = std::min(one.applied_index(), other.applied_index());
-        const Digest* first = one.gate().head_at(index);
-        const Digest* second = other.gate().head_at(index);
+        const Digest* first = one.gate().chain().head_at(index);
+        const Digest* second = other.gate().chain().head_at(index);
         return first && second && *first != *second;
     });
 }
 
 bool LyingStory::logs_mismatch() {
     return some_honest_pair([](const RaftReplica& one, const RaftReplica& other) {
-        for (RaftIndex index = one.gate().last_index(); index > 0; --index) {
-            const ChainLink* first = one.gate().link_at(index);
-            const ChainLink* second = other.gate().link_at(index);
+        for (RaftIndex index = one.gate().chain().last_index(); index > 0; --index) {
+            const ChainLink* first = one.gate().chain().at(index);
+            const ChainLink* second = other.gate().chain().at(index);
             if (first && second && first->term == second->term) return first->head != second->head;
         }
         return false;
