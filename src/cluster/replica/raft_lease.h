@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <map>
 
 #include "cluster/raft/raft_types.h"
@@ -57,6 +58,25 @@ class RaftLease {
     RaftNode heard_from_ = 0;
     Contact heard_;
     std::map<RaftNode, Contact> echoes_;
+};
+
+/// The result of RaftLease::until(), which the replica's thread writes and any thread may read without a lock.
+class PublishedLease {
+  public:
+    /// Publishes a lease that expires at `until`, in monotonic nanoseconds; 0 means no lease.
+    void publish(RaftTerm term, std::int64_t until) {
+        if (until == 0) revoke();
+        until_.store(until);
+        if (until != 0) term_.store(term);
+    }
+    void revoke() { term_.store(0); }
+    /// Returns whether the lease belongs to `term`. Check until() afterwards.
+    bool is_for(RaftTerm term) const { return term != 0 && term_.load() == term; }
+    std::int64_t until() const { return until_.load(); }
+
+  private:
+    std::atomic<RaftTerm> term_{0};
+    std::atomic<std::int64_t> until_{0};
 };
 
 }  // namespace aerolith

@@ -8,14 +8,6 @@
 
 namespace aerolith {
 
-namespace {
-
-Error not_leading() {
-    return Error(SqlState::kCannotConnectNow, "this node is not the leader of the consensus group");
-}
-
-}  // namespace
-
 RaftReplica::RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore& log,
                          Runtime& runtime, Send send)
     : options_(std::move(options)),
@@ -25,7 +17,6 @@ RaftReplica::RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore&
       machine_(options_.raft.group, store, options_.signing.guards, &runtime.scheduler),
       storage_(options_.raft.group, log),
       gate_(options_.signing, options_.raft.group, options_.raft.self),
-      kept_limit_(options_.kept_bytes),
       lease_(options_.raft.self, options_.raft.election_timeout) {
     // A large transaction takes long to apply. Nested turns keep heartbeats and leadership alive meanwhile.
     machine_.set_on_progress(options_.large_bytes, [this] {
@@ -57,13 +48,13 @@ void RaftReplica::stop() {
     machine_.stop();
     const Error error(SqlState::kAdminShutdown, "the node is stopping");
     proposals_.give_up(UINT64_MAX, error);
-    for (Proposal& proposal : std::exchange(waiting_, {})) proposal.done(Status(error.clone()));
+    waiting_.fail_all(error);
     for (Proposal& proposal : std::exchange(inbox_.proposals, {}))
         proposal.done(Status(error.clone()));
 }
 
 void RaftReplica::propose(std::string entry, ProposeOptions options, OnApplied on_applied) {
-    if (is_full_.load())
+    if (retention_.is_full())
         return on_applied(
             Error(SqlState::kInsufficientResources,
                   "cannot write: the Raft log has reached its retention limit")
@@ -87,8 +78,7 @@ void RaftReplica::propose(std::string entry, ProposeOptions options, OnApplied o
 }
 
 void RaftReplica::announce_commits() {
-    if (!has_untold_.load() || tells_.exchange(true)) return;
-    look_again();
+    if (announcer_.request()) look_again();
 }
 
 void RaftReplica::receive(RaftNode from, std::string_view bytes) {
@@ -109,7 +99,7 @@ void RaftReplica::receive(RaftNode from, std::string_view bytes) {
 
 bool RaftReplica::can_wait(const RaftFrame& frame) const {
     DEBUG_ASSERT(is_held(mutex_));
-    if (late_until_.load() == 0 || gate_.is_byzantine_mode() || frame.messages.size() != 1 ||
+    if (!announcer_.is_delaying() || gate_.is_byzantine_mode() || frame.messages.size() != 1 ||
         frame.rest != RaftQuiesce::kNone || !frame.evidence.empty())
         return false;
     const RaftMessage& message = frame.messages[0];
@@ -142,7 +132,7 @@ void RaftReplica::transfer_leadership(RaftNode to, std::function<void(RaftOutcom
 
 RaftUpdate RaftReplica::begin_handover(RaftNode to) {
     if (core_->leads()) {
-        lease_term_.store(0);
+        published_lease_.revoke();
         lease_.release();
         handover_until_ =
             runtime_.clock.monotonic_nanos() + nanos(2 * options_.raft.election_timeout);
@@ -157,7 +147,7 @@ RaftStatus RaftReplica::status() const {
 
 AppliedPosition RaftReplica::applied_position() const {
     std::lock_guard lock(mutex_);
-    return {suspended_.load() ? 0 : published_index_, status_.configuration};
+    return {is_suspended() ? 0 : published_index_, status_.configuration};
 }
 
 CertificateStatus RaftReplica::certificate() const {
@@ -176,13 +166,13 @@ Leadership RaftReplica::leadership() const {
 }
 
 bool RaftReplica::holds_lease(RaftTerm term) const {
-    return term != 0 && lease_term_.load() == term && !suspended_.load() &&
-           runtime_.clock.monotonic_nanos() < lease_until_.load();
+    return published_lease_.is_for(term) && !is_suspended() &&
+           runtime_.clock.monotonic_nanos() < published_lease_.until();
 }
 
 bool RaftReplica::is_followed_since(RaftTerm term, std::int64_t instant) const {
     std::lock_guard lock(mutex_);
-    return leadership_ == Leadership{term, self()} && followed_at_ >= instant && !suspended_.load();
+    return leadership_ == Leadership{term, self()} && followed_at_ >= instant && !is_suspended();
 }
 
 bool RaftReplica::has_quorum() const {
@@ -195,7 +185,7 @@ bool RaftReplica::leader_is_sending() const {
     const RaftStatus status = core_->status();
     if (status.state != RaftState::kFollower || status.leader == 0) return false;
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    return now - leader_spoke_at_ < kBusyNanos &&
+    return now - timers_.leader_contact_at() < kBusyNanos &&
            now - options_.heard_at(status.leader) <= nanos(options_.raft.election_timeout);
 }
 
@@ -203,8 +193,8 @@ bool RaftReplica::leader_is_sending() const {
 /// responses.
 bool RaftReplica::majority_is_alive() const {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    const bool is_new = led_term_ == hard_state_.term && now < led_from_ + 4 * write_nanos_;
-    if (!is_new && (lease_until_.load() == 0 || now > lease_until_.load() + kBusyNanos))
+    const bool is_new = led_term_ == hard_state_.term && timers_.is_new_leader(now);
+    if (!is_new && (published_lease_.until() == 0 || now > published_lease_.until() + kBusyNanos))
         return false;
     const RaftConfiguration members = core_->status().configuration;
     std::size_t there = 0;
@@ -222,7 +212,7 @@ bool RaftReplica::may_campaign() const {
 }
 
 void RaftReplica::take_inbox() {
-    const bool is_quiet = runtime_.clock.monotonic_nanos() < late_until_.load() && !tells_.load();
+    const bool is_quiet = announcer_.is_delaying_at(runtime_.clock.monotonic_nanos());
     Inbox inbox;
     {
         std::lock_guard lock(mutex_);
@@ -252,8 +242,8 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
         take_complaint({frame.deposed, 0, fmt::format("node {} has deposed it", from), from});
     handle_quiesce_signal(from, frame);
     for (RaftMessage& message : frame.messages) {
-        if (message.from != from || too_early_to_vote(message) || is_from_deposed(message) ||
-            !gate_.admit(message))
+        if (message.from != from || too_early_to_vote(message) ||
+            deposed_.blocks(message, runtime_.clock) || !gate_.admit(message))
             continue;
         for (RaftMessage& before : gate_.appends().take_truncation_messages())
             take(core_->receive(std::move(before)));
@@ -267,8 +257,7 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
         take(core_->receive(std::move(message)));
         if (!of_leader || core_->status().term != term) continue;
         lease_.heard(from, term, frame.sent_at, frame.released);
-        leader_spoke_at_ = runtime_.clock.monotonic_nanos();
-        votes_from_ = runtime_.clock.monotonic_nanos() + nanos(options_.raft.election_timeout);
+        timers_.record_leader_contact(runtime_.clock.monotonic_nanos());
     }
     for (RaftMessage& reply : gate_.appends().replies())
         outbox_[reply.to].push_back(std::move(reply));
@@ -279,8 +268,8 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
 /// node may have acknowledged a leader just before it stopped.
 bool RaftReplica::too_early_to_vote(const RaftMessage& message) const {
     const auto* vote = std::get_if<RequestVote>(&message.body);
-    if (suspended_.load()) return vote || std::holds_alternative<TimeoutNow>(message.body);
-    if (!vote || runtime_.clock.monotonic_nanos() >= votes_from_) return false;
+    if (is_suspended()) return vote || std::holds_alternative<TimeoutNow>(message.body);
+    if (!vote || timers_.may_vote(runtime_.clock.monotonic_nanos())) return false;
     return !vote->disrupt_leader || !lease_.leader_released();
 }
 
@@ -290,43 +279,12 @@ void RaftReplica::end_handover() {
     if (!lease_.released() || now < handover_until_) return;
     std::lock_guard lock(mutex_);  // keep_alive() must not send a stale flag
     lease_.resume(now);
-    released_ = false;
+    heartbeats_.set_lease_released(false);
 }
 
 void RaftReplica::propose_waiting() {
-    while (!waiting_.empty()) {
-        const RaftTerm term = core_->status().term;
-        if (waiting_.front().term != term) {
-            Proposal late = std::move(waiting_.front());
-            waiting_.pop_front();
-            late.done(Status(not_leading()));
-            continue;
-        }
-        std::vector<RaftBytes> commands;
-        std::size_t bytes = 0;
-        for (const Proposal& proposal : waiting_) {
-            if (!commands.empty() && bytes + proposal.entry->size() > kProposalBytes) break;
-            if (commands.size() >= options_.raft.max_inflight_entries / 2) break;
-            if (proposal.term != term) break;
-            bytes += proposal.entry->size();
-            commands.push_back(proposal.entry);
-        }
-        const std::size_t count = commands.size();
-        RaftUpdate update = core_->propose(std::move(commands));
-        if (update.outcome == RaftOutcome::kBusy) return;
-        for (std::size_t i = 0; i < count; ++i) {
-            Proposal proposal = std::move(waiting_.front());
-            waiting_.pop_front();
-            if (update.outcome != RaftOutcome::kOk) {
-                proposal.done(Status(not_leading()));
-                continue;
-            }
-            if (proposal.index) *proposal.index = update.proposed + i;
-            if (!proposal.quiet) loud_.push_back(update.proposed + i);
-            proposals_.add(update.proposed + i, term, std::move(proposal.done));
-        }
-        take(std::move(update));
-    }
+    while (std::optional<RaftUpdate> update = waiting_.submit_batch(*core_))
+        take(std::move(*update));
 }
 
 void RaftReplica::take(RaftUpdate update) {
@@ -340,19 +298,13 @@ void RaftReplica::take(RaftUpdate update) {
         write_first_ = true;
     }
     gate_.set_term(hard_state_.term, core_->leads());
-    if (update.hard_state || update.install || !update.appends.empty()) record_activity();
+    if (update.hard_state || update.install || !update.appends.empty())
+        quiescence_.record_activity(runtime_.clock.monotonic_nanos());
     if (update.install) begin_install(std::move(*update.install));
     for (RaftAppend& append : update.appends) {
         gate_.appended(append);
-        while (!kept_.empty() && kept_.back().first >= append.first) {
-            kept_bytes_ -= kept_.back().second;
-            kept_.pop_back();
-        }
-        for (std::size_t i = 0; i < append.entries.size(); ++i) {
-            kept_.emplace_back(append.first + i, append.entries[i].data->size());
-            kept_bytes_ += kept_.back().second;
-        }
-        written_.emplace_back(kept_.back().first, append.entries.back().term);
+        retention_.append(append.first, append.entries);
+        written_.emplace_back(retention_.last_index(), append.entries.back().term);
         storage_.put(std::move(append));
     }
     const std::int64_t now = runtime_.clock.monotonic_nanos();
@@ -364,9 +316,9 @@ void RaftReplica::take(RaftUpdate update) {
     }
     for (RaftCommitted& committed : update.committed) {
         delivered_ = committed.index;
-        if (!suspended_.load()) committed_.push_back(std::move(committed));
+        if (!is_suspended()) committed_.push_back(std::move(committed));
     }
-    timer_ = update.timer;
+    timers_.set_core_deadline(update.timer);
 }
 
 void RaftReplica::store_hard_state() {
@@ -380,9 +332,9 @@ void RaftReplica::take_released() {
 /// An entry must wait until it is on disk, or a crash could leave effects that contradict the log. It also waits for
 /// its certificate and for the transaction parts that it names.
 std::size_t RaftReplica::appliable() const {
-    if (suspended_.load() || is_applying_) return 0;
+    if (is_suspended() || is_applying_) return 0;
     // While a snapshot is pending, the only entries are those that take_missed() has verified.
-    const RaftIndex certified = installing_ ? installing_->index : gate_.certified();
+    const RaftIndex certified = recovery_.target() ? recovery_.target()->index : gate_.certified();
     const RaftIndex last = std::min(storage_.first_unwritten() - 1, certified);
     std::size_t ready = 0;
     // Look past the first blocked entry, so that the parts needed by later entries are fetched in parallel.
@@ -426,7 +378,7 @@ void RaftReplica::apply_committed() {
             entries.push_back(
                 {record_kind(entry.kind), options_.raft.group, index, entry.term, *entry.data});
         }
-        has_untold_.store(true);  // set before the effects become visible
+        announcer_.begin_apply();
         is_applying_ = true;
         machine_.apply_or_stop(entries, heads());
         is_applying_ = false;
@@ -435,7 +387,7 @@ void RaftReplica::apply_committed() {
         const std::vector<CommitDecision> rejections = machine_.take_rejections();
         for (std::size_t i = begin; i < next; ++i) {
             if (committed[i].entry.kind == RaftEntryKind::kCommand)
-                note_evidence(*committed[i].entry.data);
+                evidence_.note_applied(*committed[i].entry.data);
             proposals_.applied(committed[i].index, committed[i].entry.term,
                                std::ranges::binary_search(rejections, committed[i].index, {},
                                                           &CommitDecision::index));
@@ -452,7 +404,7 @@ void RaftReplica::publish() {
     const bool is_spare = apply_leader_announcement(status);
     is_spare_.store(is_spare);
     const RaftTerm term = status.term;
-    const bool caught_up = (is_spare || machine_.applied().term == term) && !suspended_.load();
+    const bool caught_up = (is_spare || machine_.applied().term == term) && !is_suspended();
     const Leadership next{term, caught_up && !is_deposed() ? status.leader : 0};
     const bool leads = next.leader == self();
     const std::int64_t now = runtime_.clock.monotonic_nanos();
@@ -460,16 +412,13 @@ void RaftReplica::publish() {
     const std::int64_t until = leads ? lease_.until(status.configuration, term, now, mode) : 0;
     const std::int64_t followed =
         leads ? lease_.followed_at(status.configuration, term, now, mode) : 0;
-    if (until == 0) lease_term_.store(0);
-    lease_until_.store(until);
-    if (until != 0) lease_term_.store(term);
+    published_lease_.publish(term, until);
     bool changed;
     std::vector<Evidence> new_convictions;
     {
         std::lock_guard lock(mutex_);
-        if (leads_ != (status.state == RaftState::kLeader)) heartbeats_.clear();
-        leads_ = status.state == RaftState::kLeader;
-        released_ = lease_.released();
+        heartbeats_.set_leads(status.state == RaftState::kLeader);
+        heartbeats_.set_lease_released(lease_.released());
         changed = !(next == leadership_);
         leadership_ = next;
         followed_at_ = followed;

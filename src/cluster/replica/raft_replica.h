@@ -1,14 +1,22 @@
 #pragma once
 
-#include <deque>
 #include <set>
 
 #include "cluster/replica/append_pacing.h"
+#include "cluster/replica/commit_announcer.h"
+#include "cluster/replica/deposed_leader.h"
+#include "cluster/replica/election_timers.h"
+#include "cluster/replica/evidence_exchange.h"
+#include "cluster/replica/heartbeat_repeater.h"
 #include "cluster/replica/leadership.h"
+#include "cluster/replica/log_retention.h"
+#include "cluster/replica/proposal_queue.h"
+#include "cluster/replica/quiescence.h"
 #include "cluster/replica/raft_frame.h"
 #include "cluster/replica/raft_lease.h"
 #include "cluster/replica/raft_proposals.h"
 #include "cluster/replica/raft_storage.h"
+#include "cluster/replica/snapshot_recovery.h"
 #include "cluster/replica/stored_replica.h"
 #include "cluster/replica/thrifty_appends.h"
 #include "cluster/signing/signing_gate.h"
@@ -16,14 +24,6 @@
 #include "common/assert.h"
 
 namespace aerolith {
-
-/// Records that a replica has stopped following the leader of a term; see RaftReplica::depose().
-struct Deposition {
-    RaftTerm term = 0;
-    RaftNode leader = 0;  ///< 0 if unknown
-    std::string reason;
-    RaftNode reported_by = 0;  ///< 0 if this replica detected the fault itself
-};
 
 /// A replica's applied index and its Raft configuration.
 struct AppliedPosition {
@@ -69,7 +69,8 @@ struct RaftReplicaOptions {
 };
 
 /// One replica of a Raft group: the consensus core, the log and the state machine. It has no thread of its own; a
-/// ReplicaStepper (groups/replica_stepper.h) runs its event loop, one iteration of which is called a *turn*.
+/// ReplicaStepper (groups/replica_stepper.h) runs its event loop, one iteration of which is called a *turn*. The
+/// replica coordinates components that own the state of each concern; cluster/README.md lists them.
 class RaftReplica final : public StoredReplica, public LeadershipSource {
   public:
     /// Sends an encoded frame (raft_frame.h) to another replica. May drop it, and must not block.
@@ -116,7 +117,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// that it is still the leader. Thread-safe.
     void disconnected(RaftNode node);
     /// Returns whether the group is quiesced.
-    bool is_quiesced() const { return quiesced_leader_.load() != 0; }
+    bool is_quiesced() const { return quiescence_.leader() != 0; }
     /// Returns whether this replica is a spare: a group member that receives no log and learns the leader from
     /// on_leader_announcement().
     bool is_spare() const { return is_spare_.load(); }
@@ -139,17 +140,17 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// Collects entries from committed_after() on another node, and applies them once they fill the gap between this
     /// replica and the start of the leader's log. If more are needed, calls `ask_on` with the last index collected.
     void take_missed(AppendEntries page, std::function<void(RaftIndex behind)> ask_on);
-    bool is_suspended() const { return suspended_.load(); }
+    bool is_suspended() const { return recovery_.is_suspended(); }
     /// Returns whether the replica cannot continue without a snapshot.
-    bool needs_state() const { return needs_state_.load(); }
+    bool needs_state() const { return recovery_.needs_state(); }
     /// Returns the minimum applied index of a snapshot from which this replica's log can continue.
-    RaftIndex min_state() const { return min_state_.load(); }
+    RaftIndex min_state() const { return recovery_.min_index(); }
     /// Returns a lock that keeps entries from being applied while it is held.
     std::unique_lock<std::mutex> hold() { return std::unique_lock(applying_); }
     /// Like hold(), for callers that write to the store. The result is unlocked during a snapshot installation.
     std::unique_lock<std::mutex> hold_to_write() {
         std::unique_lock held(applying_);
-        if (suspended_.load()) held.unlock();
+        if (is_suspended()) held.unlock();
         return held;
     }
     std::unique_lock<std::mutex> try_hold() {
@@ -241,7 +242,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// the end of the log, so that it does not pin old segments. Thread-safe.
     void log_has_grown(std::uint64_t bytes);
     /// Changes RaftReplicaOptions::kept_bytes. Thread-safe.
-    void set_kept_bytes(std::size_t bytes) { kept_limit_.store(bytes); }
+    void set_kept_bytes(std::size_t bytes) { retention_.set_limit(bytes); }
 
     RaftNode self() const override { return options_.raft.self; }
     Leadership leadership() const override;
@@ -252,13 +253,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     }
 
   private:
-    struct Proposal {
-        RaftTerm term;  // the proposal fails in any other term
-        RaftBytes entry;
-        OnApplied done;
-        RaftIndex* index = nullptr;
-        bool quiet = false;
-    };
+    using Proposal = ProposalQueue::Proposal;
     struct Inbox {
         std::vector<Proposal> proposals;
         std::vector<std::pair<RaftNode, RaftFrame>> frames;
@@ -269,32 +264,13 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
 
     /// How long a replica that is busy with a large write or apply is still considered alive.
     static constexpr std::int64_t kBusyNanos = 5'000'000'000;
-    static constexpr std::int64_t kGossipAgainNanos = 1'000'000'000;
-    /// Maximum delay before followers learn of a commit proposed with ProposeOptions::quiet. kAloneNanos applies
-    /// instead if no other node has waited for a commit within kInterestNanos.
-    static constexpr std::int64_t kQuietNanos = 10'000'000;
-    static constexpr std::int64_t kAloneNanos = 50'000'000;
-    static constexpr std::int64_t kInterestNanos = 1'000'000'000;
     static constexpr std::size_t kMessageBytes = 2u << 20;
-    /// Minimum interval between attempts to truncate the log.
-    static constexpr std::int64_t kForgetAgainNanos = 50'000'000;
-    /// Each time the shared log grows by kMoveAfterBytes, retained entries of at most kMovedBytes in total are
-    /// rewritten at its end.
-    static constexpr std::uint64_t kMoveAfterBytes = 128u << 20;
-    static constexpr std::size_t kMovedBytes = 1u << 20;
-    /// A leader retains up to this multiple of `kept_bytes` for followers that are alive but slow.
-    static constexpr std::size_t kMoreForSlowMembers = 8;
-    /// Limit on the log retained for offline nodes that have the only copy of some rows.
-    static constexpr std::size_t kMaxKeptBytes = std::size_t{1} << 30;
     static constexpr std::size_t kApplyBytes = 1u << 20;
     static constexpr std::size_t kLookAhead = 16;  // counted in log entries
-    // Limit per call to RaftCore::propose()
-    static constexpr std::size_t kProposalBytes = 16u << 20;
 
     Status apply_standalone_log(const RaftPersisted& persisted);
     Status found(RaftPersisted& persisted);
     RaftSnapshot snapshot_of(const AppliedState& applied) const;
-    static ChainAnchor anchor_of(const RaftSnapshot& snapshot);
     RaftSnapshot provable_snapshot(RaftIndex first_index) const;
     ChainAnchor applied_anchor() const;
     /// Returns the hash chain head at `index`; all zeros in an unsigned group.
@@ -319,8 +295,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void ask_for_state();
     void reload();
     void finish_install();
-    void go_on_with_missed();
-    void forget_need_of_state();
 
     /// Queues a task for the replica's thread. Drops it if the replica is stopping.
     void enqueue(std::function<void()> task);
@@ -335,7 +309,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void take(RaftUpdate update);
     /// Proposes the no-op entry with which a new leader starts its term.
     void begin_lead();
-    void note_write_time();
     void send_messages();
     void take_late();
     void announce_commit();
@@ -344,12 +317,11 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void store_hard_state();
     /// Passes to the core the messages that the signing gate has stopped holding back.
     void take_released();
-    void note_sent(const RaftMessage& message);
     bool leader_is_sending() const;
     bool majority_is_alive() const;
     void apply_committed();
     /// Returns whether applying is blocked until a snapshot has been installed.
-    bool lacks_state() const { return suspended_.load() || needs_state_.load(); }
+    bool lacks_state() const { return is_suspended() || recovery_.needs_state(); }
     /// Returns how many of the committed entries may be applied now.
     std::size_t appliable() const;
     void compact();
@@ -363,24 +335,19 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     bool is_time_to_tick() const;
     // Quiescing and waking; see raft_replica_quiesce.cpp.
     void stir();
-    void record_activity();
     bool may_quiesce() const;
     void handle_quiesce_signal(RaftNode from, const RaftFrame& frame);
     void notify_leader_awake();
     RaftQuiesce quiesce_signal_for(RaftNode to);
     bool agrees_to_quiesce(RaftNode with);
 
-    Status load_evidence();
-    void note_evidence(std::string_view entry);
-    void verify_stored_evidence();
     void gossip();
     /// On the leader, proposes new evidence so that it becomes part of the replicated state.
     void record_evidence();
     void publish();
 
     void take_complaint(Deposition deposition);
-    bool is_deposed() const { return deposed_term_ != 0 && deposed_term_ == hard_state_.term; }
-    bool is_from_deposed(const RaftMessage& message) const;
+    bool is_deposed() const { return deposed_.is_for(hard_state_.term); }
     void complain();
     void dispute_timestamp(const CommitDecision& decision);
     /// Returns evidence that the leader of `term` signed the log entries at `indexes`, which are in ascending order:
@@ -409,42 +376,31 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     RaftIndex published_index_ = 0;           // applied index that matches status_; under mutex_
     Leadership leadership_;                   // under mutex_
     std::int64_t followed_at_ = 0;            // last quorum acknowledgement; under mutex_
-    /// On a leader, the last AppendEntries to each follower without its entries, for keep_alive(). Under mutex_.
-    std::map<RaftNode, RaftMessage> heartbeats_;
-    bool leads_ = false;                // under mutex_
-    bool released_ = false;             // under mutex_
-    AnnouncedLeader announced_leader_;  // under mutex_
-    std::int64_t sent_at_ = 0;          // under mutex_
+    HeartbeatRepeater heartbeats_;            // under mutex_
+    AnnouncedLeader announced_leader_;        // under mutex_
     std::mutex applying_;
-    std::atomic<bool> suspended_{false};  // set under applying_
     std::atomic<bool> is_spare_{false};
-    std::atomic<RaftIndex> min_state_{0};
-    std::atomic<bool> needs_state_{false};
-    std::atomic<RaftNode> quiesced_leader_{0};  // the leader while quiesced, otherwise 0
-    std::atomic<RaftTerm> lease_term_{0};
-    std::atomic<std::int64_t> lease_until_{0};
     std::atomic<RaftIndex> applied_index_{0};
     std::atomic<RaftIndex> certified_index_{0};
     std::atomic<std::uint64_t> proposed_{0};
-    std::atomic<RaftIndex> flushed_index_{0};    // durable in the store
-    std::atomic<RaftIndex> droppable_index_{0};  // the log may be deleted up to here
-    std::atomic<std::uint64_t> log_bytes_{0};
-    std::atomic<std::uint64_t> moved_up_at_{
-        0};                                // log_bytes_ at the last rewrite_retained_entries()
-    std::atomic<bool> has_untold_{false};  // followers do not know of some commits yet
-    std::atomic<bool> tells_{false};
-    std::atomic<std::int64_t> late_until_{0};  // frames are deferred until then; 0: never
-    std::atomic<bool> keeps_much_{false};
-    std::atomic<bool> is_full_{false};
-    std::atomic<std::size_t> kept_limit_;
+
+    // Each of these states which of its methods other threads may call.
+    PublishedLease published_lease_;
+    SnapshotRecovery recovery_;
+    Quiescence quiescence_{options_.raft.self, options_.quiesce_after};
+    LogRetention retention_{options_.kept_bytes};
+    CommitAnnouncer announcer_;
 
     // Accessed only on the replica's thread.
     std::unique_ptr<RaftCore> core_;
+    ElectionTimers timers_{options_.raft};
+    EvidenceExchange evidence_{options_.raft.group, gate_};
+    DeposedLeader deposed_;
     RaftLease lease_;
     AppendPacing pacing_;
     ThriftyAppends thrifty_;
     RaftProposals proposals_;
-    std::deque<Proposal> waiting_;
+    ProposalQueue waiting_{options_.raft.max_inflight_entries / 2, proposals_, announcer_};
     std::map<RaftNode, std::vector<RaftMessage>> outbox_;
     // InstallSnapshot messages that wait for a proof (byzantine mode)
     std::map<RaftNode, RaftMessage> unbacked_;
@@ -453,41 +409,10 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::vector<std::pair<RaftIndex, RaftTerm>> written_;  // last entry of each pending append
     std::vector<RaftCommitted> committed_;
     bool is_applying_ = false;
-    std::deque<std::pair<RaftIndex, std::size_t>> kept_;  // sizes of entries in memory
-    std::size_t kept_bytes_ = 0;
     RaftHardState hard_state_;
-    RaftIndex told_ = 0;                     // applied index last announced to followers
-    std::deque<RaftIndex> loud_;             // entries whose commit is announced at once
-    std::int64_t tell_by_ = 0;               // announcement deadline; 0 if none is pending
-    std::int64_t asked_at_ = INT64_MIN / 2;  // when another node last waited for a commit
-    RaftTerm led_term_ = 0;
-    std::int64_t led_from_ = 0;       // start of led_term_, monotonic nanoseconds
-    std::int64_t writing_since_ = 0;  // start of the current write
-    std::int64_t write_nanos_ = 0;    // duration of the last write
-    RaftMillis timer_ = 0;
-    std::int64_t votes_from_ = 0;  // no vote is granted before this monotonic time
+    RaftTerm led_term_ = 0;  // the last term for which begin_lead() has proposed an entry
     std::int64_t handover_until_ = 0;
-    std::int64_t leader_spoke_at_ = INT64_MIN / 2;
-    std::int64_t last_activity_at_ = 0;               // time of the last activity
-    std::int64_t awake_from_ = 0;                     // earliest time for the next kAwake frame
-    std::int64_t tick_from_ = 0;                      // earliest tick; staggers elections
-    std::set<RaftNode> quiesce_agreed_;               // followers that agreed to quiesce
-    std::pair<RaftNode, RaftTerm> quiesce_proposed_;  // the leader that proposed quiescing
-    std::optional<RaftSnapshot> installing_;
-    // Log entries after the applied index, collected by take_missed()
-    std::vector<RaftEntry> missed_;
-    RaftIndex delivered_ = 0;        // last committed index delivered by the core
-    RaftIndex compacted_to_ = 0;
-    std::int64_t forget_from_ = 0;  // monotonic nanoseconds
-    std::set<RaftNode> recorded_;   // nodes whose evidence is in the log
-    std::vector<Evidence> stored_evidence_;
-    std::vector<SignedAttestation> gossip_;
-    std::int64_t gossip_at_ = 0;
-    std::int64_t gossip_again_at_ = 0;
-    RaftTerm deposed_term_ = 0;
-    RaftNode banned_ = 0;  // the leader of deposed_term_
-    std::int64_t banned_until_ = 0;  // monotonic nanoseconds
-    std::int64_t complain_at_ = 0;
+    RaftIndex delivered_ = 0;  // last committed index delivered by the core
 
     bool is_stepped_ = false;  // under mutex_
     /// Separate from mutex_, which the woken thread locks immediately.

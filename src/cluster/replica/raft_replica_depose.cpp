@@ -8,14 +8,6 @@
 
 namespace aerolith {
 
-namespace {
-
-/// Number of election timeouts for which a deposed leader gets no vote. The ban expires because the group may need that
-/// member's log.
-constexpr std::int64_t kBannedTimeouts = 10;
-
-}  // namespace
-
 void RaftReplica::depose(RaftTerm term, std::string reason) {
     enqueue([this, term, reason = std::move(reason)] { take_complaint({term, 0, reason}); });
 }
@@ -23,33 +15,19 @@ void RaftReplica::depose(RaftTerm term, std::string reason) {
 void RaftReplica::take_complaint(Deposition deposition) {
     if (!gate_.is_byzantine_mode() || deposition.term != hard_state_.term || is_deposed()) return;
     deposition.leader = core_->status().leader;
-    deposed_term_ = deposition.term;
-    banned_ = deposition.leader;
-    banned_until_ =
-        runtime_.clock.monotonic_nanos() + kBannedTimeouts * nanos(options_.raft.election_timeout);
-    complain_at_ = 0;
-    leader_spoke_at_ = INT64_MIN / 2;
+    deposed_.depose(deposition, runtime_.clock.monotonic_nanos(), options_.raft.election_timeout);
+    timers_.clear_leader_contact();
     stir();
     if (options_.on_deposition) options_.on_deposition(group(), deposition);
 }
 
-bool RaftReplica::is_from_deposed(const RaftMessage& message) const {
-    if (deposed_term_ == 0) [[likely]]
-        return false;
-    if (std::holds_alternative<RequestVote>(message.body))
-        return message.from == banned_ && runtime_.clock.monotonic_nanos() < banned_until_;
-    return message.term == deposed_term_ && (std::holds_alternative<AppendEntries>(message.body) ||
-                                             std::holds_alternative<InstallSnapshot>(message.body));
-}
-
 void RaftReplica::complain() {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    if (now < complain_at_) return;
-    complain_at_ = now + nanos(options_.raft.heartbeat);
+    if (!deposed_.poll_complaint(now, options_.raft.heartbeat)) return;
     RaftFrame frame;
     frame.sent_at = now;
     frame.certified = gate_.certified();
-    frame.deposed = deposed_term_;
+    frame.deposed = hard_state_.term;
     const std::string bytes = encode_frame(frame);
     for (const RaftMember& member : core_->status().configuration) {
         if (member.id != self() && member.role != RaftRole::kSpare) send_(member.id, bytes);

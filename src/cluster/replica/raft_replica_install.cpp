@@ -5,46 +5,38 @@
 
 namespace aerolith {
 
-ChainAnchor RaftReplica::anchor_of(const RaftSnapshot& snapshot) {
-    ChainAnchor anchor{snapshot.index, snapshot.term, {}};
-    if (snapshot.data->size() >= anchor.head.size())
-        std::ranges::copy(snapshot.data->substr(snapshot.data->size() - anchor.head.size()),
-                          anchor.head.begin());
-    return anchor;
-}
-
 /// The log on disk is left unchanged until the snapshot is in place, because it records this replica's votes and
 /// acknowledged entries.
 void RaftReplica::begin_install(RaftSnapshot snapshot) {
-    installing_ = std::move(snapshot);
-    missed_.clear();
-    kept_.clear();
-    kept_bytes_ = 0;
+    const RaftIndex index = snapshot.index;
+    recovery_.begin(std::move(snapshot));
+    retention_.clear();
     committed_.clear();
     written_.clear();
-    delivered_ = installing_->index;
-    if (options_.need_parts) return options_.need_parts(installing_->index);
-    min_state_.store(installing_->index);
+    delivered_ = index;
+    if (options_.need_parts) return options_.need_parts(index);
+    recovery_.set_min_index(index);
     // A previously installed snapshot may already cover this one.
-    if (machine_.applied().index >= installing_->index) return on_parts_fetched(installing_->index);
+    if (machine_.applied().index >= index) return on_parts_fetched(index);
     ask_for_state();
 }
 
 void RaftReplica::ask_for_state() {
-    needs_state_.store(true);
+    recovery_.request_state();
     options_.need_state();
 }
 
 void RaftReplica::on_parts_fetched(RaftIndex last) {
     enqueue([this, last] {
-        if (installing_ && installing_->index == last && !suspended_.load()) finish_install();
+        if (recovery_.target() && recovery_.target()->index == last && !is_suspended())
+            finish_install();
     });
 }
 
 void RaftReplica::need_state_with(RaftIndex entry) {
     enqueue([this, entry] {
         if (machine_.applied().index >= entry) return;
-        min_state_.store(std::max(min_state_.load(), entry));
+        recovery_.raise_min_index(entry);
         ask_for_state();
     });
 }
@@ -62,7 +54,7 @@ std::unique_lock<std::mutex> RaftReplica::try_hold_briefly() {
 void RaftReplica::suspend() {
     {
         std::lock_guard lock(applying_);
-        suspended_.store(true);
+        recovery_.suspend();
         machine_.hide();
     }
     enqueue([] {});  // wakes a quiesced group
@@ -74,45 +66,44 @@ void RaftReplica::resume() {
 
 void RaftReplica::reload() {
     Status loaded = machine_.load();
-    if (loaded.ok()) loaded = load_evidence();
+    if (loaded.ok()) loaded = evidence_.load(store_);
     if (!loaded.ok()) return options_.on_fatal(loaded.error());
     const RaftIndex applied = machine_.applied().index;
-    if (applied < min_state_.load()) return ask_for_state();
+    if (applied < recovery_.min_index()) return ask_for_state();
     applied_index_.store(applied);
     proposals_.give_up(applied, Error(SqlState::kConnectionFailure,
                                       "it is not known whether the transaction was committed")
                                     .hint("This node fell behind and installed a snapshot. Check "
                                           "whether the changes exist before retrying."));
     committed_.clear();
-    needs_state_.store(false);
-    suspended_.store(false);
+    recovery_.resume();
     if (options_.on_applied) options_.on_applied();
-    if (installing_ && options_.need_parts) return options_.need_parts(installing_->index);
-    if (installing_) return finish_install();
+    if (recovery_.target() && options_.need_parts)
+        return options_.need_parts(recovery_.target()->index);
+    if (recovery_.target()) return finish_install();
     for (RaftIndex index = applied + 1; index <= delivered_; ++index)
         committed_.push_back({index, *core_->entry(index)});
 }
 
 void RaftReplica::finish_install() {
-    const ChainAnchor anchor = anchor_of(*installing_);
+    const ChainAnchor anchor = recovery_.target_anchor();
     if (machine_.applied().index < anchor.index) {
         AppliedState applied = machine_.applied();
         applied.index = anchor.index;
         applied.term = anchor.term;
         applied.head = anchor.head;
-        applied.configuration = installing_->configuration;
-        applied.configuration_index = installing_->configuration_index;
+        applied.configuration = recovery_.target()->configuration;
+        applied.configuration_index = recovery_.target()->configuration_index;
         std::lock_guard lock(applying_);
         Status adopted = machine_.adopt(std::move(applied));
         if (!adopted.ok()) return options_.on_fatal(adopted.error());
         applied_index_.store(anchor.index);
         if (options_.on_applied) options_.on_applied();
     }
-    gate_.begin(anchor, installing_->configuration, installing_->configuration_index, {},
-                applied_anchor());
+    gate_.begin(anchor, recovery_.target()->configuration, recovery_.target()->configuration_index,
+                {}, applied_anchor());
     storage_.put_reset(anchor);
-    installing_.reset();
-    needs_state_.store(false);
+    recovery_.finish();
     take(core_->snapshot_persisted());
 }
 

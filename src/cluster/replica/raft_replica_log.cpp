@@ -92,7 +92,7 @@ Status RaftReplica::recover(RecoveredLog log) {
     replayed_ = persisted.first_index + persisted.entries.size() - 1 - applied;
     // A term above 1 means that the node already belongs to a group, even if an interrupted snapshot installation has
     // erased its state.
-    TRY(load_evidence());
+    TRY(evidence_.load(store_));
     const bool alone = founds && persisted.hard_state.term <= 1;
     gate_.begin(anchor, machine_.applied().configuration, machine_.applied().configuration_index,
                 persisted.entries, applied_anchor());
@@ -110,17 +110,13 @@ Status RaftReplica::recover(RecoveredLog log) {
     if (anchor.index + 1 == persisted.first_index) persisted.term_before = anchor.term;
     persisted.applied = machine_.applied().index;
     hard_state_ = persisted.hard_state;
-    for (std::size_t i = 0; i < persisted.entries.size(); ++i) {
-        kept_.emplace_back(persisted.first_index + i, persisted.entries[i].data->size());
-        kept_bytes_ += kept_.back().second;
-    }
+    retention_.append(persisted.first_index, persisted.entries);
     delivered_ = persisted.applied;
-    min_state_.store(persisted.first_index - 1);
+    recovery_.set_min_index(persisted.first_index - 1);
     applied_index_.store(persisted.applied);
     certified_index_.store(gate_.certificates().highest_certified());
-    flushed_index_.store(persisted.applied);
-    const std::int64_t now = runtime_.clock.monotonic_nanos();
-    votes_from_ = hard_state_.term > 1 ? now + nanos(options_.raft.election_timeout) : now;
+    retention_.set_flushed_index(persisted.applied);
+    timers_.start(runtime_.clock.monotonic_nanos(), hard_state_.term > 1);
     core_ = make_libraft_core(options_.raft, runtime_.clock, runtime_.random, options_.guards);
     take(core_->start(std::move(persisted)));
     return {};
@@ -173,38 +169,25 @@ Status RaftReplica::found(RaftPersisted& persisted) {
 }
 
 Result<std::uint64_t> RaftReplica::droppable_index() {
-    flushed_index_.store(TRY(machine_.durable()).index);
-    return droppable_index_.load();
+    retention_.set_flushed_index(TRY(machine_.durable()).index);
+    return retention_.droppable_index();
 }
 
 void RaftReplica::log_has_grown(std::uint64_t bytes) {
-    log_bytes_.store(bytes);
-    if (!keeps_much_.load() && bytes - moved_up_at_.load() < kMoveAfterBytes) return;
-    look_again();
+    if (retention_.set_shared_log_bytes(bytes)) look_again();
 }
 
 /// Truncates entries that are durable in the store and that slightly lagging followers do not need.
 void RaftReplica::compact() {
-    if (installing_ || suspended_.load() || is_applying_) return;
-    const std::size_t limit = kept_limit_.load();
-    const std::uint64_t log_bytes = log_bytes_.load();
-    if (!kept_.empty() && kept_bytes_ > limit && kept_.front().first <= flushed_index_.load() &&
-        runtime_.clock.monotonic_nanos() >= forget_from_) {
-        forget(limit / 2);
-        forget_from_ = runtime_.clock.monotonic_nanos() + kForgetAgainNanos;
-    }
-    keeps_much_.store(kept_bytes_ > limit);
-    is_full_.store(kept_bytes_ > std::max(kMaxKeptBytes, 2 * limit));
-    if (log_bytes - moved_up_at_.load() < kMoveAfterBytes) return;
-    moved_up_at_.store(log_bytes);
-    if (kept_bytes_ > kMovedBytes) forget(kMovedBytes);
-    if (kept_bytes_ <= kMovedBytes) rewrite_retained_entries();
+    if (recovery_.target() || is_suspended() || is_applying_) return;
+    if (retention_.enforce_limits(runtime_.clock, [this](std::size_t bytes) { forget(bytes); }))
+        rewrite_retained_entries();
 }
 
 /// Retains the log for live followers, which would otherwise need a snapshot after each burst of writes.
 RaftIndex RaftReplica::known_to_members() const {
     RaftIndex known = UINT64_MAX;
-    if (!core_->leads() || kept_bytes_ > kMoreForSlowMembers * kept_limit_.load()) return known;
+    if (!core_->leads() || !retention_.may_wait_for_followers()) return known;
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     for (const RaftMember& member : core_->status().configuration) {
         const bool is_there =
@@ -218,41 +201,32 @@ RaftIndex RaftReplica::known_to_members() const {
 void RaftReplica::forget(std::size_t kept_bytes) {
     std::lock_guard lock(applying_);  // keeps retain_after() valid
     Result<AppliedState> durable = machine_.durable();
-    if (suspended_.load() || !durable.ok() || durable->index <= 1) return;
+    if (is_suspended() || !durable.ok() || durable->index <= 1) return;
     if (durable->index > delivered_) return;  // the snapshot is ahead of the log
     if (gate_.is_byzantine_mode() &&
         durable->index > std::min(gate_.certificates().provable(), core_->status().commit))
         return;
-    RaftIndex first = kept_.front().first;
-    std::size_t bytes = kept_bytes_;
     const RaftIndex last = std::min({durable->index, options_.retain_after(), known_to_members()});
-    for (const auto& [index, size] : kept_) {
-        if (bytes <= kept_bytes || index > last) break;
-        bytes -= size;
-        first = index + 1;
-    }
-    if (first == kept_.front().first) return;
+    RaftIndex first = retention_.first_to_retain(kept_bytes, last);
+    if (first == retention_.first_index()) return;
     take(core_->snapshot_taken(snapshot_of(*durable), durable->index + 1 - first));
     first = core_->status().first_index;  // the core may retain more than requested
-    if (first == kept_.front().first) return;
-    while (!kept_.empty() && kept_.front().first < first) {
-        kept_bytes_ -= kept_.front().second;
-        kept_.pop_front();
-    }
+    if (first == retention_.first_index()) return;
+    retention_.truncate_below(first);
     gate_.forget_below(first);
     // Rewrite the term and vote, because their segment may now be deleted.
     store_hard_state();
-    compacted_to_ = first - 1;
-    min_state_.store(std::max(min_state_.load(), compacted_to_));
+    recovery_.raise_min_index(first - 1);
 }
 
 /// Rewrites the retained entries, so that a quiet group does not pin log segments shared with busy groups.
 void RaftReplica::rewrite_retained_entries() {
     RaftAppend again{core_->status().first_index, {}};
     store_hard_state();
-    if (kept_.empty()) return;
-    again.first = kept_.front().first;
-    for (const auto& [index, size] : kept_) again.entries.push_back(*core_->entry(index));
+    if (retention_.empty()) return;
+    again.first = retention_.first_index();
+    for (RaftIndex index = again.first; index <= retention_.last_index(); ++index)
+        again.entries.push_back(*core_->entry(index));
     storage_.put(std::move(again));
 }
 

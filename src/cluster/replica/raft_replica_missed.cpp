@@ -25,39 +25,19 @@ void RaftReplica::committed_after(RaftIndex index, RaftNode to,
 
 void RaftReplica::take_missed(AppendEntries page, std::function<void(RaftIndex)> ask_on) {
     enqueue([this, page = std::move(page), ask_on = std::move(ask_on)] {
-        if (!installing_ || suspended_.load() || is_applying_ || !committed_.empty()) return;
-        const RaftIndex applied = machine_.applied().index;
-        if (page.prev_index != applied + missed_.size()) return missed_.clear();
-        for (const RaftEntry& entry : page.entries) {
-            if (applied + missed_.size() < installing_->index) missed_.push_back(entry);
+        if (!recovery_.target() || is_suspended() || is_applying_ || !committed_.empty()) return;
+        const std::optional<RaftIndex> last = recovery_.collect(page, machine_.applied().index);
+        if (!last) return;
+        if (*last < recovery_.target()->index) {
+            if (!page.entries.empty()) ask_on(*last);
+            return;
         }
-        if (applied + missed_.size() >= installing_->index) return go_on_with_missed();
-        if (!page.entries.empty()) ask_on(applied + missed_.size());
+        auto missed = recovery_.take_collected(applied_anchor(), gate_.signs());
+        if (!missed) return;
+        gate_.appended(*missed);
+        RaftIndex index = missed->first;
+        for (RaftEntry& entry : missed->entries) committed_.push_back({index++, std::move(entry)});
     });
-}
-
-/// In a signed group, the entries are discarded unless their hash chain leads to the leader's snapshot.
-void RaftReplica::go_on_with_missed() {
-    const RaftIndex first = machine_.applied().index + 1;
-    RaftAppend missed{first, std::exchange(missed_, {})};
-    if (gate_.signs()) {
-        Digest head = machine_.applied().head;
-        RaftIndex index = first;
-        for (const RaftEntry& entry : missed.entries)
-            head = extend_chain(head, index++, entry.term, entry.kind, digest_of(*entry.data));
-        if (head != anchor_of(*installing_).head) return;
-    }
-    gate_.appended(missed);
-    for (RaftIndex index = first; RaftEntry & entry : missed.entries)
-        committed_.push_back({index++, std::move(entry)});
-}
-
-/// The missing entries or parts may have arrived before the snapshot did.
-void RaftReplica::forget_need_of_state() {
-    if (!needs_state_.load() || suspended_.load()) return;
-    const RaftIndex applied = machine_.applied().index;
-    if (!installing_ && applied >= min_state_.load()) needs_state_.store(false);
-    if (installing_ && applied >= installing_->index) on_parts_fetched(installing_->index);
 }
 
 }  // namespace aerolith

@@ -17,14 +17,17 @@ void RaftReplica::receipt(RaftIndex index, std::function<void(Result<Receipt>)> 
     enqueue([this, index, then = std::move(then)] {
         const RaftEntry* entry = core_->entry(index);
         if (!gate_.signs())
-            return then(Error(SqlState::kObjectNotInPrerequisiteState,
-                              "receipts are not available because the cluster uses unsigned replication"));
+            return then(
+                Error(SqlState::kObjectNotInPrerequisiteState,
+                      "receipts are not available because the cluster uses unsigned replication"));
         if (!entry || index > machine_.applied().index)
             return then(not_in_memory(fmt::format("entry {}", index)));
         std::optional<Receipt> receipt = gate_.receipt(index, *entry);
         if (receipt) return then(std::move(*receipt));
         then(Error(SqlState::kCannotConnectNow,
-                   "cannot build a receipt: this node does not have a quorum of signed acknowledgements from the current term yet").hint("Try again."));
+                   "cannot build a receipt: this node does not have a quorum of signed "
+                   "acknowledgements from the current term yet")
+                 .hint("Try again."));
     });
 }
 

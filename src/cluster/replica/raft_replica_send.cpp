@@ -3,24 +3,15 @@
 
 namespace aerolith {
 
-void RaftReplica::note_sent(const RaftMessage& message) {
-    const auto* append = std::get_if<AppendEntries>(&message.body);
-    if (!append) return;
-    const AppendEntries empty{
-        append->prev_index, append->prev_term, std::min(append->commit, append->prev_index), {}};
-    heartbeats_[message.to] = {message.group, message.from, message.to, message.term, empty};
-}
-
 /// Duplicate Raft messages are harmless.
 void RaftReplica::keep_alive(const Send& send) {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     std::lock_guard lock(mutex_);
-    const std::int64_t silent = now - sent_at_;
-    if (!is_stepped_ || !leads_ || is_quiesced() ||
-        silent < 3 * nanos(options_.raft.heartbeat) / 2 || silent > kBusyNanos)
+    const std::int64_t silent = now - heartbeats_.sent_at();
+    if (!is_stepped_ || is_quiesced() || silent < 3 * nanos(options_.raft.heartbeat) / 2 ||
+        silent > kBusyNanos)
         return;
-    for (const auto& [to, message] : heartbeats_)
-        send(to, encode_frame({now, 0, 0, released_, {message}, 0, {}, {}, {}}));
+    heartbeats_.repeat(now, send);
 }
 
 /// Processes deferred acknowledgements, so that their senders receive the new commit index.
@@ -33,25 +24,12 @@ void RaftReplica::take_late() {
     for (auto& [from, frame] : late) take_frame(from, std::move(frame));
 }
 
-/// A quiet commit is announced together with the next entry unless a node is waiting for it. That saves a round of
-/// messages, signatures and signature checks.
 void RaftReplica::announce_commit() {
     const RaftIndex applied = machine_.applied().index;
-    const auto quiet_from = std::ranges::upper_bound(loud_, applied);
-    const bool is_awaited = tells_.exchange(false) || quiet_from != loud_.begin();
-    loud_.erase(loud_.begin(), quiet_from);
-    const std::int64_t now = runtime_.clock.monotonic_nanos();
-    if (applied > told_ && tell_by_ == 0)
-        tell_by_ = now + (now < asked_at_ + kInterestNanos ? kQuietNanos : kAloneNanos);
-    const bool waits = core_->leads() && !is_awaited && now < tell_by_;
-    has_untold_.store(waits);
-    late_until_.store(waits ? tell_by_ : 0);
-    if (waits) return;
-    if (is_awaited) asked_at_ = now;
+    if (!announcer_.poll(applied, core_->leads(), runtime_.clock.monotonic_nanos())) return;
     take_late();
     thrifty_.release(outbox_);
-    told_ = applied;
-    tell_by_ = 0;
+    announcer_.set_announced(applied);
     take(core_->announce_commit());
 }
 
@@ -74,8 +52,7 @@ void RaftReplica::send_news() {
 void RaftReplica::hold_back_appends() {
     if (!core_->leads()) return thrifty_.clear();
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    if (gate_.is_byzantine_mode() || !loud_.empty() || now < asked_at_ + kInterestNanos)
-        return thrifty_.release(outbox_);
+    if (gate_.is_byzantine_mode() || announcer_.is_awaited(now)) return thrifty_.release(outbox_);
     const RaftConfiguration members = core_->status().configuration;
     const std::size_t quorum = count_voters(members) / 2 + 1;
     thrifty_.hold_back(outbox_, quorum - is_voter(members, self()), now);
@@ -87,7 +64,7 @@ void RaftReplica::send_messages() {
     // The commit index is capped at the leader's applied index, so that no follower is ahead of its leader. Messages
     // with entries carry no new commit index: the follower would have to verify a certificate before each write.
     const RaftIndex applied = machine_.applied().index;
-    const RaftIndex known = std::min(told_, applied);
+    const RaftIndex known = std::min(announcer_.announced(), applied);
     for (auto& [to, message] : std::exchange(unbacked_, {})) outbox_[to].push_back(message);
     for (auto& [to, messages] : outbox_) {
         std::erase_if(messages, [&, to = to](RaftMessage& message) {
@@ -112,8 +89,8 @@ void RaftReplica::send_messages() {
     std::erase_if(outbox_, [](const auto& each) { return each.second.empty(); });
     if (!outbox_.empty()) {
         std::lock_guard lock(mutex_);
-        sent_at_ = runtime_.clock.monotonic_nanos();
-        for (const auto& [to, messages] : outbox_) note_sent(messages.back());
+        const std::int64_t now = runtime_.clock.monotonic_nanos();
+        for (const auto& [to, messages] : outbox_) heartbeats_.note_sent(messages.back(), now);
     }
     for (auto& [to, messages] : std::exchange(outbox_, {})) {
         RaftFrame frame;

@@ -25,8 +25,8 @@ void RaftReplica::begin_turn() {
 
 bool RaftReplica::is_time_to_tick() const {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    return !is_quiesced() && !is_spare() && now >= nanos(timer_) && now >= tick_from_ &&
-           !leader_is_sending() && may_campaign();
+    return !is_quiesced() && !is_spare() && now >= timers_.next_tick() && !leader_is_sending() &&
+           may_campaign();
 }
 
 bool RaftReplica::settle() {
@@ -39,7 +39,7 @@ bool RaftReplica::settle() {
         if (gate_.certificates().wants_stored()) store_hard_state();
     } while ((core_->leads() && appliable() > 0) ||
              (!write_first_ && (!outbox_.empty() || gate_.is_busy())));
-    writing_since_ = runtime_.clock.monotonic_nanos();
+    timers_.begin_write(runtime_.clock.monotonic_nanos());
     return !failed_ && storage_.anything_to_write();
 }
 
@@ -49,26 +49,16 @@ void RaftReplica::begin_lead() {
     const RaftTerm term = hard_state_.term;
     if (!core_->leads() || led_term_ == term) return;
     led_term_ = term;
-    led_from_ = runtime_.clock.monotonic_nanos();
+    timers_.begin_leading(runtime_.clock.monotonic_nanos());
     waiting_.push_front({term, std::make_shared<const std::string>(), [this](const Status& begun) {
                              if (!begun.ok()) led_term_ = 0;
                          }});
     propose_waiting();
 }
 
-/// If persisting a vote is slow here, it is probably slow on the other nodes too. Extend the election timeout by a
-/// random amount, or no election would ever finish.
-void RaftReplica::note_write_time() {
-    const std::int64_t now = runtime_.clock.monotonic_nanos();
-    write_nanos_ = now - writing_since_;
-    if (!write_first_ || core_->leads() || write_nanos_ < nanos(options_.raft.heartbeat)) return;
-    const auto spread = static_cast<std::uint64_t>(4 * write_nanos_);
-    tick_from_ =
-        now + 2 * write_nanos_ + static_cast<std::int64_t>(runtime_.random.next() % spread);
-}
-
 void RaftReplica::written() {
-    note_write_time();
+    timers_.end_write(runtime_.clock.monotonic_nanos(), write_first_ && !core_->leads(),
+                      runtime_.random);
     storage_.written();
     gate_.certificates().stored();
     write_first_ = false;
@@ -84,14 +74,15 @@ void RaftReplica::end_turn() {
     if (failed_) return;
     // Nested turns during a large apply may commit more entries.
     while (!core_->leads() && appliable() > 0) apply_committed();
-    forget_need_of_state();
-    droppable_index_.store(compacted_to_);
+    if (recovery_.note_applied(machine_.applied().index))
+        on_parts_fetched(recovery_.target()->index);
+    retention_.publish_truncation();
     publish();
     announce_commit();
     send_messages();
     if (is_deposed()) complain();
     if (is_quiesced() || is_spare())
-        verify_stored_evidence();
+        evidence_.verify_stored();
     else
         gossip();
 }
@@ -99,12 +90,12 @@ void RaftReplica::end_turn() {
 std::int64_t RaftReplica::next_turn() const {
     if (failed_ || is_quiesced()) return INT64_MAX;
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    std::int64_t due = is_spare() ? INT64_MAX : std::max(nanos(timer_), tick_from_);
+    std::int64_t due = is_spare() ? INT64_MAX : timers_.next_tick();
     if (lease_.released()) due = std::min(due, handover_until_);
-    if (gate_.signs() && !is_spare()) due = std::min(due, gossip_at_);
-    if (tell_by_ != 0) due = std::min(due, tell_by_);
+    if (gate_.signs() && !is_spare()) due = std::min(due, evidence_.next_gossip());
+    due = std::min(due, announcer_.due());
     due = std::min(due, thrifty_.due());
-    if (suspended_.load() || !waiting_.empty()) due = std::min(due, now + kAgainNanos);
+    if (is_suspended() || !waiting_.empty()) due = std::min(due, now + kAgainNanos);
     return due <= now ? now + kAgainNanos : due;
 }
 

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <set>
+
+#include "cluster/signing/signing_gate.h"
+
+namespace aerolith {
+
+class MvccStore;
+
+/// Spreads and collects evidence against Byzantine nodes, by gossip and through the replicated state. Not thread-safe.
+class EvidenceExchange {
+  public:
+    EvidenceExchange(std::uint64_t group, SigningGate& gate) : group_(group), gate_(gate) {}
+
+    /// Queues the evidence in the store for verify_stored(). Fails if it cannot be read or decoded.
+    Status load(MvccStore& store);
+    /// Queues the evidence in an applied entry, if it has any, for verify_stored().
+    void note_applied(std::string_view entry);
+    /// Convicts the nodes against which the queued evidence can now be verified.
+    void verify_stored();
+    /// Returns an encoded frame to send to all members, or `nullopt` if none is due.
+    std::optional<std::string> poll_gossip(std::int64_t now, RaftMillis heartbeat);
+    /// Returns when to call poll_gossip() next, in monotonic nanoseconds.
+    std::int64_t next_gossip() const { return gossip_at_; }
+    /// Marks the evidence against `node` as proposed to the log. Returns false if it already was.
+    bool begin_recording(RaftNode node) { return recorded_.insert(node).second; }
+    void recording_failed(RaftNode node) { recorded_.erase(node); }
+
+  private:
+    static constexpr std::int64_t kGossipAgainNanos = 1'000'000'000;
+
+    const std::uint64_t group_;
+    SigningGate& gate_;
+    std::set<RaftNode> recorded_;  // nodes whose evidence is in the log
+    std::vector<Evidence> stored_evidence_;
+    std::vector<SignedAttestation> gossip_;
+    std::int64_t gossip_at_ = 0;
+    std::int64_t gossip_again_at_ = 0;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,40 @@
+#include "cluster/replica/log_retention.h"
+
+namespace aerolith {
+
+void LogRetention::append(RaftIndex first, std::span<const RaftEntry> entries) {
+    while (!empty() && last_index() >= first) {
+        bytes_ -= sizes_.back().second;
+        sizes_.pop_back();
+    }
+    for (const RaftEntry& entry : entries) {
+        sizes_.emplace_back(first++, entry.data->size());
+        bytes_ += entry.data->size();
+    }
+}
+
+void LogRetention::truncate_below(RaftIndex first) {
+    while (!empty() && first_index() < first) {
+        bytes_ -= sizes_.front().second;
+        sizes_.pop_front();
+    }
+    truncated_to_ = first - 1;
+}
+
+RaftIndex LogRetention::first_to_retain(std::size_t target_bytes, RaftIndex last) const {
+    RaftIndex first = first_index();
+    std::size_t left = bytes_;
+    for (const auto& [index, size] : sizes_) {
+        if (left <= target_bytes || index > last) break;
+        left -= size;
+        first = index + 1;
+    }
+    return first;
+}
+
+bool LogRetention::set_shared_log_bytes(std::uint64_t bytes) {
+    log_bytes_.store(bytes);
+    return exceeds_limit_.load() || bytes - rewritten_at_.load() >= kMoveAfterBytes;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,90 @@
+#pragma once
+
+#include <atomic>
+#include <deque>
+#include <span>
+
+#include "cluster/raft/raft_core.h"
+#include "runtime/clock.h"
+
+namespace aerolith {
+
+/// Accounts for the entries that a replica retains, and decides when to truncate or rewrite them. Used on the
+/// replica's thread unless stated otherwise.
+class LogRetention {
+  public:
+    explicit LogRetention(std::size_t limit_bytes) : limit_(limit_bytes) {}
+
+    /// Adds the entries, replacing any from index `first` on.
+    void append(RaftIndex first, std::span<const RaftEntry> entries);
+    void clear() {
+        sizes_.clear();
+        bytes_ = 0;
+    }
+    /// Removes the entries before index `first`.
+    void truncate_below(RaftIndex first);
+    /// Allows the truncated entries to be deleted from disk. REQUIRES: the new chain anchor is durable.
+    void publish_truncation() { droppable_index_.store(truncated_to_); }
+    bool empty() const { return sizes_.empty(); }
+    /// REQUIRES: !empty(), as for last_index() and first_to_retain().
+    RaftIndex first_index() const { return sizes_.front().first; }
+    RaftIndex last_index() const { return sizes_.back().first; }
+    /// Returns the first index left after truncating to `target_bytes`, but removing no entry after `last`.
+    RaftIndex first_to_retain(std::size_t target_bytes, RaftIndex last) const;
+    /// Returns whether a leader may retain further entries for followers that are alive but slow.
+    bool may_wait_for_followers() const { return bytes_ <= kMoreForSlowMembers * limit_.load(); }
+
+    /// Calls `truncate(target_bytes)` if a truncation is due. Returns whether the caller must then rewrite the
+    /// retained entries at the end of the shared log.
+    bool enforce_limits(Clock& clock, const auto& truncate) {
+        const std::size_t limit = limit_.load();
+        const std::uint64_t log_bytes = log_bytes_.load();
+        if (!empty() && bytes_ > limit && first_index() <= flushed_index_.load() &&
+            clock.monotonic_nanos() >= truncate_from_) {
+            truncate(limit / 2);
+            truncate_from_ = clock.monotonic_nanos() + kTruncateIntervalNanos;
+        }
+        exceeds_limit_.store(bytes_ > limit);
+        is_full_.store(bytes_ > std::max(kMaxKeptBytes, 2 * limit));
+        if (log_bytes - rewritten_at_.load() < kMoveAfterBytes) return false;
+        rewritten_at_.store(log_bytes);
+        if (bytes_ > kMovedBytes) truncate(kMovedBytes);
+        return bytes_ <= kMovedBytes;
+    }
+
+    // --- Thread-safe
+    void set_limit(std::size_t bytes) { limit_.store(bytes); }
+    /// Records the applied index that is durable in the store.
+    void set_flushed_index(RaftIndex index) { flushed_index_.store(index); }
+    /// Records the bytes written to the shared log. Returns whether enforce_limits() may have work to do.
+    bool set_shared_log_bytes(std::uint64_t bytes);
+    /// Returns the index up to which the log may be deleted from disk.
+    RaftIndex droppable_index() const { return droppable_index_.load(); }
+    /// Returns whether proposals must be rejected.
+    bool is_full() const { return is_full_.load(); }
+
+  private:
+    /// Each time the shared log grows by kMoveAfterBytes, retained entries of at most kMovedBytes in total are
+    /// rewritten at its end.
+    static constexpr std::uint64_t kMoveAfterBytes = 128u << 20;
+    static constexpr std::size_t kMovedBytes = 1u << 20;
+    static constexpr std::int64_t kTruncateIntervalNanos = 50'000'000;
+    /// A leader retains up to this multiple of the limit for followers that are alive but slow.
+    static constexpr std::size_t kMoreForSlowMembers = 8;
+    /// Limit on the log retained for offline nodes that have the only copy of some rows.
+    static constexpr std::size_t kMaxKeptBytes = std::size_t{1} << 30;
+
+    std::deque<std::pair<RaftIndex, std::size_t>> sizes_;
+    std::size_t bytes_ = 0;
+    RaftIndex truncated_to_ = 0;
+    std::int64_t truncate_from_ = 0;  // monotonic nanoseconds
+    std::atomic<std::size_t> limit_;
+    std::atomic<RaftIndex> flushed_index_{0};
+    std::atomic<RaftIndex> droppable_index_{0};
+    std::atomic<std::uint64_t> log_bytes_{0};
+    std::atomic<std::uint64_t> rewritten_at_{0};  // log_bytes_ when a rewrite was last due
+    std::atomic<bool> exceeds_limit_{false};
+    std::atomic<bool> is_full_{false};
+};
+
+}  // namespace aerolith
