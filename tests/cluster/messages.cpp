@@ -99,6 +99,34 @@ void routines_are_batched(Cluster& cluster) {
         cluster, "SELECT count(*) = (SELECT sum(n) FROM t) AND max(id) = count(*) FROM audit", "t");
 }
 
+/// Triggers, loops and cascades cannot know their rows in advance, so they lock them under a lease.
+void row_locks_are_leased(Cluster& cluster) {
+    const ConnectionPtr follower = connect(cluster, kFollower);
+    answer(*follower, R"(
+        DROP TRIGGER audited ON t;
+        UPDATE t SET n = 0;
+        CREATE TABLE totals (k int PRIMARY KEY, n int DEFAULT 0);
+        INSERT INTO totals (k) SELECT generate_series(1, 1000);
+        CREATE TABLE tokens (id uuid PRIMARY KEY);
+        CREATE FUNCTION totalled() RETURNS trigger LANGUAGE plpgsql
+            AS 'BEGIN UPDATE totals SET n = n + 1 WHERE k = 1001 - NEW.k; RETURN NEW; END';
+        CREATE TRIGGER totalled BEFORE UPDATE ON t FOR EACH ROW EXECUTE FUNCTION totalled())");
+    const auto loop = [](int rows, const char* body) {
+        return fmt::format("DO 'BEGIN FOR i IN 1..{} LOOP {}; END LOOP; END'", rows, body);
+    };
+    for (const int rows : {200, 800}) {
+        expect_few_messages(*follower, fmt::format("UPDATE t SET n = n + 1 WHERE k <= {}", rows));
+        expect_few_messages(*follower, loop(rows, "UPDATE totals SET n = n WHERE k = i"));
+        expect_few_messages(*follower, loop(rows, "INSERT INTO tokens VALUES (gen_random_uuid())"));
+    }
+    on_every_node(cluster, [&](Connection& connection) {
+        for (int round = 0; round < 10; ++round)
+            answer(connection, loop(100, "UPDATE t SET n = n + 1 WHERE k = 900 + i"));
+    });
+    expect_everywhere(cluster, "SELECT sum(n) FROM t WHERE k > 900", "3000");
+    expect_everywhere(cluster, "SELECT sum(n) = (SELECT sum(n) FROM t) FROM totals", "t");
+}
+
 /// A function that has taken a lock must see the writes of its previous holder.
 void locks_order_the_reads_of_routines(Cluster& cluster) {
     constexpr int kRounds = 60;
@@ -142,6 +170,7 @@ int main(int argc, char** argv) {
         Cluster cluster(argv[1], 3, {kStableLeader});
         writes_are_batched(cluster);
         routines_are_batched(cluster);
+        row_locks_are_leased(cluster);
         locks_order_the_reads_of_routines(cluster);
         concurrent_upserts_lose_nothing(cluster);
     });

@@ -32,10 +32,14 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
       service_(
           {source, replica, store, runtime.clock, *options.map, options.parts, options.part_sizes,
            options.shard_bytes, options.shard_writes, options.placement,
-           std::move(options.placement_members), options.rows, options.byzantine, options.spill},
-          network, std::move(options.members), options.times),
+           std::move(options.placement_members), options.rows, options.byzantine, options.spill,
+           [&network](RaftNode node) {
+               network.send(node, PeerService::kLeader, encode_request(RecallMessage{}));
+           }},
+          network, std::move(options.members), options.times, [this] { wake(); }),
       client_(source, network, service_, replica, options.patience, runtime.random.next()),
-      locks_(client_, origins_, gateway_lock_bytes(options.spill), [this] { wake(); }),
+      locks_(client_, origins_, gateway_lock_bytes(options.spill), options.calls_before_lease,
+             [this] { wake(); }),
       commits_(client_, locks_, replica, origins_, first_commit_number(runtime.clock),
                piece_bytes(options)),
       sequences_(client_) {

@@ -36,6 +36,8 @@ struct ClusterTransactionsOptions {
     /// Temporary disk space for the row locks of large transactions; if nullptr, they stay in memory. Must outlive the
     /// ClusterTransactions.
     SpillSpace* spill = nullptr;
+    /// How many calls for the row locks of one index a transaction makes before it requests a lease (IndexLeases).
+    std::uint64_t calls_before_lease = 2;
 };
 
 /// The transaction services of a cluster node. The leader manages locks, snapshots, commits and sequences. This class

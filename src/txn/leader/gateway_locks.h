@@ -16,12 +16,13 @@ namespace aerolith {
 class GatewayLocks final : public LockManager {
   public:
     /// `max_bytes` limits the local memory for one transaction's row locks. `wake_upkeep` must schedule a prompt call
-    /// of upkeep().
+    /// of upkeep(). For `calls_before_lease`, see ClusterTransactionsOptions.
     GatewayLocks(LeaderClient& client, OriginRegistry& origins, std::size_t max_bytes,
-                 std::function<void()> wake_upkeep)
+                 std::uint64_t calls_before_lease, std::function<void()> wake_upkeep)
         : client_(client),
           origins_(origins),
           max_bytes_(max_bytes),
+          calls_before_lease_(calls_before_lease),
           wake_upkeep_(std::move(wake_upkeep)) {}
 
     void attach(LockOwner& owner) override;
@@ -46,9 +47,9 @@ class GatewayLocks final : public LockManager {
     std::vector<Listed> list() override;
     std::vector<std::int32_t> blockers(std::int32_t process_id) override;
 
-    /// Runs one round of background work: registers the sessions' locks with a new leader, and resends unconfirmed
-    /// releases. Blocks for the leader's replies. Returns false if the leader could not be reached; the caller should
-    /// then retry soon.
+    /// Runs one round of background work: registers the sessions' locks with a new leader, returns their leases, and
+    /// resends unconfirmed releases. Blocks for the leader's replies. Returns false if the leader could not be reached;
+    /// the caller should then retry soon.
     bool upkeep();
 
     // --- For commits
@@ -71,6 +72,11 @@ class GatewayLocks final : public LockManager {
   private:
     Result<LockOutcome> acquire_as(LockOwner& owner, AcquireKind kind, const LockTag& tag,
                                    std::uint8_t mode, WaitPolicy policy, CancelToken& cancel);
+    /// Locks rows without a call for each, if the session has a lease on their indexes or can get one. Returns whether
+    /// all rows are locked; otherwise some leading rows may be.
+    Result<bool> lock_under_lease(GatewaySession& session, std::span<const Wanted> rows,
+                                  CancelToken& cancel);
+    void end_leases();
     /// Requests a batch of locks. `count_held` extracts from the reply how many leading locks of `names` were acquired.
     template <class Request>
     Status ask_for_many(GatewaySession& session, const std::vector<LockName>& names,
@@ -85,12 +91,15 @@ class GatewayLocks final : public LockManager {
     static void settled(GatewaySession& session, const Release& release, const Leadership& leader);
     std::vector<GatewaySessionPtr> sessions();
 
+    /// A larger batch of row locks is worth a call of its own.
+    static constexpr std::size_t kMaxLeasedBatch = 64;
     /// The maximum number of locks that fit in the message that registers this node's locks with a new leader.
     static constexpr std::size_t kMaxRegistered = 1'500'000;
 
     LeaderClient& client_;
     OriginRegistry& origins_;
     const std::size_t max_bytes_;
+    const std::uint64_t calls_before_lease_;
     const std::function<void()> wake_upkeep_;
     std::mutex sessions_mutex_;
     std::vector<GatewaySessionPtr> sessions_;

@@ -24,6 +24,7 @@ SessionHead GatewaySession::counts() const {
     head.process_id = owner.process_id();
     head.transaction_id = owner.transaction_id();
     head.release_from = release_from;
+    head.lease = lease.unconfirmed();
     head.held = numbers.size();
     head.session_held = owner.session_held_.size();
     return head;
@@ -78,6 +79,7 @@ void GatewaySession::release_unacknowledged(std::uint64_t number) {
     DEBUG_ASSERT(is_held(mutex));
     release_from = release_from == 0 ? number : std::min(release_from, number);
     release_until = next_number;
+    lease.end();
 }
 
 void GatewaySession::remove_modes(const LockTag& tag, LockMask modes) {
@@ -100,6 +102,7 @@ bool GatewaySession::forget_after(std::size_t position) {
             remove_modes({LockClass::kRow, held->tag.high, claimed.back()}, lock_bit(kForUpdate));
     }
     numbers.truncate(position);
+    if (position == 0) lease.end_transaction();
     owner.spilled_below_ = std::min<std::uint64_t>(owner.spilled_below_, position);
     return true;
 }
@@ -126,6 +129,7 @@ void GatewaySession::evict_old_row_locks() {
 void GatewaySession::forget_all() {
     (void)forget_after(0);
     release_from = 0;
+    lease.discard();
     has_begun = false;
     end_unconfirmed = false;
 }

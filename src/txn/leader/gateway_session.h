@@ -8,6 +8,7 @@
 #include "cluster/raft/raft_types.h"
 #include "cluster/state/origin_registry.h"
 #include "txn/leader/acquisition_numbers.h"
+#include "txn/leader/gateway_lease.h"
 #include "txn/leader/messages.h"
 #include "txn/locks/lock_conflicts.h"
 #include "txn/locks/lock_owner.h"
@@ -38,6 +39,7 @@ struct GatewaySession {
     AcquisitionNumbers numbers;  ///< request numbers of the owner's lock acquisitions
     boost::unordered_flat_map<LockTag, LockMask, LockTagHash> masks;
     std::uint64_t next_number = 1;
+    GatewayLease lease;
     /// The request number of the first lock acquisition whose release the leader has not yet confirmed; 0 if there is
     /// none.
     std::uint64_t release_from = 0;
@@ -64,7 +66,7 @@ struct GatewaySession {
     /// Returns the session's header for a request: the fields of counts() plus the session's settings. Only the
     /// session's fiber may call it, because the mutex does not guard the settings.
     SessionHead head() const;
-    /// Returns a SessionHead with only the ids, the pending release and the lock counts.
+    /// Returns a SessionHead with only the ids, the pending lease return and release, and the lock counts.
     SessionHead counts() const;
     /// Returns whether the locks already held make a request for `mode` on `tag` unnecessary.
     bool covers(const LockTag& tag, std::uint8_t mode) const;

@@ -6,6 +6,7 @@
 namespace aerolith {
 
 bool GatewayLocks::upkeep() {
+    end_leases();
     const Leadership now = client_.source().leadership();
     if (now.leader == 0 || client_.stopped()) return true;  // woken when a leader is elected
     if (registering_ != now) {
@@ -33,6 +34,7 @@ std::string GatewayLocks::gather(const Leadership& leadership) {
         if (session->detached || session->term >= leadership.term) continue;
         session->term = leadership.term;
         session->release_from = 0;
+        session->lease.discard();
         session->end_unconfirmed = false;
         if (session->has_committed()) session->forget_all();
         if (session->lost || session->holds_nothing()) continue;
@@ -77,7 +79,9 @@ bool GatewayLocks::settle(const Leadership& leader) {
     for (const GatewaySessionPtr& session : sessions()) {
         std::lock_guard lock(session->mutex);
         if (session->detached || session->lost || session->term != leader.term) continue;
-        if (session->release_from == 0 && !session->end_unconfirmed) continue;
+        if (session->release_from == 0 && !session->end_unconfirmed &&
+            session->lease.unconfirmed().through == 0)
+            continue;
         request.releases.push_back(
             {session->counts(), session->release_until, session->end_unconfirmed});
         releasing.push_back(session);
@@ -110,7 +114,12 @@ bool GatewayLocks::settle(const Leadership& leader) {
 void GatewayLocks::settled(GatewaySession& session, const Release& release,
                            const Leadership& leader) {
     std::lock_guard lock(session.mutex);
-    if (session.term != leader.term || session.release_until != release.until) return;
+    if (session.term != leader.term) return;
+    if (session.lease.unconfirmed().through == release.session.lease.through)
+        session.lease.confirm();
+    if (session.release_from != release.session.release_from ||
+        session.release_until != release.until)
+        return;
     session.release_from = 0;
     if (release.transaction_ended) session.end_unconfirmed = false;
 }

@@ -44,6 +44,7 @@ class LeaderClient {
         byzantine_ = &replica;
         quorum_ = &quorum;
     }
+    bool is_byzantine() const { return byzantine_ != nullptr; }
     /// Returns whether a snapshot in the leader's reply can be used without confirmation by a quorum.
     bool trusts_snapshots() const;
     /// Deposes the leader of `term`, and returns the error (40001) for the statement that detected the false reply.

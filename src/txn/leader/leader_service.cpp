@@ -105,6 +105,7 @@ void LeaderService::received(RaftNode from, std::string_view message) {
     LeaderRequest kind{};
     ReleaseRequest request;
     reader(version, kind);
+    if (version == kLeaderVersion && kind == LeaderRequest::kRecall) return on_recall_();
     if (version != kLeaderVersion || kind != LeaderRequest::kRelease) return;
     reader(request);
     std::shared_ptr<LeaderTerm> term = current();

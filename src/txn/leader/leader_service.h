@@ -24,12 +24,15 @@ struct LeaderServiceTimeouts {
 /// Serves the transaction requests of all nodes, including this one, while this node is the leader. Thread-safe.
 class LeaderService final : public PeerHandler {
   public:
+    /// `on_recall` is called when the leader asks this node to return its leases. It must not block.
     LeaderService(LeaderComponents parts, PeerNetwork& network,
-                  std::function<std::vector<RaftNode>()> members, LeaderServiceTimeouts times)
+                  std::function<std::vector<RaftNode>()> members, LeaderServiceTimeouts times,
+                  std::function<void()> on_recall)
         : parts_(std::move(parts)),
           network_(network),
           members_(std::move(members)),
-          times_(times) {}
+          times_(times),
+          on_recall_(std::move(on_recall)) {}
 
     /// Handles a leadership change: ends the current LeaderTerm, and begins a new one if this node is the new leader.
     void changed(const Leadership& leadership);
@@ -59,6 +62,7 @@ class LeaderService final : public PeerHandler {
     PeerNetwork& network_;
     const std::function<std::vector<RaftNode>()> members_;
     const LeaderServiceTimeouts times_;
+    const std::function<void()> on_recall_;
     std::mutex change_mutex_;  ///< held while a term begins
     RaftTerm newest_ = 0;
     bool stopped_ = false;

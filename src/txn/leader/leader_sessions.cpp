@@ -44,9 +44,22 @@ std::set<RaftNode> LeaderSessions::nodes() {
     return nodes;
 }
 
+void LeaderSessions::return_lease(LeaderSession& session, const LeaseReturn& returned) {
+    session.returned_lease = std::max(session.returned_lease, returned.through);
+    if (session.lease == 0 || session.lease > returned.through) return;
+    std::uint64_t last = std::exchange(session.lease, 0);
+    for (const auto& [number, row] : returned.locks) {
+        if (number <= last || !row.valid() || row.lock_class != LockClass::kRow) continue;
+        locks_.grant_unchecked(session.owner, {&row, 1});
+        session.record_acquisition(last = number);
+    }
+    leases_.end_leases(session.owner);
+}
+
 bool LeaderSessions::bring_up_to_date(RaftNode node, LeaderSession& session,
                                       const SessionHead& head) {
     DEBUG_ASSERT(session.busy.is_locked());
+    return_lease(session, head.lease);
     if (head.release_from != 0) release(session, head.release_from, UINT64_MAX);
     if (session.acquired.size() != head.held || session.session_held != head.session_held) {
         drop(node, session);
@@ -67,10 +80,12 @@ void LeaderSessions::release(LeaderSession& session, std::uint64_t from, std::ui
     if (first == acquired.size()) return;
     locks_.release_after(session.owner, first);
     acquired.truncate(first);
+    if (first == 0) session.lease = 0;  // the lock table has ended it
 }
 
 void LeaderSessions::release(LeaderSession& session, const Release& release) {
     DEBUG_ASSERT(session.busy.is_locked());
+    return_lease(session, release.session.lease);
     if (release.session.release_from != 0)
         this->release(session, release.session.release_from, release.until);
     if (release.transaction_ended && session.acquired.empty() &&
@@ -80,6 +95,7 @@ void LeaderSessions::release(LeaderSession& session, const Release& release) {
 
 void LeaderSessions::end_transaction(LeaderSession& session) {
     session.acquired.truncate(0);
+    session.lease = 0;
     locks_.release_after(session.owner, 0);
     session.owner.set_transaction_id(0);
     if (session.serializable) commits_.end_serializable(*session.serializable);

@@ -35,6 +35,10 @@ struct LeaderSession {
     /// Request numbers of the lock acquisitions, by LockOwner::position()
     AcquisitionNumbers acquired;
     std::uint64_t session_held = 0;
+    /// The request number of the session's lease (see LeaseRequest); 0 if it has none.
+    std::uint64_t lease = 0;
+    /// The highest LeaseReturn::through so far. A delayed LeaseRequest up to this number is refused.
+    std::uint64_t returned_lease = 0;
     std::optional<Timestamp> serializable;
     std::unique_ptr<PartStager::Staged> staged;  ///< writes of a large transaction received so far
     /// The number of the last request that set `serializable` or `staged`.
@@ -49,7 +53,8 @@ using LeaderSessionPtr = std::shared_ptr<LeaderSession>;
 /// The leader's sessions in one term, by node and session id. Thread-safe.
 class LeaderSessions {
   public:
-    LeaderSessions(LockTable& locks, CommitPipeline& commits) : locks_(locks), commits_(commits) {}
+    LeaderSessions(LockTable& locks, IndexLeases& leases, CommitPipeline& commits)
+        : locks_(locks), leases_(leases), commits_(commits) {}
     ~LeaderSessions();
 
     /// Returns the session, creating it if necessary. Does not lock its `busy` mutex.
@@ -72,7 +77,11 @@ class LeaderSessions {
     void drop(RaftNode node, LeaderSession& session);
 
   private:
+    /// Ignores duplicate and outdated returns.
+    void return_lease(LeaderSession& session, const LeaseReturn& returned);
+
     LockTable& locks_;
+    IndexLeases& leases_;
     CommitPipeline& commits_;
     std::mutex mutex_;
     std::map<std::pair<RaftNode, std::uint64_t>, LeaderSessionPtr> sessions_;

@@ -31,14 +31,14 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp r
     : term_(term),
       parts_(parts),
       replica_(parts.replica, term),
-      locks_(parts.spill),
+      locks_(parts.spill, &leases_),
       prepared_(locks_),
       commits_(replica_, parts.clock, recovered, locks_, prepared_),
       sequences_(parts.store, replica_),
       stager_(term, parts.map, parts.parts, parts.part_sizes,
               [this] { return lists_key_ranges(); }),
       load_(parts.shard_writes),
-      sessions_(locks_, commits_) {}
+      sessions_(locks_, leases_, commits_) {}
 
 void LeaderTerm::end() {
     ended_.store(true);
@@ -69,7 +69,7 @@ std::string LeaderTerm::run(RaftNode from, FieldReader& reader, CancelToken& can
     constexpr bool waits_for_all =
         std::is_same_v<Request, AcquireRequest> || std::is_same_v<Request, AcquireRowsRequest> ||
         std::is_same_v<Request, AcquireAllRequest> || std::is_same_v<Request, ClaimRequest> ||
-        std::is_same_v<Request, CommitMessage>;
+        std::is_same_v<Request, LeaseRequest> || std::is_same_v<Request, CommitMessage>;
     if (waits_for_all && !gate_.wait(cancel)) {
         Status cancelled = cancel.check();
         return cancelled.ok() ? stale() : failure(cancelled.error());
@@ -91,6 +91,8 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<AcquireAllRequest>(from, reader, cancel);
         case LeaderRequest::kClaim:
             return run<ClaimRequest>(from, reader, cancel);
+        case LeaderRequest::kLease:
+            return run<LeaseRequest>(from, reader, cancel);
         case LeaderRequest::kReleaseAdvisory:
             return run<ReleaseAdvisoryRequest>(from, reader, cancel);
         case LeaderRequest::kSettle:
@@ -124,7 +126,8 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
         case LeaderRequest::kPlaceRows:
             return run<PlaceRowsRequest>(from, reader, cancel);
         case LeaderRequest::kRelease:
-            break;  // a one-way message; see release()
+        case LeaderRequest::kRecall:
+            break;  // one-way messages; see LeaderService::received()
     }
     return failure(FieldReader::damaged());
 }

@@ -41,6 +41,8 @@ struct LeaderComponents {
     const RaftReplica* byzantine = nullptr;  ///< same as `replica` in byzantine mode, else nullptr
     /// Temporary disk space for row locks; if nullptr, they stay in memory.
     SpillSpace* spill = nullptr;
+    /// Sends a RecallMessage to a node, without blocking.
+    std::function<void(RaftNode)> recall_leases;
 };
 
 /// The leader's state for one Raft term: the lock table, the commit pipeline and the sequences. A term starts without
@@ -105,6 +107,7 @@ class LeaderTerm {
     std::string take(RaftNode from, const AcquireRowsRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const AcquireAllRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const ClaimRequest& request, CancelToken& cancel);
+    std::string take(RaftNode from, const LeaseRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const SettleRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const ReleaseAdvisoryRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const ListLocksRequest& request, CancelToken& cancel);
@@ -174,6 +177,7 @@ class LeaderTerm {
     const RaftTerm term_;
     LeaderComponents parts_;
     TermReplica replica_;
+    IndexLeases leases_;
     LockTable locks_;
     PreparedLocks prepared_;
     CommitPipeline commits_;

@@ -42,10 +42,25 @@ enum class LeaderRequest : std::uint8_t {
     kAcquireRows = 22,
     kAcquireAll = 23,
     kAbandon = 24,
+    kLease = 25,
+    kRecall = 26,  ///< one-way, from the leader to a gateway
 };
 
 /// The protocol version, sent as the first byte of every request to the leader.
-inline constexpr std::uint8_t kLeaderVersion = 4;
+inline constexpr std::uint8_t kLeaderVersion = 5;
+
+/// Ends a session's leases (see LeaseRequest), and reports the row locks that its node has granted under them. It is
+/// resent until the leader confirms it.
+struct LeaseReturn {
+    struct Lock {
+        std::uint64_t number = 0;  ///< the request number of the acquisition
+        LockName row;
+        void fields(auto& archive) { archive(number, row); }
+    };
+    std::uint64_t through = 0;  ///< the request number of the newest lease to end; 0 ends none
+    std::vector<Lock> locks;
+    void fields(auto& archive) { archive(through, locks); }
+};
 
 /// Identifies the session in a request to the leader and carries its lock state. The session's node gives each lock
 /// acquisition a unique, ascending request number. A release covers all acquisitions from some number onward, and is
@@ -62,10 +77,11 @@ struct SessionHead {
     /// The number of lock acquisitions left after applying `release_from`. The leader's count must match.
     std::uint64_t held = 0;
     std::uint64_t session_held = 0;  ///< number of session-level advisory locks
+    LeaseReturn lease;               ///< applied before `release_from`
 
     void fields(auto& archive) {
         archive(id, process_id, transaction_id, database, lock_timeout, deadlock_timeout,
-                release_from, held, session_held);
+                release_from, held, session_held, lease);
     }
 };
 
@@ -166,6 +182,25 @@ struct ClaimAnswer {
     /// Key hashes of the locked rows; set only if `all` is false.
     std::vector<std::uint64_t> claimed;
     void fields(auto& archive) { archive(all, recorded, claimed); }
+};
+
+/// Requests the right to grant the session's row locks in some indexes on its own node; see IndexLeases.
+struct LeaseRequest {
+    static constexpr LeaderRequest kKind = LeaderRequest::kLease;
+    RequestHead head;
+    SessionHead session;
+    std::uint64_t number = 0;  ///< request number, counted together with lock acquisitions
+    std::vector<std::uint32_t> indexes;
+    void fields(auto& archive) { archive(head, session, number, indexes); }
+};
+struct LeaseAnswer {
+    std::vector<std::uint32_t> indexes;  ///< the indexes that were leased
+    void fields(auto& archive) { archive(indexes); }
+};
+/// Asks a node to return the leases of all its sessions.
+struct RecallMessage {
+    static constexpr LeaderRequest kKind = LeaderRequest::kRecall;
+    void fields(auto&) {}
 };
 
 /// Releases the session's lock acquisitions with request numbers in [session.release_from, until).

@@ -39,6 +39,7 @@ std::vector<std::string> sample_requests(const RequestHead& head) {
         encode_request(AcquireRequest{head, session_head(), 1, AcquireKind::kPlain, row}),
         encode_request(AcquireRowsRequest{head, session_head(), 2, {{{LockClass::kRow, 0, 7}, 3}}}),
         encode_request(ClaimRequest{head, session_head(), 2, 9, {1, 2, 3}}),
+        encode_request(LeaseRequest{head, session_head(), 3, {9}}),
         encode_request(SettleRequest{head, {{session_head(), 5, true}}, {77}}),
         encode_request(ReleaseAdvisoryRequest{head, session_head(), row}),
         encode_request(ListLocksRequest{head}),
@@ -76,7 +77,7 @@ TEST_CASE("cluster: damaged requests are refused, whatever they ask") {
     const std::vector<std::string> requests = sample_requests(head);
     for (int round = 0; round < 3000; ++round) {
         // Sequences' options are the caller's own affair.
-        std::string request = requests[random.below(10)];
+        std::string request = requests[random.below(11)];
         for (std::uint64_t change = random.below(3) + 1; change-- > 0;)
             request[2 + random.below(request.size() - 2)] = static_cast<char>(random.next());
         CHECK(decode_reply(leader.called(5, request, cancel).value()).ok());

@@ -2,6 +2,10 @@
 
 namespace aerolith {
 
+Error lock_timeout_error() {
+    return Error(SqlState::kLockNotAvailable, "canceling statement due to lock timeout");
+}
+
 void LockOwner::join_since(std::size_t position) {
     for (auto held = held_.rbegin(); held != held_.rend() && held->position >= position; ++held)
         held->position = position;

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <atomic>
+#include <boost/container/flat_set.hpp>
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <chrono>
 #include <cstdint>
@@ -30,6 +31,9 @@ struct LockTagHash {
                static_cast<std::size_t>(tag.lock_class);
     }
 };
+
+/// Returns the error (55P03) of a lock wait that has exceeded lock_timeout.
+Error lock_timeout_error();
 
 struct LockName;
 struct LockWaiter;
@@ -66,6 +70,10 @@ class LockOwner {
     std::size_t row_lock_bytes() const {
         return row_entries_ * kLockBytes + claimed_.in_order.size() * kClaimBytes;
     }
+    /// Returns the time at which a lock wait that begins now fails.
+    Deadline lock_deadline() const {
+        return lock_timeout.count() > 0 ? Deadline::after(lock_timeout) : Deadline::never();
+    }
 
     /// The session's database, shown in the detail of a deadlock error.
     Oid database = kInvalidOid;
@@ -76,6 +84,7 @@ class LockOwner {
     friend class LockTable;
     friend class LockGraph;
     friend class RowClaims;
+    friend class IndexLeases;
     friend class GatewayLocks;
     friend struct GatewaySession;
     friend std::vector<std::vector<LockName>> acquired_locks(const LockOwner& owner);
@@ -134,6 +143,7 @@ class LockOwner {
     /// Row locks before this position may be missing from held_; see LockManager::bound_memory().
     std::uint64_t spilled_below_ = 0;
     ClaimedRows claimed_;
+    boost::container::flat_set<std::uint32_t> row_indexes_;  // see IndexLeases::enter()
     std::vector<SessionHeld> session_held_;
     /// In a cluster, the session's state for lock requests to the leader.
     std::shared_ptr<GatewaySession> gateway_;

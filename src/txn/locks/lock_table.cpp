@@ -17,6 +17,7 @@ void LockTable::attach(LockOwner& owner) {
 void LockTable::detach(LockOwner& owner) {
     ASSERT(owner.held_.empty());
     release_all_advisory(owner);
+    if (leases_) leases_->leave(owner);
     std::lock_guard lock(owners_mutex_);
     std::erase(owners_, &owner);
 }
@@ -117,6 +118,8 @@ void LockTable::grant_unchecked(LockOwner& heir, std::span<const LockName> locks
             strong_counter(tag).fetch_add(1);
             move_weak_locks_here(tag);
         }
+        // No other owner has a lease, because the previous holder of the lock has entered the index.
+        if (leases_ && tag.lock_class == LockClass::kRow) leases_->try_enter(heir, tag.high);
         const LockMask before = add_grant(tag, heir, mask);
         join_outwaited(tag, heir, mask);
         if (!(before & mask))
@@ -212,6 +215,7 @@ bool LockTable::holds(const LockOwner& owner, const LockTag& tag, std::uint8_t m
 }
 
 bool LockTable::claim_rows(LockOwner& owner, std::span<const LockTag> rows) {
+    if (leases_ && !rows.empty() && !leases_->try_enter(owner, rows.front().high)) return false;
     std::array<std::vector<const LockTag*>, kPartitions> groups;
     const std::uint64_t epoch = spilled_.epoch();
     const bool has_spilled = spilled_.any();
@@ -252,8 +256,7 @@ void LockTable::release_claims(LockOwner& owner, const LockOwner::Held& batch) {
 Result<LockOutcome> LockTable::await(LockWaiter& waiter, CancelToken& cancel) {
     const LockOwner& owner = *waiter.owner;
     const Waiting waiting(wait_event_of(waiter.tag.lock_class));
-    Deadline give_up =
-        owner.lock_timeout.count() > 0 ? Deadline::after(owner.lock_timeout) : Deadline::never();
+    const Deadline give_up = owner.lock_deadline();
     Deadline check =
         Deadline::after(waiter.deadlocked ? std::chrono::milliseconds(0) : owner.deadlock_timeout);
     for (;;) {
@@ -266,7 +269,7 @@ Result<LockOutcome> LockTable::await(LockWaiter& waiter, CancelToken& cancel) {
         if (result == WaitResult::kCancelled) {
             failure = cancel.error();
         } else if (give_up.passed()) {
-            failure = Error(SqlState::kLockNotAvailable, "canceling statement due to lock timeout");
+            failure = lock_timeout_error();
         } else {
             check = Deadline::never();
             AllLocks all = lock_all();
@@ -394,6 +397,7 @@ void LockTable::release_after(LockOwner& owner, std::size_t position) {
             release_shared(lock.tag, owner, lock.mask);
     }
     if (position == 0) {
+        if (leases_) leases_->leave(owner);
         std::lock_guard lock(owner.fast_mutex_);
         owner.in_table_.clear();
     }
@@ -401,6 +405,7 @@ void LockTable::release_after(LockOwner& owner, std::size_t position) {
 
 void LockTable::close() {
     closed_.store(true);
+    if (leases_) leases_->close();
     AllLocks all = lock_all();
     for (Partition& partition : partitions_) {
         refuse_outwaiters(partition);
