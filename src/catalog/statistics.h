@@ -38,10 +38,14 @@ struct ColumnStatistics {
     std::vector<std::uint16_t> sample;
 };
 
+/// The statistics of index expressions, by the index's OID and the zero-based position of the key column.
+using IndexExpressionStatistics = std::map<std::pair<Oid, std::uint32_t>, ColumnStatistics>;
+
 struct TableStatistics {
     double rows = 0;
     double bytes = 0;
     std::map<std::int16_t, ColumnStatistics> columns;  // by attnum
+    IndexExpressionStatistics expressions;
 };
 
 using TableStatisticsPtr = std::shared_ptr<const TableStatistics>;

@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint8_t kStatisticsFormat = 1;
+constexpr std::uint8_t kStatisticsFormat = 2;
 
 void put_values(const std::vector<Value>& values, ByteWriter& out) {
     FormatSettings settings;
@@ -19,11 +19,11 @@ void put_values(const std::vector<Value>& values, ByteWriter& out) {
     }
 }
 
-Result<std::vector<Value>> get_values(ByteReader& in, const std::function<Oid(Oid)>& map_type) {
+Result<std::vector<Value>> get_values(ByteReader& in, const std::function<Oid(Oid)>& map_oid) {
     std::vector<Value> values;
     auto count = TRY(in.get<std::uint32_t>());
     Oid type = TRY(in.get<Oid>());
-    if (map_type) type = map_type(type);
+    if (map_oid) type = map_oid(type);
     const TypeInfo* info = find_type(type);
     if (count > 0 && !info)
         return error(SqlState::kDataCorrupted, "table statistics refer to unknown type OID {}",
@@ -38,6 +38,43 @@ Result<std::vector<Value>> get_values(ByteReader& in, const std::function<Oid(Oi
     return values;
 }
 
+void put_column_statistics(const ColumnStatistics& column, ByteWriter& out) {
+    out.put(column.null_fraction)
+        .put(column.average_width)
+        .put(column.distinct)
+        .put(column.correlation);
+    put_values(column.common_values, out);
+    for (double frequency : column.common_frequencies) out.put(frequency);
+    put_values(column.histogram, out);
+    out.put(column.terms.other_term_frequency)
+        .put(static_cast<std::uint32_t>(column.terms.shares.size()));
+    for (const auto& [term, share] : column.terms.shares)
+        out.put(std::string_view(term)).put(share);
+    out.put(static_cast<std::uint32_t>(column.sample.size()));
+    for (const std::uint16_t code : column.sample) out.put(code);
+}
+
+Result<ColumnStatistics> get_column_statistics(ByteReader& in,
+                                               const std::function<Oid(Oid)>& map_oid) {
+    ColumnStatistics column;
+    column.null_fraction = TRY(in.get<double>());
+    column.average_width = TRY(in.get<double>());
+    column.distinct = TRY(in.get<double>());
+    column.correlation = TRY(in.get<double>());
+    column.common_values = TRY(get_values(in, map_oid));
+    for (std::size_t j = 0; j < column.common_values.size(); ++j)
+        column.common_frequencies.push_back(TRY(in.get<double>()));
+    column.histogram = TRY(get_values(in, map_oid));
+    column.terms.other_term_frequency = TRY(in.get<float>());
+    for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left) {
+        const std::string_view term = TRY(in.get_string());
+        column.terms.shares.emplace_back(term, TRY(in.get<float>()));
+    }
+    for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left)
+        column.sample.push_back(TRY(in.get<std::uint16_t>()));
+    return column;
+}
+
 }  // namespace
 
 std::string encode_statistics(const TableStatistics& statistics) {
@@ -45,26 +82,17 @@ std::string encode_statistics(const TableStatistics& statistics) {
     out.put(kStatisticsFormat).put(statistics.rows).put(statistics.bytes);
     out.put(static_cast<std::uint32_t>(statistics.columns.size()));
     for (const auto& [number, column] : statistics.columns) {
-        out.put(number)
-            .put(column.null_fraction)
-            .put(column.average_width)
-            .put(column.distinct)
-            .put(column.correlation);
-        put_values(column.common_values, out);
-        for (double frequency : column.common_frequencies) out.put(frequency);
-        put_values(column.histogram, out);
-        out.put(column.terms.other_term_frequency)
-            .put(static_cast<std::uint32_t>(column.terms.shares.size()));
-        for (const auto& [term, share] : column.terms.shares)
-            out.put(std::string_view(term)).put(share);
-        out.put(static_cast<std::uint32_t>(column.sample.size()));
-        for (const std::uint16_t code : column.sample) out.put(code);
+        put_column_statistics(column, out.put(number));
+    }
+    out.put(static_cast<std::uint32_t>(statistics.expressions.size()));
+    for (const auto& [key, column] : statistics.expressions) {
+        put_column_statistics(column, out.put(key.first).put(key.second));
     }
     return out.take();
 }
 
 Result<TableStatistics> decode_statistics(std::string_view bytes,
-                                          const std::function<Oid(Oid)>& map_type) {
+                                          const std::function<Oid(Oid)>& map_oid) {
     ByteReader in(bytes);
     TableStatistics statistics;
     if (TRY(in.get<std::uint8_t>()) != kStatisticsFormat)
@@ -74,22 +102,13 @@ Result<TableStatistics> decode_statistics(std::string_view bytes,
     auto count = TRY(in.get<std::uint32_t>());
     for (std::uint32_t i = 0; i < count; ++i) {
         auto number = TRY(in.get<std::int16_t>());
-        ColumnStatistics& column = statistics.columns[number];
-        column.null_fraction = TRY(in.get<double>());
-        column.average_width = TRY(in.get<double>());
-        column.distinct = TRY(in.get<double>());
-        column.correlation = TRY(in.get<double>());
-        column.common_values = TRY(get_values(in, map_type));
-        for (std::size_t j = 0; j < column.common_values.size(); ++j)
-            column.common_frequencies.push_back(TRY(in.get<double>()));
-        column.histogram = TRY(get_values(in, map_type));
-        column.terms.other_term_frequency = TRY(in.get<float>());
-        for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left) {
-            const std::string_view term = TRY(in.get_string());
-            column.terms.shares.emplace_back(term, TRY(in.get<float>()));
-        }
-        for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left)
-            column.sample.push_back(TRY(in.get<std::uint16_t>()));
+        statistics.columns[number] = TRY(get_column_statistics(in, map_oid));
+    }
+    for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left) {
+        const Oid index = TRY(in.get<Oid>());
+        const auto position = TRY(in.get<std::uint32_t>());
+        statistics.expressions[{map_oid ? map_oid(index) : index, position}] =
+            TRY(get_column_statistics(in, map_oid));
     }
     return statistics;
 }

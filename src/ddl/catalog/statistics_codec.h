@@ -12,9 +12,9 @@ namespace aerolith {
 /// Serializes the results of ANALYZE: a format byte, the row and byte counts, then the statistics of each column with
 /// its values in text form.
 std::string encode_statistics(const TableStatistics& statistics);
-/// Decodes the output of encode_statistics(). If `map_type` is set, it translates each stored type OID. Fails with
+/// Decodes the output of encode_statistics(). If `map_oid` is set, it translates the OIDs of types and indexes. Fails with
 /// XX001 for an unknown format or type.
 Result<TableStatistics> decode_statistics(std::string_view bytes,
-                                          const std::function<Oid(Oid)>& map_type = {});
+                                          const std::function<Oid(Oid)>& map_oid = {});
 
 }  // namespace aerolith

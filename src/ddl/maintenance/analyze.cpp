@@ -56,6 +56,7 @@ Status count_rows(const RelationPtr& table, StatementContext& context) {
     if (known && known->rows == counted.rows) return {};
     counted.columns.clear();
     if (known) counted.columns = known->columns;
+    if (known) counted.expressions = known->expressions;
     TRY(context.store().put(table->oid, counted));
     return context.catalog_changed();
 }

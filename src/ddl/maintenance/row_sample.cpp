@@ -5,6 +5,7 @@
 #include "catalog/operator_classes/common_terms.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/catalog/catalog_store.h"
+#include "ddl/maintenance/index_sample.h"
 #include "executor/operators/segment_scan.h"
 #include "executor/overflow/overflow_reader.h"
 #include "executor/rows/column_order.h"
@@ -34,9 +35,6 @@ std::size_t sample_rows(const RelationDescriptor& table, EvalContext& eval) {
     return std::min(target * kRowsPerTarget, kMaxSampleRows);
 }
 
-/// As in PostgreSQL, longer values are not kept and are assumed to be distinct.
-constexpr std::size_t kWidestValue = 1024;
-
 /// Terms are counted in a subset of the sampled rows, for which wider values are kept.
 constexpr std::size_t kWidestWithTerms = 32 * 1024;
 bool has_terms_counted(std::size_t place) {
@@ -61,89 +59,6 @@ CommonTerms common_terms(const std::vector<std::vector<SampledValue>>& sample, s
         if (!value->is_null())
             counter.add(value->as<std::string_view>(), 1 / static_cast<double>(values.size()));
     return values.empty() ? CommonTerms() : counter.finish(target * kTermsPerTarget);
-}
-
-SampledValue sampled(const Vector& column, std::size_t row, std::size_t widest) {
-    Value value = column.value(row);
-    if (value.is_null()) return {};
-    const std::size_t width = column.physical() == Physical::kBytes
-                                  ? value.as<std::string_view>().size() + 1
-                                  : physical_width(column.physical());
-    return {width > widest ? Value() : std::move(value), width};
-}
-
-struct ColumnSample {
-    std::vector<Value> values;
-    std::size_t nulls = 0, too_wide = 0;
-    double width = 0;
-
-    double count() const { return static_cast<double>(values.size() + too_wide); }
-};
-
-/// Haas and Stokes' Duj1 estimator, as PostgreSQL uses it: n*d / (n - f1 + f1*n/N).
-double estimate_distinct(double sampled, double distinct, double once, double total) {
-    if (sampled <= 0) return 0;
-    if (once >= sampled) return total;
-    double estimate = sampled * distinct / (sampled - once + once * sampled / total);
-    return std::clamp(estimate, distinct, total);
-}
-
-ColumnStatistics summarise(ColumnSample sample, std::size_t sampled_rows, double table_rows,
-                           std::size_t target, const TypeInfo& info) {
-    ColumnStatistics statistics;
-    if (sampled_rows == 0) return statistics;
-    double rows = static_cast<double>(sampled_rows);
-    statistics.null_fraction = static_cast<double>(sample.nulls) / rows;
-    if (sample.count() > 0) statistics.average_width = sample.width / sample.count();
-    if (!info.compare || sample.count() == 0) return statistics;
-    std::ranges::sort(sample.values, [&](const Value& a, const Value& b) {
-        return info.compare(a.datum(), b.datum()) < 0;
-    });
-    struct Run {
-        std::size_t begin, count;
-    };
-    std::vector<Run> runs;
-    for (std::size_t i = 0; i < sample.values.size(); ++i) {
-        bool same = !runs.empty() && info.compare(sample.values[i].datum(),
-                                                  sample.values[runs.back().begin].datum()) == 0;
-        if (same)
-            ++runs.back().count;
-        else
-            runs.push_back({i, 1});
-    }
-    const auto too_wide = static_cast<double>(sample.too_wide);
-    double once = too_wide;
-    for (const Run& run : runs) once += run.count == 1;
-    double non_null_total = table_rows * (1 - statistics.null_fraction);
-    statistics.distinct = estimate_distinct(
-        sample.count(), static_cast<double>(runs.size()) + too_wide, once, non_null_total);
-    if (runs.empty()) return statistics;
-    // Common values are clearly more frequent than the average one.
-    std::vector<Run> common;
-    double average = sample.count() / (static_cast<double>(runs.size()) + too_wide);
-    bool all_fit = runs.size() <= target && once == 0;
-    for (const Run& run : runs) {
-        if (run.count >= 2 && (all_fit || static_cast<double>(run.count) > 1.25 * average))
-            common.push_back(run);
-    }
-    std::ranges::stable_sort(common, [](const Run& a, const Run& b) { return a.count > b.count; });
-    if (common.size() > target) common.resize(target);
-    std::set<std::size_t> is_common;
-    for (const Run& run : common) {
-        statistics.common_values.push_back(sample.values[run.begin]);
-        statistics.common_frequencies.push_back(static_cast<double>(run.count) / rows);
-        is_common.insert(run.begin);
-    }
-    std::vector<const Value*> rest;
-    for (const Run& run : runs) {
-        if (is_common.contains(run.begin)) continue;
-        for (std::size_t i = 0; i < run.count; ++i) rest.push_back(&sample.values[run.begin + i]);
-    }
-    if (rest.size() < 2) return statistics;
-    std::size_t bounds = std::min(rest.size(), target + 1);
-    for (std::size_t i = 0; i < bounds; ++i)
-        statistics.histogram.push_back(*rest[i * (rest.size() - 1) / (bounds - 1)]);
-    return statistics;
 }
 
 /// The number of rows in ColumnStatistics::sample. Smaller tables are planned well enough without it.
@@ -292,6 +207,13 @@ Status RowSample::read(const RelationPtr& member, const Snapshot& snapshot,
         rest.start = std::move(piece.span.end);
         TRY(checkpoint(rest.start));
     }
+    if (!job_ || table_->partition_key) return {};
+    const IndexSampling sampling{
+        .entries = most_,
+        .target = static_cast<std::size_t>(number_setting(eval_, "default_statistics_target")),
+        .pause = [this] { return rest_(), eval_.check_interrupts(); }};
+    for (const IndexDescriptor& index : table_->indexes)
+        expressions_.merge(TRY(sample_index(index, sampling, snapshot, transaction)));
     return {};
 }
 
@@ -351,13 +273,14 @@ void RowSample::keep(const Chunk& rows, std::size_t row, std::size_t place) {
     if (place == rows_.size()) rows_.emplace_back(rows.columns.size());
     for (std::size_t i = 0; i < rows.columns.size(); ++i)
         rows_[place][i] =
-            sampled(rows.columns[i], row,
-                    classes_[i] && has_terms_counted(place) ? kWidestWithTerms : kWidestValue);
+            sample_value(rows.columns[i].value(row), rows.columns[i].physical(),
+                         classes_[i] && has_terms_counted(place) ? kWidestWithTerms : kWidestValue);
 }
 
 Result<TableStatistics> RowSample::finish() {
     TableStatistics statistics;
     statistics.rows = static_cast<double>(seen_);
+    statistics.expressions = std::move(expressions_);
     std::vector<std::size_t> joint_places;
     while (live_.size() > 1 && rows_.size() >= kJointRows && joint_places.size() < kJointRows)
         joint_places.push_back(random_() % rows_.size());
@@ -372,16 +295,7 @@ Result<TableStatistics> RowSample::finish() {
         joint.reserve(joint_places.size());
         for (const std::size_t place : joint_places) joint.push_back(rows_[place][i]);
         ColumnSample column;
-        for (std::vector<SampledValue>& row : rows_) {
-            SampledValue& value = row[i];
-            column.width += static_cast<double>(value.width);
-            if (value.width == 0)
-                ++column.nulls;
-            else if (value.width > kWidestValue)
-                ++column.too_wide;
-            else
-                column.values.push_back(std::move(value.value));
-        }
+        for (std::vector<SampledValue>& row : rows_) column.add(std::move(row[i]));
         ColumnStatistics summary =
             summarise(std::move(column), rows_.size(), statistics.rows, target, info);
         summary.terms = std::move(terms);

@@ -3,6 +3,7 @@
 #include <random>
 
 #include "catalog/operator_classes/common_terms.h"
+#include "ddl/maintenance/column_sample.h"
 #include "ddl/statement_context.h"
 #include "executor/rows/table_format.h"
 #include "jobs/durable_job.h"
@@ -12,18 +13,12 @@ namespace aerolith {
 
 class SegmentCursor;
 
-/// One column value of a sampled row.
-struct SampledValue {
-    Value value;  // the value; NULL also if it is too wide to keep
-    std::size_t width = 0;  // in bytes; 0 for SQL NULL
-};
-
 /// A uniform reservoir sample of a table's rows (Vitter's Algorithm R), from which ANALYZE computes statistics. Decodes
 /// only the sampled rows. Needs no locks, and uses no session state except default_statistics_target.
 class RowSample {
   public:
-    /// Progress is reported to `job`. If `job` is nullptr, there are no progress reports, and no term statistics are
-    /// computed for inverted indexes.
+    /// Progress is reported to `job`. If `job` is nullptr, there are no progress reports, and no statistics are
+    /// computed for terms and index expressions.
     RowSample(RelationPtr table, EvalContext& eval, Job* job);
 
     /// Makes the scan resumable: restores the checkpoint of `job`, unless the table was altered since, and saves
@@ -64,6 +59,7 @@ class RowSample {
     std::mt19937_64 random_;  // fixed seed: the same rows give the same plans
     std::vector<const OperatorClass*> classes_;
     std::vector<std::vector<SampledValue>> rows_;
+    IndexExpressionStatistics expressions_;
     std::uint64_t seen_ = 0, rested_at_ = 0, saved_at_ = 0;
     std::function<void()> rest_ = [] {};
     DurableJob* lasting_ = nullptr;

@@ -35,6 +35,14 @@ std::shared_ptr<TermSelectivity> term_shares_of(const RelationDescriptor& table,
     return nullptr;
 }
 
+/// Returns 0 if the expression reads no column.
+ColumnId first_column_read(const Expr& expr) {
+    if (expr.kind == ExprKind::kColumn) return expr.column();
+    for (const ExprPtr& child : expr.children)
+        if (const ColumnId found = child ? first_column_read(*child) : 0) return found;
+    return 0;
+}
+
 }  // namespace
 
 double default_row_bytes(const RelationDescriptor& table) {
@@ -74,6 +82,27 @@ void Estimator::register_scan(const LogicalScan& scan) {
             facts.terms = term_shares_of(*scan.table, column.number, *facts.statistics);
         columns_[column.id] = facts;
     }
+    if (scan.statistics && !scan.columns.empty()) register_index_expressions(scan);
+}
+
+void Estimator::register_index_expressions(const LogicalScan& scan) {
+    for (const IndexExpressions& index : scan.index_expressions)
+        for (std::uint32_t position = 0; position < index.columns.size(); ++position) {
+            const Expr* expr = index.columns[position].get();
+            const auto found = scan.statistics->expressions.find({index.index, position});
+            if (!expr || found == scan.statistics->expressions.end() ||
+                !is_of(found->second, expr->type))
+                continue;
+            const auto column = columns_.find(first_column_read(*expr));
+            if (column == columns_.end() || facts(*expr)) continue;
+            ColumnEstimates estimates = column->second;
+            estimates.statistics = &found->second;
+            estimates.unique = false;
+            estimates.terms = nullptr;
+            estimates.number = 0;
+            expressions_.insert(
+                {column->first, {strip_relabels(*expr).clone(), std::move(estimates)}});
+        }
 }
 
 void Estimator::register_cte(const LogicalCte& cte) {
@@ -154,7 +183,7 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
         register_window_numbers(static_cast<const LogicalWindow&>(op));
     const auto pass_on = [this](const std::vector<ProjectItem>& items) {
         for (const ProjectItem& item : items)
-            if (item.expr->kind == ExprKind::kColumn && facts(*item.expr))
+            if (facts(*item.expr))
                 columns_[item.column.id] = *facts(*item.expr);
             else if (item.expr->is_constant())
                 columns_[item.column.id] = {.table_rows = 1, .unique = true};
@@ -166,7 +195,13 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
 
 const Estimator::ColumnEstimates* Estimator::facts(const Expr& expr) const {
     const Expr& column = strip_relabels(expr);
-    if (column.kind != ExprKind::kColumn) return nullptr;
+    if (column.kind != ExprKind::kColumn) {
+        if (expressions_.empty()) return nullptr;
+        for (auto [known, end] = expressions_.equal_range(first_column_read(column)); known != end;
+             ++known)
+            if (same_expr(*known->second.expr, column)) return &known->second.estimates;
+        return nullptr;
+    }
     const auto found = columns_.find(column.column());
     return found == columns_.end() ? nullptr : &found->second;
 }
@@ -196,7 +231,7 @@ std::optional<double> Estimator::matched_fraction(const LogicalJoin& join,
             !equality->other || !equality->column->is_known() || !equality->other->is_known())
             return std::nullopt;
         const Expr *left = equality->left, *right = equality->right;
-        if (std::ranges::count(right_columns, left->column()) > 0) std::swap(left, right);
+        if (std::ranges::count(right_columns, first_column_read(*left)) > 0) std::swap(left, right);
         double values = distinct(*right, right_rows);
         // A filter removes all rows of some values, and those few values determine the size of an anti join.
         if (const double all_rows = facts(*right)->table_rows;

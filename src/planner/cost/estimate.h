@@ -41,8 +41,7 @@ class Estimator {
     double distinct(const Expr& expr, double rows) const;
     /// Returns the estimated number of distinct key combinations among `input_rows` rows.
     double groups(const std::vector<const Expr*>& keys, double input_rows) const;
-    /// Returns whether the expression is a column with statistics or a unique key, so that distinct() is more than a
-    /// guess.
+    /// Returns whether the expression has statistics or is a unique key, so that distinct() is more than a guess.
     bool has_statistics(const Expr& expr) const { return facts(expr) && facts(expr)->is_known(); }
     double table_rows(const LogicalScan& scan) const;
     /// Returns whether any estimate so far used the average selectivity for a parameter, although some values of it
@@ -84,6 +83,10 @@ class Estimator {
         OperatorSpec::Kind kind;
         std::vector<Value> values;
     };
+    struct ExpressionEstimates {
+        std::shared_ptr<const Expr> expr;
+        ColumnEstimates estimates;
+    };
     struct CteEstimates {
         double rows = 0;
         std::vector<std::optional<ColumnEstimates>> columns;
@@ -91,6 +94,7 @@ class Estimator {
 
     void learn(const LogicalOp& op, bool is_grouped);
     void register_scan(const LogicalScan& scan);
+    void register_index_expressions(const LogicalScan& scan);
     void register_cte_scan(const LogicalCteScan& scan);
     void register_window_numbers(const LogicalWindow& window);
     void register_filtered_rows(const LogicalFilter& filter);
@@ -112,6 +116,8 @@ class Estimator {
 
     EvalContext* eval_;
     std::map<ColumnId, ColumnEstimates> columns_;
+    std::multimap<ColumnId, ExpressionEstimates>
+        expressions_;  // by the first column that they read
     std::map<std::uint32_t, CteEstimates> ctes_;
     mutable bool has_ignored_skew_ = false, has_read_setting_ = false;
 };

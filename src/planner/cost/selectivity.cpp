@@ -111,8 +111,8 @@ std::optional<Estimator::Comparison> Estimator::comparison_of(const Expr& condit
     const Expr *left = &strip_relabels(*condition.children[0]),
                *right = &strip_relabels(*condition.children[1]);
     const OperatorKind kind = condition.call().op->kind;
-    if (left->kind != ExprKind::kColumn && right->kind == ExprKind::kColumn)
-        return Comparison{right, mirrored(kind), left, facts(*right), nullptr};
+    if (left->kind != ExprKind::kColumn && (right->kind == ExprKind::kColumn || facts(*right)))
+        return Comparison{right, mirrored(kind), left, facts(*right), facts(*left)};
     return Comparison{left, kind, right, facts(*left), facts(*right)};
 }
 
@@ -268,9 +268,10 @@ double Estimator::call_selectivity(const Expr& call) const {
     switch (kind) {
         case OperatorKind::kEqual:
             if (const Expr* text = case_folded(*left);
-                text && facts(*text) && reads_no_columns(*right))
+                !column && text && facts(*text) && reads_no_columns(*right))
                 return equal_selectivity(facts(*text), *make_column(0, text->type));
-            if (right->kind != ExprKind::kColumn) return equal_selectivity(column, *right);
+            if (right->kind != ExprKind::kColumn && !other)
+                return equal_selectivity(column, *right);
             return 1.0 / std::max(column ? distinct(*left, column->table_rows) : 200,
                                   other ? distinct(*right, other->table_rows) : 200);
         case OperatorKind::kNotEqual:
@@ -408,7 +409,7 @@ void Estimator::add_dependence(std::span<const Expr* const> conditions,
 
 std::vector<double> Estimator::selectivities(std::span<const Expr* const> conditions) const {
     std::vector<double> shares;
-    std::map<ColumnId, std::pair<std::size_t, Comparison>> open_ranges;
+    std::map<const ColumnEstimates*, std::pair<std::size_t, Comparison>> open_ranges;
     std::map<std::pair<ColumnId, ColumnId>, std::pair<std::size_t, std::vector<Comparison>>> keys;
     for (const Expr* condition : conditions) {
         const std::size_t at = shares.size();
@@ -418,7 +419,7 @@ std::vector<double> Estimator::selectivities(std::span<const Expr* const> condit
         std::optional<Comparison> found = comparison_of(*condition);
         if (!found || !found->column || conditions.size() == 1) continue;
         if (!found->other && (found->is_below() || found->is_above())) {
-            const auto range = open_ranges.try_emplace(found->left->column(), at, *found).first;
+            const auto range = open_ranges.try_emplace(found->column, at, *found).first;
             const auto& [first, bound] = range->second;
             if (bound.is_below() == found->is_below()) continue;
             shares[first] = range_selectivity(bound, *found);
