@@ -7,8 +7,10 @@
 #include "parser/antlr/pattern_scan.h"
 #include "parser/antlr/prediction_tables.h"
 #include "parser/antlr/tokenizer.h"
+#include "parser/build/operators.h"
 #include "parser/build/shape_finder.h"
-#include "parser/build/tree_builder.h"
+#include "parser/build/statements.h"
+#include "parser/build/types.h"
 
 namespace aerolith {
 
@@ -74,12 +76,13 @@ class Parser::Impl {
     const antlr4::dfa::Vocabulary& vocabulary() const { return parser_.getVocabulary(); }
 
     template <class T, class Rule, class Build>
-    Result<std::shared_ptr<const T>> parse_one(std::string_view sql, Rule rule, Build build) {
+    Result<std::shared_ptr<const T>> parse_one(std::string_view sql, Rule rule, Build builder) {
         return guarded(sql, [&](StackGuard guard) {
             run([&] { (parser_.*rule)(); }, guard);
             auto arena = std::make_shared<Arena>(kStatementArenaBytes);
-            build::TreeBuilder builder(sql, stream_.tokens, parser_.nodes(), *arena, guard);
-            return std::shared_ptr<const T>(arena, (builder.*build)(0));
+            build::BuildContext context(sql, stream_.tokens, *arena, guard);
+            build::Cursor root(parser_.nodes().data(), 0);
+            return std::shared_ptr<const T>(arena, builder(context, root.enter()));
         });
     }
 
@@ -122,14 +125,13 @@ class Parser::Impl {
         for (std::uint32_t node = 1; node < nodes[0].end; node = nodes[node].end) {
             if (!nodes[node].is_rule) continue;
             auto arena = std::make_shared<Arena>(kStatementArenaBytes);
-            build::TreeBuilder builder(sql, stream_.tokens, nodes, *arena, guard);
-            if (escapes) builder.enable_backslash_escapes();
-            const ast::Statement* statement = builder.statement(node);
+            build::BuildContext context(sql, stream_.tokens, *arena, guard, escapes);
+            const ast::Statement* statement = build::statement(context, {nodes.data(), node});
             std::uint32_t next = nodes[node].end;
             const SqlToken& first = stream_.tokens[nodes[node].token];
             const SqlToken& last = stream_.tokens[nodes[next].token - 1];
             const StatementShape shape = shapes_.find(sql, node, *arena);
-            const std::span<const ParsedLiteral> literals = builder.literals();
+            const std::span<const ParsedLiteral> literals = context.literals();
             result.push_back({std::shared_ptr<const ast::Statement>(std::move(arena), statement),
                               statement->kind, static_cast<int>(first.begin),
                               static_cast<int>(last.end() - first.begin), shape, literals});
@@ -172,13 +174,11 @@ std::optional<QueryPattern> Parser::scan(std::string_view sql) {
 }
 
 Result<std::shared_ptr<const ast::Expr>> Parser::parse_expression(std::string_view sql) {
-    return impl_->parse_one<ast::Expr>(sql, &sql::SqlParser::expressionRoot,
-                                       &build::TreeBuilder::expression_root);
+    return impl_->parse_one<ast::Expr>(sql, &sql::SqlParser::expressionRoot, build::expr);
 }
 
 Result<std::shared_ptr<const ast::TypeName>> Parser::parse_type_name(std::string_view sql) {
-    return impl_->parse_one<ast::TypeName>(sql, &sql::SqlParser::typeNameRoot,
-                                           &build::TreeBuilder::type_name_root);
+    return impl_->parse_one<ast::TypeName>(sql, &sql::SqlParser::typeNameRoot, build::type_name);
 }
 
 void Parser::warm_up() {

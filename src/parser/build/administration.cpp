@@ -1,22 +1,26 @@
-#include "parser/build/tree_builder.h"
+#include "parser/ast/administration.h"
+#include "parser/build/names.h"
+#include "parser/build/options.h"
+#include "parser/build/statements.h"
 
 namespace aerolith::build {
 
-const ast::Statement* TreeBuilder::alter_node(Cursor c, int location) {
+const ast::Statement* alter_node(BuildContext& b, Cursor c) {
+    const int location = b.verb_place(c);
     using Verb = ast::AdministrationVerb;
-    auto* alter = make<ast::AdministrationStatement>(location);
+    auto* alter = b.make<ast::AdministrationStatement>(location);
     c.accept(sql::K_NODE);
-    alter->target_location = place(c.token());
-    alter->node = integer_value(c.token());
+    alter->target_location = b.place(c.token());
+    alter->node = integer_value(b, c.token());
     c.skip();
     if (c.is(sql::K_SET) || c.is(sql::K_RESET)) {
         alter->verb = c.is(sql::K_SET) ? Verb::kSetLabels : Verb::kResetLabels;
         c.skip();
-        alter->labels = storage_options(c.enter());
+        alter->labels = storage_options(b, c.enter());
         return alter;
     }
     const bool ends = c.accept(sql::K_END);
-    const std::string_view word = identifier(c.token());
+    const std::string_view word = identifier(b, c.token());
     if (word == "quarantine")
         alter->verb = ends ? Verb::kEndQuarantine : Verb::kQuarantine;
     else if (!ends && word == "drain")
@@ -26,20 +30,21 @@ const ast::Statement* TreeBuilder::alter_node(Cursor c, int location) {
     else if (!ends && word == "remove")
         alter->verb = Verb::kRemove;
     else
-        syntax_error(c.token());
+        b.syntax_error(c.token());
     return alter;
 }
 
-const ast::Statement* TreeBuilder::alter_shard(Cursor c, int location) {
+const ast::Statement* alter_shard(BuildContext& b, Cursor c) {
+    const int location = b.verb_place(c);
     using Verb = ast::AdministrationVerb;
-    auto* alter = make<ast::AdministrationStatement>(location);
+    auto* alter = b.make<ast::AdministrationStatement>(location);
     auto number = [&] {
-        const std::int64_t value = integer_value(c.token());
+        const std::int64_t value = integer_value(b, c.token());
         c.skip();
         return value;
     };
     c.accept(sql::K_SHARD);
-    alter->target_location = place(c.token());
+    alter->target_location = b.place(c.token());
     alter->shard = number();
     if (c.accept(sql::K_MOVE)) {
         alter->verb = Verb::kMoveReplica;
@@ -53,7 +58,7 @@ const ast::Statement* TreeBuilder::alter_shard(Cursor c, int location) {
         return alter;
     }
     alter->verb = Verb::kLead;
-    if (identifier(c.token()) != "leader") syntax_error(c.token());
+    if (identifier(b, c.token()) != "leader") b.syntax_error(c.token());
     c.skip();
     c.accept(sql::K_TO);
     c.accept(sql::K_NODE);
@@ -61,22 +66,23 @@ const ast::Statement* TreeBuilder::alter_shard(Cursor c, int location) {
     return alter;
 }
 
-const ast::Statement* TreeBuilder::alter_cluster(Cursor c, int location) {
-    auto* alter = make<ast::AdministrationStatement>(location);
+const ast::Statement* alter_cluster(BuildContext& b, Cursor c) {
+    const int location = b.verb_place(c);
+    auto* alter = b.make<ast::AdministrationStatement>(location);
     c.accept(sql::K_CLUSTER);
     c.accept(sql::K_SET);
-    const std::string_view what = identifier(c.token());
+    const std::string_view what = identifier(b, c.token());
     if (what == "version")
         alter->verb = ast::AdministrationVerb::kUpgrade;
     else if (what == "replication")
         alter->verb = ast::AdministrationVerb::kSetReplication;
     else
-        syntax_error(c.token());
+        b.syntax_error(c.token());
     c.skip();
     c.skip();
-    alter->target_location = place(c.token());
-    if (what == "version" && identifier(c.token()) != "latest") syntax_error(c.token());
-    alter->mode = ident(c);
+    alter->target_location = b.place(c.token());
+    if (what == "version" && identifier(b, c.token()) != "latest") b.syntax_error(c.token());
+    alter->mode = ident(b, c);
     return alter;
 }
 

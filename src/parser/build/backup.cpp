@@ -1,47 +1,54 @@
-#include "parser/build/tree_builder.h"
+#include "parser/ast/backup.h"
+#include "parser/build/names.h"
+#include "parser/build/options.h"
+#include "parser/build/statements.h"
 
 namespace aerolith::build {
 
-const ast::Statement* TreeBuilder::backup(Cursor c) {
+namespace {
+
+ast::TableAs table_as(BuildContext& b, Cursor c) {
+    ast::TableAs table{relation_name(b, c.enter())};
+    if (c.accept(sql::K_AS)) table.new_name = identifier_at(b, c);
+    return table;
+}
+
+void backup_scope(BuildContext& b, Cursor c, ast::BackupStatement& statement) {
+    if (c.accept(sql::K_DATABASE)) statement.databases = identifiers(b, c.enter());
+    if (!c.accept(sql::K_TABLE)) return;
+    std::vector<ast::TableAs> tables;
+    do {
+        tables.push_back(table_as(b, c.enter()));
+    } while (c.accept(sql::COMMA));
+    statement.tables = b.list(tables);
+}
+
+}  // namespace
+
+const ast::Statement* backup(BuildContext& b, Cursor c) {
     using Verb = ast::BackupVerb;
-    auto* statement = make<ast::BackupStatement>(place(c.token()));
+    auto* statement = b.make<ast::BackupStatement>(b.place(c.token()));
     statement->verb = c.is(sql::K_BACKUP)    ? Verb::kBackup
                       : c.is(sql::K_RESTORE) ? Verb::kRestore
                       : c.is(sql::K_VERIFY)  ? Verb::kVerify
                                              : Verb::kShow;
     while (!c.is(sql::STRING)) {
         if (c.is_rule(sql::RuleBackupScope))
-            backup_scope(c.enter(), *statement);
+            backup_scope(b, c.enter(), *statement);
         else
             c.skip();
     }
-    statement->repository = string_value(c.token());
+    statement->repository = string_value(b, c.token());
     c.skip();
-    statement->options = with_options(c);
+    statement->options = with_options(b, c);
     return statement;
 }
 
-void TreeBuilder::backup_scope(Cursor c, ast::BackupStatement& statement) {
-    if (c.accept(sql::K_DATABASE)) statement.databases = identifiers(c.enter());
-    if (!c.accept(sql::K_TABLE)) return;
-    std::vector<ast::TableAs> tables;
-    do {
-        tables.push_back(table_as(c.enter()));
-    } while (c.accept(sql::COMMA));
-    statement.tables = list(tables);
-}
-
-ast::TableAs TreeBuilder::table_as(Cursor c) {
-    ast::TableAs table{relation_name(c.enter())};
-    if (c.accept(sql::K_AS)) table.new_name = identifier_at(c);
-    return table;
-}
-
-const ast::Statement* TreeBuilder::undrop(Cursor c) {
-    auto* statement = make<ast::UndropStatement>(place(c.token()));
+const ast::Statement* undrop(BuildContext& b, Cursor c) {
+    auto* statement = b.make<ast::UndropStatement>(b.place(c.token()));
     c.accept(sql::K_UNDROP);
     c.accept(sql::K_TABLE);
-    statement->table = table_as(c.enter());
+    statement->table = table_as(b, c.enter());
     return statement;
 }
 

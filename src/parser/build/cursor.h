@@ -33,8 +33,8 @@ class Cursor {
         ++at_;
         return true;
     }
-    /// Returns the index of the node that follows the next child's subtree.
-    std::uint32_t next_node() const { return nodes_[at_].end; }
+    /// Returns the index of the token that follows the next child.
+    std::uint32_t end_token() const { return nodes_[nodes_[at_].end].token; }
     void skip() { at_ = nodes_[at_].end; }
     /// Skips the next child, which must be a rule, and returns a cursor over that child's children.
     Cursor enter() {

@@ -1,122 +1,138 @@
-#include "parser/build/tree_builder.h"
+#include "parser/build/definitions.h"
 
 /// Aggregates, operators and casts.
+
+#include "parser/ast/definition.h"
+#include "parser/ast/drop.h"
+#include "parser/ast/routine.h"
+#include "parser/ast/type_name.h"
+#include "parser/build/names.h"
+#include "parser/build/objects.h"
+#include "parser/build/options.h"
+#include "parser/build/routines.h"
+#include "parser/build/statements.h"
+#include "parser/build/types.h"
+
 namespace aerolith::build {
 
-const ast::Statement* TreeBuilder::create_aggregate(Cursor c) {
-    auto* aggregate = make<ast::CreateAggregateStatement>(place(c.token()));
+namespace {
+
+ast::Option definition_item(BuildContext& b, Cursor c) {
+    const int location = b.place(c.token());
+    ast::Option option = word_option(ident(b, c), location);
+    if (!c.accept(sql::EQ) || c.is(sql::K_NONE)) return option;
+    if (c.is_rule(sql::RuleSignedNumber)) {
+        number_option(b, c.enter(), option);
+    } else if (c.is_rule(sql::RuleTypeName)) {
+        option.type = ast::Option::Type::kType;
+        option.type_name = type_name(b, c.enter());
+    } else if (c.is_rule()) {
+        option.type = ast::Option::Type::kName;
+        std::vector<ast::Identifier> parts;
+        for (std::string_view part : operator_or_qualified(b, c).parts) parts.push_back({part});
+        option.names = b.list(parts);
+    } else {
+        option.type = ast::Option::Type::kString;
+        option.text = c.is(sql::STRING) ? string_value(b, c.token()) : identifier(b, c.token());
+    }
+    return option;
+}
+
+}  // namespace
+
+const ast::Statement* create_aggregate(BuildContext& b, Cursor c) {
+    auto* aggregate = b.make<ast::CreateAggregateStatement>(b.place(c.token()));
     if (c.accept(sql::K_OR)) aggregate->replace = c.accept(sql::K_REPLACE);
     c.accept(sql::K_AGGREGATE);
-    aggregate->name = object_name(c.enter());
+    aggregate->name = object_name(b, c.enter());
     aggregate->has_parameters = c.is_rule(sql::RuleFunctionParameters);
     if (aggregate->has_parameters) {
         Cursor inside = c.enter().skipped(sql::LP);
-        if (inside.is(sql::RP)) syntax_error(inside.token());
+        if (inside.is(sql::RP)) b.syntax_error(inside.token());
         std::vector<ast::RoutineParameter> parameters;
         if (inside.is_rule())
             for (Cursor each = inside.enter(); !each.done(); each.accept(sql::COMMA))
-                parameters.push_back(routine_parameter(each.enter()));
+                parameters.push_back(routine_parameter(b, each.enter()));
         if (inside.is(sql::K_ORDER))
-            refuse(not_supported("a user-defined ordered-set aggregate", place(inside.token())));
-        aggregate->parameters = list(parameters);
+            refuse(not_supported("a user-defined ordered-set aggregate", b.place(inside.token())));
+        aggregate->parameters = b.list(parameters);
     }
-    aggregate->options = definition(c.enter());
+    aggregate->options = definition(b, c.enter());
     return aggregate;
 }
 
-const ast::Statement* TreeBuilder::create_operator(Cursor c) {
-    auto* create = make<ast::CreateOperatorStatement>(place(c.token()));
+const ast::Statement* create_operator(BuildContext& b, Cursor c) {
+    auto* create = b.make<ast::CreateOperatorStatement>(b.place(c.token()));
     c.accept(sql::K_OPERATOR);
-    create->name = operator_name(c.enter());
-    create->options = definition(c.enter());
+    create->name = operator_name(b, c.enter());
+    create->options = definition(b, c.enter());
     return create;
 }
 
-const ast::Statement* TreeBuilder::create_cast(Cursor c) {
-    auto* cast = make<ast::CreateCastStatement>(place(c.token()));
+const ast::Statement* create_cast(BuildContext& b, Cursor c) {
+    auto* cast = b.make<ast::CreateCastStatement>(b.place(c.token()));
     c.accept(sql::K_CAST);
-    cast->types = reference_by_types(c.enter());
+    cast->types = reference_by_types(b, c.enter());
     if (c.accept(sql::K_WITHOUT)) cast->method = 'b';
     c.accept(sql::K_WITH);
     if (c.accept(sql::K_INOUT)) cast->method = 'i';
     c.accept(sql::K_FUNCTION);
-    if (c.is_rule()) cast->function = function_reference(c.enter());
+    if (c.is_rule()) cast->function = function_reference(b, c.enter());
     if (c.accept(sql::K_AS)) cast->context = c.is(sql::K_IMPLICIT) ? 'i' : 'a';
     return cast;
 }
 
-const ast::Statement* TreeBuilder::alter_operator(Cursor c) {
-    const int location = place(c.token());
+const ast::Statement* alter_operator(BuildContext& b, Cursor c) {
+    const int location = b.place(c.token());
     c.accept(sql::K_OPERATOR);
-    const ast::ObjectReference object = reference_by_types(c.enter());
+    const ast::ObjectReference object = reference_by_types(b, c.enter());
     Cursor options = c.skipped(sql::K_SET);
     if (!options.is_rule(sql::RuleDefinition))
-        return alter_object(ast::ObjectType::kOperator, object, c, location);
-    auto* alter = make<ast::AlterOperatorStatement>(location);
+        return alter_object(b, ast::ObjectType::kOperator, object, c, location);
+    auto* alter = b.make<ast::AlterOperatorStatement>(location);
     alter->object = object;
-    alter->options = definition(options.enter());
+    alter->options = definition(b, options.enter());
     return alter;
 }
 
-const ast::Statement* TreeBuilder::drop_operators_or_cast(Cursor c) {
-    auto* drop = make<ast::DropStatement>(place(c.token()));
+const ast::Statement* drop_operators_or_cast(BuildContext& b, Cursor c) {
+    auto* drop = b.make<ast::DropStatement>(b.place(c.token()));
     drop->object_type = object_type(c);
     drop->if_exists = flag(c, sql::RuleIfExists);
     std::vector<ast::ObjectReference> objects;
     do {
-        objects.push_back(reference_by_types(c.enter()));
+        objects.push_back(reference_by_types(b, c.enter()));
     } while (c.accept(sql::COMMA));
-    drop->objects = list(objects);
+    drop->objects = b.list(objects);
     drop->behavior = drop_behavior(c);
     return drop;
 }
 
-ast::ObjectReference TreeBuilder::reference_by_types(Cursor c) {
+ast::ObjectReference reference_by_types(BuildContext& b, Cursor c) {
     ast::ObjectReference object;
-    object.location = place(c.token());
+    object.location = b.place(c.token());
     object.arguments_given = true;
-    if (c.is_rule(sql::RuleAnyOperator)) object.name = operator_name(c.enter());
+    if (c.is_rule(sql::RuleAnyOperator)) object.name = operator_name(b, c.enter());
     std::vector<const ast::TypeName*> types;
     for (; !c.is(sql::RP); c.skip()) {
         if (c.is(sql::K_NONE)) types.push_back(nullptr);
-        if (c.is_rule()) types.push_back(type_name(c.peek()));
+        if (c.is_rule()) types.push_back(type_name(b, c.peek()));
     }
     if (types.size() < 2)
         refuse(Error(SqlState::kSyntaxError, "missing argument")
                    .hint("Use NONE to denote the missing argument of a unary operator.")
-                   .at(place(c.token())));
-    object.argument_types = list(types);
+                   .at(b.place(c.token())));
+    object.argument_types = b.list(types);
     return object;
 }
 
-ast::List<ast::Option> TreeBuilder::definition(Cursor c) {
+ast::List<ast::Option> definition(BuildContext& b, Cursor c) {
     std::vector<ast::Option> options;
     while (!c.is(sql::RP)) {
         c.skip();
-        options.push_back(definition_item(c.enter()));
+        options.push_back(definition_item(b, c.enter()));
     }
-    return list(options);
-}
-
-ast::Option TreeBuilder::definition_item(Cursor c) {
-    const int location = place(c.token());
-    ast::Option option = word_option(ident(c), location);
-    if (!c.accept(sql::EQ) || c.is(sql::K_NONE)) return option;
-    if (c.is_rule(sql::RuleSignedNumber)) {
-        number_option(c.enter(), option);
-    } else if (c.is_rule(sql::RuleTypeName)) {
-        option.type = ast::Option::Type::kType;
-        option.type_name = type_name(c.enter());
-    } else if (c.is_rule()) {
-        option.type = ast::Option::Type::kName;
-        std::vector<ast::Identifier> parts;
-        for (std::string_view part : operator_or_qualified(c).parts) parts.push_back({part});
-        option.names = list(parts);
-    } else {
-        option.type = ast::Option::Type::kString;
-        option.text = c.is(sql::STRING) ? string_value(c.token()) : identifier(c.token());
-    }
-    return option;
+    return b.list(options);
 }
 
 }  // namespace aerolith::build

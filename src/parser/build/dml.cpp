@@ -1,25 +1,21 @@
-#include "parser/build/tree_builder.h"
+#include "parser/build/dml.h"
+
+#include "parser/ast/expressions.h"
+#include "parser/ast/json.h"
+#include "parser/ast/sort.h"
+#include "parser/ast/table_ref.h"
+#include "parser/build/from.h"
+#include "parser/build/names.h"
+#include "parser/build/operators.h"
+#include "parser/build/options.h"
+#include "parser/build/primary.h"
+#include "parser/build/select.h"
 
 namespace aerolith::build {
 
-const ast::Statement* TreeBuilder::insert(Cursor c, const ast::WithClause* with) {
-    auto* insert = make<ast::InsertStatement>(place(c.token()));
-    insert->with = with;
-    c.accept(sql::K_INSERT);
-    c.accept(sql::K_INTO);
-    insert->relation = relation_name(c.enter());
-    if (c.accept(sql::K_AS)) insert->alias = ident(c);
-    insert_source(c, *insert);
-    if (c.is_rule(sql::RuleOnConflict)) insert->on_conflict = on_conflict(c.enter());
-    if (c.is_rule(sql::RuleReturningClause)) {
-        Cursor returning = c.enter();
-        returning.accept(sql::K_RETURNING);
-        insert->returning = targets(returning);
-    }
-    return insert;
-}
+namespace {
 
-void TreeBuilder::insert_source(Cursor& c, ast::InsertStatement& insert) {
+void insert_source(BuildContext& b, Cursor& c, ast::InsertStatement& insert) {
     if (c.accept(sql::K_DEFAULT)) {
         c.accept(sql::K_VALUES);
         return;
@@ -27,28 +23,127 @@ void TreeBuilder::insert_source(Cursor& c, ast::InsertStatement& insert) {
     insert.overriding = overriding(c);
     if (c.accept(sql::LP)) {
         if (c.is_rule(sql::RuleQuery)) {
-            insert.source = query(c.enter());
+            insert.source = query(b, c.enter());
             c.accept(sql::RP);
             if (!c.is_rule(sql::RuleQueryTail)) return;
             Cursor rest = c.enter();
-            insert.source = tail(const_cast<ast::SelectStatement*>(insert.source), rest);
+            insert.source = tail(b, const_cast<ast::SelectStatement*>(insert.source), rest);
             return;
         }
-        insert.columns = target_columns(c);
+        insert.columns = target_columns(b, c);
         insert.overriding = overriding(c);
     }
     if (c.is_rule(sql::RuleQuery)) {
-        insert.source = query(c.enter());
+        insert.source = query(b, c.enter());
     } else if (c.is_rule(sql::RuleWithClause)) {
-        const ast::WithClause* with = with_clause(c.enter());
-        insert.source = select_statement(c.enter(), with);
+        const ast::WithClause* with = with_clause(b, c.enter());
+        insert.source = select_statement(b, c.enter(), with);
     } else {
         Cursor open = c.enter();
-        insert.source = simple_select(open);
+        insert.source = simple_select(b, open);
     }
 }
 
-ast::Overriding TreeBuilder::overriding(Cursor& c) {
+const ast::OnConflict* on_conflict(BuildContext& b, Cursor c) {
+    auto* conflict = b.make<ast::OnConflict>(b.place(c.token()));
+    c.accept(sql::K_ON);
+    c.accept(sql::K_CONFLICT);
+    if (c.accept(sql::LP)) {
+        std::vector<ast::IndexElement> elements;
+        do {
+            elements.push_back(index_element(b, c.enter()));
+        } while (c.accept(sql::COMMA));
+        conflict->arbiter = b.list(elements);
+        c.accept(sql::RP);
+        if (c.accept(sql::K_WHERE)) conflict->arbiter_where = expr_next(b, c);
+    } else if (c.accept(sql::K_ON)) {
+        c.accept(sql::K_CONSTRAINT);
+        conflict->constraint = ident(b, c);
+    }
+    c.accept(sql::K_DO);
+    if (c.accept(sql::K_NOTHING)) return conflict;
+    conflict->do_update = true;
+    c.accept(sql::K_UPDATE);
+    c.accept(sql::K_SET);
+    conflict->assignments = assignments(b, c);
+    if (c.accept(sql::K_WHERE)) conflict->where = expr_next(b, c);
+    return conflict;
+}
+
+const ast::Expr* where_or_current(BuildContext& b, Cursor c) {
+    c.accept(sql::K_WHERE);
+    if (c.is_rule(sql::RuleExpr)) return expr_next(b, c);
+    auto* current = b.make<ast::CurrentOf>(b.place(c.token()));
+    c.accept(sql::K_CURRENT);
+    c.accept(sql::K_OF);
+    current->cursor = ident(b, c);
+    return current;
+}
+
+ast::AssignmentTarget assignment_target(BuildContext& b, Cursor c) {
+    ast::AssignmentTarget target;
+    target.location = b.place(c.token());
+    target.column = ident(b, c);
+    target.steps = b.list(steps(b, c));
+    return target;
+}
+
+// (a, b) = (1, 2) becomes two assignments, each with a MultiAssign as its value.
+void assignment(BuildContext& b, Cursor c, std::vector<ast::Assignment>& out) {
+    if (!c.accept(sql::LP)) {
+        ast::AssignmentTarget target = assignment_target(b, c.enter());
+        c.accept(sql::EQ);
+        out.push_back({target, value_item(b, c.enter())});
+        return;
+    }
+    const ast::List<ast::AssignmentTarget> targets = target_columns(b, c);
+    c.accept(sql::EQ);
+    Cursor row = c.enter();
+    int location = b.place(row.token());
+    const ast::Expr* source = nullptr;
+    if (row.is_rule(sql::RuleExpr)) {
+        source = expr_next(b, row);
+    } else {
+        auto* values = b.make<ast::RowExpr>(location);
+        values->explicit_row = row.accept(sql::K_ROW);
+        row.accept(sql::LP);
+        std::vector<const ast::Expr*> fields;
+        do {
+            fields.push_back(value_item(b, row.enter()));
+        } while (row.accept(sql::COMMA));
+        values->fields = b.list(fields);
+        bool single = fields.size() == 1 && !values->explicit_row;
+        source = single ? fields[0] : values;
+    }
+    for (std::size_t i = 0; i < targets.size(); ++i) {
+        auto* value = b.make<ast::MultiAssign>(location);
+        value->source = source;
+        value->column = static_cast<int>(i) + 1;
+        value->count = static_cast<int>(targets.size());
+        out.push_back({targets[i], value});
+    }
+}
+
+}  // namespace
+
+const ast::Statement* insert(BuildContext& b, Cursor c, const ast::WithClause* with) {
+    auto* insert = b.make<ast::InsertStatement>(b.place(c.token()));
+    insert->with = with;
+    c.accept(sql::K_INSERT);
+    c.accept(sql::K_INTO);
+    insert->relation = relation_name(b, c.enter());
+    if (c.accept(sql::K_AS)) insert->alias = ident(b, c);
+    insert_source(b, c, *insert);
+    if (c.is_rule(sql::RuleOnConflict)) insert->on_conflict = on_conflict(b, c.enter());
+    if (c.is_rule(sql::RuleReturningClause)) {
+        Cursor returning = c.enter();
+        returning.accept(sql::K_RETURNING);
+        insert->returning = targets(b, returning);
+    }
+    return insert;
+}
+
+ast::Overriding overriding(Cursor& c) {
     if (!c.is_rule(sql::RuleOverriding)) return ast::Overriding::kNone;
     Cursor o = c.enter();
     o.skip();
@@ -56,66 +151,40 @@ ast::Overriding TreeBuilder::overriding(Cursor& c) {
 }
 
 /// Builds a list of target columns. `c` is positioned after the opening parenthesis.
-ast::List<ast::AssignmentTarget> TreeBuilder::target_columns(Cursor& c) {
+ast::List<ast::AssignmentTarget> target_columns(BuildContext& b, Cursor& c) {
     std::vector<ast::AssignmentTarget> columns;
     do {
-        columns.push_back(assignment_target(c.enter()));
+        columns.push_back(assignment_target(b, c.enter()));
     } while (c.accept(sql::COMMA));
     c.accept(sql::RP);
-    return list(columns);
-}
-
-const ast::OnConflict* TreeBuilder::on_conflict(Cursor c) {
-    auto* conflict = make<ast::OnConflict>(place(c.token()));
-    c.accept(sql::K_ON);
-    c.accept(sql::K_CONFLICT);
-    if (c.accept(sql::LP)) {
-        std::vector<ast::IndexElement> elements;
-        do {
-            elements.push_back(index_element(c.enter()));
-        } while (c.accept(sql::COMMA));
-        conflict->arbiter = list(elements);
-        c.accept(sql::RP);
-        if (c.accept(sql::K_WHERE)) conflict->arbiter_where = expr_next(c);
-    } else if (c.accept(sql::K_ON)) {
-        c.accept(sql::K_CONSTRAINT);
-        conflict->constraint = ident(c);
-    }
-    c.accept(sql::K_DO);
-    if (c.accept(sql::K_NOTHING)) return conflict;
-    conflict->do_update = true;
-    c.accept(sql::K_UPDATE);
-    c.accept(sql::K_SET);
-    conflict->assignments = assignments(c);
-    if (c.accept(sql::K_WHERE)) conflict->where = expr_next(c);
-    return conflict;
+    return b.list(columns);
 }
 
 // A column, a call, or an expression in parentheses.
-ast::IndexElement TreeBuilder::index_element(Cursor c) {
+ast::IndexElement index_element(BuildContext& b, Cursor c) {
     ast::IndexElement element;
-    element.location = place(c.token());
+    element.location = b.place(c.token());
     std::uint32_t first = c.token();
     bool enclosed = c.peek().is_rule(sql::RuleParenthesis);
     const bool has_own_syntax = c.peek().is_rule(sql::RuleSqlFunction);
-    std::uint32_t behind = nodes_[c.next_node()].token;
-    const ast::Expr* value = primary(c.enter());
+    std::uint32_t behind = c.end_token();
+    const ast::Expr* value = primary(b, c.enter());
     const auto* column = value->try_as<ast::ColumnRef>();
     if (!enclosed && column != nullptr && column->parts.size() == 1 && !column->star) {
         element.column = column->parts[0];
     } else {
         const bool call_like = value->is<ast::TypeCast>()
-                                   ? type(first) == sql::K_CAST
+                                   ? b.type(first) == sql::K_CAST
                                    : has_own_syntax || value->is<ast::FunctionCall>() ||
                                          value->is<ast::SqlValueFunction>() ||
                                          value->is<ast::JsonQuery>();
-        if (!enclosed && !call_like) syntax_error(column != nullptr ? first + 1 : first);
+        if (!enclosed && !call_like) b.syntax_error(column != nullptr ? first + 1 : first);
         element.expr = value;
-        element.expr_text = text_between(first, behind);
+        element.expr_text = b.text_between(first, behind);
     }
-    if (c.accept(sql::K_COLLATE)) element.collation = object_name(c.enter());
-    if (c.is_rule(sql::RuleOperatorClass)) element.operator_class = object_name(c.enter());
-    if (c.is_rule(sql::RuleOptionList)) element.class_options = storage_options(c.enter());
+    if (c.accept(sql::K_COLLATE)) element.collation = object_name(b, c.enter());
+    if (c.is_rule(sql::RuleOperatorClass)) element.operator_class = object_name(b, c.enter());
+    if (c.is_rule(sql::RuleOptionList)) element.class_options = storage_options(b, c.enter());
     if (c.accept(sql::K_ASC)) element.direction = ast::SortDirection::kAscending;
     if (c.accept(sql::K_DESC)) element.direction = ast::SortDirection::kDescending;
     if (c.accept(sql::NULLS_LA)) {
@@ -124,110 +193,56 @@ ast::IndexElement TreeBuilder::index_element(Cursor c) {
     return element;
 }
 
-const ast::Statement* TreeBuilder::update(Cursor c, const ast::WithClause* with) {
-    auto* update = make<ast::UpdateStatement>(place(c.token()));
+const ast::Statement* update(BuildContext& b, Cursor c, const ast::WithClause* with) {
+    auto* update = b.make<ast::UpdateStatement>(b.place(c.token()));
     update->with = with;
     c.accept(sql::K_UPDATE);
-    ast::RelationRef* target_table = relation(c.enter());
-    target_table->alias.name = dml_alias(c);
+    ast::RelationRef* target_table = relation(b, c.enter());
+    target_table->alias.name = dml_alias(b, c);
     update->relation = target_table;
     c.accept(sql::K_SET);
-    update->assignments = assignments(c);
-    if (c.accept(sql::K_FROM)) update->from = from_list(c);
-    if (c.is_rule(sql::RuleWhereOrCurrent)) update->where = where_or_current(c.enter());
+    update->assignments = assignments(b, c);
+    if (c.accept(sql::K_FROM)) update->from = from_list(b, c);
+    if (c.is_rule(sql::RuleWhereOrCurrent)) update->where = where_or_current(b, c.enter());
     if (c.is_rule(sql::RuleReturningClause)) {
         Cursor returning = c.enter();
         returning.accept(sql::K_RETURNING);
-        update->returning = targets(returning);
+        update->returning = targets(b, returning);
     }
     return update;
 }
 
-const ast::Statement* TreeBuilder::remove(Cursor c, const ast::WithClause* with) {
-    auto* remove = make<ast::DeleteStatement>(place(c.token()));
+const ast::Statement* remove(BuildContext& b, Cursor c, const ast::WithClause* with) {
+    auto* remove = b.make<ast::DeleteStatement>(b.place(c.token()));
     remove->with = with;
     c.accept(sql::K_DELETE);
     c.accept(sql::K_FROM);
-    ast::RelationRef* target_table = relation(c.enter());
-    target_table->alias.name = dml_alias(c);
+    ast::RelationRef* target_table = relation(b, c.enter());
+    target_table->alias.name = dml_alias(b, c);
     remove->relation = target_table;
-    if (c.accept(sql::K_USING)) remove->using_tables = from_list(c);
-    if (c.is_rule(sql::RuleWhereOrCurrent)) remove->where = where_or_current(c.enter());
+    if (c.accept(sql::K_USING)) remove->using_tables = from_list(b, c);
+    if (c.is_rule(sql::RuleWhereOrCurrent)) remove->where = where_or_current(b, c.enter());
     if (c.is_rule(sql::RuleReturningClause)) {
         Cursor returning = c.enter();
         returning.accept(sql::K_RETURNING);
-        remove->returning = targets(returning);
+        remove->returning = targets(b, returning);
     }
     return remove;
 }
 
-std::string_view TreeBuilder::dml_alias(Cursor& c) {
+std::string_view dml_alias(BuildContext& b, Cursor& c) {
     if (!c.is_rule(sql::RuleDmlAlias)) return {};
     Cursor alias = c.enter();
     alias.accept(sql::K_AS);
-    return ident(alias);
+    return ident(b, alias);
 }
 
-const ast::Expr* TreeBuilder::where_or_current(Cursor c) {
-    c.accept(sql::K_WHERE);
-    if (c.is_rule(sql::RuleExpr)) return expr_next(c);
-    auto* current = make<ast::CurrentOf>(place(c.token()));
-    c.accept(sql::K_CURRENT);
-    c.accept(sql::K_OF);
-    current->cursor = ident(c);
-    return current;
-}
-
-ast::AssignmentTarget TreeBuilder::assignment_target(Cursor c) {
-    ast::AssignmentTarget target;
-    target.location = place(c.token());
-    target.column = ident(c);
-    target.steps = list(steps(c));
-    return target;
-}
-
-ast::List<ast::Assignment> TreeBuilder::assignments(Cursor& c) {
+ast::List<ast::Assignment> assignments(BuildContext& b, Cursor& c) {
     std::vector<ast::Assignment> items;
     do {
-        assignment(c.enter(), items);
+        assignment(b, c.enter(), items);
     } while (c.accept(sql::COMMA));
-    return list(items);
-}
-
-// (a, b) = (1, 2) becomes two assignments, each with a MultiAssign as its value.
-void TreeBuilder::assignment(Cursor c, std::vector<ast::Assignment>& out) {
-    if (!c.accept(sql::LP)) {
-        ast::AssignmentTarget target = assignment_target(c.enter());
-        c.accept(sql::EQ);
-        out.push_back({target, value_item(c.enter())});
-        return;
-    }
-    const ast::List<ast::AssignmentTarget> targets = target_columns(c);
-    c.accept(sql::EQ);
-    Cursor row = c.enter();
-    int location = place(row.token());
-    const ast::Expr* source = nullptr;
-    if (row.is_rule(sql::RuleExpr)) {
-        source = expr_next(row);
-    } else {
-        auto* values = make<ast::RowExpr>(location);
-        values->explicit_row = row.accept(sql::K_ROW);
-        row.accept(sql::LP);
-        std::vector<const ast::Expr*> fields;
-        do {
-            fields.push_back(value_item(row.enter()));
-        } while (row.accept(sql::COMMA));
-        values->fields = list(fields);
-        bool single = fields.size() == 1 && !values->explicit_row;
-        source = single ? fields[0] : values;
-    }
-    for (std::size_t i = 0; i < targets.size(); ++i) {
-        auto* value = make<ast::MultiAssign>(location);
-        value->source = source;
-        value->column = static_cast<int>(i) + 1;
-        value->count = static_cast<int>(targets.size());
-        out.push_back({targets[i], value});
-    }
+    return b.list(items);
 }
 
 }  // namespace aerolith::build

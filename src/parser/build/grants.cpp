@@ -1,80 +1,52 @@
-#include "parser/build/tree_builder.h"
+#include "parser/ast/grant.h"
+#include "parser/ast/object.h"
+#include "parser/ast/role.h"
+#include "parser/build/names.h"
+#include "parser/build/objects.h"
+#include "parser/build/statements.h"
 
 namespace aerolith::build {
 
+namespace {
+
 using ast::ObjectType;
 
-ast::List<ast::Privilege> TreeBuilder::privileges(Cursor c) {
+ast::List<ast::Privilege> privileges(BuildContext& b, Cursor c) {
     std::vector<ast::Privilege> result;
     if (c.is(sql::K_ALL)) {
         c.skip();
         c.accept(sql::K_PRIVILEGES);
         if (c.done()) return {};
-        result.push_back({"all", identifiers(c.enter()), -1});
-        return list(result);
+        result.push_back({"all", identifiers(b, c.enter()), -1});
+        return b.list(result);
     }
     do {
         Cursor p = c.enter();
         ast::Privilege privilege;
-        privilege.location = place(p.token());
+        privilege.location = b.place(p.token());
         if (p.accept(sql::K_ALTER)) {
             privilege.name = "alter system";
             p.skip();
         } else {
-            privilege.name = ident(p);
+            privilege.name = ident(b, p);
         }
-        if (p.is_rule(sql::RuleColumnList)) privilege.columns = identifiers(p.enter());
+        if (p.is_rule(sql::RuleColumnList)) privilege.columns = identifiers(b, p.enter());
         result.push_back(privilege);
     } while (c.accept(sql::COMMA));
-    return list(result);
+    return b.list(result);
 }
 
-ast::List<ast::RoleSpec> TreeBuilder::grantees(Cursor c) {
+ast::List<ast::RoleSpec> grantees(BuildContext& b, Cursor c) {
     std::vector<ast::RoleSpec> roles;
     do {
         Cursor grantee = c.enter();
         grantee.accept(sql::K_GROUP);
-        roles.push_back(role_spec(grantee.enter()));
+        roles.push_back(role_spec(b, grantee.enter()));
     } while (c.accept(sql::COMMA));
-    return list(roles);
+    return b.list(roles);
 }
 
-const ast::Statement* TreeBuilder::grant(Cursor c, bool is_grant) {
-    int location = place(c.token());
-    c.skip();
-    bool option = false;
-    if (!is_grant && (c.is(sql::K_GRANT) || c.is(sql::K_ADMIN))) {
-        option = true;
-        while (!c.accept(sql::K_FOR)) c.skip();
-    }
-    ast::List<ast::Privilege> what = privileges(c.enter());
-    auto rest = [&](auto* statement, bool& with_option) {
-        c.skip();  // TO, FROM
-        statement->is_grant = is_grant;
-        statement->grantees = grantees(c.enter());
-        with_option = option || c.accept(sql::K_WITH);
-        while (!c.done() && !c.is_rule()) c.skip();
-        if (c.is_rule(sql::RuleGrantedBy)) {
-            Cursor by = c.enter();
-            by.skip();
-            by.skip();
-            statement->granted_by = keep(role_spec(by.enter()));
-        }
-        statement->behavior = drop_behavior(c);
-        return statement;
-    };
-    if (!c.accept(sql::K_ON)) {
-        auto* roles = make<ast::GrantRoleStatement>(location);
-        roles->granted_roles = what;
-        return rest(roles, roles->admin_option);
-    }
-    auto* grant = make<ast::GrantStatement>(location);
-    grant->privileges = what;
-    grant_target(c.enter(), *grant);
-    return rest(grant, grant->grant_option);
-}
-
-void TreeBuilder::grant_target(Cursor c, ast::GrantStatement& grant) {
+void grant_target(BuildContext& b, Cursor c, ast::GrantStatement& grant) {
     if (c.accept(sql::K_ALL)) {
         grant.target = ast::GrantTarget::kAllInSchema;
         grant.object_type = c.is(sql::K_TABLES)       ? ObjectType::kTable
@@ -83,40 +55,82 @@ void TreeBuilder::grant_target(Cursor c, ast::GrantStatement& grant) {
                             : c.is(sql::K_PROCEDURES) ? ObjectType::kProcedure
                                                       : ObjectType::kRoutine;
         while (!c.is_rule()) c.skip();
-        grant.objects = references(c.enter());
+        grant.objects = references(b, c.enter());
         return;
     }
     if (!c.is_rule()) grant.object_type = object_type(c);
     if (c.is_rule(sql::RuleNameList)) {
-        grant.objects = references(c.enter());
+        grant.objects = references(b, c.enter());
         return;
     }
     std::vector<ast::ObjectReference> objects;
     do {
         if (c.is_rule(sql::RuleFunctionReference)) {
-            objects.push_back(function_reference(c.enter()));
+            objects.push_back(function_reference(b, c.enter()));
         } else {
-            int location = place(c.token());
-            objects.push_back(
-                {plain_name(arena_.copy(raw(c.token())), location), {}, false, {}, {}, location});
+            int location = b.place(c.token());
+            objects.push_back({plain_name(b, b.arena().copy(b.raw(c.token())), location),
+                               {},
+                               false,
+                               {},
+                               {},
+                               location});
             c.skip();
         }
     } while (c.accept(sql::COMMA));
-    grant.objects = list(objects);
+    grant.objects = b.list(objects);
 }
 
-const ast::Statement* TreeBuilder::owned(Cursor c) {
-    auto* owned = make<ast::OwnedStatement>(place(c.token()));
+}  // namespace
+
+const ast::Statement* grant(BuildContext& b, Cursor c) {
+    const bool is_grant = c.is(sql::K_GRANT);
+    int location = b.place(c.token());
+    c.skip();
+    bool option = false;
+    if (!is_grant && (c.is(sql::K_GRANT) || c.is(sql::K_ADMIN))) {
+        option = true;
+        while (!c.accept(sql::K_FOR)) c.skip();
+    }
+    ast::List<ast::Privilege> what = privileges(b, c.enter());
+    auto rest = [&](auto* statement, bool& with_option) {
+        c.skip();  // TO, FROM
+        statement->is_grant = is_grant;
+        statement->grantees = grantees(b, c.enter());
+        with_option = option || c.accept(sql::K_WITH);
+        while (!c.done() && !c.is_rule()) c.skip();
+        if (c.is_rule(sql::RuleGrantedBy)) {
+            Cursor by = c.enter();
+            by.skip();
+            by.skip();
+            statement->granted_by = b.keep(role_spec(b, by.enter()));
+        }
+        statement->behavior = drop_behavior(c);
+        return statement;
+    };
+    if (!c.accept(sql::K_ON)) {
+        auto* roles = b.make<ast::GrantRoleStatement>(location);
+        roles->granted_roles = what;
+        return rest(roles, roles->admin_option);
+    }
+    auto* grant = b.make<ast::GrantStatement>(location);
+    grant->privileges = what;
+    grant_target(b, c.enter(), *grant);
+    return rest(grant, grant->grant_option);
+}
+
+const ast::Statement* owned(BuildContext& b, Cursor c) {
+    auto* owned = b.make<ast::OwnedStatement>(b.place(c.token()));
     while (!c.accept(sql::K_BY)) c.skip();
-    owned->roles = role_list(c.enter());
+    owned->roles = role_list(b, c.enter());
     owned->reassigns = c.accept(sql::K_TO);
-    if (owned->reassigns) owned->new_owner = role_spec(c.enter());
+    if (owned->reassigns) owned->new_owner = role_spec(b, c.enter());
     owned->behavior = drop_behavior(c);
     return owned;
 }
 
-const ast::Statement* TreeBuilder::default_privileges(Cursor c) {
-    auto* grant = make<ast::GrantStatement>(place(c.token()));
+const ast::Statement* default_privileges(BuildContext& b, Cursor c) {
+    auto* grant = b.make<ast::GrantStatement>(b.place(c.token()));
     grant->target = ast::GrantTarget::kDefaults;
     c.accept(sql::K_DEFAULT);
     c.accept(sql::K_PRIVILEGES);
@@ -125,13 +139,13 @@ const ast::Statement* TreeBuilder::default_privileges(Cursor c) {
         c.skip();
         c.skip();
         if (!schemas) {
-            grant->for_roles = role_list(c.enter());
+            grant->for_roles = role_list(b, c.enter());
             continue;
         }
         std::vector<ast::Identifier> names;
-        for (const ast::RelationName& name : relation_names(c.enter()))
+        for (const ast::RelationName& name : relation_names(b, c.enter()))
             names.push_back({name.name, name.location});
-        grant->in_schemas = list(names);
+        grant->in_schemas = b.list(names);
     }
     grant->is_grant = c.is(sql::K_GRANT);
     c.skip();
@@ -139,9 +153,9 @@ const ast::Statement* TreeBuilder::default_privileges(Cursor c) {
         grant->grant_option = true;
         while (!c.accept(sql::K_FOR)) c.skip();
     }
-    grant->privileges = privileges(c.enter());
+    grant->privileges = privileges(b, c.enter());
     c.accept(sql::K_ON);
-    switch (type(c.token())) {
+    switch (b.type(c.token())) {
         case sql::K_TABLES:
             grant->object_type = ObjectType::kTable;
             break;
@@ -160,7 +174,7 @@ const ast::Statement* TreeBuilder::default_privileges(Cursor c) {
     }
     c.skip();
     c.skip();
-    grant->grantees = grantees(c.enter());
+    grant->grantees = grantees(b, c.enter());
     grant->grant_option = grant->grant_option || c.is(sql::K_WITH);
     while (!c.done() && !c.is_rule()) c.skip();
     grant->behavior = drop_behavior(c);

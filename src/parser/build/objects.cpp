@@ -1,37 +1,79 @@
-#include "parser/build/tree_builder.h"
+#include "parser/build/objects.h"
+
+#include "parser/ast/comment.h"
+#include "parser/ast/database.h"
+#include "parser/ast/drop.h"
+#include "parser/ast/role.h"
+#include "parser/ast/table_ref.h"
+#include "parser/ast/truncate.h"
+#include "parser/ast/type_name.h"
+#include "parser/build/definitions.h"
+#include "parser/build/from.h"
+#include "parser/build/names.h"
+#include "parser/build/statements.h"
+#include "parser/build/types.h"
 
 namespace aerolith::build {
 
+namespace {
+
 using ast::ObjectType;
 
-const ast::Statement* TreeBuilder::drop(Cursor c) {
-    int location = place(c.token());
-    c.accept(sql::K_DROP);
-    std::uint32_t rule = c.symbol();
-    Cursor body = c.enter();
-    switch (rule) {
-        case sql::RuleDropDatabase:
-            return drop_database(body);
-        case sql::RuleDropRole:
-            return drop_role(body);
-        case sql::RuleDropOwned:
-            return owned(body);
-        case sql::RuleDropObjects:
-            return drop_objects(body);
-        case sql::RuleDropOnRelation:
-            return drop_on_relation(body);
-        case sql::RuleDropFunctions:
-            return drop_functions(body);
-        case sql::RuleDropOperators:
-        case sql::RuleDropCast:
-            return drop_operators_or_cast(body);
+void comment_target(BuildContext& b, Cursor c, ast::CommentStatement& comment) {
+    ast::ObjectReference& object = comment.object;
+    if ((c.is(sql::K_OPERATOR) && !c.skipped(sql::K_OPERATOR).is_rule()) ||
+        c.is(sql::K_TRANSFORM)) {
+        refuse(not_supported("COMMENT ON " + upper(b.raw(c.token())), b.place(c.token())));
+    }
+    if (c.accept(sql::K_CONSTRAINT)) {
+        object.location = b.place(c.token());
+        object.name = plain_name(b, ident(b, c), object.location);
+        c.accept(sql::K_ON);
+        comment.object_type =
+            c.accept(sql::K_DOMAIN) ? ObjectType::kDomainConstraint : ObjectType::kTableConstraint;
+        object.on = relation_name(b, c.enter());
+        return;
+    }
+    comment.object_type = object_type(c);
+    object.location = b.place(c.token());
+    switch (comment.object_type) {
+        case ObjectType::kTrigger:
+        case ObjectType::kPolicy:
+        case ObjectType::kRule:
+            object.name = plain_name(b, ident(b, c), object.location);
+            c.accept(sql::K_ON);
+            object.on = relation_name(b, c.enter());
+            return;
+        case ObjectType::kFunction:
+        case ObjectType::kProcedure:
+        case ObjectType::kRoutine:
+        case ObjectType::kAggregate:
+            object = function_reference(b, c.enter());
+            return;
+        case ObjectType::kOperator:
+        case ObjectType::kCast:
+            object = reference_by_types(b, c.enter());
+            return;
+        case ObjectType::kType:
+        case ObjectType::kDomain: {
+            const ast::TypeName* type = type_name(b, c.enter());
+            object.name = type->name;
+            object.argument_types = b.one(type);
+            return;
+        }
+        case ObjectType::kLargeObject:
+            object.name = plain_name(b, b.arena().copy(b.raw(c.token())), object.location);
+            return;
         default:
-            return unsupported("DROP", body, location);
+            object.name = object_name(b, c.enter());
+            return;
     }
 }
 
+}  // namespace
+
 // Consumes the keywords that name an object type, such as MATERIALIZED VIEW.
-ObjectType TreeBuilder::object_type(Cursor& c) {
+ObjectType object_type(Cursor& c) {
     std::uint32_t word = c.symbol();
     c.skip();
     auto second = [&] {
@@ -138,61 +180,61 @@ ObjectType TreeBuilder::object_type(Cursor& c) {
     }
 }
 
-ast::List<ast::ObjectReference> TreeBuilder::references(Cursor c) {
+ast::List<ast::ObjectReference> references(BuildContext& b, Cursor c) {
     std::vector<ast::ObjectReference> items;
     do {
         ast::ObjectReference item;
-        item.name = object_name(c.enter());
+        item.name = object_name(b, c.enter());
         item.location = item.name.location;
         items.push_back(item);
     } while (c.accept(sql::COMMA));
-    return list(items);
+    return b.list(items);
 }
 
-const ast::Statement* TreeBuilder::drop_objects(Cursor c) {
-    auto* drop = make<ast::DropStatement>(place(c.token()));
+const ast::Statement* drop_objects(BuildContext& b, Cursor c) {
+    auto* drop = b.make<ast::DropStatement>(b.place(c.token()));
     drop->object_type = object_type(c);
     drop->concurrently = c.accept(sql::K_CONCURRENTLY);
     drop->if_exists = flag(c, sql::RuleIfExists);
-    drop->objects = references(c.enter());
+    drop->objects = references(b, c.enter());
     drop->behavior = drop_behavior(c);
     return drop;
 }
 
-const ast::Statement* TreeBuilder::drop_on_relation(Cursor c) {
-    auto* drop = make<ast::DropStatement>(place(c.token()));
+const ast::Statement* drop_on_relation(BuildContext& b, Cursor c) {
+    auto* drop = b.make<ast::DropStatement>(b.place(c.token()));
     drop->object_type = object_type(c);
     drop->if_exists = flag(c, sql::RuleIfExists);
     ast::ObjectReference object;
-    object.location = place(c.token());
-    object.name = plain_name(ident(c), object.location);
+    object.location = b.place(c.token());
+    object.name = plain_name(b, ident(b, c), object.location);
     c.accept(sql::K_ON);
-    object.on = relation_name(c.enter());
-    drop->objects = one(object);
+    object.on = relation_name(b, c.enter());
+    drop->objects = b.one(object);
     drop->behavior = drop_behavior(c);
     return drop;
 }
 
-const ast::Statement* TreeBuilder::drop_functions(Cursor c) {
-    auto* drop = make<ast::DropStatement>(place(c.token()));
+const ast::Statement* drop_functions(BuildContext& b, Cursor c) {
+    auto* drop = b.make<ast::DropStatement>(b.place(c.token()));
     drop->object_type = object_type(c);
     drop->if_exists = flag(c, sql::RuleIfExists);
     std::vector<ast::ObjectReference> functions;
     do {
-        functions.push_back(function_reference(c.enter()));
+        functions.push_back(function_reference(b, c.enter()));
         bool complete =
             functions.back().arguments_given || drop->object_type != ObjectType::kAggregate;
-        if (!complete) syntax_error(c.token());
+        if (!complete) b.syntax_error(c.token());
     } while (c.accept(sql::COMMA));
-    drop->objects = list(functions);
+    drop->objects = b.list(functions);
     drop->behavior = drop_behavior(c);
     return drop;
 }
 
-ast::ObjectReference TreeBuilder::function_reference(Cursor c) {
+ast::ObjectReference function_reference(BuildContext& b, Cursor c) {
     ast::ObjectReference function;
-    function.location = place(c.token());
-    function.name = object_name(c.enter());
+    function.location = b.place(c.token());
+    function.name = object_name(b, c.enter());
     if (c.done()) return function;
     function.arguments_given = true;
     std::vector<const ast::TypeName*> types;
@@ -207,39 +249,39 @@ ast::ObjectReference TreeBuilder::function_reference(Cursor c) {
                 output = output || (parameter.is_rule(sql::RuleParameterMode) &&
                                     parameter.peek().is(sql::K_OUT));
             }
-            if (!output) types.push_back(type_name(parameter.enter()));
+            if (!output) types.push_back(type_name(b, parameter.enter()));
         }
     }
-    function.argument_types = list(types);
+    function.argument_types = b.list(types);
     return function;
 }
 
-const ast::Statement* TreeBuilder::drop_database(Cursor c) {
-    auto* drop = make<ast::DropDatabaseStatement>(place(c.token()));
+const ast::Statement* drop_database(BuildContext& b, Cursor c) {
+    auto* drop = b.make<ast::DropDatabaseStatement>(b.place(c.token()));
     c.accept(sql::K_DATABASE);
     drop->if_exists = flag(c, sql::RuleIfExists);
-    drop->name = ident(c);
+    drop->name = ident(b, c);
     drop->force = !c.done();
     return drop;
 }
 
-const ast::Statement* TreeBuilder::drop_role(Cursor c) {
-    auto* drop = make<ast::DropRoleStatement>(place(c.token()));
+const ast::Statement* drop_role(BuildContext& b, Cursor c) {
+    auto* drop = b.make<ast::DropRoleStatement>(b.place(c.token()));
     c.skip();
     drop->if_exists = flag(c, sql::RuleIfExists);
-    drop->roles = role_list(c.enter());
+    drop->roles = role_list(b, c.enter());
     return drop;
 }
 
-const ast::Statement* TreeBuilder::truncate(Cursor c) {
-    auto* truncate = make<ast::TruncateStatement>(place(c.token()));
+const ast::Statement* truncate(BuildContext& b, Cursor c) {
+    auto* truncate = b.make<ast::TruncateStatement>(b.place(c.token()));
     c.accept(sql::K_TRUNCATE);
     c.accept(sql::K_TABLE);
     std::vector<const ast::RelationRef*> relations;
     do {
-        relations.push_back(relation(c.enter()));
+        relations.push_back(relation(b, c.enter()));
     } while (c.accept(sql::COMMA));
-    truncate->relations = list(relations);
+    truncate->relations = b.list(relations);
     truncate->restart_identity = c.accept(sql::K_RESTART);
     c.accept(sql::K_CONTINUE);
     c.accept(sql::K_IDENTITY);
@@ -247,66 +289,15 @@ const ast::Statement* TreeBuilder::truncate(Cursor c) {
     return truncate;
 }
 
-const ast::Statement* TreeBuilder::comment(Cursor c) {
-    auto* comment = make<ast::CommentStatement>(place(c.token()));
+const ast::Statement* comment(BuildContext& b, Cursor c) {
+    auto* comment = b.make<ast::CommentStatement>(b.place(c.token()));
     c.accept(sql::K_COMMENT);
     c.accept(sql::K_ON);
-    comment_target(c.enter(), *comment);
+    comment_target(b, c.enter(), *comment);
     c.accept(sql::K_IS);
     comment->is_null = c.is(sql::K_NULL);
-    if (!comment->is_null) comment->text = string_value(c.token());
+    if (!comment->is_null) comment->text = string_value(b, c.token());
     return comment;
-}
-
-void TreeBuilder::comment_target(Cursor c, ast::CommentStatement& comment) {
-    ast::ObjectReference& object = comment.object;
-    if ((c.is(sql::K_OPERATOR) && !c.skipped(sql::K_OPERATOR).is_rule()) ||
-        c.is(sql::K_TRANSFORM)) {
-        refuse(not_supported("COMMENT ON " + upper(raw(c.token())), place(c.token())));
-    }
-    if (c.accept(sql::K_CONSTRAINT)) {
-        object.location = place(c.token());
-        object.name = plain_name(ident(c), object.location);
-        c.accept(sql::K_ON);
-        comment.object_type =
-            c.accept(sql::K_DOMAIN) ? ObjectType::kDomainConstraint : ObjectType::kTableConstraint;
-        object.on = relation_name(c.enter());
-        return;
-    }
-    comment.object_type = object_type(c);
-    object.location = place(c.token());
-    switch (comment.object_type) {
-        case ObjectType::kTrigger:
-        case ObjectType::kPolicy:
-        case ObjectType::kRule:
-            object.name = plain_name(ident(c), object.location);
-            c.accept(sql::K_ON);
-            object.on = relation_name(c.enter());
-            return;
-        case ObjectType::kFunction:
-        case ObjectType::kProcedure:
-        case ObjectType::kRoutine:
-        case ObjectType::kAggregate:
-            object = function_reference(c.enter());
-            return;
-        case ObjectType::kOperator:
-        case ObjectType::kCast:
-            object = reference_by_types(c.enter());
-            return;
-        case ObjectType::kType:
-        case ObjectType::kDomain: {
-            const ast::TypeName* type = type_name(c.enter());
-            object.name = type->name;
-            object.argument_types = one(type);
-            return;
-        }
-        case ObjectType::kLargeObject:
-            object.name = plain_name(arena_.copy(raw(c.token())), object.location);
-            return;
-        default:
-            object.name = object_name(c.enter());
-            return;
-    }
 }
 
 }  // namespace aerolith::build

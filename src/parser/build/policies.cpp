@@ -1,14 +1,22 @@
-#include "parser/build/tree_builder.h"
-
 /// Row-level security.
+
+#include "parser/ast/alter_object.h"
+#include "parser/ast/object.h"
+#include "parser/ast/policy.h"
+#include "parser/build/names.h"
+#include "parser/build/operators.h"
+#include "parser/build/statements.h"
+
 namespace aerolith::build {
 
+namespace {
+
 /// TO, USING and WITH CHECK.
-void TreeBuilder::policy_clauses(Cursor& c, ast::PolicyStatement& policy) {
-    if (c.accept(sql::K_TO)) policy.roles = role_list(c.enter());
+void policy_clauses(BuildContext& b, Cursor& c, ast::PolicyStatement& policy) {
+    if (c.accept(sql::K_TO)) policy.roles = role_list(b, c.enter());
     auto condition = [&] {
         c.accept(sql::LP);
-        const ast::Expr* bound = expr_next(c);
+        const ast::Expr* bound = expr_next(b, c);
         c.accept(sql::RP);
         return bound;
     };
@@ -18,15 +26,17 @@ void TreeBuilder::policy_clauses(Cursor& c, ast::PolicyStatement& policy) {
     policy.writable = condition();
 }
 
-const ast::Statement* TreeBuilder::create_policy(Cursor c) {
-    auto* policy = make<ast::PolicyStatement>(place(c.token()));
+}  // namespace
+
+const ast::Statement* create_policy(BuildContext& b, Cursor c) {
+    auto* policy = b.make<ast::PolicyStatement>(b.place(c.token()));
     c.accept(sql::K_POLICY);
-    policy->name = ident(c);
+    policy->name = ident(b, c);
     c.accept(sql::K_ON);
-    policy->table = relation_name(c.enter());
+    policy->table = relation_name(b, c.enter());
     if (c.accept(sql::K_AS)) {
-        const int location = place(c.token());
-        const std::string_view kind = ident(c);
+        const int location = b.place(c.token());
+        const std::string_view kind = ident(b, c);
         if (kind != "permissive" && kind != "restrictive")
             refuse(error(SqlState::kSyntaxError, "unrecognized row security option \"{}\"", kind)
                        .hint("Only PERMISSIVE or RESTRICTIVE policies are supported currently.")
@@ -41,34 +51,34 @@ const ast::Statement* TreeBuilder::create_policy(Cursor c) {
                                                 : '*';
         c.skip();
     }
-    policy_clauses(c, *policy);
+    policy_clauses(b, c, *policy);
     return policy;
 }
 
-const ast::Statement* TreeBuilder::alter_policy(Cursor c) {
-    const int location = place(c.token());
+const ast::Statement* alter_policy(BuildContext& b, Cursor c) {
+    const int location = b.place(c.token());
     c.accept(sql::K_POLICY);
     const bool if_exists = flag(c, sql::RuleIfExists);
     ast::ObjectReference name;
-    name.location = place(c.token());
-    name.name = plain_name(ident(c), name.location);
+    name.location = b.place(c.token());
+    name.name = plain_name(b, ident(b, c), name.location);
     c.accept(sql::K_ON);
-    name.on = relation_name(c.enter());
+    name.on = relation_name(b, c.enter());
     if (c.accept(sql::K_RENAME)) {
-        auto* rename = make<ast::RenameStatement>(location);
+        auto* rename = b.make<ast::RenameStatement>(location);
         rename->object_type = ast::ObjectType::kPolicy;
         rename->object = name;
         rename->if_exists = if_exists;
         c.accept(sql::K_TO);
-        rename->new_name = ident(c);
+        rename->new_name = ident(b, c);
         return rename;
     }
-    if (if_exists) syntax_error(c.token());
-    auto* policy = make<ast::PolicyStatement>(location);
+    if (if_exists) b.syntax_error(c.token());
+    auto* policy = b.make<ast::PolicyStatement>(location);
     policy->is_new = false;
     policy->name = name.name.base();
     policy->table = name.on;
-    policy_clauses(c, *policy);
+    policy_clauses(b, c, *policy);
     return policy;
 }
 

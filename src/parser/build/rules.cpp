@@ -1,14 +1,19 @@
-#include "parser/build/tree_builder.h"
-
 /// Rules are stored as source text and parsed when they fire.
+
+#include "parser/ast/alter_object.h"
+#include "parser/ast/object.h"
+#include "parser/ast/rule.h"
+#include "parser/build/names.h"
+#include "parser/build/statements.h"
+
 namespace aerolith::build {
 
-const ast::Statement* TreeBuilder::create_rule(Cursor c) {
+const ast::Statement* create_rule(BuildContext& b, Cursor c) {
     using Kind = ast::StatementKind;
-    auto* rule = make<ast::CreateRuleStatement>(place(c.token()));
+    auto* rule = b.make<ast::CreateRuleStatement>(b.place(c.token()));
     rule->replace = c.accept(sql::K_OR) && c.accept(sql::K_REPLACE);
     c.accept(sql::K_RULE);
-    rule->name = ident(c);
+    rule->name = ident(b, c);
     c.accept(sql::K_AS);
     c.accept(sql::K_ON);
     rule->event = c.is(sql::K_INSERT)   ? Kind::kInsert
@@ -17,10 +22,10 @@ const ast::Statement* TreeBuilder::create_rule(Cursor c) {
                                         : Kind::kSelect;
     c.skip();
     c.accept(sql::K_TO);
-    rule->table = relation_name(c.enter());
+    rule->table = relation_name(b, c.enter());
     Cursor body = c.enter();
     const auto take_text = [&] {
-        const std::string_view text = text_between(body.token(), nodes_[body.next_node()].token);
+        const std::string_view text = b.text_between(body.token(), body.end_token());
         body.enter();
         return text;
     };
@@ -33,21 +38,21 @@ const ast::Statement* TreeBuilder::create_rule(Cursor c) {
     do {
         if (body.is_rule(sql::RuleRuleAction)) actions.push_back(take_text());
     } while (body.accept(sql::SEMI));
-    rule->actions = list(actions);
+    rule->actions = b.list(actions);
     return rule;
 }
 
-const ast::Statement* TreeBuilder::alter_rule(Cursor c) {
-    auto* rename = make<ast::RenameStatement>(place(c.token()));
+const ast::Statement* alter_rule(BuildContext& b, Cursor c) {
+    auto* rename = b.make<ast::RenameStatement>(b.place(c.token()));
     c.accept(sql::K_RULE);
     rename->object_type = ast::ObjectType::kRule;
-    rename->object.location = place(c.token());
-    rename->object.name = plain_name(ident(c), rename->object.location);
+    rename->object.location = b.place(c.token());
+    rename->object.name = plain_name(b, ident(b, c), rename->object.location);
     c.accept(sql::K_ON);
-    rename->object.on = relation_name(c.enter());
+    rename->object.on = relation_name(b, c.enter());
     c.accept(sql::K_RENAME);
     c.accept(sql::K_TO);
-    rename->new_name = ident(c);
+    rename->new_name = ident(b, c);
     return rename;
 }
 

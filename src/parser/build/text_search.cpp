@@ -1,21 +1,28 @@
-#include "parser/build/tree_builder.h"
+#include "parser/ast/text_search.h"
+#include "parser/ast/object.h"
+#include "parser/build/definitions.h"
+#include "parser/build/names.h"
+#include "parser/build/objects.h"
+#include "parser/build/routines.h"
+#include "parser/build/statements.h"
 
 namespace aerolith::build {
 
-const ast::Statement* TreeBuilder::text_search(Cursor c, bool creates) {
+const ast::Statement* text_search(BuildContext& b, Cursor c) {
+    const bool creates = b.type(c.token() - 1) == sql::K_CREATE;
     using Change = ast::TextSearchStatement::Change;
-    const int location = place(c.token());
+    const int location = b.place(c.token());
     const ast::ObjectType type = object_type(c);
     ast::ObjectReference object;
-    object.location = place(c.token());
-    object.name = object_name(c.enter());
-    if (!c.is_rule()) return alter_object(type, object, c, location);
-    auto* statement = make<ast::TextSearchStatement>(location);
+    object.location = b.place(c.token());
+    object.name = object_name(b, c.enter());
+    if (!c.is_rule()) return alter_object(b, type, object, c, location);
+    auto* statement = b.make<ast::TextSearchStatement>(location);
     statement->object_type = type;
     statement->object = object;
     if (c.is_rule(sql::RuleDefinition)) {
         statement->change = creates ? Change::kCreate : Change::kSetOptions;
-        statement->options = definition(c.enter());
+        statement->options = definition(b, c.enter());
         return statement;
     }
     Cursor change = c.enter();
@@ -25,18 +32,18 @@ const ast::Statement* TreeBuilder::text_search(Cursor c, bool creates) {
     change.skip();
     change.accept(sql::K_MAPPING);
     statement->if_exists = flag(change, sql::RuleIfExists);
-    if (change.accept(sql::K_FOR)) statement->token_types = identifiers(change.enter());
+    if (change.accept(sql::K_FOR)) statement->token_types = identifiers(b, change.enter());
     std::vector<ast::ObjectName> dictionaries;
     if (change.accept(sql::K_REPLACE)) {
         statement->change = Change::kReplaceDictionary;
-        dictionaries.push_back(object_name(change.enter()));
+        dictionaries.push_back(object_name(b, change.enter()));
         change.accept(sql::K_WITH);
-        dictionaries.push_back(object_name(change.enter()));
+        dictionaries.push_back(object_name(b, change.enter()));
     } else if (change.accept(sql::K_WITH)) {
         for (Cursor names = change.enter(); !names.done(); names.accept(sql::COMMA))
-            dictionaries.push_back(object_name(names.enter()));
+            dictionaries.push_back(object_name(b, names.enter()));
     }
-    statement->dictionaries = list(dictionaries);
+    statement->dictionaries = b.list(dictionaries);
     return statement;
 }
 

@@ -1,98 +1,45 @@
-#include "parser/build/tree_builder.h"
-
 /// CREATE and ALTER of types and domains.
+
+#include "parser/ast/constraint.h"
+#include "parser/ast/create_table.h"
+#include "parser/ast/object.h"
+#include "parser/ast/user_type.h"
+#include "parser/build/constraints.h"
+#include "parser/build/names.h"
+#include "parser/build/operators.h"
+#include "parser/build/routines.h"
+#include "parser/build/statements.h"
+#include "parser/build/types.h"
+
 namespace aerolith::build {
+
+namespace {
 
 using Kind = ast::AlterTypeKind;
 
-const ast::Statement* TreeBuilder::create_type(Cursor c) {
-    auto* type = make<ast::CreateTypeStatement>(place(c.token()));
-    c.accept(sql::K_TYPE);
-    type->name = object_name(c.enter());
-    type->form = ast::UserTypeForm::kOther;
-    if (!c.accept(sql::K_AS) || c.is(sql::K_RANGE)) return type;
-    const bool is_enum = c.accept(sql::K_ENUM);
-    type->form = is_enum ? ast::UserTypeForm::kEnum : ast::UserTypeForm::kComposite;
-    c.accept(sql::LP);
-    std::vector<std::string_view> labels;
-    std::vector<ast::ColumnDefinition> attributes;
-    for (; !c.is(sql::RP); c.accept(sql::COMMA)) {
-        if (!is_enum) {
-            attributes.push_back(type_attribute(c.enter()));
-            continue;
-        }
-        labels.push_back(string_value(c.token()));
-        c.skip();
-    }
-    type->labels = list(labels);
-    type->attributes = list(attributes);
-    return type;
-}
-
 /// Rejects linguistic collations, because domains and composite types always compare strings bytewise.
-void TreeBuilder::reject_linguistic_collation(const ast::ObjectName& collation) {
+void reject_linguistic_collation(const ast::ObjectName& collation) {
     for (std::string_view by_bytes : {"", "default", "C", "POSIX", "ucs_basic"})
         if (collation.base() == by_bytes) return;
     refuse(
         not_supported("a linguistic collation in a domain or composite type", collation.location));
 }
 
-ast::ColumnDefinition TreeBuilder::type_attribute(Cursor c) {
+ast::ColumnDefinition type_attribute(BuildContext& b, Cursor c) {
     ast::ColumnDefinition attribute;
-    attribute.location = place(c.token());
-    attribute.name = ident(c);
-    attribute.type = type_name(c.enter());
-    if (c.accept(sql::K_COLLATE)) attribute.collation = object_name(c.enter());
+    attribute.location = b.place(c.token());
+    attribute.name = ident(b, c);
+    attribute.type = type_name(b, c.enter());
+    if (c.accept(sql::K_COLLATE)) attribute.collation = object_name(b, c.enter());
     reject_linguistic_collation(attribute.collation);
     return attribute;
 }
 
-const ast::Statement* TreeBuilder::create_domain(Cursor c) {
-    auto* domain = make<ast::CreateDomainStatement>(place(c.token()));
-    c.accept(sql::K_DOMAIN);
-    domain->name = object_name(c.enter());
-    c.accept(sql::K_AS);
-    domain->definition.location = place(c.token());
-    domain->definition.type = type_name(c.enter());
-    std::vector<ast::Constraint> constraints;
-    while (!c.done()) column_constraint(c.enter(), domain->definition, constraints);
-    domain->definition.constraints = list(constraints);
-    reject_linguistic_collation(domain->definition.collation);
-    return domain;
-}
-
-const ast::Statement* TreeBuilder::alter_type(Cursor c, bool is_domain) {
-    const int location = place(c.token());
-    c.skip();
-    ast::ObjectReference object;
-    object.location = place(c.token());
-    object.name = object_name(c.enter());
-    const bool of_object = c.is(sql::K_OWNER) ||
-                           (c.is(sql::K_RENAME) && c.skipped(sql::K_RENAME).is(sql::K_TO)) ||
-                           (c.is(sql::K_SET) && c.skipped(sql::K_SET).is(sql::K_SCHEMA));
-    if (of_object)
-        return alter_object(is_domain ? ast::ObjectType::kDomain : ast::ObjectType::kType, object,
-                            c, location);
-    auto* alter = make<ast::AlterTypeStatement>(location);
-    alter->is_domain = is_domain;
-    alter->name = object.name;
-    std::vector<ast::AlterTypeAction> actions;
-    if (c.is_rule(sql::RuleAttributeAction)) {
-        do {
-            actions.push_back(attribute_action(c.enter()));
-        } while (c.accept(sql::COMMA));
-    } else {
-        actions.push_back(is_domain ? domain_action(c) : type_action(c));
-    }
-    alter->actions = list(actions);
-    return alter;
-}
-
-ast::AlterTypeAction TreeBuilder::type_action(Cursor& c) {
+ast::AlterTypeAction type_action(BuildContext& b, Cursor& c) {
     ast::AlterTypeAction action;
-    action.location = place(c.token());
+    action.location = b.place(c.token());
     auto label = [&] {
-        std::string_view text = string_value(c.token());
+        std::string_view text = string_value(b, c.token());
         c.skip();
         return text;
     };
@@ -117,44 +64,44 @@ ast::AlterTypeAction TreeBuilder::type_action(Cursor& c) {
     }
     action.kind = Kind::kRenameAttribute;
     c.accept(sql::K_ATTRIBUTE);
-    action.text = ident(c);
+    action.text = ident(b, c);
     c.accept(sql::K_TO);
-    action.text2 = ident(c);
+    action.text2 = ident(b, c);
     return action;
 }
 
-ast::AlterTypeAction TreeBuilder::attribute_action(Cursor c) {
+ast::AlterTypeAction attribute_action(BuildContext& b, Cursor c) {
     ast::AlterTypeAction action;
-    action.location = place(c.token());
+    action.location = b.place(c.token());
     if (c.accept(sql::K_ADD)) {
         action.kind = Kind::kAddAttribute;
         c.accept(sql::K_ATTRIBUTE);
-        action.definition = type_attribute(c.enter());
+        action.definition = type_attribute(b, c.enter());
     } else if (c.accept(sql::K_DROP)) {
         action.kind = Kind::kDropAttribute;
         c.accept(sql::K_ATTRIBUTE);
         action.missing_ok = flag(c, sql::RuleIfExists);
-        action.text = ident(c);
+        action.text = ident(b, c);
     } else {
         action.kind = Kind::kChangeAttribute;
         c.accept(sql::K_ALTER);
         c.accept(sql::K_ATTRIBUTE);
-        action.text = ident(c);
+        action.text = ident(b, c);
         while (!c.is_rule(sql::RuleTypeName)) c.skip();
-        action.definition.type = type_name(c.enter());
+        action.definition.type = type_name(b, c.enter());
     }
     action.behavior = drop_behavior(c);
     return action;
 }
 
-ast::AlterTypeAction TreeBuilder::domain_action(Cursor& c) {
+ast::AlterTypeAction domain_action(BuildContext& b, Cursor& c) {
     ast::AlterTypeAction action;
-    action.location = place(c.token());
+    action.location = b.place(c.token());
     const std::uint32_t word = c.symbol();
     c.skip();
     if (c.accept(sql::K_DEFAULT)) {
         action.kind = Kind::kSetDefault;
-        if (word == sql::K_SET) action.constraint.expr = expr_next(c);
+        if (word == sql::K_SET) action.constraint.expr = expr_next(b, c);
         return action;
     }
     if (c.accept(sql::K_NOT)) {
@@ -163,18 +110,86 @@ ast::AlterTypeAction TreeBuilder::domain_action(Cursor& c) {
     }
     if (word == sql::K_ADD) {
         action.kind = Kind::kAddConstraint;
-        action.constraint = table_constraint(c.enter());
+        action.constraint = table_constraint(b, c.enter());
         return action;
     }
     c.accept(sql::K_CONSTRAINT);
     action.missing_ok = flag(c, sql::RuleIfExists);
-    action.text = ident(c);
+    action.text = ident(b, c);
     action.kind = word == sql::K_DROP       ? Kind::kDropConstraint
                   : word == sql::K_VALIDATE ? Kind::kValidateConstraint
                                             : Kind::kRenameConstraint;
-    if (c.accept(sql::K_TO)) action.text2 = ident(c);
+    if (c.accept(sql::K_TO)) action.text2 = ident(b, c);
     if (word == sql::K_DROP) action.behavior = drop_behavior(c);
     return action;
+}
+
+}  // namespace
+
+const ast::Statement* create_type(BuildContext& b, Cursor c) {
+    auto* type = b.make<ast::CreateTypeStatement>(b.place(c.token()));
+    c.accept(sql::K_TYPE);
+    type->name = object_name(b, c.enter());
+    type->form = ast::UserTypeForm::kOther;
+    if (!c.accept(sql::K_AS) || c.is(sql::K_RANGE)) return type;
+    const bool is_enum = c.accept(sql::K_ENUM);
+    type->form = is_enum ? ast::UserTypeForm::kEnum : ast::UserTypeForm::kComposite;
+    c.accept(sql::LP);
+    std::vector<std::string_view> labels;
+    std::vector<ast::ColumnDefinition> attributes;
+    for (; !c.is(sql::RP); c.accept(sql::COMMA)) {
+        if (!is_enum) {
+            attributes.push_back(type_attribute(b, c.enter()));
+            continue;
+        }
+        labels.push_back(string_value(b, c.token()));
+        c.skip();
+    }
+    type->labels = b.list(labels);
+    type->attributes = b.list(attributes);
+    return type;
+}
+
+const ast::Statement* create_domain(BuildContext& b, Cursor c) {
+    auto* domain = b.make<ast::CreateDomainStatement>(b.place(c.token()));
+    c.accept(sql::K_DOMAIN);
+    domain->name = object_name(b, c.enter());
+    c.accept(sql::K_AS);
+    domain->definition.location = b.place(c.token());
+    domain->definition.type = type_name(b, c.enter());
+    std::vector<ast::Constraint> constraints;
+    while (!c.done()) column_constraint(b, c.enter(), domain->definition, constraints);
+    domain->definition.constraints = b.list(constraints);
+    reject_linguistic_collation(domain->definition.collation);
+    return domain;
+}
+
+const ast::Statement* alter_type(BuildContext& b, Cursor c) {
+    const bool is_domain = c.is(sql::K_DOMAIN);
+    const int location = b.place(c.token());
+    c.skip();
+    ast::ObjectReference object;
+    object.location = b.place(c.token());
+    object.name = object_name(b, c.enter());
+    const bool of_object = c.is(sql::K_OWNER) ||
+                           (c.is(sql::K_RENAME) && c.skipped(sql::K_RENAME).is(sql::K_TO)) ||
+                           (c.is(sql::K_SET) && c.skipped(sql::K_SET).is(sql::K_SCHEMA));
+    if (of_object)
+        return alter_object(b, is_domain ? ast::ObjectType::kDomain : ast::ObjectType::kType,
+                            object, c, location);
+    auto* alter = b.make<ast::AlterTypeStatement>(location);
+    alter->is_domain = is_domain;
+    alter->name = object.name;
+    std::vector<ast::AlterTypeAction> actions;
+    if (c.is_rule(sql::RuleAttributeAction)) {
+        do {
+            actions.push_back(attribute_action(b, c.enter()));
+        } while (c.accept(sql::COMMA));
+    } else {
+        actions.push_back(is_domain ? domain_action(b, c) : type_action(b, c));
+    }
+    alter->actions = b.list(actions);
+    return alter;
 }
 
 }  // namespace aerolith::build

@@ -1,72 +1,28 @@
-#include "parser/build/tree_builder.h"
+#include "parser/build/utility.h"
+
+#include "parser/ast/call.h"
+#include "parser/ast/copy.h"
+#include "parser/ast/create_table.h"
+#include "parser/ast/explain.h"
+#include "parser/ast/maintenance.h"
+#include "parser/ast/option.h"
+#include "parser/build/calls.h"
+#include "parser/build/create_table.h"
+#include "parser/build/names.h"
+#include "parser/build/operators.h"
+#include "parser/build/options.h"
+#include "parser/build/select.h"
+#include "parser/build/statements.h"
 
 namespace aerolith::build {
 
-const ast::Statement* TreeBuilder::copy(Cursor c) {
-    auto* copy = make<ast::CopyStatement>(place(c.token()));
-    std::vector<ast::Option> options;
-    auto text_option = [&](std::string_view name, std::string_view text, int location) {
-        ast::Option option = word_option(name, location);
-        option.type = ast::Option::Type::kString;
-        option.text = text;
-        options.push_back(option);
-    };
-    c.accept(sql::K_COPY);
-    if (c.is(sql::K_BINARY)) {
-        text_option("format", "binary", place(c.token()));
-        c.skip();
-    }
-    if (c.accept(sql::LP)) {
-        copy->query = query_statement(c.enter());
-        c.accept(sql::RP);
-    } else {
-        copy->relation = relation_name(c.enter());
-        if (c.is_rule(sql::RuleColumnList)) copy->columns = identifiers(c.enter());
-    }
-    copy->is_from = c.is(sql::K_FROM);
-    std::uint32_t direction = c.token();
-    if (copy->is_from && copy->query != nullptr) syntax_error(direction);
-    c.skip();
-    copy->is_program = c.accept(sql::K_PROGRAM);
-    if (c.is(sql::STRING)) {
-        copy->file = string_value(c.token());
-    } else {
-        if (copy->is_program) {
-            refuse(error(SqlState::kSyntaxError, "STDIN/STDOUT not allowed with PROGRAM")
-                       .at(place(c.token())));
-        }
-        copy->is_stdio = true;
-    }
-    c.skip();
-    c.accept(sql::K_USING);
-    if (c.accept(sql::K_DELIMITERS)) {
-        text_option("delimiter", string_value(c.token()), place(c.token()));
-        c.skip();
-    }
-    c.accept(sql::K_WITH);
-    if (c.is_rule(sql::RuleOptionList)) {
-        ast::List<ast::Option> listed = option_list(c.enter());
-        options.insert(options.end(), listed.begin(), listed.end());
-    }
-    while (c.is_rule(sql::RuleCopyOption)) options.push_back(copy_option(c.enter()));
-    copy->options = list(options);
-    if (c.is(sql::K_WHERE)) {
-        int location = place(c.token());
-        c.skip();
-        if (!copy->is_from) {
-            refuse(error(SqlState::kSyntaxError, "WHERE clause not allowed with COPY TO")
-                       .at(location));
-        }
-        copy->where = expr_next(c);
-    }
-    return copy;
-}
+namespace {
 
-ast::Option TreeBuilder::copy_option(Cursor c) {
+ast::Option copy_option(BuildContext& b, Cursor c) {
     using Type = ast::Option::Type;
-    ast::Option option = word_option({}, place(c.token()));
+    ast::Option option = word_option({}, b.place(c.token()));
     std::uint32_t word = c.symbol();
-    option.name = ident(c);
+    option.name = ident(b, c);
     switch (word) {
         case sql::K_BINARY:
         case sql::K_CSV:
@@ -87,94 +43,156 @@ ast::Option TreeBuilder::copy_option(Cursor c) {
                                              : "force_null";
             c.skip();
             option.type = c.is(sql::STAR) ? Type::kStar : Type::kName;
-            if (option.type == Type::kName) option.names = identifiers(c.enter());
+            if (option.type == Type::kName) option.names = identifiers(b, c.enter());
             break;
         }
         default:
             c.accept(sql::K_AS);
             option.type = Type::kString;
-            option.text = string_value(c.token());
+            option.text = string_value(b, c.token());
             break;
     }
     return option;
 }
 
-const ast::Statement* TreeBuilder::explain(Cursor c) {
-    auto* explain = make<ast::ExplainStatement>(place(c.token()));
+}  // namespace
+
+const ast::Statement* copy(BuildContext& b, Cursor c) {
+    auto* copy = b.make<ast::CopyStatement>(b.place(c.token()));
+    std::vector<ast::Option> options;
+    auto text_option = [&](std::string_view name, std::string_view text, int location) {
+        ast::Option option = word_option(name, location);
+        option.type = ast::Option::Type::kString;
+        option.text = text;
+        options.push_back(option);
+    };
+    c.accept(sql::K_COPY);
+    if (c.is(sql::K_BINARY)) {
+        text_option("format", "binary", b.place(c.token()));
+        c.skip();
+    }
+    if (c.accept(sql::LP)) {
+        copy->query = query_statement(b, c.enter());
+        c.accept(sql::RP);
+    } else {
+        copy->relation = relation_name(b, c.enter());
+        if (c.is_rule(sql::RuleColumnList)) copy->columns = identifiers(b, c.enter());
+    }
+    copy->is_from = c.is(sql::K_FROM);
+    std::uint32_t direction = c.token();
+    if (copy->is_from && copy->query != nullptr) b.syntax_error(direction);
+    c.skip();
+    copy->is_program = c.accept(sql::K_PROGRAM);
+    if (c.is(sql::STRING)) {
+        copy->file = string_value(b, c.token());
+    } else {
+        if (copy->is_program) {
+            refuse(error(SqlState::kSyntaxError, "STDIN/STDOUT not allowed with PROGRAM")
+                       .at(b.place(c.token())));
+        }
+        copy->is_stdio = true;
+    }
+    c.skip();
+    c.accept(sql::K_USING);
+    if (c.accept(sql::K_DELIMITERS)) {
+        text_option("delimiter", string_value(b, c.token()), b.place(c.token()));
+        c.skip();
+    }
+    c.accept(sql::K_WITH);
+    if (c.is_rule(sql::RuleOptionList)) {
+        ast::List<ast::Option> listed = option_list(b, c.enter());
+        options.insert(options.end(), listed.begin(), listed.end());
+    }
+    while (c.is_rule(sql::RuleCopyOption)) options.push_back(copy_option(b, c.enter()));
+    copy->options = b.list(options);
+    if (c.is(sql::K_WHERE)) {
+        int location = b.place(c.token());
+        c.skip();
+        if (!copy->is_from) {
+            refuse(error(SqlState::kSyntaxError, "WHERE clause not allowed with COPY TO")
+                       .at(location));
+        }
+        copy->where = expr_next(b, c);
+    }
+    return copy;
+}
+
+const ast::Statement* explain(BuildContext& b, Cursor c) {
+    auto* explain = b.make<ast::ExplainStatement>(b.place(c.token()));
     c.accept(sql::K_EXPLAIN);
     if (c.is_rule(sql::RuleOptionList)) {
-        explain->options = option_list(c.enter());
+        explain->options = option_list(b, c.enter());
     } else {
         std::vector<ast::Option> options;
         for (; !c.is_rule(); c.skip()) {
             options.push_back(
-                word_option(c.is(sql::K_VERBOSE) ? "verbose" : "analyze", place(c.token())));
+                word_option(c.is(sql::K_VERBOSE) ? "verbose" : "analyze", b.place(c.token())));
         }
-        explain->options = list(options);
+        explain->options = b.list(options);
     }
     Cursor body = c.enter();
-    int location = place(body.token());
     if (body.accept(sql::K_CREATE)) {
         std::uint32_t token = body.token();
         bool view = body.is_rule(sql::RuleCreateMaterializedView);
         Cursor inner = body.enter();
-        explain->statement = view ? create_materialized_view(inner) : create_table(inner, location);
-        if (!explain->statement->is<ast::CreateTableAsStatement>()) syntax_error(token);
+        explain->statement = view ? create_materialized_view(b, inner) : create_table(b, inner);
+        if (!explain->statement->is<ast::CreateTableAsStatement>()) b.syntax_error(token);
         return explain;
     }
     switch (body.symbol()) {
         case sql::RuleExecuteStatement:
-            explain->statement = execute(body.enter());
+            explain->statement = execute(b, body.enter());
             break;
         case sql::RuleDeclareStatement:
-            explain->statement = declare(body.enter());
+            explain->statement = declare(b, body.enter());
             break;
         case sql::RuleRefreshStatement:
-            explain->statement = refresh(body.enter());
+            explain->statement = refresh(b, body.enter());
             break;
         default:
-            explain->statement = top_query_statement(body.enter());
+            explain->statement = top_query_statement(b, body.enter());
             break;
     }
     return explain;
 }
 
-const ast::Statement* TreeBuilder::vacuum(Cursor c, bool is_vacuum) {
-    auto* vacuum = make<ast::VacuumStatement>(place(c.token()));
+const ast::Statement* vacuum(BuildContext& b, Cursor c) {
+    const bool is_vacuum = c.is(sql::K_VACUUM);
+    auto* vacuum = b.make<ast::VacuumStatement>(b.place(c.token()));
     vacuum->is_vacuum = is_vacuum;
     c.skip();
     if (c.is_rule(sql::RuleOptionList)) {
-        vacuum->options = option_list(c.enter());
+        vacuum->options = option_list(b, c.enter());
     } else {
         std::vector<ast::Option> options;
         while (!c.done() && !c.is_rule()) {
-            int location = place(c.token());
-            std::string_view name = c.is(sql::K_ANALYSE) ? "analyze" : raw(c.token());
+            int location = b.place(c.token());
+            std::string_view name = c.is(sql::K_ANALYSE) ? "analyze" : b.raw(c.token());
             options.push_back(
-                word_option(name == "analyze" ? name : identifier(c.token()), location));
+                word_option(name == "analyze" ? name : identifier(b, c.token()), location));
             c.skip();
         }
-        vacuum->options = list(options);
+        vacuum->options = b.list(options);
     }
     std::vector<ast::VacuumRelation> relations;
     while (c.is_rule(sql::RuleVacuumRelation)) {
         Cursor r = c.enter();
-        ast::VacuumRelation relation{relation_name(r.enter()), {}};
-        if (!r.done()) relation.columns = identifiers(r.enter());
+        ast::VacuumRelation relation{relation_name(b, r.enter()), {}};
+        if (!r.done()) relation.columns = identifiers(b, r.enter());
         relations.push_back(relation);
         c.accept(sql::COMMA);
     }
-    vacuum->relations = list(relations);
+    vacuum->relations = b.list(relations);
     return vacuum;
 }
 
-const ast::Statement* TreeBuilder::reindex(Cursor c) {
+const ast::Statement* reindex(BuildContext& b, Cursor c) {
     using Kind = ast::ReindexKind;
-    auto* reindex = make<ast::ReindexStatement>(place(c.token()));
+    auto* reindex = b.make<ast::ReindexStatement>(b.place(c.token()));
     std::vector<ast::Option> options;
     c.accept(sql::K_REINDEX);
     if (c.is_rule(sql::RuleOptionList)) {
-        ast::List<ast::Option> listed = option_list(c.enter());
+        ast::List<ast::Option> listed = option_list(b, c.enter());
         options.assign(listed.begin(), listed.end());
     }
     reindex->target = c.is(sql::K_INDEX)    ? Kind::kIndex
@@ -184,53 +202,53 @@ const ast::Statement* TreeBuilder::reindex(Cursor c) {
                                             : Kind::kDatabase;
     c.skip();
     if (c.is(sql::K_CONCURRENTLY)) {
-        options.push_back(word_option("concurrently", place(c.token())));
+        options.push_back(word_option("concurrently", b.place(c.token())));
         c.skip();
     }
-    reindex->options = list(options);
+    reindex->options = b.list(options);
     bool relation = reindex->target == Kind::kIndex || reindex->target == Kind::kTable;
     if (relation) {
-        reindex->relation = relation_name(c.enter());
+        reindex->relation = relation_name(b, c.enter());
     } else {
-        reindex->name = object_name(c.enter()).base();
+        reindex->name = object_name(b, c.enter()).base();
     }
     return reindex;
 }
 
-const ast::Statement* TreeBuilder::cluster(Cursor c) {
-    auto* cluster = make<ast::ClusterStatement>(place(c.token()));
+const ast::Statement* cluster(BuildContext& b, Cursor c) {
+    auto* cluster = b.make<ast::ClusterStatement>(b.place(c.token()));
     c.accept(sql::K_CLUSTER);
     if (c.is_rule(sql::RuleOptionList)) {
-        cluster->options = option_list(c.enter());
+        cluster->options = option_list(b, c.enter());
     } else if (c.is(sql::K_VERBOSE)) {
-        cluster->options = one(word_option("verbose", place(c.token())));
+        cluster->options = b.one(word_option("verbose", b.place(c.token())));
         c.skip();
     }
     if (c.done()) return cluster;
-    ast::ObjectName first = object_name(c.enter());
+    ast::ObjectName first = object_name(b, c.enter());
     if (c.accept(sql::K_ON)) {  // CLUSTER index ON table
         cluster->index = first.base();
-        cluster->relation = relation_name(c.enter());
+        cluster->relation = relation_name(b, c.enter());
         return cluster;
     }
     cluster->relation = relation_name(first);
-    if (c.accept(sql::K_USING)) cluster->index = ident(c);
+    if (c.accept(sql::K_USING)) cluster->index = ident(b, c);
     return cluster;
 }
 
-const ast::Statement* TreeBuilder::refresh(Cursor c) {
-    auto* refresh = make<ast::RefreshMaterializedViewStatement>(place(c.token()));
+const ast::Statement* refresh(BuildContext& b, Cursor c) {
+    auto* refresh = b.make<ast::RefreshMaterializedViewStatement>(b.place(c.token()));
     c.accept(sql::K_REFRESH);
     c.accept(sql::K_MATERIALIZED);
     c.accept(sql::K_VIEW);
     refresh->concurrently = c.accept(sql::K_CONCURRENTLY);
-    refresh->relation = relation_name(c.enter());
+    refresh->relation = relation_name(b, c.enter());
     refresh->with_data = with_data(c);
     return refresh;
 }
 
-const ast::Statement* TreeBuilder::discard(Cursor c) {
-    auto* discard = make<ast::DiscardStatement>(place(c.token()));
+const ast::Statement* discard(BuildContext& b, Cursor c) {
+    auto* discard = b.make<ast::DiscardStatement>(b.place(c.token()));
     c.accept(sql::K_DISCARD);
     discard->target = c.is(sql::K_ALL)         ? ast::DiscardTarget::kAll
                       : c.is(sql::K_PLANS)     ? ast::DiscardTarget::kPlans
@@ -239,24 +257,24 @@ const ast::Statement* TreeBuilder::discard(Cursor c) {
     return discard;
 }
 
-const ast::Statement* TreeBuilder::call_statement(Cursor c) {
-    auto* statement = make<ast::CallStatement>(place(c.token()));
+const ast::Statement* call_statement(BuildContext& b, Cursor c) {
+    auto* statement = b.make<ast::CallStatement>(b.place(c.token()));
     c.accept(sql::K_CALL);
-    int location = place(c.token());
-    ast::ObjectName name = object_name(c.enter());
-    statement->call = plain_call(name, c.enter(), location);
+    int location = b.place(c.token());
+    ast::ObjectName name = object_name(b, c.enter());
+    statement->call = plain_call(b, name, c.enter(), location);
     return statement;
 }
 
-const ast::Statement* TreeBuilder::do_statement(Cursor c) {
-    auto* statement = make<ast::DoStatement>(place(c.token()));
+const ast::Statement* do_statement(BuildContext& b, Cursor c) {
+    auto* statement = b.make<ast::DoStatement>(b.place(c.token()));
     c.accept(sql::K_DO);
     while (!c.done()) {
         if (c.accept(sql::K_LANGUAGE)) {
             statement->language =
-                c.is(sql::STRING) ? string_value(c.token()) : identifier(c.token());
+                c.is(sql::STRING) ? string_value(b, c.token()) : identifier(b, c.token());
         } else {
-            statement->body = string_value(c.token());
+            statement->body = string_value(b, c.token());
         }
         c.skip();
     }
@@ -265,10 +283,10 @@ const ast::Statement* TreeBuilder::do_statement(Cursor c) {
 
 // Builds an UnsupportedStatement. Its name consists of the keywords before anyTokens, omitting modifiers such as OR
 // REPLACE.
-const ast::Statement* TreeBuilder::unsupported(std::string_view verb, Cursor c, int location) {
+const ast::Statement* unsupported(BuildContext& b, std::string_view verb, Cursor c, int location) {
     std::string name(verb);
     auto add = [&](std::uint32_t token) {
-        switch (type(token)) {
+        switch (b.type(token)) {
             case sql::K_OR:
             case sql::K_REPLACE:
             case sql::K_TRUSTED:
@@ -281,7 +299,7 @@ const ast::Statement* TreeBuilder::unsupported(std::string_view verb, Cursor c, 
                 break;
         }
         if (!name.empty()) name.push_back(' ');
-        name += upper(raw(token));
+        name += upper(b.raw(token));
     };
     for (; !c.done() && !c.is_rule(sql::RuleAnyTokens); c.skip()) {
         if (!c.is_rule()) {
@@ -290,8 +308,8 @@ const ast::Statement* TreeBuilder::unsupported(std::string_view verb, Cursor c, 
             for (Cursor words = c.peek(); !words.done(); words.skip()) add(words.token());
         }
     }
-    auto* statement = make<ast::UnsupportedStatement>(location);
-    statement->name = arena_.copy(name);
+    auto* statement = b.make<ast::UnsupportedStatement>(location);
+    statement->name = b.arena().copy(name);
     return statement;
 }
 

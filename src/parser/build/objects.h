@@ -1,0 +1,15 @@
+#pragma once
+
+#include "parser/ast/object.h"
+#include "parser/build/build_context.h"
+
+namespace aerolith::build {
+
+/// Reads the keywords that name a kind of object, such as MATERIALIZED VIEW.
+ast::ObjectType object_type(Cursor& c);
+/// Builds an object reference for each name of a nameList rule.
+ast::List<ast::ObjectReference> references(BuildContext& b, Cursor c);
+/// Builds a function name with its optional argument types.
+ast::ObjectReference function_reference(BuildContext& b, Cursor c);
+
+}  // namespace aerolith::build
