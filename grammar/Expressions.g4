@@ -16,6 +16,7 @@ expr
         | K_DISTINCT K_FROM (PLUS | MINUS | OP | K_NOT | qualifiedOperator)* primary )
       | K_ISNULL
       | K_NOTNULL
+      | AT_LOCAL K_LOCAL
       | K_COLLATE name
       )*
     ;

@@ -4,11 +4,11 @@
 lexer grammar SqlLexer;
 
 // Produced by the token driver: AS before OF SYSTEM TIME, NULLS before FIRST or LAST, WITH before TIME or ORDINALITY,
-// GROUPING before SETS, ROWS before FROM, AT before TIME, OPERATOR and JSON before a parenthesis, WITHOUT before TIME,
-// FORMAT before JSON, and the words after IS JSON. An integer that does not fit int4 becomes a NUMERIC.
+// GROUPING before SETS, ROWS before FROM, AT before TIME or LOCAL, OPERATOR and JSON before a parenthesis, WITHOUT
+// before TIME, FORMAT before JSON, and the words after IS JSON. An integer that does not fit int4 becomes a NUMERIC.
 tokens {
   JSON_LA, FORMAT_LA, JSON_TEST, JSON_TEST_VALUE, JSON_TEST_SCALAR, JSON_TEST_OBJECT, JSON_TEST_ARRAY, JSON_TEST_WITH, JSON_TEST_WITHOUT,
-  JSON_TEST_KEYS, WITHOUT_LA, AS_OF, NULLS_LA, WITH_LA, GROUPING_LA, ROWS_LA, AT_LA, OPERATOR_LA
+  JSON_TEST_KEYS, WITHOUT_LA, AS_OF, NULLS_LA, WITH_LA, GROUPING_LA, ROWS_LA, AT_LA, AT_LOCAL, OPERATOR_LA
 }
 
 K_ABORT : 'abort' ;
@@ -141,6 +141,7 @@ K_ENABLE : 'enable' ;
 K_ENCODING : 'encoding' ;
 K_ENCRYPTED : 'encrypted' ;
 K_END : 'end' ;
+K_ENFORCED : 'enforced' ;
 K_ENUM : 'enum' ;
 K_ERROR : 'error' ;
 K_ESCAPE : 'escape' ;
@@ -327,6 +328,7 @@ K_PASSING : 'passing' ;
 K_PASSWORD : 'password' ;
 K_PATH : 'path' ;
 K_PAUSE : 'pause' ;
+K_PERIOD : 'period' ;
 K_PLACING : 'placing' ;
 K_PLANS : 'plans' ;
 K_POLICY : 'policy' ;
@@ -408,6 +410,7 @@ K_SKIP : 'skip' ;
 K_SMALLINT : 'smallint' ;
 K_SNAPSHOT : 'snapshot' ;
 K_SOME : 'some' ;
+K_SOURCE : 'source' ;
 K_SPLIT : 'split' ;
 K_SQL : 'sql' ;
 K_STABLE : 'stable' ;
@@ -432,6 +435,7 @@ K_TABLE : 'table' ;
 K_TABLES : 'tables' ;
 K_TABLESAMPLE : 'tablesample' ;
 K_TABLESPACE : 'tablespace' ;
+K_TARGET : 'target' ;
 K_TEMP : 'temp' ;
 K_TEMPLATE : 'template' ;
 K_TEMPORARY : 'temporary' ;
@@ -481,6 +485,7 @@ K_VERIFY : 'verify' ;
 K_VERSION : 'version' ;
 K_VIEW : 'view' ;
 K_VIEWS : 'views' ;
+K_VIRTUAL : 'virtual' ;
 K_VOLATILE : 'volatile' ;
 K_WHEN : 'when' ;
 K_WHERE : 'where' ;
@@ -539,12 +544,12 @@ OP : [~!@#^&|`?+\-*/%<>=]+ ;
 
 PARAM : '$' [0-9]+ ;
 PARAM_JUNK : '$' [0-9]+ [a-z_\u0080] [a-z0-9_$\u0080]* ;
-INTEGER : [0-9]+ ;
-NUMERIC : ([0-9]* '.' [0-9]+ | [0-9]+ '.') ('e' [+\-]? [0-9]+)? | [0-9]+ 'e' [+\-]? [0-9]+ ;
-NUMBER_JUNK
-    : ([0-9]+ | [0-9]* '.' [0-9]+ | [0-9]+ '.') ('e' [+\-]? [0-9]+)? [a-z_\u0080] [a-z0-9_$\u0080]*
-    | ([0-9]+ | [0-9]* '.' [0-9]+ | [0-9]+ '.') 'e' [+\-]
-    ;
+fragment DIGITS : [0-9] ('_'? [0-9])* ;
+fragment FRACTION : DIGITS? '.' DIGITS | DIGITS '.' ;
+fragment EXPONENT : 'e' [+\-]? DIGITS ;
+INTEGER : DIGITS | '0x' ('_'? [0-9a-f])+ | '0o' ('_'? [0-7])+ | '0b' ('_'? [01])+ ;
+NUMERIC : FRACTION EXPONENT? | DIGITS EXPONENT ;
+NUMBER_JUNK : (DIGITS | FRACTION) (EXPONENT? [a-z_\u0080] [a-z0-9_$\u0080]* | 'e' [+\-]) ;
 
 IDENT : [a-z_\u0080] [a-z0-9_$\u0080]* ;
 QUOTED_IDENT : '"' (~["] | '""')* '"' ;

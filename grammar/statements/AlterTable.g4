@@ -42,12 +42,13 @@ alterColumnAction
     | K_SET K_DEFAULT expr
     | K_DROP K_DEFAULT
     | (K_SET | K_DROP) K_NOT K_NULL
+    | K_SET K_EXPRESSION K_AS LP expr RP
     | K_DROP K_EXPRESSION ifExists?
     | K_ADD K_GENERATED (K_ALWAYS | K_BY K_DEFAULT) K_AS K_IDENTITY (LP sequenceOption+ RP)?
     | (K_SET (K_GENERATED (K_ALWAYS | K_BY K_DEFAULT) | sequenceOption) | K_RESTART (K_WITH? signedNumber)?)+
     | K_DROP K_IDENTITY ifExists?
-    | K_SET K_STATISTICS signedInteger
-    | K_SET K_STORAGE colId
+    | K_SET K_STATISTICS (signedInteger | K_DEFAULT)
+    | K_SET K_STORAGE (colId | K_DEFAULT)
     | K_SET K_COMPRESSION (colId | K_DEFAULT)
     | (K_SET | K_RESET) optionList
     ;

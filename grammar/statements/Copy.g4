@@ -8,5 +8,5 @@ copyStatement
 copyOption
     : K_BINARY | K_FREEZE | K_CSV | K_JSON | K_HEADER
     | (K_DELIMITER | K_NULL | K_QUOTE | K_ESCAPE | K_ENCODING) K_AS? STRING
-    | K_FORCE (K_QUOTE (colIdList | STAR) | K_NOT? K_NULL colIdList)
+    | K_FORCE (K_QUOTE | K_NOT? K_NULL) (colIdList | STAR)
     ;

@@ -23,7 +23,10 @@ likeOption
     ;
 
 // The type is absent in typed tables and in CREATE TABLE t (a, b) AS.
-columnDefinition : colId (K_WITH K_OPTIONS | typeName)? (K_COMPRESSION (colId | K_DEFAULT))? columnConstraint* ;
+columnDefinition
+    : colId (K_WITH K_OPTIONS | typeName (K_STORAGE (colId | K_DEFAULT))?)? (K_COMPRESSION (colId | K_DEFAULT))?
+      columnConstraint*
+    ;
 columnConstraint
     : (K_CONSTRAINT word)?
       ( K_NOT K_NULL | K_NULL
@@ -31,7 +34,7 @@ columnConstraint
       | K_PRIMARY K_KEY withOptions? indexTablespace?
       | K_CHECK LP expr RP (K_NO K_INHERIT)?
       | K_DEFAULT restrictedExpr
-      | K_GENERATED (K_ALWAYS | K_BY K_DEFAULT) K_AS (K_IDENTITY (LP sequenceOption+ RP)? | LP expr RP K_STORED)
+      | K_GENERATED (K_ALWAYS | K_BY K_DEFAULT) K_AS (K_IDENTITY (LP sequenceOption+ RP)? | LP expr RP (K_STORED | K_VIRTUAL)?)
       | K_REFERENCES name columnList? referenceOption* )
     | constraintAttribute
     | K_COLLATE name
@@ -43,19 +46,23 @@ referenceOption
     | K_ON (K_DELETE | K_UPDATE) (K_NO K_ACTION | K_RESTRICT | K_CASCADE | K_SET (K_NULL | K_DEFAULT) columnList?)
     ;
 constraintAttribute
-    : K_NOT? K_DEFERRABLE | K_INITIALLY (K_DEFERRED | K_IMMEDIATE) | K_NOT K_VALID | K_NO K_INHERIT
+    : K_NOT? (K_DEFERRABLE | K_ENFORCED) | K_INITIALLY (K_DEFERRED | K_IMMEDIATE) | K_NOT K_VALID | K_NO K_INHERIT
     ;
 
 tableConstraint
     : (K_CONSTRAINT word)?
       ( K_CHECK LP expr RP
-      | K_UNIQUE (nullsNotDistinct? columnList includeClause? withOptions? indexTablespace? | K_USING K_INDEX word)
-      | K_PRIMARY K_KEY (columnList includeClause? withOptions? indexTablespace? | K_USING K_INDEX word)
+      | K_UNIQUE (nullsNotDistinct? keyColumns includeClause? withOptions? indexTablespace? | K_USING K_INDEX word)
+      | K_PRIMARY K_KEY (keyColumns includeClause? withOptions? indexTablespace? | K_USING K_INDEX word)
       | K_EXCLUDE (K_USING colId)? LP exclusion (COMMA exclusion)* RP includeClause? withOptions? indexTablespace?
         (K_WHERE LP expr RP)?
-      | K_FOREIGN K_KEY columnList K_REFERENCES name columnList? referenceOption* )
+      | K_NOT K_NULL colId
+      | K_FOREIGN K_KEY referenceColumns K_REFERENCES name referenceColumns? referenceOption* )
       constraintAttribute*
     ;
+keyColumns : LP colIdList (K_WITHOUT K_OVERLAPS)? RP ;
+// PERIOD may also be the name of a column, so the token after it decides.
+referenceColumns : LP colId (COMMA colId)* (COMMA K_PERIOD colId)? RP ;
 exclusion : indexElement K_WITH (anyOperator | qualifiedOperator) ;
 includeClause : K_INCLUDE columnList ;
 

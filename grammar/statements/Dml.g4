@@ -17,7 +17,8 @@ onConflict
     : K_ON K_CONFLICT (LP indexElement (COMMA indexElement)* RP (K_WHERE expr)? | K_ON K_CONSTRAINT colId)?
       K_DO (K_NOTHING | K_UPDATE K_SET assignment (COMMA assignment)* (K_WHERE expr)?)
     ;
-returningClause : K_RETURNING target (COMMA target)* ;
+returningClause : K_RETURNING (K_WITH LP returningAlias (COMMA returningAlias)* RP)? target (COMMA target)* ;
+returningAlias : (K_OLD | K_NEW) K_AS colId ;
 
 updateStatement
     : K_UPDATE relation dmlAlias? K_SET assignment (COMMA assignment)* (K_FROM tableRef (COMMA tableRef)*)?

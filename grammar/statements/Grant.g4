@@ -2,11 +2,12 @@ parser grammar Grant;
 
 // Grants privileges on objects, or role membership if there is no ON clause.
 grantStatement
-    : K_GRANT privileges (K_ON grantTarget)? K_TO granteeList (K_WITH (K_GRANT | K_ADMIN) K_OPTION)? grantedBy?
+    : K_GRANT privileges (K_ON grantTarget)? K_TO granteeList (K_WITH grantOption (COMMA grantOption)*)? grantedBy?
     ;
+grantOption : K_GRANT K_OPTION | colId (K_OPTION | K_TRUE | K_FALSE) ;
 revokeStatement
-    : K_REVOKE ((K_GRANT | K_ADMIN) K_OPTION K_FOR)? privileges (K_ON grantTarget)? K_FROM granteeList grantedBy?
-      dropBehavior?
+    : K_REVOKE ((K_GRANT | K_ADMIN | K_INHERIT | K_SET) K_OPTION K_FOR)? privileges (K_ON grantTarget)?
+      K_FROM granteeList grantedBy? dropBehavior?
     ;
 grantedBy : K_GRANTED K_BY roleSpec ;
 granteeList : grantee (COMMA grantee)* ;

@@ -6,9 +6,10 @@ vacuumStatement
 analyzeStatement
     : (K_ANALYZE | K_ANALYSE) (optionList | K_VERBOSE)? (vacuumRelation (COMMA vacuumRelation)*)?
     ;
-vacuumRelation : name columnList? ;
+vacuumRelation : relation columnList? ;
 reindexStatement
-    : K_REINDEX optionList? (K_INDEX | K_TABLE | K_SCHEMA | K_SYSTEM | K_DATABASE) K_CONCURRENTLY? name
+    : K_REINDEX optionList? ( (K_INDEX | K_TABLE | K_SCHEMA) K_CONCURRENTLY? name
+                            | (K_SYSTEM | K_DATABASE) K_CONCURRENTLY? name? )
     ;
 clusterStatement : K_CLUSTER (optionList | K_VERBOSE)? (name (K_USING word | K_ON name)?)? ;
 refreshStatement : K_REFRESH K_MATERIALIZED K_VIEW K_CONCURRENTLY? name withData? ;

@@ -24,25 +24,31 @@ bool AccessChecker::has_attribute(Oid role, bool RoleDescriptor::*attribute) con
     return found && (found->superuser || found->*attribute);
 }
 
-bool AccessChecker::reaches(Oid role, Oid group, bool inheriting, int depth) const {
+bool AccessChecker::reaches(Oid role, Oid group, Through through, int depth) const {
     if (role == group) return true;
     const RoleDescriptor* found = catalog_.role(role);
-    if (!found || depth > 100 || (inheriting && !found->inherit)) return false;
-    if (group == kDatabaseOwnerRole) {
+    if (!found || depth > 100) return false;
+    if (group == kDatabaseOwnerRole && (through != Through::kInherit || found->inherit)) {
         auto database = catalog_.databases().find(database_);
         if (database != catalog_.databases().end() && database->second->owner == role) return true;
     }
     for (const Membership& membership : found->member_of) {
-        if (reaches(membership.role, group, inheriting, depth + 1)) return true;
+        if (through == Through::kInherit && !membership.inherit.value_or(found->inherit)) continue;
+        if (through == Through::kSet && membership.no_set) continue;
+        if (reaches(membership.role, group, through, depth + 1)) return true;
     }
     return false;
 }
 
 bool AccessChecker::acts_as(Oid role, Oid group) const {
-    return is_superuser(role) || reaches(role, group, true, 0);
+    return is_superuser(role) || reaches(role, group, Through::kInherit, 0);
 }
 bool AccessChecker::is_member(Oid role, Oid group) const {
-    return is_superuser(role) || reaches(role, group, false, 0);
+    return is_superuser(role) || reaches(role, group, Through::kAny, 0);
+}
+
+bool AccessChecker::may_become(Oid role, Oid group) const {
+    return is_superuser(role) || reaches(role, group, Through::kSet, 0);
 }
 
 bool AccessChecker::is_admin_of(Oid role, Oid group) const {

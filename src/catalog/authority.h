@@ -28,7 +28,9 @@ class AccessChecker {
     bool is_member(Oid role, Oid group) const;
     /// Returns whether `role` is `group` or a direct or indirect member of it. Unlike in is_member(), being a superuser
     /// does not count.
-    bool belongs_to(Oid role, Oid group) const { return reaches(role, group, false, 0); }
+    bool belongs_to(Oid role, Oid group) const { return reaches(role, group, Through::kAny, 0); }
+    /// Returns whether `role` may SET ROLE to `group`, or make it the owner of an object. True for superusers.
+    bool may_become(Oid role, Oid group) const;
     /// Returns whether `role` holds ADMIN OPTION on `group`, directly or through another role.
     bool is_admin_of(Oid role, Oid group) const;
     /// Returns whether `role` has the privileges of the role `owner`.
@@ -58,7 +60,9 @@ class AccessChecker {
     Status require_execute(Oid role, Oid function) const;
     Status require_type(Oid role, Oid type) const;
     bool has_any(Oid role, const std::optional<Acl>& acl, AclKind kind, Oid owner) const;
-    bool reaches(Oid role, Oid group, bool inheriting, int depth) const;
+    /// The option that every membership in a chain must have.
+    enum class Through : std::uint8_t { kAny, kInherit, kSet };
+    bool reaches(Oid role, Oid group, Through through, int depth) const;
 
     const Catalog& catalog_;
     Oid database_;

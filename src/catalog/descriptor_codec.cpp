@@ -188,7 +188,7 @@ class DescriptorMapper {
     }
 
     void map(Membership& d, catalog_proto::Membership& m) {
-        VALUE(role), VALUE(grantor), VALUE(admin);
+        VALUE(role), VALUE(grantor), VALUE(admin), OPTIONAL_VALUE(inherit), VALUE(no_set);
     }
 
     void map(RoleSettings& d, catalog_proto::RoleSettings& m) { VALUE(database), LIST(settings); }
@@ -233,7 +233,7 @@ class DescriptorMapper {
         VALUE(no_inherit), VALUE(validated), VALUE(referenced_table), LIST(referenced_columns);
         VALUE(match_type), VALUE(on_update), VALUE(on_delete), LIST(set_columns);
         VALUE(deferrable), VALUE(deferred), VALUE(comment), VALUE(is_local), VALUE(parent);
-        LIST(operators);
+        LIST(operators), VALUE(has_period), VALUE(not_enforced);
     }
 
     void map(TriggerDescriptor& d, catalog_proto::TriggerDescriptor& m) {

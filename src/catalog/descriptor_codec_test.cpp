@@ -39,7 +39,7 @@ MEMBERS(ExtensionDescriptor, d.oid, d.name, d.schema, d.owner, d.comment, d.memb
 MEMBERS(DatabaseDescriptor, d.oid, d.name, d.owner, d.allow_connections, d.is_template,
         d.connection_limit, d.acl, d.comment, d.settings, d.plpgsql, d.default_acls, d.extensions)
 MEMBERS(SchemaDescriptor, d.oid, d.name, d.owner, d.acl, d.comment, d.built_in_acls)
-MEMBERS(Membership, d.role, d.grantor, d.admin)
+MEMBERS(Membership, d.role, d.grantor, d.admin, d.inherit, d.no_set)
 MEMBERS(RoleSettings, d.database, d.settings)
 MEMBERS(RoleDescriptor, d.oid, d.name, d.superuser, d.inherit, d.create_role, d.create_database,
         d.can_login, d.replication, d.bypass_row_security, d.connection_limit, d.password,
@@ -57,7 +57,7 @@ MEMBERS(IndexDescriptor, d.oid, d.storage, d.name, d.unique, d.primary, d.nulls_
 MEMBERS(ConstraintDescriptor, d.oid, d.name, d.kind, d.columns, d.check, d.index, d.no_inherit,
         d.validated, d.referenced_table, d.referenced_columns, d.match_type, d.on_update,
         d.on_delete, d.set_columns, d.deferrable, d.deferred, d.comment, d.is_local, d.parent,
-        d.operators)
+        d.operators, d.has_period, d.not_enforced)
 MEMBERS(TriggerDescriptor, d.oid, d.name, d.function, d.timing, d.each_row, d.events, d.columns,
         d.when, d.arguments, d.old_table, d.new_table, d.enabled, d.constraint, d.referenced_table,
         d.deferrable, d.deferred, d.comment, d.parent)

@@ -71,11 +71,14 @@ struct Membership {
     Oid role = kInvalidOid;  // the role that was granted
     Oid grantor = kInvalidOid;
     bool admin = false;
+    /// Whether the member inherits the role's privileges. nullopt means the member's INHERIT attribute.
+    std::optional<bool> inherit = {};
+    bool no_set = false;  // WITH SET FALSE: the member cannot SET ROLE through this membership
 };
 
 /// Default settings for the sessions of a role (ALTER ROLE ... SET).
 struct RoleSettings {
-    Oid database = kInvalidOid;  // kInvalidOid means all databases
+    Oid database = kInvalidOid;         // kInvalidOid means all databases
     std::vector<std::string> settings;  // "name=value"
 };
 
@@ -117,7 +120,7 @@ struct ColumnDescriptor {
     char storage = 0;                     // pg_attribute.attstorage; 0: the type's default
     char compression = 0;                 // pg_attribute.attcompression
     bool is_local = true;                 // false if the column is only inherited
-    std::string collation = {};  // collation name; empty means the type's default
+    std::string collation = {};           // collation name; empty means the type's default
 };
 
 /// A key column of an index or a partition key.
@@ -135,8 +138,8 @@ struct IndexColumn {
     enum class Form : std::uint8_t {
         kPlain,     ///< the value, in its type's order; strings are ordered bytewise
         kCollated,  ///< the ICU sort key of `sort_collation`, and then the value
-        kSpatial,  ///< the value's bounding interval or box, as a SpatialKey
-        kTerms,  ///< the value's terms: a GiST index that is stored as an inverted index
+        kSpatial,   ///< the value's bounding interval or box, as a SpatialKey
+        kTerms,     ///< the value's terms: a GiST index that is stored as an inverted index
     };
     Form form = Form::kPlain;
     std::string sort_collation = {}, collation_version = {};
@@ -198,6 +201,10 @@ struct ConstraintDescriptor {
     Oid parent = kInvalidOid;
     /// One operator per index column, for an exclusion constraint that is not equivalent to a unique key.
     std::vector<std::string> operators = {};
+    /// True for a temporal key (WITHOUT OVERLAPS), which also has `operators`, and for a temporal foreign key (PERIOD).
+    /// The last of `columns` is then a range or multirange.
+    bool has_period = false;
+    bool not_enforced = false;  // NOT ENFORCED, which implies that `validated` is false
 
     /// Returns whether the constraint is checked after the statement instead of by a unique index. True for deferrable
     /// keys and for exclusion constraints with `operators`.
@@ -239,8 +246,8 @@ struct PolicyDescriptor {
     char command = '*';  // pg_policy.polcmd: r select, a insert, w update, d delete, * all
     bool permissive = true;
     std::vector<Oid> roles;  // empty: PUBLIC
-    StoredTree visible;  // the USING expression
-    StoredTree writable;  // the WITH CHECK expression
+    StoredTree visible;      // the USING expression
+    StoredTree writable;     // the WITH CHECK expression
     std::string comment;
 };
 
@@ -319,7 +326,7 @@ struct BoundValue {
 struct PartitionBound {
     bool is_default = false;
     std::vector<BoundValue> values;  // the IN list, or the FROM bound of a range
-    std::vector<BoundValue> upper;  // the TO bound of a range
+    std::vector<BoundValue> upper;   // the TO bound of a range
     std::int32_t modulus = 0, remainder = 0;
 };
 
@@ -343,8 +350,8 @@ struct RelationDescriptor : ObjectHead {
     std::vector<TriggerDescriptor> triggers;  // sorted by name, which is the firing order
     std::vector<PolicyDescriptor> policies;   // sorted by name
     std::vector<RuleDescriptor> rules;        // sorted by name, which is the firing order
-    bool row_security = false;  // row-level security is enabled
-    bool forces_row_security = false;  // policies also apply to the table's owner
+    bool row_security = false;                // row-level security is enabled
+    bool forces_row_security = false;         // policies also apply to the table's owner
     std::vector<std::string> options;         // WITH (...), "name=value"
     /// ttl_expiration_expression: the time at which a row expires. Null if rows never expire.
     StoredTree expiry;

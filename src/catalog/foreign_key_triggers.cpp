@@ -21,7 +21,7 @@ std::vector<ForeignKeyTrigger> foreign_key_triggers(const RelationPtr& table,
                                                     const Catalog& catalog) {
     const RelationPtr referenced = catalog.relation(key.referenced_table);
     std::vector<ForeignKeyTrigger> triggers;
-    if (key.kind != 'f' || !referenced) return triggers;
+    if (key.kind != 'f' || key.not_enforced || !referenced) return triggers;
     auto add = [&](bool is_action, std::uint8_t event, Oid function, bool may_wait) {
         const RelationPtr& on = is_action ? referenced : table;
         TriggerDescriptor trigger;

@@ -87,13 +87,14 @@ FIELDS(AssignmentTarget, n.column, n.steps)
 FIELDS(Assignment, n.target, n.value)
 FIELDS(IndexElement, n.column, n.expr, n.collation, n.operator_class)
 FIELDS(OnConflict, n.arbiter, n.arbiter_where, n.constraint, n.do_update, n.assignments, n.where)
+FIELDS(Returning, n.targets, n.old_alias, n.new_alias)
 FIELDS(InsertStatement, n.with, n.relation, n.alias, n.columns, n.source, n.overriding,
        n.on_conflict, n.returning)
 FIELDS(UpdateStatement, n.with, n.relation, n.assignments, n.from, n.where, n.returning)
 FIELDS(DeleteStatement, n.with, n.relation, n.using_tables, n.where, n.returning)
-FIELDS(MergeWhen, n.matched, n.condition, n.action, n.assignments, n.columns, n.overriding,
-       n.values)
-FIELDS(MergeStatement, n.with, n.relation, n.source, n.condition, n.when)
+FIELDS(MergeWhen, n.matched, n.by_source, n.condition, n.action, n.assignments, n.columns,
+       n.overriding, n.values)
+FIELDS(MergeStatement, n.with, n.relation, n.source, n.condition, n.when, n.returning)
 FIELDS(NotifyStatement, n.channel, n.payload)
 
 #undef FIELDS

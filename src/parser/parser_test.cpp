@@ -196,7 +196,6 @@ TEST_CASE("errors have PostgreSQL's texts and places") {
         {"select E'\\u00g0'", "22025 9 invalid Unicode escape"},
         {"select (1, 2", "42601 12 syntax error at end of input"},
         {"select a, from t", "42601 10 syntax error at or near \"from\""},
-        {"select * from (select 1)", "42601 14 subquery in FROM must have an alias"},
         {"select 1 limit 1, 2", "42601 9 LIMIT #,# syntax is not supported"},
         {"create table t (a int, b)", "42601 24 syntax error at or near \")\""},
         {"select a.b.c.d.e from x.y.z.w",

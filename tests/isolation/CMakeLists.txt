@@ -4,11 +4,12 @@ aerolith_suite(isolation isolation_runner --binary ${server} ${CMAKE_CURRENT_SOU
 aerolith_suite(isolation.segments isolation_runner --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR} --option=--tiny-segments)
 aerolith_suite(isolation.no_fast_paths isolation_runner --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR}
   --option=--set=aerolith.disabled_fast_paths=all)
-file(GLOB cluster_specs CONFIGURE_DEPENDS *.spec)  # without lone_node/
+file(GLOB cluster_specs CONFIGURE_DEPENDS *.spec newer/*.spec)  # without lone_node/
 aerolith_suite(cluster.isolation isolation_runner --server cluster
   --binary ${server} ${cluster_specs} LABELS sanitize package
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
-aerolith_suite(oracle.isolation isolation_runner --server postgres ${CMAKE_CURRENT_SOURCE_DIR} COST 50)
+file(GLOB oracle_specs CONFIGURE_DEPENDS *.spec lone_node/*.spec)  # without newer/
+aerolith_suite(oracle.isolation isolation_runner --server postgres ${oracle_specs} COST 50)
 # In byzantine mode the replicas must reject no commit that an honest leader has ordered.
 set(byzantine_specs lost_update new_indexes unique_key_reuse upserts waited_ddl write_skew)
 list(TRANSFORM byzantine_specs REPLACE ".+" "${CMAKE_CURRENT_SOURCE_DIR}/\\0.spec")

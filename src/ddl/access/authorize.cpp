@@ -113,7 +113,7 @@ Result<const RoleDescriptor*> role_of(const ast::RoleSpec& spec, StatementContex
 
 Result<Oid> new_owner(const ast::RoleSpec& spec, StatementContext& context) {
     const RoleDescriptor* role = TRY(role_of(spec, context));
-    if (authority_of(context).is_member(context.current_role(), role->oid)) return role->oid;
+    if (authority_of(context).may_become(context.current_role(), role->oid)) return role->oid;
     return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"", role->name);
 }
 

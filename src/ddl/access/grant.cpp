@@ -181,6 +181,8 @@ class Grant {
                                  "column privileges are only valid for relations");
                 continue;
             }
+            if (item.name == "maintain")
+                return not_supported("the MAINTAIN privilege", item.location);
             Privileges one =
                 item.name == "all" ? all_privileges(kind) : privilege_from_name(item.name);
             if (!one)
@@ -379,6 +381,19 @@ Result<std::string> execute_grant(const ast::Statement& syntax, StatementContext
     return std::string(statement.is_grant ? "GRANT" : "REVOKE");
 }
 
+namespace {
+
+/// Applies the options that the statement names. Returns true if that changes the membership.
+bool set_membership_options(Membership& membership, const ast::GrantRoleStatement& statement) {
+    const auto before = std::tuple(membership.admin, membership.inherit, membership.no_set);
+    if (statement.admin) membership.admin = *statement.admin;
+    if (statement.inherit) membership.inherit = statement.inherit;
+    if (statement.set) membership.no_set = !*statement.set;
+    return before != std::tuple(membership.admin, membership.inherit, membership.no_set);
+}
+
+}  // namespace
+
 Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::GrantRoleStatement>();
     const Oid grantor = statement.granted_by && statement.is_grant
@@ -399,16 +414,15 @@ Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementCo
             auto found = std::ranges::find(member.member_of, group_oid, &Membership::role);
             if (statement.is_grant) {
                 TRY(check_membership(*context.catalog().role(group_oid), member, context));
-                if (found != member.member_of.end() && (!statement.admin_option || found->admin)) {
+                if (found == member.member_of.end()) {
+                    member.member_of.push_back({group_oid, grantor});
+                    set_membership_options(member.member_of.back(), statement);
+                } else if (!set_membership_options(*found, statement)) {
                     context.notice(Severity::kNotice,
                                    fmt::format("role \"{}\" is already a member of role \"{}\"",
                                                member.name, group_name));
                     continue;
                 }
-                if (found != member.member_of.end())
-                    found->admin = true;
-                else
-                    member.member_of.push_back({group_oid, grantor, statement.admin_option});
             } else {
                 if (found == member.member_of.end()) {
                     context.notice(Severity::kWarning,
@@ -416,8 +430,8 @@ Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementCo
                                                member.name, group_name));
                     continue;
                 }
-                if (statement.admin_option)
-                    found->admin = false;
+                if (statement.admin || statement.inherit || statement.set)
+                    set_membership_options(*found, statement);
                 else
                     member.member_of.erase(found);
             }

@@ -44,7 +44,7 @@ Status change_members(const std::string& role, ast::List<ast::RoleOption> option
         grant.is_grant = adds;
         grant.granted_roles = {&granted, 1};
         grant.grantees = entry.roles;
-        grant.admin_option = entry.option.name == "adminmembers";
+        if (entry.option.name == "adminmembers") grant.admin = adds;
         TRY(execute_grant_role(grant, context));
     }
     return {};

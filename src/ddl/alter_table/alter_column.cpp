@@ -174,6 +174,23 @@ Status TableAlteration::drop_default(const ast::AlterTableCommand& command) {
     return save(changed);
 }
 
+Status TableAlteration::set_expression(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    if (!column->generated)
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "column \"{}\" of relation \"{}\" is not a generated column", column->name,
+                     changed.name);
+    ast::Constraint generation;
+    generation.expr = command.expr;
+    TRY(TableBuilder(changed, context_).set_generation(*column, generation));
+    // AlteredRows replaces this placeholder, once it has converted the other columns.
+    values_[column->number] = {make_constant(Value::null(column->type))};
+    writes_rows_ = true;
+    TRY(drop_column_statistics(column->number));
+    return save(changed);
+}
+
 Status TableAlteration::drop_expression(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     ColumnDescriptor* column = TRY(column_of(changed, command.name));

@@ -58,6 +58,9 @@ Status TableAlteration::validate_constraint(const ast::AlterTableCommand& comman
                 "constraint \"{}\" of relation \"{}\" is not a foreign key or check constraint",
                 command.name, changed.name);
         }
+        if (constraint.not_enforced)
+            return Error(SqlState::kObjectNotInPrerequisiteState,
+                         "cannot validate NOT ENFORCED constraint");
         if (constraint.validated) return {};
         constraint.validated = true;
         return save(changed);
@@ -88,12 +91,27 @@ Status TableAlteration::alter_constraint(const ast::AlterTableCommand& command) 
         return error(SqlState::kUndefinedObject,
                      "constraint \"{}\" of relation \"{}\" does not exist", command.name,
                      changed.name);
+    const std::optional<bool> enforced = command.constraint->enforced;
+    if (constraint->kind != 'f' && enforced)
+        return error(SqlState::kWrongObjectType,
+                     "cannot alter enforceability of constraint \"{}\" of relation \"{}\"",
+                     command.name, changed.name);
     if (constraint->kind != 'f')
         return error(SqlState::kWrongObjectType,
                      "constraint \"{}\" of relation \"{}\" is not a foreign key constraint",
                      command.name, changed.name);
-    constraint->deferrable = command.constraint->deferrable;
-    constraint->deferred = command.constraint->initially_deferred;
+    if (enforced && constraint->parent)
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot alter constraint \"{}\" on relation \"{}\"", command.name,
+                     changed.name);
+    if (enforced == constraint->not_enforced) {
+        constraint->not_enforced = !*enforced;
+        constraint->validated = *enforced;
+    }
+    if (!enforced || command.constraint->has_timing) {
+        constraint->deferrable = command.constraint->deferrable;
+        constraint->deferred = command.constraint->initially_deferred;
+    }
     return save(changed);
 }
 
@@ -159,7 +177,8 @@ Status TableAlteration::add_constraint(const ast::AlterTableCommand& command) {
     TableBuilder builder(changed, context_);
     TRY(builder.add_constraint(*command.constraint));
     if (command.constraint->kind == ast::ConstraintKind::kPrimaryKey &&
-        !command.constraint->deferrable && changed.key_columns.empty())
+        !command.constraint->deferrable && !command.constraint->has_period &&
+        changed.key_columns.empty())
         rekey_by_primary_key(changed);
     return save(changed);
 }

@@ -12,13 +12,6 @@ namespace {
 
 constexpr std::int16_t kHighestTarget = 10000;
 
-struct StorageWord {
-    std::string_view word;
-    char letter;
-};
-constexpr StorageWord kStorages[] = {
-    {"plain", 'p'}, {"external", 'e'}, {"extended", 'x'}, {"main", 'm'}};
-
 std::string lower(std::string_view text) {
     std::string word(text);
     for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
@@ -44,16 +37,7 @@ Status TableAlteration::set_statistics(const ast::AlterTableCommand& command) {
 Status TableAlteration::set_storage(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     ColumnDescriptor* column = TRY(column_of(changed, command.name));
-    const auto wanted = std::ranges::find(kStorages, lower(command.name2), &StorageWord::word);
-    if (wanted == std::end(kStorages))
-        return error(SqlState::kInvalidParameterValue, "invalid storage type \"{}\"",
-                     command.name2);
-    const char usual = type_info(column->type.oid).storage;
-    if (usual == 'p' && wanted->letter != 'p') {
-        return error(SqlState::kFeatureNotSupported,
-                     "column data type {} can only have storage PLAIN", format_type(column->type));
-    }
-    column->storage = wanted->letter;
+    column->storage = TRY(column_storage(command.name2, column->type));
     return save(changed);
 }
 

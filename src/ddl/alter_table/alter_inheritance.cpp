@@ -14,7 +14,7 @@ bool is_repeated(Change kind) {
     using enum ast::AlterTableKind;
     return std::ranges::count(
         std::array{kAlterColumnType, kSetDefault, kDropDefault, kSetNotNull, kDropNotNull,
-                   kDropExpression, kSetStatistics, kSetStorage},
+                   kSetExpression, kDropExpression, kSetStatistics, kSetStorage},
         kind);
 }
 
@@ -55,6 +55,9 @@ Status TableAlteration::check_inherited(const ast::AlterTableCommand& command, b
             if (!is_inherited) break;
             return not_with_inheritance(
                 fmt::format("cannot drop inherited column \"{}\"", command.name));
+        case Change::kSetExpression:
+            if (!leaves_children && !is_inherited) break;
+            return not_supported("SET EXPRESSION on only a part of an inheritance hierarchy");
         case Change::kDropExpression:
             if (leaves_children) return not_supported("DROP EXPRESSION without the child tables");
             if (!is_inherited) break;
@@ -183,6 +186,7 @@ Status TableAlteration::adopt_check(const ast::Constraint& syntax) {
                     fmt::format("merging constraint \"{}\" with inherited definition", own.name));
     inherited->is_local = true;
     inherited->validated = own.validated;
+    inherited->not_enforced = own.not_enforced;
     return save(changed);
 }
 

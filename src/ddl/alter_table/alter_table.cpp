@@ -47,6 +47,7 @@ Pass pass_of(const ast::AlterTableCommand& command) {
         case ast::AlterTableKind::kAddColumn:
             return Pass::kAddColumn;
         case ast::AlterTableKind::kSetNotNull:
+        case ast::AlterTableKind::kSetExpression:
             return Pass::kChangeColumn;
         case ast::AlterTableKind::kSetDefault:
         case ast::AlterTableKind::kAddIdentity:
@@ -226,6 +227,8 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
             return alter_constraint(command);
         case ast::AlterTableKind::kDropExpression:
             return drop_expression(command);
+        case ast::AlterTableKind::kSetExpression:
+            return set_expression(command);
         case ast::AlterTableKind::kDropConstraint:
             return drop_constraint(command);
         case ast::AlterTableKind::kValidateConstraint:

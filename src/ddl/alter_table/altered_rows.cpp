@@ -78,7 +78,8 @@ Status AlteredRows::add_generated(const RelationDescriptor& before) {
     const std::vector<ScanColumn> columns = table_columns(*after_);
     for (std::size_t position = 0; position < columns.size(); ++position) {
         const ColumnDescriptor& column = after_->column(columns[position].number);
-        if (column.generated && column.number >= before.next_column)
+        if (column.generated && (column.number >= before.next_column ||
+                                 column.default_oid != before.column(column.number).default_oid))
             generated_.push_back(
                 {position, TRY(stored_evaluator(*column.default_value, column.type))});
     }

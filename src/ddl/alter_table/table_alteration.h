@@ -77,6 +77,7 @@ class TableAlteration {
     Status check_references(std::int16_t column);
     Status set_default(const ast::AlterTableCommand& command);
     Status drop_default(const ast::AlterTableCommand& command);
+    Status set_expression(const ast::AlterTableCommand& command);
     Status drop_expression(const ast::AlterTableCommand& command);
     Status set_not_null(const ast::AlterTableCommand& command);
     Status drop_not_null(const ast::AlterTableCommand& command);

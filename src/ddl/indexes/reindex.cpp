@@ -93,7 +93,7 @@ class Reindexing {
     Status reindex_database() {
         const DatabaseDescriptor* database =
             context_.catalog().find_database(context_.database_name());
-        if (!database || statement_.name != database->name)
+        if (!database || (!statement_.name.empty() && statement_.name != database->name))
             return Error(SqlState::kFeatureNotSupported,
                          "can only reindex the currently open database");
         TRY(require_owner(*database, context_));

@@ -102,6 +102,32 @@ Status check_takes_type(const IndexDescriptor& index, Type type, bool has_class,
             "for the data type.");
 }
 
+Status check_period_column(const IndexDescriptor& index, const RelationDescriptor& table) {
+    const ColumnDescriptor& period = table.column(index.columns.back().number);
+    if (type_info(base_type(period.type).oid).category == 'R') return {};
+    return error(SqlState::kDatatypeMismatch,
+                 "column \"{}\" in WITHOUT OVERLAPS is not a range or multirange type",
+                 period.name);
+}
+
+/// Turns a key into a temporal one, which is checked like EXCLUDE USING gist (a WITH =, ..., period WITH &&).
+Status make_key_temporal(ConstraintDescriptor& key, IndexDescriptor& index,
+                         const RelationDescriptor& table, StatementContext& context) {
+    TRY(check_period_column(index, table));
+    if (index.columns.size() < 2)
+        return Error(SqlState::kSyntaxError,
+                     "constraint using WITHOUT OVERLAPS needs at least two columns");
+    if (index.nulls_not_distinct) return not_supported("NULLS NOT DISTINCT with WITHOUT OVERLAPS");
+    index.method = "gist";
+    index.unique = false;
+    for (const IndexColumn& column : index.columns)
+        TRY(check_takes_type(index, column.type, false, context));
+    key.has_period = true;
+    key.operators.assign(index.columns.size() - 1, "=");
+    key.operators.emplace_back("&&");
+    return {};
+}
+
 Status check_excluding(std::string_view name, Type type, StatementContext& context) {
     BindEnvironment environment = context.bind_environment();
     ParameterTypes parameters;
@@ -152,9 +178,10 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     for (const ast::Identifier& name : syntax.including)
         index.included.push_back(TRY(column_named(name.name, name.location))->number);
     index.stores_included = can_store_included(index);
+    if (syntax.has_period) TRY(make_key_temporal(constraint, index, table_, context_));
     if (is_new() && syntax.name.empty() && !primary && find_same_key(index, syntax)) return {};
     if (is_new() && primary) TRY(remove_same_key(index, syntax));
-    choose_key_forms(index, table_);
+    choose_key_forms(index, table_, constraint.operators);
     if (syntax.name.empty()) unnamed_keys_.push_back(index.oid);
     index.attribute_names = index_attribute_names(index, table_);
     index.name = !syntax.name.empty() ? std::string(syntax.name)
@@ -185,7 +212,7 @@ const IndexDescriptor* TableBuilder::find_same_key(const IndexDescriptor& index,
         if (key.kind != 'p' && key.kind != 'u') continue;
         const IndexDescriptor* other = table_.find_index(key.index);
         if (std::ranges::equal(key.columns, index.columns, {}, {}, &IndexColumn::number) &&
-            other->included == index.included &&
+            other->included == index.included && key.has_period == syntax.has_period &&
             other->nulls_not_distinct == index.nulls_not_distinct &&
             key.deferrable == syntax.deferrable && key.deferred == syntax.initially_deferred)
             return other;
@@ -295,11 +322,14 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
 
 std::vector<std::string> TableBuilder::exclusion_operators(const IndexDescriptor& index) const {
     const auto key = std::ranges::find(table_.constraints, index.oid, &ConstraintDescriptor::index);
+    if (key != table_.constraints.end() && key->has_period) return key->operators;
     if (!table_.excludes(index)) return {};
     return index.unique ? std::vector<std::string>(index.columns.size(), "=") : key->operators;
 }
 
 Status TableBuilder::check_exclusion_operators(const IndexDescriptor& index) {
+    if (const ConstraintDescriptor* key = table_.constraint_of(index); key && key->has_period)
+        TRY(check_period_column(index, table_));
     for (const ConstraintDescriptor& constraint : table_.constraints)
         for (std::size_t i = 0; constraint.index == index.oid && i < constraint.operators.size();
              ++i)

@@ -18,6 +18,7 @@
 #include "runtime/failpoint.h"
 #include "runtime/jobs.h"
 #include "txn/node/disk_space_guard.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
@@ -43,6 +44,10 @@ constexpr FixedVacuumOption kFixedVacuumOptions[] = {
     {"truncate", false, true},
     {"disable_page_skipping", true, true},
     {"parallel", false, false},
+    {"process_main", false, true},
+    // There are no database-wide statistics about frozen rows to update.
+    {"skip_database_stats", true, true},
+    {"only_database_stats", false, false},
 };
 
 Status check_fixed_option(const ast::Option& option, bool on, bool is_vacuum) {
@@ -55,6 +60,25 @@ Status check_fixed_option(const ast::Option& option, bool on, bool is_vacuum) {
     if (manner->always || on == manner->ours || option.text == "auto") return {};
     return not_supported(fmt::format("VACUUM ({} {})", option.name, on ? "on" : "off"),
                          option.location);
+}
+
+/// Only validates BUFFER_USAGE_LIMIT, because there is no buffer pool to limit.
+Status check_buffer_usage_limit(const ast::Option& option) {
+    constexpr std::pair<std::string_view, double> kUnits[] = {
+        {"", 1}, {"B", 1.0 / 1024}, {"kB", 1}, {"MB", 1 << 10}, {"GB", 1 << 20}, {"TB", 1 << 30}};
+    const std::string text = option.type == ast::Option::Type::kInteger
+                                 ? std::to_string(option.integer)
+                                 : std::string(option.text);
+    char* unit = nullptr;
+    const double number = std::strtod(text.c_str(), &unit);
+    for (const auto& [name, kilobytes] : kUnits) {
+        const double size = number * kilobytes;
+        if (unit != text.c_str() && trim_spaces(std::string_view(unit)) == name &&
+            (size == 0 || (size >= 128 && size <= 1 << 24)))
+            return {};
+    }
+    return Error(SqlState::kInvalidParameterValue,
+                 "BUFFER_USAGE_LIMIT option must be 0 or between 128 kB and 16777216 kB");
 }
 
 Result<VacuumOptions> read_options(const ast::VacuumStatement& statement) {
@@ -70,6 +94,8 @@ Result<VacuumOptions> read_options(const ast::VacuumStatement& statement) {
             options.verbose = on;
         else if (option.name == "skip_locked")
             options.skip_locked = on;
+        else if (option.name == "buffer_usage_limit")
+            TRY(check_buffer_usage_limit(option));
         else
             TRY(check_fixed_option(option, on, statement.is_vacuum));
     }
@@ -281,7 +307,11 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
             }
         }
         tables.push_back(table);
-        if (table->partition_key)
+        if (table->partition_key && named.only && statement.is_vacuum)
+            context.notice(
+                Severity::kWarning,
+                fmt::format("VACUUM ONLY of partitioned table \"{}\" has no effect", table->name));
+        if (table->partition_key && !named.only)
             std::ranges::move(descendants_of(table->oid, context.catalog()),
                               std::back_inserter(tables));
     }

@@ -109,7 +109,7 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
             const RoleDescriptor* owner = context.catalog().find_role(option.text);
             if (!owner)
                 return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", option.text);
-            if (!authority_of(context).is_member(context.current_role(), owner->oid))
+            if (!authority_of(context).may_become(context.current_role(), owner->oid))
                 return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"",
                              owner->name);
             database.owner = owner->oid;

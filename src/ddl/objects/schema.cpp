@@ -66,7 +66,7 @@ Result<std::string> execute_create_schema(const ast::Statement& syntax, Statemen
     schema.owner = context.current_role();
     if (statement.owner) schema.owner = TRY(role_of(*statement.owner, context))->oid;
     TRY(require_create_in_database(context));
-    if (!authority_of(context).is_member(context.current_role(), schema.owner)) {
+    if (!authority_of(context).may_become(context.current_role(), schema.owner)) {
         return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"",
                      context.catalog().role(schema.owner)->name);
     }

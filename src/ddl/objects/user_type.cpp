@@ -104,6 +104,9 @@ class DomainChange {
 
   private:
     Status add_check(const ast::Constraint& constraint) {
+        if (constraint.enforced)
+            return Error(SqlState::kInvalidObjectDefinition,
+                         "specifying constraint enforceability not supported for domains");
         const RelationDescriptor row = domain_row(domain_.base);
         DomainCheck check;
         check.name = constraint.name.empty() ? free_name() : std::string(constraint.name);

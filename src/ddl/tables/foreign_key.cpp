@@ -34,6 +34,23 @@ bool is_unique_over(const RelationDescriptor& table, const IndexDescriptor& inde
     return wanted == has;
 }
 
+/// Returns the temporal key of `table` on `columns`, the last of which must be its period, or null.
+const ConstraintDescriptor* temporal_key_over(const RelationDescriptor& table,
+                                              const std::vector<std::int16_t>& columns) {
+    for (const ConstraintDescriptor& key : table.constraints)
+        if (key.has_period && key.kind != 'f' && !key.deferrable &&
+            key.columns.back() == columns.back() &&
+            std::ranges::is_permutation(key.columns, columns))
+            return &key;
+    return nullptr;
+}
+
+Error period_required() {
+    return Error(
+        SqlState::kInvalidForeignKey,
+        "foreign key must use PERIOD when referencing a primary key using WITHOUT OVERLAPS");
+}
+
 Status refuse_deferrable_key(const RelationDescriptor& table, std::vector<std::int16_t> columns) {
     std::ranges::sort(columns);
     for (const ConstraintDescriptor& key : table.constraints) {
@@ -152,7 +169,9 @@ Status TableBuilder::add_foreign_key(const ast::Constraint& syntax, std::string_
     constraint.on_update = action_letter(syntax.on_update);
     constraint.deferrable = syntax.deferrable || syntax.initially_deferred;
     constraint.deferred = syntax.initially_deferred;
-    constraint.validated = !syntax.not_valid;
+    constraint.not_enforced = syntax.enforced == false;
+    constraint.validated = !syntax.not_valid && !constraint.not_enforced;
+    constraint.has_period = syntax.has_period;
     if (!column.empty() && syntax.columns.empty())
         constraint.columns.push_back(TRY(column_named(column, -1))->number);
     else
@@ -172,7 +191,9 @@ Status TableBuilder::add_foreign_key(const ast::Constraint& syntax, std::string_
         bool unique = std::ranges::any_of(referenced->indexes, [&](const auto& index) {
             return is_unique_over(*referenced, index, constraint.referenced_columns);
         });
-        if (!unique) {
+        if (temporal_key_over(*referenced, constraint.referenced_columns)) {
+            if (!unique && !syntax.has_period) return period_required();
+        } else if (!unique || syntax.has_period) {
             TRY(refuse_deferrable_key(*referenced, constraint.referenced_columns));
             return error(
                 SqlState::kInvalidForeignKey,
@@ -184,7 +205,15 @@ Status TableBuilder::add_foreign_key(const ast::Constraint& syntax, std::string_
         if (!key)
             return error(SqlState::kUndefinedObject,
                          "there is no primary key for referenced table \"{}\"", referenced->name);
-        if (!key->unique) {
+        const ConstraintDescriptor& primary = *referenced->constraint_of(*key);
+        if (primary.has_period != syntax.has_period)
+            return primary.has_period ? Error(SqlState::kInvalidForeignKey,
+                                              "foreign key uses PERIOD on the referenced table but "
+                                              "not the referencing table")
+                                      : Error(SqlState::kInvalidForeignKey,
+                                              "foreign key uses PERIOD on the referencing table "
+                                              "but not the referenced table");
+        if (primary.deferrable) {
             return error(SqlState::kObjectNotInPrerequisiteState,
                          "cannot use a deferrable primary key for referenced table \"{}\"",
                          referenced->name);
@@ -192,6 +221,10 @@ Status TableBuilder::add_foreign_key(const ast::Constraint& syntax, std::string_
         for (const IndexColumn& part : key->columns)
             constraint.referenced_columns.push_back(part.number);
     }
+    if (syntax.has_period && (constraint.on_update != 'a' || constraint.on_delete != 'a'))
+        return error(SqlState::kFeatureNotSupported,
+                     "unsupported ON {} action for foreign key constraint using PERIOD",
+                     constraint.on_update != 'a' ? "UPDATE" : "DELETE");
     TRY(check_may_reference(*referenced, constraint.referenced_columns, context_));
     if (constraint.columns.size() != constraint.referenced_columns.size()) {
         return Error(SqlState::kInvalidForeignKey,

@@ -91,6 +91,10 @@ Status check_constraint_mergeable(const ConstraintDescriptor& own, const Relatio
     if (!TRY(same_expression(own.check, table, inherited.check, parent, session)))
         return error(SqlState::kDuplicateObject,
                      "constraint \"{}\" for relation \"{}\" already exists", own.name, table.name);
+    if (own.not_enforced && !inherited.not_enforced)
+        return error(SqlState::kInvalidObjectDefinition,
+                     "constraint \"{}\" conflicts with NOT ENFORCED constraint on relation \"{}\"",
+                     own.name, table.name);
     if (!own.no_inherit && (own.validated || !inherited.validated)) return {};
     return error(SqlState::kInvalidObjectDefinition,
                  "constraint \"{}\" conflicts with {} constraint on relation \"{}\"", own.name,
@@ -162,7 +166,8 @@ Status inherit_checks(RelationDescriptor& table, StatementContext& context) {
             ConstraintDescriptor& copy = table.constraints.emplace_back(check);
             copy.oid = TRY(context.new_oid());
             copy.is_local = false;
-            copy.validated |= !context.catalog().relation(table.oid);  // it has no rows yet
+            // A new table has no rows yet.
+            copy.validated |= !copy.not_enforced && !context.catalog().relation(table.oid);
             copy.comment.clear();
             copy.check = renumbered(check.check, *parent, table);
             for (std::int16_t& number : copy.columns)

@@ -87,7 +87,7 @@ Status take_foreign_key(const ConstraintDescriptor& key, const RelationDescripto
     const auto meaning = [](const ConstraintDescriptor& of) {
         return std::tie(of.referenced_table, of.columns, of.referenced_columns, of.match_type,
                         of.on_update, of.on_delete, of.set_columns, of.deferrable, of.deferred,
-                        of.validated);
+                        of.validated, of.not_enforced);
     };
     auto own = std::ranges::find(partition.constraints, key.oid, &ConstraintDescriptor::parent);
     if (own == partition.constraints.end())
@@ -175,11 +175,18 @@ Status check_partitioned(const RelationDescriptor& table) {
         if (constraint.kind == 'x')
             return Error(SqlState::kFeatureNotSupported,
                          "exclusion constraints are not supported on partitioned tables");
+        if (constraint.has_period && constraint.kind != 'f' &&
+            std::ranges::count(table.partition_key->columns, constraint.columns.back(),
+                               &IndexColumn::number) > 0)
+            return error(SqlState::kFeatureNotSupported,
+                         "cannot match partition key to index on column \"{}\" using non-equal "
+                         "operator \"&&\"",
+                         table.column(constraint.columns.back()).name);
         if (constraint.no_inherit)
             return error(SqlState::kInvalidTableDefinition,
                          "cannot add NO INHERIT constraint to partitioned table \"{}\"",
                          table.name);
-        if (constraint.kind == 'f' && !constraint.validated)
+        if (constraint.kind == 'f' && !constraint.validated && !constraint.not_enforced)
             return error(SqlState::kWrongObjectType,
                          "cannot add NOT VALID foreign key on partitioned table \"{}\"",
                          table.name);

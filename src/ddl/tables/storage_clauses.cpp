@@ -1,11 +1,13 @@
 #include "ddl/tables/storage_clauses.h"
 
+#include <boost/algorithm/string/predicate.hpp>
 #include <charconv>
 #include <optional>
 
 #include "ddl/catalog/retention_option.h"
 #include "ddl/objects/extension.h"
 #include "types/boolean/boolean.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -235,6 +237,18 @@ Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
                      clauses.access_method);
     }
     return read_parameters(clauses.parameters, kBtreeParameters, context);
+}
+
+Result<char> column_storage(std::string_view mode, Type type) {
+    constexpr std::pair<std::string_view, char> kModes[] = {
+        {"plain", 'p'}, {"external", 'e'}, {"extended", 'x'}, {"main", 'm'}, {"default", '\0'}};
+    for (const auto& [word, letter] : kModes) {
+        if (!boost::iequals(word, mode)) continue;
+        if (!letter || letter == 'p' || type_info(type.oid).storage != 'p') return letter;
+        return error(SqlState::kFeatureNotSupported,
+                     "column data type {} can only have storage PLAIN", format_type(type));
+    }
+    return error(SqlState::kInvalidParameterValue, "invalid storage type \"{}\"", mode);
 }
 
 }  // namespace aerolith

@@ -35,4 +35,8 @@ Result<std::vector<std::string>> table_storage(const StorageClauses& clauses,
 Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
                                                StatementContext& context);
 
+/// Returns ColumnDescriptor::storage for a mode such as "external" or "default". Fails with 22023 for an unknown mode,
+/// and with 0A000 if the type allows only PLAIN.
+Result<char> column_storage(std::string_view mode, Type type);
+
 }  // namespace aerolith

@@ -132,6 +132,7 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
                       : TRY(Binder(environment, parameters).bind_type_name(*syntax.type));
     TRY(check_column_type(column.name, column.type));
     column.collation = TRY(stored_collation(syntax.collation, column.type));
+    if (!syntax.storage.empty()) column.storage = TRY(column_storage(syntax.storage, column.type));
     if (!syntax.compression.empty())
         column.compression = TRY(column_compression(syntax.compression, column.type));
     ColumnDescriptor& current = *TRY(place_column(std::move(column)));
@@ -196,6 +197,10 @@ Status TableBuilder::add_column_constraints(ColumnDescriptor& current,
                                  table_.name)
                         .at(constraint.location);
                 }
+                if (constraint.is_virtual)
+                    context_.notice(Severity::kNotice,
+                                    fmt::format("virtual generated column \"{}\" will be stored",
+                                                current.name));
                 current.generated = 's';
                 pending_generated_.push_back({&constraint, current.number});
                 break;
@@ -343,6 +348,9 @@ Status TableBuilder::add_constraint(const ast::Constraint& syntax, std::string_v
             return add_foreign_key(syntax, column);
         case ast::ConstraintKind::kExclusion:
             return add_exclusion(syntax);
+        case ast::ConstraintKind::kNotNull:
+            TRY(column_named(syntax.columns[0].name, syntax.location))->not_null = true;
+            return {};
         default:
             break;
     }
@@ -361,7 +369,8 @@ Status TableBuilder::add_check(const ast::Constraint& syntax) {
     constraint.check =
         TRY(define_expression(*syntax.expr, BoundTree::Kind::kCheck, &table_, environment));
     constraint.no_inherit = syntax.no_inherit;
-    constraint.validated = !syntax.not_valid;
+    constraint.not_enforced = syntax.enforced == false;
+    constraint.validated = !syntax.not_valid && !constraint.not_enforced;
     std::set<ColumnId> read;
     collect_columns(*bound, read);
     // Inlining a function drops the arguments that it does not use.

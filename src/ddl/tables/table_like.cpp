@@ -78,7 +78,8 @@ Status TableLike::add_constraints(TableBuilder& builder) {
 Result<ConstraintDescriptor> TableLike::copy_of(const ConstraintDescriptor& constraint) {
     ConstraintDescriptor copy = constraint;
     copy.oid = TRY(context_.new_oid());
-    copy.validated = copy.is_local = true;
+    copy.validated = !copy.not_enforced;
+    copy.is_local = true;
     copy.parent = kInvalidOid;
     copy.check = renumbered(copy.check, *model_, table_);
     for (std::int16_t& number : copy.columns) number = numbers_.at(number);
@@ -119,10 +120,10 @@ Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
     const auto key =
         std::ranges::find(model_->constraints, index.constraint, &ConstraintDescriptor::oid);
     const bool is_key = key != model_->constraints.end();
-    const char* label = index.primary      ? "pkey"
-                        : !is_key          ? "idx"
-                        : key->kind == 'x' ? "excl"
-                                           : "key";
+    const char* label = index.primary                         ? "pkey"
+                        : !is_key                             ? "idx"
+                        : key->kind == 'x' || key->has_period ? "excl"
+                                                              : "key";
     index.name =
         choose_name(table_.name, index.primary ? "" : fmt::to_string(fmt::join(parts, "_")), label,
                     table_.schema, context_, builder.own_names());

@@ -44,6 +44,12 @@ class Exclusion {
 
     Status verify() {
         TRY(print_index());
+        if (constraint_.has_period) {
+            const std::string sql =
+                fmt::format("SELECT 1 FROM ONLY {}.{} WHERE pg_catalog.isempty({}) LIMIT 1",
+                            quoted_name(use_.table_schema), quoted_name(table_.name), keys_.back());
+            if (TRY(queries_.inspect({table_.oid}, sql, {})) > 0) return empty_period(use_);
+        }
         std::string conflict;
         for (std::size_t i = 0; i < index_.columns.size(); ++i)
             conflict += fmt::format(" AND other.k{0} {1} one.k{0}", i + 1,
@@ -115,6 +121,19 @@ class Exclusion {
 };
 
 }  // namespace
+
+bool is_empty_period(const Value& period) {
+    if (period.is_null()) return false;
+    std::string text;
+    type_info(period.type().oid).print(period.datum(), FormatSettings(), text);
+    return text == "empty" || text == "{}";
+}
+
+Error empty_period(const ForeignKeyUse& use) {
+    return error(SqlState::kCheckViolation,
+                 "empty WITHOUT OVERLAPS value found in column \"{}\" in relation \"{}\"",
+                 use.table->column(use.constraint().columns.back()).name, use.table->name);
+}
 
 Status check_exclusion(const ForeignKeyUse& use, const std::vector<Value>& row,
                        InternalQueries& queries, const FormatSettings& settings) {

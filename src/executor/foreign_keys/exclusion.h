@@ -15,4 +15,9 @@ Status check_exclusion(const ForeignKeyUse& use, const std::vector<Value>& row,
 Status verify_exclusion(const ForeignKeyUse& use, InternalQueries& queries,
                         const FormatSettings& settings);
 
+/// Returns true if `period`, a range or multirange, is empty. Returns false for NULL.
+bool is_empty_period(const Value& period);
+/// Returns the error (23514) for an empty period in a temporal key.
+Error empty_period(const ForeignKeyUse& use);
+
 }  // namespace aerolith

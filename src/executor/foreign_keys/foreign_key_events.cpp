@@ -1,6 +1,7 @@
 #include "executor/foreign_keys/foreign_key_events.h"
 
 #include "catalog/partitions.h"
+#include "executor/foreign_keys/exclusion.h"
 #include "executor/rows/key_columns.h"
 #include "types/type_info.h"
 
@@ -42,7 +43,8 @@ std::size_t count_nulls(const std::vector<Value>& values) {
 
 Status ForeignKeyEventCollector::add_referencing(const ForeignKeyUse& use, std::vector<Value> key) {
     const ConstraintDescriptor& constraint = use.constraint();
-    if (constraint.kind == 'x') {
+    if (!constraint.operators.empty()) {
+        if (constraint.has_period && is_empty_period(key.back())) return empty_period(use);
         context_.statement.events.add(
             ConstraintEvent{ConstraintEvent::Kind::kUnique, use, std::move(key), {}});
         return {};
@@ -85,7 +87,7 @@ Status ForeignKeyEventCollector::updated(const Chunk& before, const Chunk& after
         if (is_disabled() && use.constraint().kind == 'f') continue;
         for (std::size_t row = 0; row < after.size; ++row) {
             std::vector<Value> key = values_of(use.constraint().columns, node_.row, after, row);
-            const auto same = use.constraint().kind == 'x' ? same_images : same_values;
+            const auto same = use.constraint().operators.empty() ? same_values : same_images;
             if (!same(key, values_of(use.constraint().columns, node_.row, before, row)))
                 TRY(add_referencing(use, std::move(key)));
         }

@@ -31,6 +31,42 @@ std::string key_equality(const ForeignKeyUse& use, std::size_t i, const Catalog&
     return qualified_operator("=", own, other, catalog);
 }
 
+/// Returns the operator that relates column `i` of a referencing and a referenced row: overlap for a period.
+std::string key_relation(const ForeignKeyUse& use, std::size_t i, const Catalog& catalog) {
+    const bool is_period = use.constraint().has_period && i + 1 == use.constraint().columns.size();
+    return is_period ? "OPERATOR(pg_catalog.&&)" : key_equality(use, i, catalog);
+}
+
+/// Returns a HAVING clause that holds if the periods of the referenced rows `p` together contain `period`.
+std::string having_coverage(const ForeignKeyUse& use, std::string_view period) {
+    return fmt::format(
+        " HAVING {} OPERATOR(pg_catalog.<@) pg_catalog.range_agg(p.{})", period,
+        quoted_name(use.referenced->column(use.constraint().referenced_columns.back()).name));
+}
+
+/// Returns a query for the key of one row that satisfies `filter` and violates the foreign key.
+std::string unmatched_key_query(const ForeignKeyUse& use, std::string_view filter,
+                                const Catalog& catalog) {
+    const ConstraintDescriptor& constraint = use.constraint();
+    std::string join, filled, key, column;
+    for (std::size_t i = 0; i < constraint.columns.size(); ++i) {
+        column = "c." + quoted_name(use.table->column(constraint.columns[i]).name);
+        key += (i ? ", " : "") + column;
+        join +=
+            fmt::format("{}p.{} {} {}", i ? " AND " : "",
+                        quoted_name(use.referenced->column(constraint.referenced_columns[i]).name),
+                        key_relation(use, i, catalog), column);
+        filled += fmt::format("{}{} IS NOT NULL",
+                              i ? constraint.match_type == 'f' ? " OR " : " AND " : "", column);
+    }
+    if (constraint.has_period) join += having_coverage(use, column);
+    return fmt::format(
+        "SELECT {} FROM {} c WHERE {} AND ({}) AND NOT EXISTS (SELECT 1 FROM {} p WHERE {}) LIMIT "
+        "1",
+        key, table_name(use.table_schema, *use.table), filter, filled,
+        table_name(use.referenced_schema, *use.referenced), join);
+}
+
 std::string names_of(const RelationDescriptor& table, const std::vector<std::int16_t>& columns) {
     std::string text;
     for (std::int16_t number : columns)
@@ -61,12 +97,12 @@ struct Check {
 
     /// "a" = $1 AND "b" = $2
     std::string match(const RelationDescriptor& of, const std::vector<std::int16_t>& columns,
-                      std::size_t first = 1) const {
+                      std::size_t first = 1, decltype(&key_equality) compare = key_equality) const {
         std::string text;
         for (std::size_t i = 0; i < columns.size(); ++i)
             text += fmt::format("{}{} {} ${}", i ? " AND " : "",
                                 quoted_name(of.column(columns[i]).name),
-                                key_equality(use, i, queries.catalog()), first + i);
+                                compare(use, i, queries.catalog()), first + i);
         return text;
     }
     std::string find_referenced() const {
@@ -74,6 +110,19 @@ struct Check {
                            table_name(use.referenced_schema, referenced),
                            match(referenced, constraint.referenced_columns));
     }
+    /// Locks the referenced rows, and returns whether they satisfy the foreign key for the event's key.
+    Result<bool> lock_referenced() const {
+        if (!constraint.has_period)
+            return queries.finds_and_locks(referenced, find_referenced(), event.key);
+        // FOR KEY SHARE would protect only the columns of unique indexes.
+        const std::string sql =
+            fmt::format("SELECT 1 FROM (SELECT * FROM {} x WHERE {} FOR SHARE OF x) p{}",
+                        table_name(use.referenced_schema, referenced),
+                        match(referenced, constraint.referenced_columns, 1, key_relation),
+                        having_coverage(use, fmt::format("${}", event.key.size())));
+        return TRY(queries.run_as_owner(referenced, sql, event.key)) > 0;
+    }
+
     Result<bool> referencing_exists() const {
         std::string sql =
             fmt::format("SELECT 1 FROM {} x WHERE {} LIMIT 1 FOR KEY SHARE OF x",
@@ -113,7 +162,7 @@ struct Check {
     }
 
     Status referencing(bool at_commit) const {
-        if (TRY(queries.finds_and_locks(referenced, find_referenced(), event.key))) return {};
+        if (TRY(lock_referenced())) return {};
         // By the end of the transaction the row may have changed again.
         if (at_commit && !TRY(referencing_exists())) return {};
         return missing();
@@ -146,6 +195,12 @@ struct Check {
         return still_referenced();
     }
     Status no_action() const {
+        if (constraint.has_period) {
+            const std::string sql = unmatched_key_query(
+                use, match(table, constraint.columns, 1, key_relation), queries.catalog());
+            if (TRY(queries.inspect({table.oid, referenced.oid}, sql, event.key)) == 0) return {};
+            return still_referenced();
+        }
         if (!TRY(referencing_exists())) return {};
         if (TRY(queries.run_as_owner(referenced, find_referenced(), event.key)) > 0) return {};
         return still_referenced();
@@ -236,7 +291,7 @@ Status process_deferred_event(const DeferredEvent& queued, InternalQueries& quer
                               const FormatSettings& settings, bool at_commit) {
     if (const TriggerEvent* trigger = as_trigger(queued)) return fire_trigger(*trigger, queries);
     const auto& event = std::get<ConstraintEvent>(queued);
-    if (event.use.constraint().kind == 'x')
+    if (!event.use.constraint().operators.empty())
         return check_exclusion(event.use, event.key, queries, settings);
     Check check{event, queries, settings};
     if (event.kind == ConstraintEvent::Kind::kReferencing) return check.referencing(at_commit);
@@ -355,23 +410,10 @@ Status verify_unique_key(const ForeignKeyUse& use, InternalQueries& queries,
 Status verify_foreign_key(const ForeignKeyUse& use, InternalQueries& queries,
                           const FormatSettings& settings) {
     const ConstraintDescriptor& constraint = use.constraint();
-    if (constraint.kind == 'x') return verify_exclusion(use, queries, settings);
+    if (constraint.not_enforced) return {};
+    if (!constraint.operators.empty()) return verify_exclusion(use, queries, settings);
     if (constraint.kind != 'f') return verify_unique_key(use, queries, settings);
-    std::string join, filled, key;
-    for (std::size_t i = 0; i < constraint.columns.size(); ++i) {
-        std::string column = "c." + quoted_name(use.table->column(constraint.columns[i]).name);
-        key += (i ? ", " : "") + column;
-        join +=
-            fmt::format("{}p.{} {} {}", i ? " AND " : "",
-                        quoted_name(use.referenced->column(constraint.referenced_columns[i]).name),
-                        key_equality(use, i, queries.catalog()), column);
-        filled += fmt::format("{}{} IS NOT NULL",
-                              i ? constraint.match_type == 'f' ? " OR " : " AND " : "", column);
-    }
-    std::string sql = fmt::format(
-        "SELECT {} FROM {} c WHERE ({}) AND NOT EXISTS (SELECT 1 FROM {} p WHERE {}) LIMIT 1", key,
-        table_name(use.table_schema, *use.table), filled,
-        table_name(use.referenced_schema, *use.referenced), join);
+    const std::string sql = unmatched_key_query(use, "true", queries.catalog());
     std::vector<Value> missing;
     if (TRY(queries.inspect({use.table->oid, use.referenced->oid}, sql, {}, &missing)) == 0)
         return {};

@@ -10,12 +10,17 @@ namespace {
 
 using Kind = MergeAction::Kind;
 
+/// The sides of the join that have a row.
+enum class MergeSides : std::uint8_t { kBoth, kSourceOnly, kTargetOnly };
+
 /// One WHEN clause, with the rows of the current chunk that it applies to.
 class WhenClause {
   public:
     WhenClause(const PhysicalMerge& node, const PhysicalMergeAction& action, ExecContext& context)
         : kind(action.kind),
-          matched(action.matched),
+          sides(action.by_source ? MergeSides::kTargetOnly
+                : action.matched ? MergeSides::kBoth
+                                 : MergeSides::kSourceOnly),
           condition(action.condition, context),
           keys(*node.table, node.row),
           action_(action) {
@@ -37,12 +42,13 @@ class WhenClause {
     }
 
     const Kind kind;
-    const bool matched;
+    const MergeSides sides;
     const Predicate condition;
     KeyColumns keys;
     Selection rows;
     Chunk before, after;
     Vector row_keys;
+    Chunk joined;             // for RETURNING: the child's columns and the name of the action
     std::size_t written = 0;  // how many of `rows` are done
     std::uint64_t total = 0;
 
@@ -84,7 +90,9 @@ class MergeOperator final : public Operator, ModifyBase {
         return {};
     }
 
-    Status run(PushTarget&) override {
+    Status run(PushTarget& target) override {
+        target_ = &target;
+        for (const auto& member : members_) member->target_ = &target;
         struct Sink final : RowSink {
             explicit Sink(MergeOperator& op) : op(op) {}
             Result<bool> push(Chunk& chunk) override {
@@ -129,7 +137,7 @@ class MergeOperator final : public Operator, ModifyBase {
     }
 
     bool goes_row_by_row(Kind kind) const {
-        return router_ || triggers_.fires_before(operation_of(kind));
+        return router_ || node_.has_returning || triggers_.fires_before(operation_of(kind));
     }
 
     /// Merges a chunk and returns the positions of the unmatched rows.
@@ -140,19 +148,41 @@ class MergeOperator final : public Operator, ModifyBase {
         Selection matched, unmatched;
         for (std::uint32_t row = 0; row < chunk.size; ++row)
             (seen.is_null(row) ? unmatched : matched).push_back(row);
-        TRY(choose(chunk, true, std::move(matched)));
-        TRY(lock(chunk, unmatched));
-        TRY(choose(chunk, false, unmatched));
+        const Selection sourceless = TRY(take_failing(has_source_, chunk, matched));
+        TRY(choose(chunk, MergeSides::kBoth, std::move(matched)));
+        TRY(choose(chunk, MergeSides::kTargetOnly, sourceless));
+        const Selection separated = TRY(lock(chunk, unmatched));
+        TRY(choose(chunk, MergeSides::kSourceOnly, unmatched));
         for (const auto& clause : clauses_) TRY(evaluate(chunk, *clause));
         TRY(write(chunk.size, seen));
         TRY(note_changes());
+        if (separated.empty()) return unmatched;
+        Chunk sources = chunk;
+        sources.select(std::make_shared<Selection>(separated));
+        sources.columns[node_.mark.row_key_slot] = Vector::constant(Value::null(seen.type()));
+        TRY(merge(sources));
+        unmatched.insert(unmatched.end(), separated.begin(), separated.end());
         return unmatched;
     }
 
+    /// Removes the rows that do not satisfy `condition` from the ascending `rows`, and returns them.
+    static Result<Selection> take_failing(const Predicate& condition, const Chunk& chunk,
+                                          Selection& rows) {
+        Selection passing, failing;
+        if (condition.empty() || rows.empty()) return failing;
+        Chunk open = chunk;
+        open.select(std::make_shared<Selection>(rows));
+        const SelectionPtr meet = TRY(condition.matching(open));
+        for (std::uint32_t at : *meet) passing.push_back(rows[at]);
+        std::ranges::set_difference(rows, passing, std::back_inserter(failing));
+        rows = std::move(passing);
+        return failing;
+    }
+
     /// Assigns to each row the first clause whose condition it meets.
-    Status choose(const Chunk& chunk, bool matched, Selection rows) {
+    Status choose(const Chunk& chunk, MergeSides sides, Selection rows) {
         for (const auto& clause : clauses_) {
-            if (clause->matched != matched || rows.empty()) continue;
+            if (clause->sides != sides || rows.empty()) continue;
             Chunk open = chunk;
             open.select(std::make_shared<Selection>(rows));
             const SelectionPtr meet = TRY(clause->condition.matching(open));
@@ -163,7 +193,8 @@ class MergeOperator final : public Operator, ModifyBase {
     }
 
     /// Locks the rows to be changed. A concurrent update may select another clause, or leave the source row unmatched.
-    Status lock(Chunk& chunk, Selection& unmatched) {
+    /// Returns the rows whose two sides no longer match and may each have an action; only the target's is chosen.
+    Result<Selection> lock(Chunk& chunk, Selection& unmatched) {
         Vector& keys = chunk.columns[node_.mark.row_key_slot];
         std::vector<RowLockStrength> strengths(chunk.size, RowLockStrength::kNoKeyUpdate);
         Vector wanted(keys.type(), keys.physical(), chunk.size);
@@ -178,13 +209,20 @@ class MergeOperator final : public Operator, ModifyBase {
         }
         keys = std::move(wanted);
         const std::vector<RowLocker::Fate> fates = TRY(locker_.lock_all(chunk, false, strengths));
-        Selection changed;
+        Selection changed, sourceless;
         for (std::uint32_t row = 0; row < chunk.size; ++row) {
             if (fates[row] == RowLocker::Fate::kSame) continue;
-            chosen_[row] = nullptr;
-            (fates[row] == RowLocker::Fate::kGone ? unmatched : changed).push_back(row);
+            const bool is_gone = fates[row] == RowLocker::Fate::kGone;
+            if (std::exchange(chosen_[row], nullptr)->sides == MergeSides::kBoth)
+                (is_gone ? unmatched : changed).push_back(row);
+            else if (!is_gone)
+                sourceless.push_back(row);
         }
-        return choose(chunk, true, std::move(changed));
+        Selection separated = TRY(take_failing(rejoin_, chunk, changed));
+        TRY(choose(chunk, MergeSides::kBoth, std::move(changed)));
+        TRY(choose(chunk, MergeSides::kTargetOnly, std::move(sourceless)));
+        TRY(choose(chunk, MergeSides::kTargetOnly, separated));
+        return separated;
     }
 
     Status evaluate(const Chunk& chunk, WhenClause& clause) {
@@ -196,6 +234,13 @@ class MergeOperator final : public Operator, ModifyBase {
         if (clause.rows.empty()) return {};
         Chunk chosen = chunk;
         chosen.select(std::make_shared<Selection>(clause.rows));
+        if (node_.has_returning) {
+            clause.joined = chosen;
+            clause.joined.columns.push_back(
+                Vector::constant(Value::text(clause.kind == Kind::kInsert   ? "INSERT"
+                                             : clause.kind == Kind::kUpdate ? "UPDATE"
+                                                                            : "DELETE")));
+        }
         if (clause.changes_rows()) {
             clause.row_keys = chosen.columns[node_.mark.row_key_slot];
             clause.after = clause.before = old_rows_of(chosen, node_.mark, node_.row);
@@ -246,7 +291,7 @@ class MergeOperator final : public Operator, ModifyBase {
         return {};
     }
 
-    /// For rows that BEFORE triggers or partition routing must see individually.
+    /// For rows that BEFORE triggers, partition routing or RETURNING must see individually.
     Status write_one_by_one(WhenClause& clause, std::size_t from, const Vector& seen) {
         for (std::size_t at = from; at < clause.written; ++at) {
             const bool has_before = clause.kind != Kind::kInsert;
@@ -256,33 +301,43 @@ class MergeOperator final : public Operator, ModifyBase {
             Chunk before, after;
             if (has_before) before = row_at(clause.before, at);
             if (clause.kind != Kind::kDelete) after = row_at(clause.after, at);
+            const Chunk joined = node_.has_returning ? row_at(clause.joined, at) : Chunk();
             const std::uint64_t affected = context_.statement.rows_affected;
             TRY(clause.kind == Kind::kInsert
-                    ? insert_one(after)
+                    ? insert_one(after, joined)
                     : change_one(clause.kind, clause.row_keys.at(at).as<std::string_view>(), before,
-                                 after));
+                                 after, joined));
             clause.total += context_.statement.rows_affected - affected;
         }
         return {};
     }
 
-    Status insert_one(Chunk& row) {
-        if (router_) return router_->insert(row, unreturned_);
+    Status insert_one(Chunk& row, const Chunk& joined) {
+        if (router_) return router_->insert(row, *target_, &joined);
         if (!TRY(admit(Change::kInsert, nullptr, &row))) return {};
         TRY(writer_->insert(row));
-        ++context_.statement.rows_affected;
-        return note(Change::kInsert, nullptr, &row);
+        TRY(note(Change::kInsert, nullptr, &row));
+        TRY(push_returning(row, &joined, *target_));
+        return {};
     }
 
-    Status change_one(Kind kind, std::string_view key, const Chunk& before, Chunk& after) {
+    Status change_one(Kind kind, std::string_view key, const Chunk& before, Chunk& after,
+                      const Chunk& joined) {
         const bool updates = kind == Kind::kUpdate;
-        if (!TRY(updates ? admit_update(key, before, after, nullptr, unreturned_)
+        if (!TRY(updates ? admit_update(key, before, after, &joined, *target_)
                          : admit_change(Change::kDelete, key, command_, before, nullptr)))
             return {};
         TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
         TRY(updates ? writer_->update(key, before, after, 0) : writer_->erase(key, before, 0));
+        TRY(note(operation_of(kind), &before, updates ? &after : nullptr));
+        if (updates) {
+            TRY(push_returning(after, &joined, *target_));
+            return {};
+        }
         ++context_.statement.rows_affected;
-        return note(operation_of(kind), &before, updates ? &after : nullptr);
+        if (!node_.has_returning) return {};
+        return push_returned(before, old_rows_of(joined, node_.mark, node_.system).columns, &joined,
+                             *target_);
     }
 
     std::uint64_t total_of(Kind kind) const {
@@ -325,7 +380,8 @@ class MergeOperator final : public Operator, ModifyBase {
     RowLocker locker_;
     std::vector<std::unique_ptr<WhenClause>> clauses_;
     std::vector<std::unique_ptr<MergeOperator>> members_;
-    CollectTarget unreturned_;         // MERGE has no RETURNING
+    const Predicate has_source_{node_.has_source, context_}, rejoin_{node_.rejoin, context_};
+    PushTarget* target_ = nullptr;
     std::vector<WhenClause*> chosen_;  // per row of the chunk; null: no clause
     SeenKeys changed_{context_};       // keys of target rows, as of the snapshot
     std::uint64_t joined_ = 0;

@@ -212,12 +212,20 @@ std::vector<Vector> ModifyBase::system_columns() {
     return columns;
 }
 
-Result<bool> ModifyBase::push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target) {
+Result<bool> ModifyBase::push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target,
+                                        const Chunk* existing) {
     context_.statement.rows_affected += rows.size;
     ModifyBase& named = origin_ ? origin_->change : *this;
     if (!named.modify_.has_returning || rows.size == 0) return true;
-    TRY(named.push_returned(origin_ ? (*as_origin_)(rows) : rows, system_columns(),
-                            origin_ ? origin_->extra : extra, target));
+    const auto as_named = [this](const Chunk& own) { return origin_ ? (*as_origin_)(own) : own; };
+    if (origin_) extra = origin_->extra;
+    Chunk conflict;
+    if (named.modify_.returns_existing) {
+        conflict = as_named(existing ? *existing : rows);  // not read if the action is INSERT
+        conflict.columns.push_back(Vector::constant(Value::text(existing ? "UPDATE" : "INSERT")));
+        extra = &conflict;
+    }
+    TRY(named.push_returned(as_named(rows), system_columns(), extra, target));
     return true;
 }
 

@@ -18,9 +18,9 @@ class PartitionRouter;
 /// list apply to the routed rows.
 struct RowOrigin {
     ModifyBase& change;
-    /// True if an UPDATE is moving the row here from another partition. `extra` then holds the input columns that
-    /// RETURNING reads besides the table's own.
+    /// True if an UPDATE is moving the row here from another partition.
     bool is_moved = false;
+    /// For a moved row and for MERGE: the input columns that RETURNING reads besides the table's own.
     const Chunk* extra = nullptr;
     std::optional<Chunk> arrived = {};  // the moved row as it was written
 };
@@ -75,8 +75,12 @@ class ModifyBase {
     Status update_row(std::string_view key, const Chunk& old_rows, const Chunk& new_rows,
                       std::size_t row, const KeyColumns& written);
     /// Counts `rows` as affected and pushes their RETURNING list, evaluated over `rows` followed by the `extra`
-    /// columns. Pushes nothing if there is no RETURNING.
-    Result<bool> push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target);
+    /// columns. Pushes nothing if there is no RETURNING. `existing` is the row that ON CONFLICT has updated, if any.
+    Result<bool> push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target,
+                                const Chunk* existing = nullptr);
+    /// Pushes the RETURNING list, evaluated over `input`, its `system` columns and `extra`.
+    Status push_returned(Chunk input, std::vector<Vector> system, const Chunk* extra,
+                         PushTarget& target);
 
     const PhysicalModify& modify_;
     ExecContext& context_;
@@ -99,8 +103,6 @@ class ModifyBase {
     /// Returns the callback that loads a row's out-of-line values for an error's detail message.
     RowChecks::Loader loader_for(Triggers::Operation operation) const;
     Status check_partition(Triggers::Operation operation, const Chunk& rows) const;
-    Status push_returned(Chunk input, std::vector<Vector> system, const Chunk* extra,
-                         PushTarget& target);
     /// Returns the system columns of the rows written since the last call.
     std::vector<Vector> system_columns();
 

@@ -61,7 +61,8 @@ PartitionRouter::PartitionRouter(const PhysicalRoute& route, ModifyBase& change,
 
 PartitionRouter::~PartitionRouter() = default;
 
-Status PartitionRouter::insert(const Chunk& given, PushTarget& target) {
+Status PartitionRouter::insert(const Chunk& given, PushTarget& target, const Chunk* extra) {
+    origin_.extra = extra;
     const Chunk rows = as_routed_(given);
     Selection all(rows.size);
     std::iota(all.begin(), all.end(), 0);
@@ -87,8 +88,7 @@ Status PartitionRouter::insert(const Chunk& given, PushTarget& target) {
 Result<std::optional<Chunk>> PartitionRouter::move(const Chunk& row, const Chunk* extra,
                                                    PushTarget& target) {
     origin_.is_moved = true;
-    origin_.extra = extra;
-    TRY(insert(row, target));
+    TRY(insert(row, target, extra));
     return std::exchange(origin_.arrived, std::nullopt);
 }
 

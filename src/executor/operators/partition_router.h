@@ -15,7 +15,8 @@ class PartitionRouter {
     ~PartitionRouter();
 
     /// Inserts the rows and pushes RETURNING to `target`. Fails with SQLSTATE 23514 if a row fits no partition.
-    Status insert(const Chunk& rows, PushTarget& target);
+    /// `extra` has the other columns that RETURNING reads, and requires that there is only one row.
+    Status insert(const Chunk& rows, PushTarget& target, const Chunk* extra = nullptr);
     /// Inserts a row that an UPDATE has removed from its old partition. `extra`, if set, holds the input columns that
     /// RETURNING reads besides the table's own. Returns the row as written, or nullopt if a trigger skipped it.
     Result<std::optional<Chunk>> move(const Chunk& row, const Chunk* extra, PushTarget& target);

@@ -162,7 +162,7 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
     // As in PostgreSQL, xmax keeps the id of the locking transaction. Clients use it to tell updates from inserts.
     if (!node_.system.empty())
         deleter_ = static_cast<std::int32_t>(context_.transaction.transaction_id());
-    TRY(push_returning(changed, nullptr, target));
+    TRY(push_returning(changed, nullptr, target, &existing));
     deleter_ = 0;
     return {};
 }

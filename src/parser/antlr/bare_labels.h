@@ -120,10 +120,12 @@ inline void mark_bare_labels(std::span<SqlToken> tokens) {
             (before(1) == sql::K_AS && type != sql::K_SELECT && type != sql::LP))
             continue;
         const bool is_in_list = !lists.empty() && lists.back() == depth;
-        // These do not end the list: IS DISTINCT FROM, DISTINCT ON, WITHIN GROUP, COLLATION FOR.
+        // These do not end the list: IS DISTINCT FROM, DISTINCT ON, WITHIN GROUP, COLLATION FOR, RETURNING WITH.
         const bool goes_on =
             (before(1) == sql::K_DISTINCT && (type == sql::K_FROM || type == sql::K_ON)) ||
-            (type == sql::K_GROUP && next == sql::LP) || (type == sql::K_FOR && next == sql::LP);
+            (type == sql::K_GROUP && next == sql::LP) ||
+            (type == sql::K_WITH && before(1) == sql::K_RETURNING) ||
+            (type == sql::K_FOR && next == sql::LP);
         if (is_in_list && ends_targets(type) && !goes_on) lists.pop_back();
         if (type == sql::LP || type == sql::LB) {
             ++depth;

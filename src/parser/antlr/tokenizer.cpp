@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include "common/number_spelling.h"
+#include "parser/antlr/bare_labels.h"
 #include "parser/antlr/lexer_tables.h"
 #include "sql_symbols.h"
 
@@ -14,8 +16,11 @@ bool is_space(char c) {
 }
 
 bool fits_int4(std::string_view digits) {
+    const std::optional<std::string> plain = plain_decimal(digits);
+    if (plain) digits = *plain;
     int value = 0;
-    return std::from_chars(digits.data(), digits.data() + digits.size(), value).ec == std::errc{};
+    const auto [end, failure] = std::from_chars(digits.begin(), digits.end(), value);
+    return failure == std::errc{} && end == digits.end();
 }
 
 std::uint32_t operator_type(std::string_view op) {
@@ -343,6 +348,9 @@ void Tokenizer::look_ahead() {
                 break;
             case sql::K_AT:
                 if (next == sql::K_TIME) token.type = sql::AT_LA;
+                if (next == sql::K_LOCAL && i > 0 && !requires_operand(tokens_[i - 1].type) &&
+                    tokens_[i - 1].type != sql::DOT)
+                    token.type = sql::AT_LOCAL;
                 break;
             case sql::K_OPERATOR:
                 if (next == sql::LP) token.type = sql::OPERATOR_LA;

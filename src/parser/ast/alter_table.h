@@ -11,29 +11,30 @@ enum class AlterTableKind : std::uint8_t {
     kAddColumn,
     kDropColumn,
     kAlterColumnType,  ///< `definition` has the type and collation; `expr` is USING.
-    kSetDefault,  ///< `expr` is the new default.
+    kSetDefault,       ///< `expr` is the new default.
     kDropDefault,
     kSetNotNull,
     kDropNotNull,
+    kSetExpression,  ///< `expr` is the new generation expression.
     kDropExpression,
     kAddIdentity,  ///< `constraint` is the GENERATED ... AS IDENTITY clause.
     kSetIdentity,  ///< `options` are the changed identity options.
     kDropIdentity,
-    kSetStatistics,  ///< `number` is the statistics target.
-    kSetStorage,  ///< `name2` is the storage mode.
-    kSetCompression,  ///< `name2` is the compression method.
+    kSetStatistics,     ///< `number` is the statistics target.
+    kSetStorage,        ///< `name2` is the storage mode.
+    kSetCompression,    ///< `name2` is the compression method.
     kSetColumnOptions,  ///< `options` are the column options to set.
     kResetColumnOptions,
     kAddConstraint,  ///< `constraint` is the new constraint.
     kDropConstraint,
     kAlterConstraint,  ///< `constraint` has the name and the new deferrability.
     kValidateConstraint,
-    kChangeOwner,  ///< `owner` is the new owner.
+    kChangeOwner,    ///< `owner` is the new owner.
     kSetTablespace,  ///< `name` is the new tablespace.
     kSetLogged,
     kSetUnlogged,
     kSetAccessMethod,  ///< `name` is the new access method.
-    kSetOptions,  ///< `options` are the storage parameters to set.
+    kSetOptions,       ///< `options` are the storage parameters to set.
     kResetOptions,
     /// `name2` is "default", "full", "nothing" or "index"; for "index", `name` is the index.
     kReplicaIdentity,
@@ -56,7 +57,7 @@ enum class AlterTableKind : std::uint8_t {
     kAttachPartition,  ///< `relation` is the partition and `bound` its bound.
     /// `relation` is the partition. `number` is 1 for CONCURRENTLY and 2 for FINALIZE.
     kDetachPartition,
-    kSplitAt,  ///< `query` is the VALUES list of the keys at which to split the table's shards.
+    kSplitAt,    ///< `query` is the VALUES list of the keys at which to split the table's shards.
     kSplitInto,  ///< `number` is the number of shards to split into.
     kMergeInto,  ///< `number` is the number of shards to merge into.
 };

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <optional>
+
 #include "parser/ast/dml.h"
 #include "parser/ast/option.h"
 
@@ -42,6 +44,11 @@ struct Constraint {
     bool initially_deferred = false;
     bool not_valid = false;
     bool no_inherit = false;
+    bool has_timing = false;       ///< True if [NOT] DEFERRABLE or INITIALLY is specified.
+    std::optional<bool> enforced;  ///< [NOT] ENFORCED; nullopt if not specified.
+    /// True if the last of `columns` is marked WITHOUT OVERLAPS or PERIOD.
+    bool has_period = false;
+    bool is_virtual = false;  ///< True for a generated column that is not declared STORED.
 
     const Expr* expr = nullptr;  ///< Expression of DEFAULT, CHECK or GENERATED ... STORED.
     /// Source text of `expr`. Stored defaults and checks are re-parsed from this text.

@@ -11,7 +11,7 @@ struct ColumnDefinition {
     std::string_view name;
     const TypeName* type = nullptr;  ///< Null in typed tables, partitions and CREATE TABLE AS.
     ObjectName collation;
-    std::string_view compression;
+    std::string_view compression, storage;
     List<Constraint> constraints;
     int location = -1;
 };
@@ -33,7 +33,7 @@ enum LikeOption : std::uint16_t {
 struct TableElement {
     const ColumnDefinition* column = nullptr;
     const Constraint* constraint = nullptr;
-    RelationName like;  ///< Source of a LIKE clause; the name is empty otherwise.
+    RelationName like;               ///< Source of a LIKE clause; the name is empty otherwise.
     std::uint16_t like_options = 0;  ///< Bit mask of LikeOption.
 };
 

@@ -20,7 +20,7 @@ struct Assignment {
 
 /// A key of an index or of an ON CONFLICT target: either a column or an expression.
 struct IndexElement {
-    std::string_view column;  ///< Empty if the key is an expression.
+    std::string_view column;     ///< Empty if the key is an expression.
     const Expr* expr = nullptr;  ///< Null if the key is a column.
     std::string_view expr_text;  ///< Source text of `expr`.
     ObjectName collation;
@@ -43,6 +43,12 @@ struct OnConflict {
 
 enum class Overriding : std::uint8_t { kNone, kUser, kSystem };
 
+/// RETURNING [WITH (OLD AS ..., NEW AS ...)] ...
+struct Returning {
+    List<Target> targets;                   ///< Empty if the statement has no RETURNING clause.
+    std::string_view old_alias, new_alias;  ///< Empty if not specified.
+};
+
 struct InsertStatement : StatementOf<StatementKind::kInsert> {
     const WithClause* with = nullptr;
     RelationName relation;
@@ -51,7 +57,7 @@ struct InsertStatement : StatementOf<StatementKind::kInsert> {
     const SelectStatement* source = nullptr;  ///< Null for DEFAULT VALUES.
     Overriding overriding = Overriding::kNone;
     const OnConflict* on_conflict = nullptr;
-    List<Target> returning;
+    Returning returning;
 };
 
 struct UpdateStatement : StatementOf<StatementKind::kUpdate> {
@@ -60,7 +66,7 @@ struct UpdateStatement : StatementOf<StatementKind::kUpdate> {
     List<Assignment> assignments;
     List<const TableRef*> from;
     const Expr* where = nullptr;  ///< A CurrentOf node for WHERE CURRENT OF.
-    List<Target> returning;
+    Returning returning;
 };
 
 struct DeleteStatement : StatementOf<StatementKind::kDelete> {
@@ -68,7 +74,7 @@ struct DeleteStatement : StatementOf<StatementKind::kDelete> {
     const RelationRef* relation = nullptr;
     List<const TableRef*> using_tables;
     const Expr* where = nullptr;  ///< A CurrentOf node for WHERE CURRENT OF.
-    List<Target> returning;
+    Returning returning;
 };
 
 }  // namespace aerolith::ast

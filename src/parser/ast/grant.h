@@ -1,5 +1,7 @@
 #pragma once
 
+#include <optional>
+
 #include "parser/ast/object.h"
 #include "parser/ast/statement.h"
 
@@ -34,7 +36,8 @@ struct GrantRoleStatement : StatementOf<StatementKind::kGrantRole> {
     bool is_grant = true;
     List<Privilege> granted_roles;
     List<RoleSpec> grantees;
-    bool admin_option = false;
+    /// The membership options that the statement names. REVOKE ... OPTION FOR sets one to false.
+    std::optional<bool> admin, inherit, set;
     const RoleSpec* granted_by = nullptr;
     DropBehavior behavior = DropBehavior::kRestrict;
 };

@@ -8,6 +8,7 @@ namespace aerolith::ast {
 struct VacuumRelation {
     RelationName relation;
     List<Identifier> columns;
+    bool only = false;
 };
 
 /// VACUUM and ANALYZE. Legacy keywords, as in VACUUM FULL VERBOSE t, are translated into options.

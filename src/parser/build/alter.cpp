@@ -84,7 +84,8 @@ const ast::Statement* alter_large_object(BuildContext& b, Cursor c) {
     auto* owner = b.make<ast::AlterOwnerStatement>(b.place(c.token()));
     owner->object_type = object_type(c);
     owner->object.location = b.place(c.token());
-    owner->object.name = plain_name(b, b.arena().copy(b.raw(c.token())), owner->object.location);
+    owner->object.name =
+        plain_name(b, b.arena().copy(number_text(b, c.token())), owner->object.location);
     c.skip();
     c.accept(sql::K_OWNER);
     c.accept(sql::K_TO);

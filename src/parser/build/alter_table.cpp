@@ -51,6 +51,10 @@ void add_action(BuildContext& b, Cursor& c, ast::AlterTableCommand& command) {
     if (c.is_rule(sql::RuleTableConstraint)) {
         command.kind = Kind::kAddConstraint;
         command.constraint = b.keep(table_constraint(b, c.enter()));
+        if (command.constraint->kind == ast::ConstraintKind::kNotNull) {
+            command.kind = Kind::kSetNotNull;
+            command.name = command.constraint->columns[0].name;
+        }
         return;
     }
     c.accept(sql::K_COLUMN);
@@ -79,11 +83,14 @@ void set_column(BuildContext& b, Cursor& c, ast::AlterTableCommand& command) {
         std::uint32_t next = c.end_token();
         command.expr = expr_next(b, c);
         command.expr_text = b.text_between(first, next);
+    } else if (is_set && c.accept(sql::K_EXPRESSION)) {
+        command.kind = Kind::kSetExpression;
+        command.expr = expr(b, c.skipped(sql::K_AS).skipped(sql::LP).peek());
     } else if (is_set && c.is(sql::K_NOT)) {
         command.kind = Kind::kSetNotNull;
     } else if (is_set && c.accept(sql::K_STATISTICS)) {
         command.kind = Kind::kSetStatistics;
-        command.number = static_cast<int>(signed_integer(b, c.enter()));
+        command.number = c.is(sql::K_DEFAULT) ? -1 : static_cast<int>(signed_integer(b, c.enter()));
     } else if (is_set && (c.is(sql::K_STORAGE) || c.is(sql::K_COMPRESSION))) {
         command.kind = c.is(sql::K_STORAGE) ? Kind::kSetStorage : Kind::kSetCompression;
         c.skip();
@@ -182,7 +189,8 @@ void alter_action_column(BuildContext& b, Cursor& c, ast::AlterTableCommand& com
                      "column number must be in range from 1 to 32767")
                    .at(b.place(c.token())));
     }
-    command.name = c.is(sql::INTEGER) ? b.arena().copy(b.raw(c.token())) : identifier(b, c.token());
+    command.name =
+        c.is(sql::INTEGER) ? b.arena().copy(number_text(b, c.token())) : identifier(b, c.token());
     c.skip();
     alter_column(b, c.enter(), command);
 }

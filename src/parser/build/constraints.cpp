@@ -18,7 +18,11 @@ void index_parameters(BuildContext& b, Cursor& c, ast::Constraint& constraint) {
         nulls.accept(sql::K_NULLS);
         constraint.nulls_not_distinct = nulls.is(sql::K_NOT);
     }
-    if (c.is_rule(sql::RuleColumnList)) constraint.columns = identifiers(b, c.enter());
+    if (c.is_rule(sql::RuleKeyColumns)) {
+        Cursor key = c.enter().skipped(sql::LP);
+        constraint.columns = identifiers(b, key.enter());
+        constraint.has_period = key.is(sql::K_WITHOUT);
+    }
     if (c.is_rule(sql::RuleIncludeClause)) {
         Cursor include = c.enter();
         include.accept(sql::K_INCLUDE);
@@ -79,11 +83,30 @@ void reference_option(BuildContext& b, Cursor c, ast::Constraint& constraint) {
     constraint.set_columns = identifiers(b, c.enter());
 }
 
+ast::List<ast::Identifier> reference_columns(BuildContext& b, Cursor c, bool& has_period) {
+    std::vector<ast::Identifier> columns;
+    c.accept(sql::LP);
+    do {
+        has_period = c.accept(sql::K_PERIOD);
+        columns.push_back(identifier_at(b, c));
+    } while (c.accept(sql::COMMA));
+    return b.list(columns);
+}
+
 // `c` is positioned after REFERENCES.
 void foreign_key(BuildContext& b, Cursor& c, ast::Constraint& constraint) {
     constraint.kind = ast::ConstraintKind::kForeignKey;
     constraint.referenced = relation_name(b, c.enter());
     if (c.is_rule(sql::RuleColumnList)) constraint.referenced_columns = identifiers(b, c.enter());
+    if (c.is_rule(sql::RuleReferenceColumns)) {
+        bool has_period = false;
+        constraint.referenced_columns = reference_columns(b, c.enter(), has_period);
+        if (has_period != constraint.has_period)
+            refuse(error(SqlState::kInvalidForeignKey,
+                         "foreign key uses PERIOD on the {} table but not the {} table",
+                         has_period ? "referenced" : "referencing",
+                         has_period ? "referencing" : "referenced"));
+    }
     while (c.is_rule(sql::RuleReferenceOption)) reference_option(b, c.enter(), constraint);
 }
 
@@ -133,6 +156,7 @@ void column_constraint_body(BuildContext& b, Cursor& c, ast::Constraint& constra
             } else {
                 constraint.kind = Kind::kGenerated;
                 checked_expr(b, c, constraint);
+                constraint.is_virtual = !c.is(sql::K_STORED);
                 if (!constraint.generated_always) {
                     refuse(error(SqlState::kSyntaxError,
                                  "for a generated column, GENERATED ALWAYS must be specified")
@@ -162,6 +186,11 @@ void table_constraint_body(BuildContext& b, Cursor& c, ast::Constraint& constrai
             c.accept(sql::K_KEY);
             index_parameters(b, c, constraint);
             return;
+        case sql::K_NOT:
+            constraint.kind = Kind::kNotNull;
+            c.accept(sql::K_NULL);
+            constraint.columns = b.one(identifier_at(b, c));
+            return;
         case sql::K_EXCLUDE:
             constraint.kind = Kind::kExclusion;
             if (c.accept(sql::K_USING)) constraint.access_method = ident(b, c);
@@ -186,16 +215,49 @@ void table_constraint_body(BuildContext& b, Cursor& c, ast::Constraint& constrai
             return;
         default:
             c.accept(sql::K_KEY);
-            constraint.columns = identifiers(b, c.enter());
+            constraint.columns = reference_columns(b, c.enter(), constraint.has_period);
             c.accept(sql::K_REFERENCES);
             foreign_key(b, c, constraint);
             return;
     }
 }
 
+bool may_be_unenforced(const ast::Constraint& constraint) {
+    return constraint.kind == ast::ConstraintKind::kCheck ||
+           constraint.kind == ast::ConstraintKind::kForeignKey;
+}
+
+// Rejects the attributes that do not apply to the kind of a table constraint.
+void check_table_attributes(const ast::Constraint& constraint) {
+    using enum ast::ConstraintKind;
+    const auto reject = [&](std::string_view attribute) {
+        const std::string_view kind = constraint.kind == kCheck        ? "CHECK"
+                                      : constraint.kind == kNotNull    ? "NOT NULL"
+                                      : constraint.kind == kUnique     ? "UNIQUE"
+                                      : constraint.kind == kPrimaryKey ? "PRIMARY KEY"
+                                                                       : "EXCLUDE";
+        refuse(error(SqlState::kFeatureNotSupported, "{} constraints cannot be marked {}", kind,
+                     attribute)
+                   .at(constraint.location));
+    };
+    if (constraint.deferrable && (constraint.kind == kCheck || constraint.kind == kNotNull))
+        reject("DEFERRABLE");
+    if (constraint.enforced && !may_be_unenforced(constraint))
+        reject(*constraint.enforced ? "ENFORCED" : "NOT ENFORCED");
+    if (constraint.kind == kNotNull && (constraint.not_valid || constraint.no_inherit))
+        refuse(
+            not_supported("NOT VALID or NO INHERIT on a NOT NULL constraint", constraint.location)
+                .hint("Use CHECK (column IS NOT NULL) instead."));
+}
+
 void constraint_attribute(Cursor c, ast::Constraint& constraint) {
     bool negated = c.accept(sql::K_NOT);
-    if (c.is(sql::K_DEFERRABLE)) {
+    constraint.has_timing |= c.is(sql::K_DEFERRABLE) || c.is(sql::K_INITIALLY);
+    if (c.is(sql::K_ENFORCED)) {
+        if (constraint.enforced == negated)
+            refuse(Error(SqlState::kSyntaxError, "conflicting constraint properties"));
+        constraint.enforced = !negated;
+    } else if (c.is(sql::K_DEFERRABLE)) {
         constraint.deferrable = !negated;
     } else if (c.accept(sql::K_INITIALLY)) {
         constraint.initially_deferred = c.is(sql::K_DEFERRED);
@@ -224,7 +286,12 @@ void column_constraint(BuildContext& b, Cursor c, ast::ColumnDefinition& column,
         int location = b.place(c.token());
         bool after_constraint =
             !constraints.empty() && constraints.back().kind >= ast::ConstraintKind::kPrimaryKey;
-        if (!after_constraint) {
+        if (c.peek().skipped(sql::K_NOT).is(sql::K_ENFORCED)) {
+            if (constraints.empty() || !may_be_unenforced(constraints.back()))
+                refuse(error(SqlState::kSyntaxError, "misplaced {}ENFORCED clause",
+                             c.peek().is(sql::K_NOT) ? "NOT " : "")
+                           .at(location));
+        } else if (!after_constraint) {
             Cursor peeked = c.peek();
             std::string_view word = peeked.is(sql::K_NOT) ? "NOT DEFERRABLE" : "DEFERRABLE";
             refuse(error(SqlState::kSyntaxError, "misplaced {} clause",
@@ -247,11 +314,7 @@ ast::Constraint table_constraint(BuildContext& b, Cursor c) {
     if (c.accept(sql::K_CONSTRAINT)) constraint.name = ident(b, c);
     table_constraint_body(b, c, constraint);
     constraint_attributes(b, c, constraint);
-    if (constraint.kind == ast::ConstraintKind::kCheck && constraint.deferrable) {
-        refuse(
-            error(SqlState::kFeatureNotSupported, "CHECK constraints cannot be marked DEFERRABLE")
-                .at(constraint.location));
-    }
+    check_table_attributes(constraint);
     return constraint;
 }
 

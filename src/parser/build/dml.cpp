@@ -126,6 +126,26 @@ void assignment(BuildContext& b, Cursor c, std::vector<ast::Assignment>& out) {
 
 }  // namespace
 
+ast::Returning returning_clause(BuildContext& b, Cursor& c) {
+    ast::Returning returning;
+    if (!c.is_rule(sql::RuleReturningClause)) return returning;
+    Cursor clause = c.enter().skipped(sql::K_RETURNING).skipped(sql::K_WITH).skipped(sql::LP);
+    while (clause.is_rule(sql::RuleReturningAlias)) {
+        Cursor option = clause.enter();
+        std::string_view& name = option.is(sql::K_OLD) ? returning.old_alias : returning.new_alias;
+        if (!name.empty())
+            refuse(error(SqlState::kSyntaxError, "{} cannot be specified multiple times",
+                         upper(b.raw(option.token())))
+                       .at(b.place(option.token())));
+        option.skip();
+        option.accept(sql::K_AS);
+        name = ident(b, option);
+        clause.skip();  // COMMA or RP
+    }
+    returning.targets = targets(b, clause);
+    return returning;
+}
+
 const ast::Statement* insert(BuildContext& b, Cursor c, const ast::WithClause* with) {
     auto* insert = b.make<ast::InsertStatement>(b.place(c.token()));
     insert->with = with;
@@ -135,11 +155,7 @@ const ast::Statement* insert(BuildContext& b, Cursor c, const ast::WithClause* w
     if (c.accept(sql::K_AS)) insert->alias = ident(b, c);
     insert_source(b, c, *insert);
     if (c.is_rule(sql::RuleOnConflict)) insert->on_conflict = on_conflict(b, c.enter());
-    if (c.is_rule(sql::RuleReturningClause)) {
-        Cursor returning = c.enter();
-        returning.accept(sql::K_RETURNING);
-        insert->returning = targets(b, returning);
-    }
+    insert->returning = returning_clause(b, c);
     return insert;
 }
 
@@ -204,11 +220,7 @@ const ast::Statement* update(BuildContext& b, Cursor c, const ast::WithClause* w
     update->assignments = assignments(b, c);
     if (c.accept(sql::K_FROM)) update->from = from_list(b, c);
     if (c.is_rule(sql::RuleWhereOrCurrent)) update->where = where_or_current(b, c.enter());
-    if (c.is_rule(sql::RuleReturningClause)) {
-        Cursor returning = c.enter();
-        returning.accept(sql::K_RETURNING);
-        update->returning = targets(b, returning);
-    }
+    update->returning = returning_clause(b, c);
     return update;
 }
 
@@ -222,11 +234,7 @@ const ast::Statement* remove(BuildContext& b, Cursor c, const ast::WithClause* w
     remove->relation = target_table;
     if (c.accept(sql::K_USING)) remove->using_tables = from_list(b, c);
     if (c.is_rule(sql::RuleWhereOrCurrent)) remove->where = where_or_current(b, c.enter());
-    if (c.is_rule(sql::RuleReturningClause)) {
-        Cursor returning = c.enter();
-        returning.accept(sql::K_RETURNING);
-        remove->returning = targets(b, returning);
-    }
+    remove->returning = returning_clause(b, c);
     return remove;
 }
 

@@ -8,6 +8,8 @@ namespace aerolith::build {
 
 /// Builds INSERT. `with` is the preceding WITH clause, or null.
 const ast::Statement* insert(BuildContext& b, Cursor c, const ast::WithClause* with);
+/// Reads an optional RETURNING clause.
+ast::Returning returning_clause(BuildContext& b, Cursor& c);
 /// Reads an optional OVERRIDING clause.
 ast::Overriding overriding(Cursor& c);
 /// Reads the column list of INSERT, starting after its opening parenthesis.

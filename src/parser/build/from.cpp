@@ -15,8 +15,6 @@ namespace aerolith::build {
 
 namespace {
 
-const ast::TableRef* joined_tables(BuildContext& b, Cursor c);
-
 // Stores plain column names in `names`. If the columns have types, returns them as column definitions instead.
 ast::List<ast::ColumnDefinitionItem> alias_columns(BuildContext& b, Cursor c,
                                                    ast::List<ast::Identifier>& names) {
@@ -65,7 +63,7 @@ const ast::TableRef* parenthesised_table(BuildContext& b, Cursor& c, int locatio
     if (c.is_rule(sql::RuleNestedQuery)) {
         subquery = nested_query(b, c.enter());
     } else {
-        const ast::TableRef* inner = joined_tables(b, c.enter());
+        const ast::TableRef* inner = table_ref(b, c.enter());
         const auto* inner_query = inner->try_as<ast::SubqueryRef>();
         bool bare = inner_query != nullptr && inner->alias.name.empty() && !inner_query->lateral;
         if (bare) {
@@ -219,17 +217,6 @@ const ast::TableRef* table_primary(BuildContext& b, Cursor c) {
     return named_table(b, c);
 }
 
-void require_alias(const ast::TableRef* ref) {
-    const auto* subquery = ref->try_as<ast::SubqueryRef>();
-    if (subquery == nullptr || !subquery->alias.name.empty()) return;
-    bool values = !subquery->query->values.empty();
-    refuse(error(SqlState::kSyntaxError, "{} in FROM must have an alias",
-                 values ? "VALUES" : "subquery")
-               .hint(values ? "For example, FROM (VALUES ...) [AS] foo."
-                            : "For example, FROM (SELECT ...) [AS] foo.")
-               .at(subquery->location));
-}
-
 const ast::TableRef* join(BuildContext& b, Cursor c, const ast::TableRef* left) {
     auto* join = b.make<ast::JoinRef>(b.place(c.token()));
     join->left = left;
@@ -244,22 +231,12 @@ const ast::TableRef* join(BuildContext& b, Cursor c, const ast::TableRef* left) 
     }
     c.accept(sql::K_JOIN);
     join->right = cross || join->natural ? table_primary(b, c.enter()) : table_ref(b, c.enter());
-    require_alias(join->right);
     if (c.accept(sql::K_ON)) join->on = expr_next(b, c);
     if (c.accept(sql::K_USING)) {
         join->using_columns = identifiers(b, c.enter());
         if (c.accept(sql::K_AS)) join->using_alias = ident(b, c);
     }
     return join;
-}
-
-// A single subquery needs no alias yet: inside further parentheses it is only a parenthesized query.
-const ast::TableRef* joined_tables(BuildContext& b, Cursor c) {
-    b.check_stack();
-    const ast::TableRef* left = table_primary(b, c.enter());
-    if (!c.done()) require_alias(left);
-    while (c.is_rule(sql::RuleJoinTail)) left = join(b, c.enter(), left);
-    return left;
 }
 
 }  // namespace
@@ -273,9 +250,10 @@ ast::List<const ast::TableRef*> from_list(BuildContext& b, Cursor& c) {
 }
 
 const ast::TableRef* table_ref(BuildContext& b, Cursor c) {
-    const ast::TableRef* ref = joined_tables(b, c);
-    require_alias(ref);
-    return ref;
+    b.check_stack();
+    const ast::TableRef* left = table_primary(b, c.enter());
+    while (c.is_rule(sql::RuleJoinTail)) left = join(b, c.enter(), left);
+    return left;
 }
 
 ast::RelationRef* relation(BuildContext& b, Cursor c) {

@@ -46,6 +46,23 @@ ast::List<ast::RoleSpec> grantees(BuildContext& b, Cursor c) {
     return b.list(roles);
 }
 
+// Applies the option whose name is at `token`. The next token is its value, or OPTION.
+void apply_grant_option(BuildContext& b, std::uint32_t token, ast::GrantStatement& statement) {
+    if (b.type(token) != sql::K_GRANT) b.syntax_error(token);
+    statement.grant_option = true;
+}
+
+void apply_grant_option(BuildContext& b, std::uint32_t token, ast::GrantRoleStatement& statement) {
+    const std::string_view name = identifier(b, token);
+    if (name != "admin" && name != "inherit" && name != "set")
+        refuse(error(SqlState::kSyntaxError, "unrecognized role option \"{}\"", name)
+                   .at(b.place(token)));
+    std::optional<bool>& option = name == "admin" ? statement.admin
+                                  : name == "set" ? statement.set
+                                                  : statement.inherit;
+    option = statement.is_grant && b.type(token + 1) != sql::K_FALSE;
+}
+
 void grant_target(BuildContext& b, Cursor c, ast::GrantStatement& grant) {
     if (c.accept(sql::K_ALL)) {
         grant.target = ast::GrantTarget::kAllInSchema;
@@ -69,7 +86,7 @@ void grant_target(BuildContext& b, Cursor c, ast::GrantStatement& grant) {
             objects.push_back(function_reference(b, c.enter()));
         } else {
             int location = b.place(c.token());
-            objects.push_back({plain_name(b, b.arena().copy(b.raw(c.token())), location),
+            objects.push_back({plain_name(b, b.arena().copy(number_text(b, c.token())), location),
                                {},
                                false,
                                {},
@@ -87,18 +104,18 @@ const ast::Statement* grant(BuildContext& b, Cursor c) {
     const bool is_grant = c.is(sql::K_GRANT);
     int location = b.place(c.token());
     c.skip();
-    bool option = false;
-    if (!is_grant && (c.is(sql::K_GRANT) || c.is(sql::K_ADMIN))) {
-        option = true;
+    std::vector<std::uint32_t> options;
+    if (!c.is_rule()) {
+        options.push_back(c.token());
         while (!c.accept(sql::K_FOR)) c.skip();
     }
     ast::List<ast::Privilege> what = privileges(b, c.enter());
-    auto rest = [&](auto* statement, bool& with_option) {
+    auto rest = [&](auto* statement) {
         c.skip();  // TO, FROM
         statement->is_grant = is_grant;
         statement->grantees = grantees(b, c.enter());
-        with_option = option || c.accept(sql::K_WITH);
-        while (!c.done() && !c.is_rule()) c.skip();
+        while (c.accept(sql::K_WITH) || c.accept(sql::COMMA)) options.push_back(c.enter().token());
+        for (const std::uint32_t token : options) apply_grant_option(b, token, *statement);
         if (c.is_rule(sql::RuleGrantedBy)) {
             Cursor by = c.enter();
             by.skip();
@@ -111,12 +128,12 @@ const ast::Statement* grant(BuildContext& b, Cursor c) {
     if (!c.accept(sql::K_ON)) {
         auto* roles = b.make<ast::GrantRoleStatement>(location);
         roles->granted_roles = what;
-        return rest(roles, roles->admin_option);
+        return rest(roles);
     }
     auto* grant = b.make<ast::GrantStatement>(location);
     grant->privileges = what;
     grant_target(b, c.enter(), *grant);
-    return rest(grant, grant->grant_option);
+    return rest(grant);
 }
 
 const ast::Statement* owned(BuildContext& b, Cursor c) {

@@ -25,12 +25,17 @@ ast::MergeWhen merge_when(BuildContext& b, Cursor c) {
     c.accept(sql::K_WHEN);
     when.matched = !c.accept(sql::K_NOT);
     c.accept(sql::K_MATCHED);
+    if (c.accept(sql::K_BY)) {
+        when.matched = when.by_source = c.is(sql::K_SOURCE);
+        c.skip();
+    }
     if (c.is_rule(sql::RuleMergeCondition)) {
         Cursor condition = c.enter();
         condition.accept(sql::K_AND);
         when.condition = expr_next(b, condition);
     }
     c.accept(sql::K_THEN);
+    if (!c.is(sql::K_DO) && c.is(sql::K_INSERT) == when.matched) b.syntax_error(c.token());
     if (c.accept(sql::K_INSERT)) {
         when.action = ast::MergeWhen::Action::kInsert;
         merge_row(b, c.enter(), when);
@@ -61,6 +66,7 @@ const ast::Statement* merge(BuildContext& b, Cursor c, const ast::WithClause* wi
     std::vector<ast::MergeWhen> clauses;
     while (c.is_rule(sql::RuleMergeWhen)) clauses.push_back(merge_when(b, c.enter()));
     merge->when = b.list(clauses);
+    merge->returning = returning_clause(b, c);
     return merge;
 }
 

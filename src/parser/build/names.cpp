@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "common/number_spelling.h"
 #include "parser/literals.h"
 
 namespace aerolith::build {
@@ -156,8 +157,12 @@ ast::ObjectName plain_name(BuildContext& b, std::string_view name, int location)
     return {b.one(name), location};
 }
 
+std::string number_text(BuildContext& b, std::uint32_t token) {
+    return plain_decimal(b.raw(token)).value_or(std::string(b.raw(token)));
+}
+
 std::int64_t integer_value(BuildContext& b, std::uint32_t token) {
-    std::string_view digits = b.raw(token);
+    const std::string digits = number_text(b, token);
     std::int64_t value = 0;
     std::from_chars(digits.data(), digits.data() + digits.size(), value);
     return value;

@@ -34,6 +34,8 @@ ast::ObjectName operator_or_qualified(BuildContext& b, Cursor& c);
 ast::ObjectName system_name(BuildContext& b, std::string_view name);
 /// Returns an unqualified name.
 ast::ObjectName plain_name(BuildContext& b, std::string_view name, int location);
+/// Returns an INTEGER or NUMERIC token in plain decimal notation.
+std::string number_text(BuildContext& b, std::uint32_t token);
 /// Returns the value of an INTEGER token.
 std::int64_t integer_value(BuildContext& b, std::uint32_t token);
 /// Returns the value of an integer with an optional sign.

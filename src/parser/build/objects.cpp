@@ -62,7 +62,7 @@ void comment_target(BuildContext& b, Cursor c, ast::CommentStatement& comment) {
             return;
         }
         case ObjectType::kLargeObject:
-            object.name = plain_name(b, b.arena().copy(b.raw(c.token())), object.location);
+            object.name = plain_name(b, b.arena().copy(number_text(b, c.token())), object.location);
             return;
         default:
             object.name = object_name(b, c.enter());

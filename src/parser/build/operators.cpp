@@ -71,6 +71,7 @@ int word_precedence(std::uint32_t token) {
         case sql::K_NOTNULL:
             return kIs;
         case sql::AT_LA:
+        case sql::AT_LOCAL:
             return kAtTimeZone;
         case sql::K_COLLATE:
             return kCollate;
@@ -189,6 +190,7 @@ const ast::Expr* overlaps(BuildContext& b, Cursor& c, const ast::Expr* left) {
 const ast::Expr* at_time_zone(BuildContext& b, Cursor& c, const ast::Expr* left) {
     int location = b.place(c.token());
     c.skip();
+    if (c.accept(sql::K_LOCAL)) return make_call(b, "timezone", {left}, location);
     c.accept(sql::K_TIME);
     c.accept(sql::K_ZONE);
     return make_call(b, "timezone", {climb(b, c, kAtTimeZone + 1, false), left}, location);
@@ -232,7 +234,7 @@ const ast::Expr* is_test(BuildContext& b, Cursor& c, const ast::Expr* left, bool
     if (!c.is(sql::K_NORMALIZED)) {
         auto* form = b.make<ast::Constant>(b.place(c.token()));
         form->type = ast::Constant::Type::kString;
-        form->text = ident(b, c);
+        form->text = b.arena().copy(upper(ident(b, c)));
         arguments.push_back(form);
     }
     c.accept(sql::K_NORMALIZED);
@@ -380,6 +382,7 @@ bool binary(BuildContext& b, Cursor& c, const ast::Expr*& left, int minimum, boo
             left = overlaps(b, c, left);
             return true;
         case sql::AT_LA:
+        case sql::AT_LOCAL:
             left = at_time_zone(b, c, left);
             return true;
         case sql::K_IS:

@@ -88,7 +88,7 @@ void number_option(BuildContext& b, Cursor c, ast::Option& option) {
         option.integer = negative ? -integer_value(b, c.token()) : integer_value(b, c.token());
     } else {
         option.type = ast::Option::Type::kNumeric;
-        option.text = b.arena().copy((negative ? "-" : "") + std::string(b.raw(c.token())));
+        option.text = b.arena().copy((negative ? "-" : "") + number_text(b, c.token()));
     }
 }
 

@@ -423,7 +423,7 @@ const ast::Expr* number_constant(BuildContext& b, std::uint32_t token) {
             integer_constant(b, static_cast<int>(integer_value(b, token)), b.place(token)), token);
     auto* constant = b.make<ast::Constant>(b.place(token));
     constant->type = ast::Constant::Type::kNumeric;
-    constant->text = b.arena().copy(b.raw(token));
+    constant->text = b.arena().copy(number_text(b, token));
     return b.note_literal(constant, token);
 }
 

@@ -285,6 +285,9 @@ const ast::Statement* create_trigger(BuildContext& b, Cursor c) {
     if (c.accept(sql::K_FROM)) trigger->referenced = relation_name(b, c.enter());
     ast::Constraint constraint;
     constraint_attributes(b, c, constraint);
+    if (constraint.enforced == false)
+        refuse(Error(SqlState::kFeatureNotSupported,
+                     "constraint triggers cannot be marked NOT ENFORCED"));
     trigger->deferrable = constraint.deferrable;
     trigger->initially_deferred = constraint.initially_deferred;
     c.accept(sql::K_REFERENCING);

@@ -61,10 +61,15 @@ const ast::Expr* list_function(BuildContext& b, Cursor& c, std::uint32_t word, i
     }
     if (word == sql::K_NORMALIZE) {
         std::vector<const ast::Expr*> arguments(items.begin(), items.end());
-        if (items.size() == 2 && items[1]->is<ast::ColumnRef>()) {
+        if (items.size() > 1) {
+            const std::uint32_t last = c.token() - 1;
+            constexpr std::uint32_t kForms[] = {sql::K_NFC, sql::K_NFD, sql::K_NFKC, sql::K_NFKD};
+            if (items.size() > 2 || b.type(last - 1) != sql::COMMA ||
+                std::ranges::count(kForms, b.type(last)) == 0)
+                b.syntax_error(last);
             auto* form = b.make<ast::Constant>(items[1]->location);
             form->type = ast::Constant::Type::kString;
-            form->text = items[1]->as<ast::ColumnRef>().parts[0];
+            form->text = b.arena().copy(upper(b.raw(last)));
             arguments[1] = form;
         }
         return make_call(b, "normalize", b.list(arguments), location);

@@ -111,6 +111,7 @@ ast::AlterTypeAction domain_action(BuildContext& b, Cursor& c) {
     if (word == sql::K_ADD) {
         action.kind = Kind::kAddConstraint;
         action.constraint = table_constraint(b, c.enter());
+        if (action.constraint.kind == ast::ConstraintKind::kNotNull) b.syntax_error(c.token() - 1);
         return action;
     }
     c.accept(sql::K_CONSTRAINT);

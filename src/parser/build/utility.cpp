@@ -8,6 +8,7 @@
 #include "parser/ast/option.h"
 #include "parser/build/calls.h"
 #include "parser/build/create_table.h"
+#include "parser/build/from.h"
 #include "parser/build/names.h"
 #include "parser/build/operators.h"
 #include "parser/build/options.h"
@@ -177,7 +178,8 @@ const ast::Statement* vacuum(BuildContext& b, Cursor c) {
     std::vector<ast::VacuumRelation> relations;
     while (c.is_rule(sql::RuleVacuumRelation)) {
         Cursor r = c.enter();
-        ast::VacuumRelation relation{relation_name(b, r.enter()), {}};
+        const ast::RelationRef* table = build::relation(b, r.enter());
+        ast::VacuumRelation relation{table->name, {}, table->only};
         if (!r.done()) relation.columns = identifiers(b, r.enter());
         relations.push_back(relation);
         c.accept(sql::COMMA);
@@ -209,7 +211,7 @@ const ast::Statement* reindex(BuildContext& b, Cursor c) {
     bool relation = reindex->target == Kind::kIndex || reindex->target == Kind::kTable;
     if (relation) {
         reindex->relation = relation_name(b, c.enter());
-    } else {
+    } else if (!c.done()) {
         reindex->name = object_name(b, c.enter()).base();
     }
     return reindex;

@@ -247,6 +247,8 @@ Result<BoundStatement> RuleBinder::bind_action(const ast::Statement& action, Row
 
 Result<LogicalPtr> RuleBinder::return_from(BoundStatement action, const LogicalModify& change,
                                            const ScopeTable* target) {
+    if (change.returning.has_versions)
+        return not_supported("RETURNING OLD or NEW through a DO INSTEAD rule");
     std::vector<ScanColumn> row =
         change.kind == LogicalKind::kDelete ? target->scan->columns : change.row;
     std::erase_if(row, [](const ScanColumn& column) { return column.number <= 0; });

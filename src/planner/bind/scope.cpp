@@ -1,4 +1,5 @@
 #include "planner/bind/scope.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 
@@ -26,6 +27,19 @@ ExprPtr ScopeColumn::reference(int location) const {
     ExprPtr copy = value->clone();
     copy->location = location;
     return copy;
+}
+
+ExprPtr ScopeTable::if_present(ExprPtr value) const {
+    if (!presence) return value;
+    const Type type = value->type;
+    return make_expr(
+        ExprKind::kCase, type,
+        expr_list(presence->clone(), std::move(value), make_constant(Value::null(type))));
+}
+
+void Scope::append(const Scope& other) {
+    tables.insert(tables.end(), other.tables.begin(), other.tables.end());
+    for (const Visible& column : other.visible) visible.push_back(column.clone());
 }
 
 ColumnId ScopeTable::existence_mark() const {
@@ -75,7 +89,7 @@ Result<Scope::FoundTable> Scope::find_system_columns(std::string_view name, int 
     for (const Scope* scope = this; scope; scope = scope->parent, ++levels_up) {
         const ScopeTable* match = nullptr;
         for (const ScopeTable& table : scope->tables) {
-            if (!table.visible || !table.has_system_columns()) continue;
+            if (!table.visible || table.is_row_version || !table.has_system_columns()) continue;
             if (match)
                 return error(SqlState::kAmbiguousColumn, "column reference \"{}\" is ambiguous",
                              name)

@@ -36,9 +36,9 @@ struct ScopeColumn {
 /// A range table entry: a FROM item whose columns can be referenced as `alias.column`.
 struct ScopeTable {
     std::string alias;
-    std::string schema;  // set if the table has no alias, to resolve schema.table.column
-    RelationPtr relation;  // null unless the entry is an ordinary table with stored rows
-    Oid source = kInvalidOid;          // OID of the table, system table or view
+    std::string schema;        // set if the table has no alias, to resolve schema.table.column
+    RelationPtr relation;      // null unless the entry is an ordinary table with stored rows
+    Oid source = kInvalidOid;  // OID of the table, system table or view
     Oid row_type = type_oid::kRecord;  // set for a function that returns a composite type
     LogicalScan* scan = nullptr;       // owned by the plan being built
     LogicalFilter* barrier = nullptr;  // row-level security filter above the scan, if any
@@ -58,8 +58,8 @@ struct ScopeTable {
     bool visible = true;  // false inside a join that has an alias
     // A function in FROM; if it has one column, that is its whole-row value
     bool is_function = false;
-    bool is_view = false;              // a view has no system columns
-    bool is_join_alias = false;        // the alias of a join; used for error messages
+    bool is_view = false;        // a view has no system columns
+    bool is_join_alias = false;  // the alias of a join; used for error messages
     // True for the UPDATE or DELETE target while FROM, which must not reference it, is bound
     bool unreachable = false;
     bool recursive_reference = false;  // the working table of WITH RECURSIVE
@@ -69,6 +69,13 @@ struct ScopeTable {
     // The pointer in the parent join that owns `plan`; null if not joined yet
     LogicalPtr* place = nullptr;
 
+    // OLD or NEW in RETURNING, whose system columns must be qualified
+    bool is_row_version = false;
+    /// In RETURNING: the condition under which the row exists. Null if it always does.
+    std::shared_ptr<const Expr> presence = nullptr;
+
+    /// Returns an expression that is `value` where `presence` holds, and NULL elsewhere.
+    ExprPtr if_present(ExprPtr value) const;
     bool has_system_columns() const { return source != kInvalidOid && !is_view; }
     /// Returns the table columns that the plan reads for this entry. REQUIRES: `relation` is not null.
     const std::vector<ScanColumn>& stored_columns() const {
@@ -117,6 +124,10 @@ class Scope {
     };
     mutable std::vector<Subquery> subqueries;
     bool keeps_subqueries = false;
+    ColumnId merge_action = 0;  // in RETURNING of MERGE: the column that MERGE_ACTION() reads
+
+    /// Appends the tables and the visible columns of `other`.
+    void append(const Scope& other);
 
     /// Returns whether column `id` belongs to one of this scope's tables or inner aggregates.
     bool owns(ColumnId id) const;

@@ -13,7 +13,7 @@ Result<std::optional<BoundStatement>> bind_settings_update(BindContext& context,
     const ast::RelationName& table = update->relation->name;
     if (table.name != "pg_settings" || !(table.schema.empty() || table.schema == "pg_catalog"))
         return std::optional<BoundStatement>();
-    if (!update->returning.empty())
+    if (!update->returning.targets.empty())
         return Error(SqlState::kFeatureNotSupported,
                      "cannot perform UPDATE RETURNING on relation \"pg_settings\"");
     const ast::Assignment& assignment = update->assignments[0];

@@ -29,7 +29,7 @@ struct ChangeRecord {
     /// The single action of an INSERT or UPDATE, or one WHEN clause of MERGE.
     struct Action {
         ExprPtr condition;
-        std::vector<Assignment> assignments;  ///< for INSERT, only the target columns
+        std::vector<Assignment> assignments;     ///< for INSERT, only the target columns
         std::vector<std::vector<ExprPtr>> rows;  ///< rows of VALUES; an entry is null for DEFAULT
         ast::Overriding overriding = ast::Overriding::kNone;
     };
@@ -44,6 +44,8 @@ struct ChangeRecord {
     /// A synthetic SELECT to which the owning QueryRecord's `syntax` points
     ast::SelectStatement select;
     ast::RelationRef target, excluded;
+    /// OLD and NEW of RETURNING. Each is among the QueryRecord's tables only if it is in scope.
+    ast::RelationRef versions[2];
     std::vector<Action> actions;
     std::shared_ptr<const QueryRecord> source;  ///< the query of INSERT ... SELECT
     std::optional<Conflict> conflict;

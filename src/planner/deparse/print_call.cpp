@@ -80,6 +80,22 @@ bool Deparser::put_sql_syntax(const Expr& expr, std::string_view name) {
         out_ += ')';
         return true;
     }
+    if (name == "timezone") {
+        out_ += '(';
+        put_paren(*arguments[0], false, expr);
+        out_ += " AT LOCAL)";
+        return true;
+    }
+    if (name == "normalize" || name == "is_normalized") {
+        const bool is_test = name != "normalize";
+        out_ += is_test ? "(" : "NORMALIZE(";
+        is_test ? put_paren(*arguments[0], false, expr) : put(*arguments[0], false);
+        if (is_test) out_ += " IS";
+        if (arguments.size() == 2 && arguments[1]->is_constant())
+            out_.append(is_test ? " " : ", ").append(arguments[1]->value().as<std::string_view>());
+        out_ += is_test ? " NORMALIZED)" : ")";
+        return true;
+    }
     if (name == "extract" && arguments.size() == 2 && arguments[0]->is_constant()) {
         out_ += "EXTRACT(";
         // Any string is accepted as the field, and must not be read back as SQL.

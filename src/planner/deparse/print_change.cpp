@@ -2,6 +2,8 @@
 #include "parser/ast/merge.h"
 #include "planner/deparse/deparser.h"
 
+#include <fmt/ranges.h>
+
 namespace aerolith {
 
 void Deparser::put_change(const QueryRecord& query) {
@@ -20,6 +22,16 @@ void Deparser::put_change(const QueryRecord& query) {
     }
     if (query.visible_targets == 0) return;
     keyword(" RETURNING", -kStep, kStep, 1);
+    std::vector<std::string> renamed;
+    for (const ast::RelationRef& version : change.versions) {
+        const auto table = query.tables.find(&version);
+        if (table == query.tables.end()) continue;
+        const bool is_old = &version == change.versions;
+        if (const std::string& alias = aliases_[&table->second]; alias != (is_old ? "old" : "new"))
+            renamed.push_back(
+                fmt::format("{} AS {}", is_old ? "OLD" : "NEW", names_.quoted(alias)));
+    }
+    if (!renamed.empty()) out_ += fmt::format(" WITH ({})", fmt::join(renamed, ", "));
     put_targets(query, nullptr, true);
 }
 
@@ -158,8 +170,12 @@ void Deparser::put_merge(const QueryRecord& query) {
     keyword(" ON ", -kStep, kStep, 2);
     put(*query.where, false);
     const ChangeRecord::Action* action = change.actions.data();
-    for (const ast::MergeWhen& when : change.syntax->as<ast::MergeStatement>().when) {
-        keyword(when.matched ? " WHEN MATCHED" : " WHEN NOT MATCHED", -kStep, kStep, 2);
+    const ast::List<ast::MergeWhen> clauses = change.syntax->as<ast::MergeStatement>().when;
+    const bool names_sides = std::ranges::any_of(clauses, &ast::MergeWhen::by_source);
+    for (const ast::MergeWhen& when : clauses) {
+        const bool has_both = when.matched && !when.by_source;
+        keyword(has_both ? " WHEN MATCHED" : " WHEN NOT MATCHED", -kStep, kStep, 2);
+        if (names_sides && !has_both) out_ += when.by_source ? " BY SOURCE" : " BY TARGET";
         if (action->condition) {
             keyword(" AND ", -kStep, kStep, 3);
             put(*action->condition, false);

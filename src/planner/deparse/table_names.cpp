@@ -30,6 +30,9 @@ void Deparser::name_tables(const QueryRecord& query) {
     if (query.change && query.tables.contains(&query.change->excluded))
         name_table(query, query.change->excluded, used);
     for (const ast::TableRef* ref : query.syntax->from) name_table(query, *ref, used);
+    if (query.change)
+        for (const ast::RelationRef& version : query.change->versions)
+            name_table(query, version, {});
 }
 
 void Deparser::name_table(const QueryRecord& query, const ast::TableRef& ref, UsingNames used) {
@@ -60,6 +63,7 @@ std::string Deparser::choose_alias(const TableRecord& table, const ast::TableRef
     if (alias.empty() && table.relation != kInvalidOid)
         alias = names_.bare_relation(table.relation);
     if (alias.empty() && ref.is<ast::JsonTable>()) alias = "json_table";
+    if (alias.empty() && ref.is<ast::SubqueryRef>()) alias = "unnamed_subquery";
     if (const Routine* routine = table.functions.empty() || !table.functions[0].function
                                      ? nullptr
                                      : table.functions[0].function->routine;

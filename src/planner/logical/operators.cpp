@@ -74,6 +74,9 @@ LogicalModify::LogicalModify(const LogicalModify& other)
       root(other.root) {
     for (const RowCheck& check : other.checks) checks.push_back(check.clone());
     returning.present = other.returning.present;
+    returning.has_versions = other.returning.has_versions;
+    returning.existing = other.returning.existing;
+    returning.action = other.returning.action;
     for (const ProjectItem& item : other.returning.items)
         returning.items.push_back({item.column, item.expr->clone()});
 }
@@ -100,10 +103,12 @@ LogicalMerge::LogicalMerge(const LogicalMerge& other)
     : LogicalModify(other),
       mark(other.mark),
       recheck(clone_all(other.recheck)),
+      has_source(clone_all(other.has_source)),
+      rejoin(clone_all(other.rejoin)),
       members(other.members) {
     for (const MergeAction& action : other.actions) {
-        actions.push_back({action.kind, action.matched, clone_or_null(action.condition),
-                           clone_all(action.values)});
+        actions.push_back({action.kind, action.matched, action.by_source,
+                           clone_or_null(action.condition), clone_all(action.values)});
     }
 }
 
@@ -303,6 +308,8 @@ void for_each_expr(LogicalOp& op, const std::function<void(ExprPtr&)>& visit) {
                 to.all(action.values);
             }
             to.all(merge.recheck);
+            to.all(merge.has_source);
+            to.all(merge.rejoin);
             to.modify(merge);
             break;
         }
@@ -322,6 +329,9 @@ void add_modify_columns(const LogicalOp& op, std::vector<ColumnId>& made) {
     if (!is_modify(op.kind)) return;
     for (const ScanColumn& column : static_cast<const LogicalModify&>(op).row)
         made.push_back(column.id);
+    const ReturningClause& returning = static_cast<const LogicalModify&>(op).returning;
+    for (const ScanColumn& column : returning.existing) made.push_back(column.id);
+    if (returning.action) made.push_back(returning.action);
     if (op.kind != LogicalKind::kInsert) return;
     for (const ScanColumn& column : static_cast<const LogicalInsert&>(op).conflict.excluded)
         made.push_back(column.id);

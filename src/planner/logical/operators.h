@@ -90,7 +90,7 @@ inline constexpr std::int16_t kRowKeyColumn = 0;
 /// The bound key expressions and predicate of an index.
 struct IndexExpressions {
     Oid index = kInvalidOid;
-    std::vector<ExprPtr> columns;  // per index column: its expression, or null for a plain column
+    std::vector<ExprPtr> columns;    // per index column: its expression, or null for a plain column
     std::vector<ExprPtr> predicate;  // all must hold for a row to be in the index
 
     IndexExpressions clone() const;
@@ -109,7 +109,7 @@ struct LogicalScan : LogicalOp {
     std::string alias;
     std::vector<ScanColumn> columns;
     TableStatisticsPtr statistics;
-    double stored_bytes = 0;   // the table's size, used if there are no statistics
+    double stored_bytes = 0;  // the table's size, used if there are no statistics
     // The node's memory budget for column segments (cached columnar copies of rows); 0 if disabled
     double segment_bytes = 0;
     /// For a partition scanned through its parent: the partition constraint, which holds for all its rows.
@@ -361,9 +361,9 @@ struct RowCheck {
         kConstraint,
         kPolicy,
         kPolicyOfOldRow,  // a row-level security policy that the existing row must satisfy
-        kViewOption,  // a view's WITH CHECK OPTION
-        kViewOfOldRow,  // the existing row that ON CONFLICT updates must be visible in the view
-        kPartition,  // the partition constraint
+        kViewOption,      // a view's WITH CHECK OPTION
+        kViewOfOldRow,    // the existing row that ON CONFLICT updates must be visible in the view
+        kPartition,       // the partition constraint
     };
     Kind kind = Kind::kConstraint;
     std::string name;  // the constraint's, policy's or view's name; empty for several policies
@@ -395,6 +395,11 @@ struct ForeignKeyUse {
 struct ReturningClause {
     std::vector<ProjectItem> items;
     bool present = false;
+    bool has_versions = false;  // the items may refer to OLD and NEW
+    /// For ON CONFLICT DO UPDATE with OLD: the conflicting row before its update.
+    std::vector<ScanColumn> existing;
+    /// For MERGE, and with `existing`: a text column that is INSERT, UPDATE or DELETE for each row. Otherwise 0.
+    ColumnId action = 0;
 };
 
 struct LogicalInsert;
@@ -406,7 +411,7 @@ struct Route {
     std::vector<ScanColumn> row;
     /// The condition that selects which of the parent's rows belong to this partition. Null selects all.
     ExprPtr condition;
-    std::vector<ExprPtr> key;                     // the partition key, if any, for error messages
+    std::vector<ExprPtr> key;       // the partition key, if any, for error messages
     std::vector<Route> partitions;  // set if `table` is partitioned; the default partition is last
     // For a leaf partition: the INSERT into that partition
     std::shared_ptr<const LogicalInsert> insert;
@@ -474,8 +479,9 @@ struct LogicalDelete : LogicalModify {
 /// A WHEN [NOT] MATCHED clause. Each row takes the first clause whose condition it satisfies.
 struct MergeAction {
     enum class Kind : std::uint8_t { kNothing, kInsert, kUpdate, kDelete } kind = Kind::kNothing;
-    bool matched = false;
-    ExprPtr condition;  // the AND condition of the WHEN clause; null if there is none
+    bool matched = false;    // applies to an existing row of the target
+    bool by_source = false;  // NOT MATCHED BY SOURCE, which implies `matched`
+    ExprPtr condition;       // the AND condition of the WHEN clause; null if there is none
     /// The new values, as expressions over the child's columns: for UPDATE the assigned columns, for INSERT all
     /// columns.
     std::vector<AssignmentTarget> values;
@@ -490,6 +496,9 @@ struct LogicalMerge : LogicalModify {
     std::vector<MergeAction> actions;
     // The ON condition, re-evaluated if the target row was concurrently updated
     std::vector<ExprPtr> recheck;
+    /// Both are empty without a BY SOURCE clause. `has_source` holds for the joined rows that have a source row.
+    /// `rejoin` has the ON condition instead of `recheck`, because a target row that fails it still has actions.
+    std::vector<ExprPtr> has_source, rejoin;
     /// One entry per partition or inheritance child of the table, with that table's row mark, columns and checks.
     std::vector<std::shared_ptr<const LogicalMerge>> members;
 };

@@ -37,6 +37,10 @@ RequiredValues::RequiredValues(const LogicalModify& change) : change_(change) {
     } else {
         const auto& merge = static_cast<const LogicalMerge&>(change);
         read_old(merge.recheck);
+        read_old(merge.rejoin);
+        // For a deleted row, RETURNING reads the old values.
+        for (const ProjectItem& item : merge.returning.items)
+            collect_columns(*item.expr, read_from_old_);
         for (const MergeAction& action : merge.actions) {
             if (action.condition) collect_columns(*action.condition, read_from_old_);
             if (action.kind == MergeAction::Kind::kUpdate) add_assignments(action.values);
@@ -121,7 +125,7 @@ bool RequiredValues::by_table(const RelationDescriptor& table, const ScanColumn&
 std::vector<std::int16_t> unread_on_conflict(const LogicalInsert& insert,
                                              const LogicalInsert& table) {
     std::vector<std::int16_t> unread;
-    if (table.table->overflow == 0) return unread;
+    if (table.table->overflow == 0 || !insert.returning.existing.empty()) return unread;
     RequiredValues needs(insert);
     if (&table != &insert) needs.add_table(table);
     for (const ScanColumn& column : table.row)

@@ -7,11 +7,10 @@ namespace aerolith {
 
 struct PhysicalMergeAction {
     MergeAction::Kind kind = MergeAction::Kind::kNothing;
-    bool matched = false;
+    bool matched = false, by_source = false;
     std::vector<ExprPtr> condition;  // the AND condition of the WHEN clause; empty or one element
     /// The new values, as pairs of a position in PhysicalModify::row and an expression over the child's slots.
-    std::vector<std::pair<std::size_t, ExprPtr>>
-        values;
+    std::vector<std::pair<std::size_t, ExprPtr>> values;
 };
 
 struct PhysicalMerge : PhysicalModify {
@@ -21,7 +20,7 @@ struct PhysicalMerge : PhysicalModify {
     std::vector<PhysicalMergeAction> actions;
     // One node per partition or inheritance child of the target. They have no child node and receive this node's rows.
     std::vector<std::unique_ptr<PhysicalMerge>> members;
-    std::vector<ExprPtr> recheck;
+    std::vector<ExprPtr> recheck, has_source, rejoin;  // see LogicalMerge
 };
 
 }  // namespace aerolith

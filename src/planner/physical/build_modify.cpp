@@ -125,7 +125,11 @@ PhysicalPtr PhysicalBuilder::build_insert(const LogicalInsert& op) {
     auto insert = std::make_unique<PhysicalInsert>();
     for (const AssignmentTarget& value : op.values)
         insert->values.push_back(resolve(*value.expr, child->columns));
-    fill_modify(op, *insert, written_columns(op));
+    Slots returning = written_columns(op);
+    insert->returns_existing = op.returning.action != 0;
+    for (const ScanColumn& column : op.returning.existing) returning.push_back(column.id);
+    if (insert->returns_existing) returning.push_back(op.returning.action);
+    fill_modify(op, *insert, returning);
     fill_conflict(op, op, *insert);
     return finish(std::move(insert), std::move(child));
 }
@@ -165,7 +169,14 @@ std::unique_ptr<PhysicalMerge> PhysicalBuilder::merge_into(const LogicalMerge& o
                                                            const Slots& slots) {
     const bool is_member = &table != &op;
     auto merge = std::make_unique<PhysicalMerge>();
-    fill_modify(table, *merge, {});
+    Slots returning = written_columns(table);
+    returning.insert(returning.end(), slots.begin(), slots.end());
+    returning.push_back(op.returning.action);
+    fill_modify(table, *merge, returning);
+    merge->has_returning = op.returning.present;
+    if (is_member)
+        for (const ProjectItem& item : op.returning.items)
+            merge->returning.push_back(resolve(*item.expr, returning));
     for (const RowCheck& check : op.checks)
         if (is_member && check.kind != RowCheck::Kind::kConstraint &&
             check.kind != RowCheck::Kind::kPartition)
@@ -179,12 +190,15 @@ std::unique_ptr<PhysicalMerge> PhysicalBuilder::merge_into(const LogicalMerge& o
         PhysicalMergeAction& resolved = merge->actions.emplace_back();
         resolved.kind = action.kind;
         resolved.matched = action.matched;
+        resolved.by_source = action.by_source;
         if (action.condition) resolved.condition.push_back(resolve(*action.condition, slots));
         for (const AssignmentTarget& value : action.values)
             resolved.values.push_back(
                 {position_in(table, op, value.number), resolve(*value.expr, slots)});
     }
     merge->recheck = resolve_all(op.recheck, slots);
+    merge->has_source = resolve_all(op.has_source, slots);
+    merge->rejoin = resolve_all(op.rejoin, slots);
     return merge;
 }
 

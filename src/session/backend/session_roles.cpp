@@ -29,7 +29,7 @@ Status SessionRoles::set_role(const std::string& name) {
     if (name == "none" && !catalog_.current()) return {};
     const Oid role = name == "none" ? kInvalidOid : TRY(role_named(name));
     if (role != kInvalidOid && !settings_.is_restoring() &&
-        !AccessChecker(*catalog_.current(), process_.database).is_member(session_role_, role)) {
+        !AccessChecker(*catalog_.current(), process_.database).may_become(session_role_, role)) {
         return error(SqlState::kInsufficientPrivilege, "permission denied to set role \"{}\"",
                      name);
     }

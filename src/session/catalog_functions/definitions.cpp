@@ -341,10 +341,14 @@ std::string foreign_key_definition(CatalogView& session, const RelationDescripto
     if (!referenced) return {};
     // psql prints what the search path needs, pg_dump sets an empty one.
     CatalogNames names = shown_names(session);
-    std::string text = fmt::format(
-        "FOREIGN KEY ({}) REFERENCES {}({})", column_list(session, table, constraint.columns),
-        names.relation(referenced->oid),
-        column_list(session, *referenced, constraint.referenced_columns));
+    const auto key = [&](const RelationDescriptor& of, const std::vector<std::int16_t>& columns) {
+        if (!constraint.has_period) return column_list(session, of, columns);
+        return column_list(session, of, std::vector(columns.begin(), columns.end() - 1)) +
+               ", PERIOD " + column_list(session, of, std::vector{columns.back()});
+    };
+    std::string text = fmt::format("FOREIGN KEY ({}) REFERENCES {}({})",
+                                   key(table, constraint.columns), names.relation(referenced->oid),
+                                   key(*referenced, constraint.referenced_columns));
     if (constraint.match_type == 'f') text += " MATCH FULL";
     if (constraint.on_update != 'a')
         text += fmt::format(" ON UPDATE {}", action_name(constraint.on_update));
@@ -387,12 +391,14 @@ Result<std::string> constraint_definition(CatalogView& session, const RelationDe
         const IndexDescriptor* index = table.find_index(constraint.index);
         text = constraint.kind == 'p' ? "PRIMARY KEY" : "UNIQUE";
         if (index && index->nulls_not_distinct) text += " NULLS NOT DISTINCT";
-        text += " (" + column_list(session, table, constraint.columns) + ")";
+        text += " (" + column_list(session, table, constraint.columns) +
+                (constraint.has_period ? " WITHOUT OVERLAPS)" : ")");
         if (index && !index->included.empty())
             text += " INCLUDE (" + column_list(session, table, index->included) + ")";
     }
     if (constraint.deferrable) text += " DEFERRABLE";
     if (constraint.deferred) text += " INITIALLY DEFERRED";
+    if (constraint.not_enforced) return text + " NOT ENFORCED";
     return constraint.validated ? text : text + " NOT VALID";
 }
 

@@ -277,6 +277,8 @@ Result<Value> has_role(CatalogView& session, const std::vector<Value>& arguments
             has_any |= authority(session).is_admin_of(split.role, group);
         else if (mode == "USAGE")
             has_any |= authority(session).acts_as(split.role, group);
+        else if (mode == "SET")
+            has_any |= authority(session).may_become(split.role, group);
         else if (mode == "MEMBER")
             has_any |= authority(session).is_member(split.role, group);
         else

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "common/number_spelling.h"
 #include "parser/literals.h"
 #include "planner/bind/literal_parameters.h"
 #include "session/backend/backend.h"
@@ -53,7 +54,8 @@ Result<Value> literal_value(const QueryPattern::Literal& literal, bool is_negate
     if (literal.kind == Kind::kInteger &&
         std::from_chars(token.begin(), token.end(), number).ptr == token.end())
         return Value::int4(is_negated ? -number : number);
-    const std::string text = (is_negated ? "-" : "") + std::string(token);
+    const std::string text =
+        (is_negated ? "-" : "") + plain_decimal(token).value_or(std::string(token));
     ast::Constant constant;
     constant.type = ast::Constant::Type::kNumeric;
     constant.text = text;
@@ -142,7 +144,8 @@ Result<std::vector<Value>> QueryCache::parameter_values(const Lookup& lookup) {
         values.push_back(TRY(
             literal_value(lookup.pattern.literals[literal], is_negated, type, backend_.format())));
         if (values.back().type().oid != type)
-            return Error(SqlState::kDatatypeMismatch, "the type of a literal differs from that of the cached parameter");
+            return Error(SqlState::kDatatypeMismatch,
+                         "the type of a literal differs from that of the cached parameter");
     }
     return values;
 }

@@ -14,7 +14,7 @@ namespace {
 
 struct ExplainRequest {
     ExplainOutput output;
-    bool analyze = false, verbose = false, buffers = false;
+    bool analyze = false, verbose = false, buffers = false, generic_plan = false;
     std::optional<bool> summary;
 };
 
@@ -37,6 +37,8 @@ Result<ExplainRequest> read_request(const ast::ExplainStatement& statement) {
             request.verbose = on;
         else if (option.name == "buffers")
             request.buffers = on;
+        else if (option.name == "generic_plan")
+            request.generic_plan = on;
         else if (option.name == "costs")
             request.output.costs = on;
         else if (option.name == "timing")
@@ -45,13 +47,17 @@ Result<ExplainRequest> read_request(const ast::ExplainStatement& statement) {
             request.summary = on;
         else if (option.name == "format")
             request.output.format = TRY(read_format(option));
-        else if (option.name != "wal" && option.name != "settings")
+        else if (option.name != "wal" && option.name != "settings" && option.name != "memory" &&
+                 option.name != "serialize")
             return error(SqlState::kSyntaxError, "unrecognized EXPLAIN option \"{}\"", option.name)
                 .at(option.location);
-        else if (on)
+        else if (on || option.text == "text" || option.text == "binary")
             return not_supported(fmt::format("EXPLAIN with the option {}", option.name),
                                  option.location);
     }
+    if (request.generic_plan && request.analyze)
+        return Error(SqlState::kInvalidParameterValue,
+                     "EXPLAIN options ANALYZE and GENERIC_PLAN cannot be used together");
     return request;
 }
 
@@ -100,7 +106,8 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
             std::shared_ptr<const ast::Statement>(std::shared_ptr<void>(), statement.statement);
         raw.kind = statement.statement->kind;
         prepared = TRY(from.names ? make_embedded(raw, "", *from.names, {}, session)
-                                  : make_prepared(raw, "", types_of(parameters), false, session));
+                                  : make_prepared(raw, "", types_of(parameters),
+                                                  request.generic_plan, session));
     }
     if (!prepared->is_query) return not_supported("EXPLAIN of this statement");
     std::int64_t planned = system_clock().monotonic_nanos();
@@ -120,7 +127,7 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
         if (request.buffers) io.emplace();
         TRY(run.run(nowhere));
         if (io) request.output.buffers = buffers_of(io->counts);
-    } else {
+    } else if (!request.generic_plan) {
         run.choose_plan(from.values ? *from.values : parameters);
     }
     std::int64_t ended = system_clock().monotonic_nanos();
@@ -128,9 +135,10 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
         request.output.planning_time = milliseconds(started - planned);
         if (request.analyze) request.output.execution_time = milliseconds(ended - started);
     }
-    const std::vector<std::string> lines = format_plan(
-        measured_plan(*run.plan(), request.verbose, request.analyze ? &statistics : nullptr),
-        request.output);
+    const std::vector<std::string> lines =
+        format_plan(measured_plan(request.generic_plan ? *prepared->plan : *run.plan(),
+                                  request.verbose, request.analyze ? &statistics : nullptr),
+                    request.output);
     Session::StatementDescription description;
     describe_session_statement(syntax, session, description);
     TRY(client.describe_rows(description.fields, {}));

@@ -69,7 +69,7 @@ Status produce_table_constraints(SystemViewContext& context, const VirtualTable:
             .set("constraint_type", constraint_word(constraint.kind));
         row.set("is_deferrable", constraint.deferrable ? "YES" : "NO")
             .set("initially_deferred", constraint.deferred ? "YES" : "NO")
-            .set("enforced", "YES");
+            .set("enforced", constraint.not_enforced ? "NO" : "YES");
         if (constraint.kind == 'u') {
             const IndexDescriptor* index = table.find_index(constraint.index);
             row.set("nulls_distinct", index && index->nulls_not_distinct ? "NO" : "YES");

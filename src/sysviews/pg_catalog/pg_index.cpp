@@ -29,7 +29,7 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
         .set("indnkeyatts", index.columns.size());
     const ConstraintDescriptor* constraint = table.constraint_of(index);
     row.set("indisunique", constraint ? constraint->kind != 'x' : index.unique)
-        .set("indisexclusion", constraint && constraint->kind == 'x')
+        .set("indisexclusion", constraint && (constraint->kind == 'x' || constraint->has_period))
         .set("indnullsnotdistinct", index.nulls_not_distinct)
         .set("indisprimary", index.primary);
     row.set("indimmediate", !constraint || !constraint->deferrable)

@@ -1,5 +1,6 @@
 #include "types/integer/integer.h"
 
+#include "common/number_spelling.h"
 #include "types/behaviours.h"
 
 namespace aerolith {
@@ -9,7 +10,16 @@ template <class T>
 struct IntegerType {
     static Result<Datum> parse(std::string_view text, std::int32_t, const FormatSettings&,
                                std::string&) {
-        return Datum::of(TRY(parse_integer<T>(text)));
+        Result<T> value = parse_integer<T>(text);
+        if (value.ok()) [[likely]]
+            return Datum::of(*value);
+        const std::optional<std::string> plain = plain_decimal(trim_spaces(text));
+        if (!plain) return value.take_error();
+        const Result<T> respelled = parse_integer<T>(*plain);
+        if (respelled.ok()) return Datum::of(*respelled);
+        return respelled.error().state() == SqlState::kNumericValueOutOfRange
+                   ? integer_text_out_of_range<T>(text)
+                   : value.take_error();
     }
     static void print(Datum value, const FormatSettings&, std::string& out) {
         print_integer(value.as<T>(), out);

@@ -21,6 +21,13 @@ constexpr std::string_view integer_type_name() {
         return "bigint";
 }
 
+/// Returns error 22003 for input that does not fit the integer type T.
+template <class T>
+Error integer_text_out_of_range(std::string_view text) {
+    return error(SqlState::kNumericValueOutOfRange, "value \"{}\" is out of range for type {}",
+                 text, integer_type_name<T>());
+}
+
 /// Parses a decimal integer with an optional sign and surrounding whitespace, like PostgreSQL's int2in(), int4in() and
 /// int8in(). Fails with 22P02 on invalid syntax and with 22003 on overflow.
 template <class T>
@@ -34,10 +41,7 @@ Result<T> parse_integer(std::string_view text) {
     auto [end, failure] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
     if (failure == std::errc::invalid_argument || end != digits.data() + digits.size())
         return invalid_text(integer_type_name<T>(), text);
-    if (failure != std::errc()) {
-        return error(SqlState::kNumericValueOutOfRange, "value \"{}\" is out of range for type {}",
-                     text, integer_type_name<T>());
-    }
+    if (failure != std::errc()) return integer_text_out_of_range<T>(text);
     return value;
 }
 

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "common/number_spelling.h"
 #include "types/floating/floating.h"
 #include "types/type_parts.h"
 
@@ -296,6 +297,8 @@ Result<Numeric> parse_numeric(std::string_view text) {
     std::string_view rest = trim_spaces(text);
     Numeric value;
     if (parse_numeric_word(rest, value)) return value;
+    const std::optional<std::string> respelled = plain_decimal(rest);
+    if (respelled) rest = *respelled;
     bool negative = rest.starts_with('-');
     if (negative || rest.starts_with('+')) rest.remove_prefix(1);
     std::string digits;

@@ -89,6 +89,20 @@ Result<ExprPtr> bind_field_or_cast(BindContext& context, const ast::FunctionCall
     return ExprPtr{};
 }
 
+/// Binds MERGE_ACTION(). Outside of MERGE, returns null if a user-defined function may be meant.
+Result<ExprPtr> bind_merge_action(BindContext& context, const Scope& scope, int location) {
+    for (const Scope* level = &scope; level; level = level->parent)
+        if (level->merge_action)
+            return context.recorder.verbatim(
+                make_column(level->merge_action, {type_oid::kText}, location), "MERGE_ACTION()");
+    const RoutineScope routines{context.environment.catalog, context.environment.search_path};
+    if (context.symbols.is_replaying() || !routines.named("", "merge_action").empty())
+        return ExprPtr();
+    return Error(SqlState::kSyntaxError,
+                 "MERGE_ACTION() can only be used in the RETURNING list of a MERGE command")
+        .at(location);
+}
+
 /// Builds the call of a scalar or set-returning function. For `known_routines`, see inline_call().
 Result<ExprPtr> make_call(BindContext& context, const ast::FunctionCall& call,
                           ResolvedCall& resolved, std::vector<ExprPtr> arguments,
@@ -153,6 +167,10 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
     if (call.name.parts.size() > 2)
         return not_supported("a database-qualified function name", call.location);
     std::string_view name = call.name.base();
+    if (name == "merge_action" && call.arguments.empty() && !call.name.qualified() && !call.over &&
+        !call.filter && !call.star) {
+        if (ExprPtr action = TRY(bind_merge_action(context, scope, call.location))) return action;
+    }
     if (name == "aerolith_assign_part" && context.environment.variables &&
         call.arguments.size() == 2 && call.arguments[0].value->kind == ast::ExprKind::kIndirection)
         return bind_part_assignment(context, call, scope, place);

@@ -88,7 +88,7 @@ Status bind_arbiters(BindContext& context, const ast::OnConflict& syntax, Logica
         if (constraint->index == kInvalidOid)
             return error(SqlState::kWrongObjectType,
                          "constraint in ON CONFLICT clause has no associated index");
-        if (constraint->kind == 'x' && syntax.do_update) {
+        if ((constraint->kind == 'x' || constraint->has_period) && syntax.do_update) {
             return error(SqlState::kWrongObjectType,
                          "ON CONFLICT DO UPDATE not supported with exclusion constraints");
         }
@@ -115,7 +115,9 @@ Status bind_arbiters(BindContext& context, const ast::OnConflict& syntax, Logica
     for (const ConstraintDescriptor& constraint : table.constraints)
         if (!constraint.operators.empty() &&
             (insert.conflict.arbiters.empty() || insert.conflict.arbiters[0] == constraint.index))
-            return not_supported("ON CONFLICT with an exclusion constraint that uses operators other than =").hint("Specify the columns of a unique constraint as the conflict target.");
+            return not_supported(
+                       "ON CONFLICT with an exclusion constraint that uses operators other than =")
+                .hint("Specify the columns of a unique constraint as the conflict target.");
     // A conflict reveals the values of the key columns, so they require the SELECT privilege.
     for (Oid arbiter : insert.conflict.arbiters)
         for (const IndexColumn& column : table.find_index(arbiter)->columns)

@@ -110,6 +110,7 @@ Status InheritanceBinder::add_members(LogicalMerge& merge, const ScopeTable& tar
     for (const RowMark& mark : std::span(target.family->marks).subspan(1)) {
         auto member = std::make_shared<LogicalMerge>();
         member->mark = mark;
+        member->system = merge.system;
         member->route = merge.route;
         member->root = merge.root;
         TRY(describe_member(*member, mark.table, merge.row));

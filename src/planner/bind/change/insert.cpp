@@ -2,6 +2,7 @@
 
 #include "planner/bind/change/assignments.h"
 #include "planner/bind/change/inheritance_binder.h"
+#include "planner/bind/change/returning.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/change/target_columns.h"
 #include "planner/bind/context/bind_context.h"

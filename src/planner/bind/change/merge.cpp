@@ -4,27 +4,30 @@
 #include "planner/bind/change/assignments.h"
 #include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/insert.h"
+#include "planner/bind/change/returning.h"
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/columns.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/from/from.h"
 #include "planner/bind/from/joins.h"
 #include "planner/bind/from/relations.h"
 #include "planner/bind/query/locking.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
 
 Status check_reachable(ast::List<ast::MergeWhen> clauses) {
-    bool is_decided[] = {false, false};
+    bool is_decided[] = {false, false, false};
     for (const ast::MergeWhen& when : clauses) {
-        if (is_decided[when.matched]) {
+        if (is_decided[when.matched + when.by_source]) {
             return Error(SqlState::kSyntaxError,
                          "unreachable WHEN clause specified after unconditional WHEN clause");
         }
-        is_decided[when.matched] = !when.condition;
+        is_decided[when.matched + when.by_source] = !when.condition;
     }
     return {};
 }
@@ -38,10 +41,8 @@ bool has_alias_name(const ast::TableRef& source, const Scope& scope, std::string
 /// Returns a scope with both the target and the source, for the join condition and WHEN MATCHED clauses.
 const Scope& scope_of_both(BindContext& context, const Scope& target, const Scope& source) {
     Scope& both = context.new_scope();
-    for (const Scope* side : {&target, &source}) {
-        both.tables.insert(both.tables.end(), side->tables.begin(), side->tables.end());
-        for (const Scope::Visible& column : side->visible) both.visible.push_back(column.clone());
-    }
+    both.append(target);
+    both.append(source);
     return both;
 }
 
@@ -106,6 +107,7 @@ Result<MergeAction> bind_merge_when(BindContext& context, const ast::MergeWhen& 
                                     const RelationDescriptor& table, const Scope& scope) {
     MergeAction action;
     action.matched = when.matched;
+    action.by_source = when.by_source;
     if (when.condition) {
         action.condition = TRY(context.coercer.coerce_to_boolean(
             TRY(bind_expr(context, *when.condition, scope, ExprPlace::kMergeWhen)), "WHEN"));
@@ -131,6 +133,34 @@ Result<MergeAction> bind_merge_when(BindContext& context, const ast::MergeWhen& 
             break;
     }
     return action;
+}
+
+Status bind_merge_returning(BindContext& context, const ast::Returning& syntax, LogicalMerge& merge,
+                            const Scope& target, const Scope& source, BoundStatement& bound) {
+    if (syntax.targets.empty()) return {};
+    Scope written;
+    written.append(target);
+    show_written_row(context, merge, written);
+    Scope& scope = context.new_scope();
+    scope.append(source);
+    if (!merge.has_source.empty())
+        for (ScopeTable& table : scope.tables) table.presence = merge.has_source[0]->clone();
+    scope.append(written);
+    scope.merge_action = merge.returning.action = context.new_column();
+    TRY(bind_returning(context, syntax, merge, scope, bound, source.tables.size()));
+    // The system columns of a deleted row come from the scan.
+    for (const ScanColumn& column : merge.system)
+        TRY(bind_system_column(context, target.tables.front(), system_column(column.number), -1));
+    return {};
+}
+
+/// Adds the column `marker`, which is NULL only where an outer join finds no source row.
+LogicalPtr with_source_marker(LogicalPtr source, const OutputColumn& marker) {
+    auto marked = make_above<LogicalProject>(std::move(source));
+    for (const OutputColumn& column : typed_output_columns(marked->child()))
+        marked->items.push_back(pass_through(column));
+    marked->items.push_back({marker, make_constant(Value::boolean(true))});
+    return marked;
 }
 
 }  // namespace
@@ -167,10 +197,22 @@ Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatemen
     const Scope& both = scope_of_both(context, target, source);
     ExprPtr condition = TRY(context.coercer.coerce_to_boolean(
         TRY(bind_expr(context, *statement.condition, both, ExprPlace::kJoinOn)), "JOIN/ON"));
+    Scope& target_only = context.new_scope();
+    target_only.append(target);
+    target_only.beside = &source;
     for (const ast::MergeWhen& when : statement.when)
-        merge->actions.push_back(
-            TRY(bind_merge_when(context, when, table, when.matched ? both : source)));
+        merge->actions.push_back(TRY(bind_merge_when(context, when, table,
+                                                     when.by_source ? target_only
+                                                     : when.matched ? both
+                                                                    : source)));
     merge->row = row_columns(context, table);
+    const bool by_source = std::ranges::any_of(statement.when, &ast::MergeWhen::by_source);
+    const OutputColumn marker = context.new_output("", {type_oid::kBool});
+    if (by_source)
+        merge->has_source.push_back(
+            make_expr(ExprKind::kIsNotNull, marker.type, expr_list(make_column(marker))));
+    BoundStatement bound;
+    TRY(bind_merge_returning(context, statement.returning, *merge, target, source, bound));
     TRY(bind_checks(context, *merge));
     TRY(family.route_rows(*merge));
     if (has_members)
@@ -178,17 +220,21 @@ Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatemen
     else
         complete_mark(merge->mark, target.tables.front());
 
-    LogicalPtr joined = join_pair(inserts(*merge) ? JoinKind::kLeft : JoinKind::kInner,
-                                  std::move(source_rows), std::move(target_rows));
+    JoinKind kind = inserts(*merge) ? JoinKind::kLeft : JoinKind::kInner;
+    if (by_source) {
+        kind = inserts(*merge) ? JoinKind::kFull : JoinKind::kRight;
+        source_rows = with_source_marker(std::move(source_rows), marker);
+    }
+    LogicalPtr joined = join_pair(kind, std::move(source_rows), std::move(target_rows));
     split_conjunction(std::move(condition), static_cast<LogicalJoin&>(*joined).conditions);
     for (const ExprPtr& each : static_cast<LogicalJoin&>(*joined).conditions)
-        merge->recheck.push_back(each->clone());
+        (by_source ? merge->rejoin : merge->recheck).push_back(each->clone());
     const bool reads_target =
+        context.uses.reads_any(merge->row) ||
         context.uses.reads_any(target.tables.front().stored_columns()) ||
         std::ranges::count(merge->actions, MergeAction::Kind::kNothing, &MergeAction::kind) > 0;
     TRY(context.policies.secure_change(*merge, &target.tables.front(), reads_target));
     merge->children.push_back(std::move(joined));
-    BoundStatement bound;
     bound.plan = std::move(merge);
     return bound;
 }

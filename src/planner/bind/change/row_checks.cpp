@@ -26,6 +26,7 @@ void bind_foreign_keys(BindContext& context, LogicalModify& modify) {
     const Catalog& catalog = context.environment.catalog;
     auto add = [&](const RelationPtr& table, std::size_t position, const RelationPtr& referenced,
                    std::vector<ForeignKeyUse>& to) {
+        if (table->constraints[position].not_enforced) return;
         to.push_back({table, position, referenced, context.names.schema_name(*table),
                       context.names.schema_name(*referenced)});
     };
@@ -55,7 +56,7 @@ Status bind_checks(BindContext& context, LogicalModify& modify) {
     TRY(bind_generated(context, modify));
     bind_foreign_keys(context, modify);
     for (const ConstraintDescriptor& constraint : modify.table->constraints) {
-        if (constraint.kind != 'c') continue;
+        if (constraint.kind != 'c' || constraint.not_enforced) continue;
         RowCheck check{RowCheck::Kind::kConstraint, constraint.name};
         {
             const auto lazily = context.uses.deny_at_evaluation(check.denial);

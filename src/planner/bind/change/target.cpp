@@ -5,7 +5,6 @@
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/query/locking.h"
-#include "planner/bind/query/plain_select.h"
 #include "planner/bind/query/recheck.h"
 #include "planner/bind/views/view_change.h"
 
@@ -49,22 +48,6 @@ std::vector<ScanColumn> row_columns(BindContext& context, const RelationDescript
             row.push_back({column.number, context.new_column(), column.name, column.type});
     }
     return row;
-}
-
-Status bind_returning(BindContext& context, ast::List<ast::Target> targets, LogicalModify& modify,
-                      Scope& scope, BoundStatement& bound) {
-    if (targets.empty()) return {};
-    modify.returning.present = true;
-    modify.returning.items = TRY(bind_target_list(context, targets, scope, ExprPlace::kReturning));
-    std::vector<OutputColumn> columns;
-    for (const ProjectItem& item : modify.returning.items) {
-        columns.push_back(item.column);
-        if (item.expr->kind == ExprKind::kColumn)
-            context.uses.copy_source(item.expr->column(), item.column.id);
-    }
-    bound.fields = context.uses.fields_of(columns);
-    bound.returns_rows = true;
-    return {};
 }
 
 void note_written(BindContext& context, const LogicalModify& change) {

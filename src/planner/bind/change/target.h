@@ -17,8 +17,6 @@ Result<RelationPtr> find_target(BindContext& context, const ast::RelationName& n
                                 std::uint8_t event = 0);
 /// Returns the live columns of `table` with newly allocated column ids.
 std::vector<ScanColumn> row_columns(BindContext& context, const RelationDescriptor& table);
-Status bind_returning(BindContext& context, ast::List<ast::Target> targets, LogicalModify& modify,
-                      Scope& scope, BoundStatement& bound);
 /// Records the columns that `change` writes, for the INSERT and UPDATE privilege checks.
 void note_written(BindContext& context, const LogicalModify& change);
 /// Completes a statement whose clauses are already bound by adding arbiter indexes, row locks, constraints and

@@ -1,6 +1,7 @@
 #include "planner/bind/change/update_delete.h"
 
 #include "planner/bind/change/assignments.h"
+#include "planner/bind/change/returning.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
@@ -58,21 +59,7 @@ Result<BoundStatement> bind_update(BindContext& context, const ast::UpdateStatem
     // RETURNING and constraints see the new row under new column ids. Columns of FROM keep their ids.
     update->row = row_columns(context, table);
 
-    for (const ScanColumn& column : update->row)
-        context.uses.remember_source(column.id, table.oid, column.number);
-    std::map<ColumnId, ColumnId> renamed;
-    for (std::size_t i = 0; i < update->row.size(); ++i) {
-        ScopeColumn& column = scope.tables.front().columns[i];
-        renamed[column.id] = update->row[i].id;
-        column.id = update->row[i].id;
-    }
-    for (Scope::Visible& visible : scope.visible) {
-        if (visible.expr->kind != ExprKind::kColumn) continue;
-        if (auto new_id = renamed.find(visible.expr->column()); new_id != renamed.end())
-            visible.expr->payload.emplace<ColumnId>(new_id->second);
-    }
-
-    if (scope.tables.front().system) scope.tables.front().system = &update->system;
+    show_written_row(context, *update, scope);
     update->children.push_back(std::move(plan));
     BoundStatement bound;
     TRY(bind_returning(context, statement.returning, *update, scope, bound));

@@ -57,6 +57,8 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
             }
             return whole_row(context, *table.table, ref.location, true);
         }
+        if (column == "system_user" && !context.environment.variables)
+            return not_supported("SYSTEM_USER", ref.location);
         return no_such_column("", column, scope, ref.location);
     }
     if (ref.parts.size() > 3) {
@@ -181,6 +183,8 @@ Result<ExprPtr> bind_merge_column(BindContext& context, const ast::ColumnRef& re
 Result<ExprPtr> bind_system_column(BindContext& context, const ScopeTable& table,
                                    const SystemColumn& column, int location) {
     if (!table.system) {
+        if (table.is_row_version)
+            return not_supported("a system column of OLD or NEW in this statement", location);
         if (column.number == kCtidColumn)
             return not_supported("ctid of a relation that is not a user table", location);
         const auto value = column.number == kTableOidColumn
@@ -199,7 +203,7 @@ Result<ExprPtr> bind_system_column(BindContext& context, const ScopeTable& table
         record->system_columns[read->id] = {read->name, table.system->front().id};
     ExprPtr value = make_column(read->id, read->type, location);
     context.uses.note_columns(*value);
-    return value;
+    return table.if_present(std::move(value));
 }
 
 Status expand_star(BindContext& context, const ast::ColumnRef& ref, const Scope& scope,

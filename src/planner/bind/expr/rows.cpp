@@ -110,6 +110,9 @@ ExprPtr whole_row(BindContext& context, const ScopeTable& table, int location, b
         const std::optional<std::size_t> key = key_position(table);
         call.existence = static_cast<std::ptrdiff_t>(key.value_or(call.names.size()));
         if (!key) row->children.push_back(existence_of(context, table));
+    } else if (is_value && table.presence) {
+        call.existence = std::ssize(call.names);
+        row->children.push_back(table.if_present(make_constant(Value::boolean(true))));
     }
     row->payload = std::move(call);
     return row;

@@ -18,14 +18,6 @@ namespace {
 
 Result<LogicalPtr> bind_subquery_ref(BindContext& context, const ast::SubqueryRef& ref,
                                      Scope& scope) {
-    if (ref.alias.name.empty()) {
-        bool values = !ref.query->values.empty();
-        return error(SqlState::kSyntaxError, "{} in FROM must have an alias",
-                     values ? "VALUES" : "subquery")
-            .hint(values ? "For example, FROM (VALUES ...) [AS] foo."
-                         : "For example, FROM (SELECT ...) [AS] foo.")
-            .at(ref.location);
-    }
     const Scope* outer = &scope;
     if (!ref.lateral) {
         Scope& apart = context.new_scope(scope.parent);

@@ -158,7 +158,8 @@ Status RowSecurity::secure_change(LogicalModify& modify, const ScopeTable* targe
                            kUpdate = TriggerDescriptor::kUpdate,
                            kDelete = TriggerDescriptor::kDelete;
     if (is_insert || is_merge) TRY(add('a', kInsert, CheckKind::kPolicy, true));
-    if (is_insert && reads) TRY(add('r', kInsert, CheckKind::kPolicy, false));
+    if ((is_insert || (is_merge && modify.returning.present)) && reads)
+        TRY(add('r', kInsert, CheckKind::kPolicy, false));
     // In ON CONFLICT DO UPDATE and MERGE, an existing row that fails a policy is an error. A plain UPDATE skips it
     // silently.
     if (resolves || is_merge) TRY(add('w', kUpdate, CheckKind::kPolicyOfOldRow, false));

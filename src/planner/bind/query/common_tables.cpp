@@ -106,10 +106,6 @@ Result<SelectOutput> CommonTables::bind_cte_query(const WithFrame& frame, CteBin
         const ScopedValue recursion(recursion_, RecursionContext::kAllowed);
         return bind_recursive_query(context_, select, frame.outer, binding);
     }
-    if (syntax.query->kind == ast::StatementKind::kMerge) {
-        return error(SqlState::kFeatureNotSupported, "MERGE not supported in WITH query")
-            .at(syntax.location);
-    }
     if (&frame.syntax != top_with_) {
         return error(SqlState::kFeatureNotSupported,
                      "WITH clause containing a data-modifying statement must be at the top level")

@@ -1,6 +1,7 @@
 #include "parser/ast/merge.h"
 #include "planner/bind/change/arbiters.h"
 #include "planner/bind/change/insert.h"
+#include "planner/bind/change/returning.h"
 #include "planner/bind/change/target_columns.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
@@ -52,19 +53,22 @@ class ChangeRecorder {
         TRY(add_table_ref(change_.target));
         Scope& source = context_.new_scope();
         plans_.push_back(TRY(bind_table_ref(context_, *merge.source, source)));
-        scope_.tables.insert(scope_.tables.end(), source.tables.begin(), source.tables.end());
-        for (const Scope::Visible& column : source.visible)
-            scope_.visible.push_back(column.clone());
+        Scope& target = context_.new_scope(outer_);
+        target.append(scope_);
+        scope_.append(source);
         query().where = TRY(condition(merge.condition, scope_));
         for (const ast::MergeWhen& when : merge.when) {
             ChangeRecord::Action& action = change_.actions.emplace_back();
-            const Scope& scope = when.matched ? scope_ : source;
+            const Scope& scope = when.by_source ? target : when.matched ? scope_ : source;
             action.overriding = when.overriding;
             action.condition = TRY(condition(when.condition, scope));
             action.assignments = TRY(record_assignments(when.assignments, scope));
             if (!when.values.empty()) TRY(record_row(when.values, when.columns, scope, action));
         }
-        return {};
+        // RETURNING * lists the source before the target.
+        std::ranges::rotate(scope_.visible, scope_.visible.begin() + std::ssize(target.visible));
+        scope_.merge_action = context_.new_column();
+        return record_returning(merge.returning);
     }
 
   private:
@@ -96,8 +100,18 @@ class ChangeRecorder {
         return {};
     }
 
-    Status record_returning(ast::List<ast::Target> targets) {
-        query().targets = TRY(bind_target_list(context_, targets, scope_, ExprPlace::kReturning));
+    Status record_returning(const ast::Returning& syntax) {
+        const auto make_version = [this](bool is_old,
+                                         std::string_view alias) -> Result<ScopeTable> {
+            ast::RelationRef& ref = change_.versions[is_old ? 0 : 1];
+            ref.name = change_.target.name;
+            ref.alias.name = alias;
+            Scope own;
+            plans_.push_back(TRY(bind_relation_ref(context_, ref, own, table_->oid)));
+            context_.recorder.record_table(ref, own);
+            return std::move(own.tables.front());
+        };
+        query().targets = TRY(bind_returning_list(context_, syntax, scope_, make_version));
         query().visible_targets = query().targets.size();
         return {};
     }

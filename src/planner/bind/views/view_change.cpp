@@ -73,6 +73,7 @@ ViewChange::ViewChange(BindContext& context, LogicalModify& change, const ScopeT
              : change.kind == LogicalKind::kUpdate ? TriggerDescriptor::kUpdate
                                                    : TriggerDescriptor::kDelete),
       reads_target_(context.uses.reads_any(change.row) || context.uses.reads_any(change.system) ||
+                    context.uses.reads_any(change.returning.existing) ||
                     (target && context.uses.reads_any(target->stored_columns()))) {
     if (target) target_ = *target;
     if (!conflict) return;
@@ -205,10 +206,12 @@ Status ViewChange::move_values(LogicalInsert& insert) {
     }
     TRY(move_arbiters());
     TRY(move_assignments(insert.conflict.assignments));
-    if (insert.conflict.excluded.empty()) return {};
-    const auto excluded =
-        std::exchange(insert.conflict.excluded, row_columns(context_, *simple_.base));
-    return replace_row(excluded, insert.conflict.excluded);
+    for (std::vector<ScanColumn>* row : {&insert.conflict.excluded, &insert.returning.existing}) {
+        if (row->empty()) continue;
+        const auto of_view = std::exchange(*row, row_columns(context_, *simple_.base));
+        TRY(replace_row(of_view, *row));
+    }
+    return {};
 }
 
 Status ViewChange::move_arbiters() {

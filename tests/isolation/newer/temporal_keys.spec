@@ -1,0 +1,25 @@
+# Concurrent writers can neither overlap a temporal key nor uncover a referencing period.
+setup
+  CREATE TABLE k (id int4range, d int4range, PRIMARY KEY (id, d WITHOUT OVERLAPS));
+  CREATE TABLE r (id int4range, d int4range, FOREIGN KEY (id, PERIOD d) REFERENCES k);
+  INSERT INTO k VALUES ('[1,2)', '[0,5)'), ('[1,2)', '[5,10)')
+
+levels read committed, repeatable read
+
+session a
+  setup: BEGIN ISOLATION LEVEL $level
+  a_refer: INSERT INTO r VALUES ('[1,2)', '[3,8)')
+  a_add: INSERT INTO k VALUES ('[1,2)', '[10,20)')
+  a_commit: COMMIT
+
+session b
+  setup: BEGIN ISOLATION LEVEL $level
+  b_shorten: UPDATE k SET d = '[5,6)' WHERE d = '[5,10)'
+  b_add: INSERT INTO k VALUES ('[1,2)', '[15,25)')
+  b_commit: COMMIT
+
+permutation a_refer b_shorten a_commit b_commit
+
+permutation b_shorten a_refer b_commit a_commit
+
+permutation a_add b_add a_commit b_commit
