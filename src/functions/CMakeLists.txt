@@ -1,4 +1,4 @@
-aerolith_library(functions DEPENDS aerolith_types aerolith_parser pkg_pcre2 pkg_stemmer OpenSSL::Crypto
+aerolith_library(functions DEPENDS aerolith_types aerolith_parser pkg_pcre2 pkg_isal pkg_stemmer OpenSSL::Crypto
   SPLIT_AT datetime/ full_text/ json/ math/ regex/ set/
   VECTORIZED arithmetic/integer_list.cpp arithmetic/float_list.cpp comparison/list.cpp datetime/order_list.cpp)
 include(${CMAKE_SOURCE_DIR}/cmake/StopWords.cmake)

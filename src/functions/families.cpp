@@ -16,6 +16,13 @@ Families all_families() {
         datetime_order_functions(),
         math_functions(),
         degrees_functions(),
+        probability_functions(),
+        array_reorder_functions(),
+        binary_form_functions(),
+        identifier_functions(),
+        input_functions(),
+        unicode_functions(),
+        uuid_version_functions(),
         bytea_functions(),
         jsonb_functions(),
         json_path_functions(),
@@ -89,7 +96,7 @@ Families all_families() {
         json_set_functions(),        json_path_set_functions(), json_record_set_functions(),
         json_text_set_functions(),   partition_set_functions(), option_set_functions(),
         catalog_row_set_functions(), client_set_functions(),    set_functions(),
-        full_text_set_functions(),
+        full_text_set_functions(),   input_set_functions(),
     };
     return families;
 }

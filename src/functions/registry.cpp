@@ -27,6 +27,13 @@ constexpr CastSpec kCastFacts[] = {
 #define CAST(source, target, context, method, function) {source, target, context, method, function},
 #include "postgresql/casts.def"
 #undef CAST
+    // Added by PostgreSQL 18; the functions are in text/binary_list.cpp.
+    {type_oid::kInt2, type_oid::kBytea, kExplicit, kFunction, 15837},
+    {type_oid::kInt4, type_oid::kBytea, kExplicit, kFunction, 15838},
+    {type_oid::kInt8, type_oid::kBytea, kExplicit, kFunction, 15839},
+    {type_oid::kBytea, type_oid::kInt2, kExplicit, kFunction, 15840},
+    {type_oid::kBytea, type_oid::kInt4, kExplicit, kFunction, 15841},
+    {type_oid::kBytea, type_oid::kInt8, kExplicit, kFunction, 15842},
 };
 
 std::uint64_t pair_of(Oid left, Oid right) {

@@ -242,7 +242,13 @@ std::string CallSource::statement() {
         // Names of objects have a syntax of their own; of "char" see bpchar() above.
         const bool is_odd =
             to.starts_with("reg") || (from[0] == '"' && element_of(to) == "character");
-        return fmt::format("SELECT ({})::{}", value(from, 1), is_odd ? "text" : to);
+        // PostgreSQL 15 lacks the casts between bytea and the integers.
+        const auto is_newer = [](const std::string& a, const std::string& b) {
+            return a.starts_with("bytea") && (b.starts_with("smallint") ||
+                                              b.starts_with("integer") || b.starts_with("bigint"));
+        };
+        return fmt::format("SELECT ({})::{}", value(from, 1),
+                           is_odd || is_newer(from, to) || is_newer(to, from) ? "text" : to);
     }
     const Catalog::Callable& callable = choices_.one_of(catalog_.callables_);
     if (callable.kind == Catalog::Kind::kSet)

@@ -17,7 +17,8 @@ bool has_order_of_numbers(Oid type) {
 }
 
 /// min and max for any ordered type. The state holds the best value so far, with variable-length data in the arena.
-template <bool smallest>
+/// With `keeps_first`, it is any_value, which needs no order.
+template <bool smallest, bool keeps_first = false>
 struct Extreme {
     struct State {
         Datum best;
@@ -44,7 +45,7 @@ struct Extreme {
         state.best = Datum::of(std::string_view(to, bytes.size()));
     }
     static bool is_better(const TypeInfo& type, Datum value, const State& state) {
-        if (!state.any) return true;
+        if (!state.any || keeps_first) return !state.any;
         int order = type.compare(value, state.best);
         // Among equal values PostgreSQL keeps the last (1.0 and 1.00), but for bpchar the first.
         if (order == 0) return type.oid != type_oid::kBpchar;
@@ -59,7 +60,7 @@ struct Extreme {
     static Status update_one(std::span<const Vector> arguments, std::size_t count, std::byte* state,
                              Arena& arena) {
         Vector values = arguments[0];
-        if (count > 1 && values.is_flat() && !values.has_nulls() &&
+        if (!keeps_first && count > 1 && values.is_flat() && !values.has_nulls() &&
             has_order_of_numbers(values.type().oid)) {
             dispatch_physical(values.physical(), [&]<class T>() {
                 if constexpr (std::is_integral_v<T> && std::is_signed_v<T>) {
@@ -74,7 +75,7 @@ struct Extreme {
     }
     static Status add_rows(const Vector& values, std::size_t count, Arena& arena, auto state_of) {
         const TypeInfo& type = type_info(values.type().oid);
-        TRY(comparison_of(type, false));
+        if (!keeps_first) TRY(comparison_of(type, false));
         VectorView view = values.view();
         const bool are_numbers = has_order_of_numbers(type.oid);
         dispatch_physical(values.physical(), [&]<class T>() {
@@ -134,7 +135,7 @@ struct Extreme {
         Oid oid = TRY(ByteReader(in).get<Oid>());
         if (oid == kInvalidOid) return {};
         const TypeInfo* type = find_type(oid);
-        if (!type || !type->compare) return damaged.clone();
+        if (!type || (!keeps_first && !type->compare)) return damaged.clone();
         in.remove_prefix(sizeof(Oid));
         State& state = at(into);
         state.type = oid;
@@ -270,6 +271,10 @@ constexpr AggregateSpec kExtremes[] = {
     aggregate(5099, "max(xid8) -> xid8", kMax, kMaxSummary),
     aggregate(2050, "max(anyarray) -> anyarray", kMax, kMaxSummary),
     aggregate(3526, "max(anyenum) -> anyenum", kMax, kMaxSummary),
+    aggregate(15848, "min(bytea) -> bytea", kMin, kMinSummary),
+    aggregate(15849, "max(bytea) -> bytea", kMax, kMaxSummary),
+    aggregate(15850, "any_value(anyelement) -> anyelement", Extreme<true, true>::kCode,
+              "An arbitrary one of the non-null input values."),
     aggregate(2236, "bit_and(smallint) -> smallint", kFold<std::int16_t, Fold::kAnd>,
               "Bitwise AND of the non-null input values."),
     aggregate(2238, "bit_and(integer) -> integer", kFold<std::int32_t, Fold::kAnd>,

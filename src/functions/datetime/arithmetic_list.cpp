@@ -2,6 +2,7 @@
 
 #include "functions/arithmetic/integer_arithmetic.h"
 #include "functions/datetime/fields.h"
+#include "functions/datetime/zone_arithmetic.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -82,21 +83,19 @@ Result<std::int64_t> interval_plus_date(Interval interval, std::int32_t date) {
     return date_plus_interval(date, interval);
 }
 
-/// Adds months and days in the local time of the session's time zone, then the time field as elapsed time.
 Result<std::int64_t> timestamptz_plus(EvalContext& context, std::int64_t timestamp,
                                       Interval interval) {
-    if (is_infinite_timestamp(timestamp)) return timestamp;
-    std::int64_t moment = timestamp;
-    if (interval.months || interval.days) {
-        Zone zone = session_zone(context.format());
-        auto local = add_interval(zone.to_local(timestamp), {0, interval.days, interval.months});
-        if (!local) return timestamp_range();
-        moment = zone.to_utc(*local);
-    }
-    if (__builtin_add_overflow(moment, interval.microseconds, &moment) ||
-        !is_valid_timestamp(moment))
-        return timestamp_range();
-    return moment;
+    return add_interval_in_zone(
+        timestamp, interval,
+        interval.months || interval.days ? session_zone(context.format()) : Zone());
+}
+Result<std::int64_t> plus_in_named_zone(std::int64_t timestamp, Interval interval,
+                                        std::string_view zone) {
+    return add_interval_in_zone(timestamp, interval, TRY(named_zone(zone)));
+}
+Result<std::int64_t> minus_in_named_zone(std::int64_t timestamp, Interval interval,
+                                         std::string_view zone) {
+    return plus_in_named_zone(timestamp, TRY(negated(interval)), zone);
 }
 Result<std::int64_t> timestamptz_minus(EvalContext& context, std::int64_t timestamp,
                                        Interval interval) {
@@ -408,6 +407,16 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
              vectorise<times_interval>),
     internal(1326, "interval_div(interval, double precision) -> interval",
              vectorise<interval_divided>),
+    format_dependent(function(15804, "date_add(timestamptz, interval) -> timestamptz",
+                              vectorise<timestamptz_plus>,
+                              "Adds an interval in the session's time zone.")),
+    function(15805, "date_add(timestamptz, interval, text) -> timestamptz",
+             vectorise<plus_in_named_zone>, "Adds an interval in the given time zone."),
+    format_dependent(function(15806, "date_subtract(timestamptz, interval) -> timestamptz",
+                              vectorise<timestamptz_minus>,
+                              "Subtracts an interval in the session's time zone.")),
+    function(15807, "date_subtract(timestamptz, interval, text) -> timestamptz",
+             vectorise<minus_in_named_zone>, "Subtracts an interval in the given time zone."),
     function(1175, "justify_hours(interval) -> interval", vectorise<justify_hours>,
              "Converts 24-hour periods in an interval to days.",
              {"SELECT justify_hours(interval '50 hours')", "2 days 02:00:00"}),
@@ -453,6 +462,20 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
 };
 
 }  // namespace
+
+Result<std::int64_t> add_interval_in_zone(std::int64_t timestamp, Interval interval,
+                                          const Zone& zone) {
+    if (is_infinite_timestamp(timestamp)) return timestamp;
+    if (interval.months || interval.days) {
+        auto local = add_interval(zone.to_local(timestamp), {0, interval.days, interval.months});
+        if (!local) return timestamp_range();
+        timestamp = zone.to_utc(*local);
+    }
+    if (__builtin_add_overflow(timestamp, interval.microseconds, &timestamp) ||
+        !is_valid_timestamp(timestamp))
+        return timestamp_range();
+    return timestamp;
+}
 
 Result<Interval> subtract_intervals(Interval left, Interval right) {
     Interval difference;

@@ -1,6 +1,7 @@
 #include <cmath>
 
 #include "functions/datetime/fields.h"
+#include "functions/datetime/zone_arithmetic.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/typed_order.h"
@@ -129,11 +130,6 @@ Result<std::int64_t> from_epoch(double seconds) {
     return result;
 }
 
-Result<Zone> named_zone(std::string_view name) {
-    auto zone = find_zone(name);
-    if (!zone) return unknown_zone(name);
-    return std::move(*zone);
-}
 Result<std::int64_t> in_range(std::int64_t timestamp) {
     if (!is_valid_timestamp(timestamp)) return timestamp_out_of_range();
     return timestamp;
@@ -171,6 +167,17 @@ Interval move_timetz(Interval time, std::int32_t offset) {
 }
 Result<Interval> timetz_in_zone(EvalContext& context, std::string_view name, Interval time) {
     return move_timetz(time, TRY(named_zone(name)).offset_at(context.transaction_time()));
+}
+Result<std::int64_t> timestamptz_at_local(EvalContext& context, std::int64_t utc) {
+    if (is_infinite_timestamp(utc)) return utc;
+    return in_range(session_zone(context.format()).to_local(utc));
+}
+Result<std::int64_t> timestamp_at_local(EvalContext& context, std::int64_t local) {
+    if (is_infinite_timestamp(local)) return local;
+    return in_range(session_zone(context.format()).to_utc(local));
+}
+Interval timetz_at_local(EvalContext& context, Interval time) {
+    return move_timetz(time, session_zone(context.format()).offset_at(context.transaction_time()));
 }
 Result<Interval> timetz_in_interval_zone(Interval offset, Interval time) {
     return move_timetz(time, TRY(interval_offset(offset)));
@@ -311,6 +318,14 @@ constexpr FunctionSpec kDateTimeConstructors[] = {
              vectorise<to_zone>, "Converts a timestamp to the local time of the given time zone.",
              {"SELECT timestamptz '2001-02-16 20:38:40+00' AT TIME ZONE 'America/Denver'",
               "2001-02-16 13:38:40"}),
+    format_dependent(function(15808, "timezone(timestamptz) -> timestamp",
+                              vectorise<timestamptz_at_local>,
+                              "Converts a timestamp to the session's local time (AT LOCAL).")),
+    format_dependent(function(15809, "timezone(timestamp) -> timestamptz",
+                              vectorise<timestamp_at_local>,
+                              "Interprets a timestamp as the session's local time (AT LOCAL).")),
+    format_dependent(function(15810, "timezone(timetz) -> timetz", vectorise<timetz_at_local>,
+                              "Converts a time of day to the session's time zone (AT LOCAL).")),
     function(2069, "timezone(text, timestamp without time zone) -> timestamp with time zone",
              vectorise<from_zone>, "Interprets a timestamp as local time in the given time zone."),
     function(1026, "timezone(interval, timestamp with time zone) -> timestamp without time zone",

@@ -1,6 +1,7 @@
 #include <cmath>
 
 #include "functions/datetime/fields.h"
+#include "functions/datetime/zone_arithmetic.h"
 #include "functions/families.h"
 #include "functions/set/regex_rows.h"
 #include "functions/text/text_functions.h"
@@ -95,16 +96,20 @@ class NumericSeries final : public SetSource {
 template <bool with_zone>
 class TimestampSeries final : public SetSource {
   public:
-    TimestampSeries(std::int64_t start, std::int64_t stop, Interval step, bool forward)
-        : next_(start), stop_(stop), step_(step), forward_(forward) {}
-    static Opened open(EvalContext&, std::span<const Value> arguments) {
+    TimestampSeries(std::int64_t start, std::int64_t stop, Interval step, bool forward, Zone zone)
+        : next_(start), stop_(stop), step_(step), forward_(forward), zone_(std::move(zone)) {}
+
+    static Opened open(EvalContext& context, std::span<const Value> arguments) {
         Interval step = arguments[2].as<Interval>();
         __int128 span =
             static_cast<__int128>(step.months * std::int64_t{30} + step.days) * kMicrosPerDay +
             step.microseconds;
         if (span == 0) return zero_step();
-        return std::unique_ptr<SetSource>(new TimestampSeries(
-            arguments[0].as<std::int64_t>(), arguments[1].as<std::int64_t>(), step, span > 0));
+        Zone zone = with_zone ? session_zone(context.format()) : Zone();
+        if (arguments.size() > 3) zone = TRY(named_zone(arguments[3].as<std::string_view>()));
+        return std::unique_ptr<SetSource>(new TimestampSeries(arguments[0].as<std::int64_t>(),
+                                                              arguments[1].as<std::int64_t>(), step,
+                                                              span > 0, std::move(zone)));
     }
     Status next(EvalContext& context, Chunk& out) override {
         TRY(context.check_interrupts());
@@ -114,24 +119,16 @@ class TimestampSeries final : public SetSource {
         while (out.size < kVectorSize && (forward_ ? next_ <= stop_ : next_ >= stop_)) {
             values[out.size++] = next_;
             if (is_infinite_timestamp(next_)) continue;
-            std::optional<std::int64_t> moment = step_from(context, next_);
-            if (!moment) return timestamp_out_of_range();
-            next_ = *moment;
+            next_ = TRY(add_interval_in_zone(next_, step_, zone_));
         }
         return {};
     }
 
   private:
-    std::optional<std::int64_t> step_from(EvalContext& context, std::int64_t moment) const {
-        if constexpr (!with_zone) return add_interval(moment, step_);
-        Zone zone = session_zone(context.format());
-        auto local = add_interval(zone.to_local(moment), {0, step_.days, step_.months});
-        if (!local) return std::nullopt;
-        return zone.to_utc(*local) + step_.microseconds;
-    }
     std::int64_t next_, stop_;
     Interval step_;
     bool forward_;
+    Zone zone_;
 };
 
 /// A SetSource over rows that are computed in advance.
@@ -232,7 +229,8 @@ constexpr SetFunctionSpec set_function(Oid oid, std::string_view signature,
 
 using Int4Series = IntegerSeries<std::int32_t, type_oid::kInt4>;
 using Int8Series = IntegerSeries<std::int64_t, type_oid::kInt8>;
-constexpr std::string_view kSeries = "Generates a series of values from start to stop inclusive, in the given steps (default 1).";
+constexpr std::string_view kSeries =
+    "Generates a series of values from start to stop inclusive, in the given steps (default 1).";
 
 constexpr SetFunctionSpec kSetFunctions[] = {
     set_function(1067, "generate_series(integer, integer) -> setof integer", Int4Series::open,
@@ -257,6 +255,9 @@ constexpr SetFunctionSpec kSetFunctions[] = {
                  "generate_series(timestamp with time zone, timestamp with time zone, interval) -> "
                  "setof timestamp with time zone",
                  TimestampSeries<true>::open, kSeries, {}, Nulls::kReturnNull, Volatility::kStable),
+    set_function(15811,
+                 "generate_series(timestamptz, timestamptz, interval, text) -> setof timestamptz",
+                 TimestampSeries<true>::open, kSeries),
     set_function(2331, "unnest(anyarray) -> setof anyelement", unnest,
                  "Expands an array into one row per element.",
                  {"SELECT sum(x) FROM unnest(ARRAY[1,2]) x", "3"}),
@@ -267,20 +268,26 @@ constexpr SetFunctionSpec kSetFunctions[] = {
                  generate_subscripts, "Generates the valid subscripts of an array dimension.",
                  {"SELECT count(*) FROM generate_subscripts(ARRAY[7,8], 1)", "2"}),
     set_function(1191, "generate_subscripts(anyarray, integer, boolean) -> setof integer",
-                 generate_subscripts, "Generates the valid subscripts of an array dimension, in reverse order if the third argument is true."),
+                 generate_subscripts,
+                 "Generates the valid subscripts of an array dimension, in reverse order if the "
+                 "third argument is true."),
     set_function(6160, "string_to_table(text, text) -> setof text", string_to_table,
                  "Splits a string at a delimiter and returns one row per field.",
                  {"SELECT count(*) FROM string_to_table('a,b', ',')", "2"}, Nulls::kCalled),
-    set_function(6161, "string_to_table(text, text, text) -> setof text", string_to_table,
-                 "Splits a string at a delimiter into rows; fields equal to the third argument become null.", {}, Nulls::kCalled),
+    set_function(
+        6161, "string_to_table(text, text, text) -> setof text", string_to_table,
+        "Splits a string at a delimiter into rows; fields equal to the third argument become null.",
+        {}, Nulls::kCalled),
     set_function(2763, "regexp_matches(text, text) -> setof text[]", open_regexp_matches,
                  "Captured substrings of the first match of a regular expression.",
                  {"SELECT regexp_matches('foobarbequebaz', '(bar)(beque)')", "{bar,beque}"}),
     set_function(2764, "regexp_matches(text, text, text) -> setof text[]", open_regexp_matches,
-                 "Captured substrings of the first match of a regular expression, or of every match with the g flag."),
-    set_function(2765, "regexp_split_to_table(text, text) -> setof text", open_regexp_split,
-                 "Splits a string at the matches of a regular expression and returns one row per field.",
-                 {"SELECT count(*) FROM regexp_split_to_table('hello world', '\\s+')", "2"}),
+                 "Captured substrings of the first match of a regular expression, or of every "
+                 "match with the g flag."),
+    set_function(
+        2765, "regexp_split_to_table(text, text) -> setof text", open_regexp_split,
+        "Splits a string at the matches of a regular expression and returns one row per field.",
+        {"SELECT count(*) FROM regexp_split_to_table('hello world', '\\s+')", "2"}),
     set_function(2766, "regexp_split_to_table(text, text, text) -> setof text", open_regexp_split,
                  "Splits a string into rows at the matches of a regular expression, with flags."),
 };

@@ -33,6 +33,10 @@ void lower_text(std::string_view text, std::string& out) {
     map_characters(text, out, [](UChar32 c) { return u_tolower(c); });
 }
 
+void casefold_text(std::string_view text, std::string& out) {
+    map_characters(text, out, [](UChar32 c) { return u_foldCase(c, U_FOLD_CASE_DEFAULT); });
+}
+
 void upper_text(std::string_view text, std::string& out) {
     if (is_ascii(text)) return flip_ascii<'a', 'z'>(text, out);
     map_characters(text, out, [](UChar32 c) { return u_toupper(c); });

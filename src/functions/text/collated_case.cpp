@@ -1,6 +1,7 @@
 #include "functions/text/collated_case.h"
 
 #include <unicode/locid.h>
+#include <unicode/stringoptions.h>
 #include <unicode/unistr.h>
 
 #include "types/text/utf8.h"
@@ -33,6 +34,10 @@ void append_in_case(LetterCase wanted, const Collation& collation, std::string_v
         wide.toLower(locale);
     else if (wanted == LetterCase::kUpper)
         wide.toUpper(locale);
+    else if (wanted == LetterCase::kFolded)
+        wide.foldCase(has_special_letter_i(collation) && !collation.locale.starts_with("lt")
+                          ? U_FOLD_CASE_EXCLUDE_SPECIAL_I
+                          : U_FOLD_CASE_DEFAULT);
     else
         wide.toTitle(nullptr, locale);
     wide.toUTF8String(out);

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-enum class LetterCase : std::uint8_t { kLower, kUpper, kInitials };
+enum class LetterCase : std::uint8_t { kLower, kUpper, kInitials, kFolded };
 
 /// Appends the text with the case of its letters changed as the collation specifies: by the full
 /// mappings of its ICU locale, or for ASCII letters only if it has no locale. Thread-safe.

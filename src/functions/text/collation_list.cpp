@@ -85,6 +85,9 @@ constexpr FunctionSpec kCollationFunctions[] = {
                      in_collated_case<LetterCase::kUpper>)),
     on_null(internal(collation_function::kInitcap, "aerolith.collated_initcap(text, text) -> text",
                      in_collated_case<LetterCase::kInitials>)),
+    on_null(internal(collation_function::kCasefold,
+                     "aerolith.collated_casefold(text, text) -> text",
+                     in_collated_case<LetterCase::kFolded>)),
     on_null(internal(collation_function::kMark, "aerolith.collated(anyelement, text) -> anyelement",
                      mark)),
     on_null(

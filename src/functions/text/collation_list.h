@@ -10,6 +10,6 @@ inline constexpr Oid kMark = 15950;
 inline constexpr Oid kKey = 15951;    // (text, collation): returns the text's sort key
 inline constexpr Oid kOfKey = 15952;  // (sort key): returns the text that kKey encoded
 // (text, collation): lower(), upper() and initcap() under the collation
-inline constexpr Oid kLower = 15954, kUpper = 15955, kInitcap = 15956;
+inline constexpr Oid kLower = 15954, kUpper = 15955, kInitcap = 15956, kCasefold = 15847;
 
 }  // namespace aerolith::collation_function

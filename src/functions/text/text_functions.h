@@ -10,6 +10,7 @@ namespace aerolith {
 
 // These append `text` with its case converted, using Unicode's simple (one-to-one) case mappings.
 void lower_text(std::string_view text, std::string& out);
+void casefold_text(std::string_view text, std::string& out);
 void upper_text(std::string_view text, std::string& out);
 void initcap_text(std::string_view text, std::string& out);
 

@@ -38,7 +38,8 @@ bool is_ordering_comparison(const Expr& expr) {
 
 /// Returns the collated form of lower(), upper() or initcap(); kInvalidOid for other expressions.
 Oid collated_case_function(const Expr& expr) {
-    constexpr Oid kPlainLower = 870, kPlainUpper = 871, kPlainInitcap = 872;
+    constexpr Oid kPlainLower = 870, kPlainUpper = 871, kPlainInitcap = 872, kPlainCasefold = 15846;
+    if (calls(expr, kPlainCasefold)) return collation_function::kCasefold;
     return calls(expr, kPlainLower)     ? collation_function::kLower
            : calls(expr, kPlainUpper)   ? collation_function::kUpper
            : calls(expr, kPlainInitcap) ? collation_function::kInitcap
@@ -242,6 +243,7 @@ void Collations::unite(const std::vector<OutputColumn>& columns,
 
 Status Collations::apply_to_change(LogicalModify& change) {
     learn(*change.table, change.row);
+    learn(*change.table, change.returning.existing);
     if (change.kind == LogicalKind::kInsert)
         learn(*change.table, as<LogicalInsert>(change).conflict.excluded);
     // RETURNING columns need collations too, because a WITH query exposes them.

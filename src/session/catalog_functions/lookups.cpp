@@ -1,4 +1,6 @@
 #include "ddl/catalog/catalog_view.h"
+#include "parser/parser.h"
+#include "planner/bind/binder.h"
 #include "planner/bind/views/simple_view.h"
 #include "session/catalog_functions/list.h"
 #include "types/oid/object_names.h"
@@ -88,6 +90,15 @@ Result<Value> is_other_temp_schema(CatalogView& session, const std::vector<Value
                           schema->name != session.temporary_schema_name());
 }
 
+Result<Value> look_up_type_modifier(CatalogView& session, const std::vector<Value>& arguments) {
+    const auto syntax = TRY(Parser().parse_type_name(arguments[0].as<std::string_view>()));
+    if (TRY(look_up<type_oid::kRegtype>(session, arguments)).is_null())
+        return Value::null({type_oid::kInt4});
+    BindEnvironment environment = session.bind_environment();
+    ParameterTypes parameters;
+    return Value::int4(TRY(Binder(environment, parameters).bind_type_name(*syntax)).typmod);
+}
+
 constexpr CatalogFunction kLookupFunctions[] = {
     {"aerolith_role", role_by_exact_name},
     {"to_regclass", look_up<type_oid::kRegclass>},
@@ -95,6 +106,7 @@ constexpr CatalogFunction kLookupFunctions[] = {
     {"to_regproc", look_up<type_oid::kRegproc>},
     {"to_regprocedure", look_up<type_oid::kRegprocedure>},
     {"to_regoper", look_up<type_oid::kRegoper>},
+    {"to_regtypemod", look_up_type_modifier},
     {"to_regrole", look_up<type_oid::kRegrole>},
     {"to_regnamespace", look_up<type_oid::kRegnamespace>},
     {"pg_encoding_to_char", encoding_name},

@@ -1,0 +1,143 @@
+#include "functions/families.h"
+#include "functions/misc/catalog_kernel.h"
+#include "functions/misc/input_errors.h"
+#include "functions/spec.h"
+#include "functions/vectorise.h"
+#include "types/type_info.h"
+#include "types/user_defined/user_defined_type.h"
+
+namespace aerolith {
+namespace {
+
+Result<Type> type_for_input(std::string_view name, EvalContext& context) {
+    std::string unused;
+    const Datum oid = TRY(type_info(type_oid::kRegtype).parse(name, -1, context.format(), unused));
+    const Value typmod = TRY(context.catalog_function("to_regtypemod", {Value::text(name)}));
+    if (typmod.is_null())
+        return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", name);
+    return Type{static_cast<Oid>(oid.as<std::int32_t>()), typmod.as<std::int32_t>()};
+}
+
+Result<std::optional<Error>> input_error_of(std::string_view text, Type type,
+                                            EvalContext& context) {
+    const TypeInfo& info = type_info(type.oid);
+    if (!info.parse)
+        return error(SqlState::kFeatureNotSupported, "cannot accept a value of type {}", info.name);
+    std::string bytes;
+    Result<Datum> parsed = info.parse(text, type.typmod, context.format(), bytes);
+    if (parsed.ok())
+        return domain_violation(
+            Value::from(
+                type, info.physical,
+                info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : *parsed),
+            context);
+    if (!is_invalid_input(parsed.error())) return parsed.take_error();
+    return std::optional(parsed.take_error());
+}
+
+Status input_is_valid(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                      Vector& out) {
+    detail::propagate_nulls(arguments, count, out);
+    std::optional<std::string_view> resolved;
+    Type type;
+    for (std::size_t row = 0; row < count; ++row) {
+        if (out.is_null(row)) continue;
+        const auto name = arguments[1].at(row).as<std::string_view>();
+        if (std::exchange(resolved, name) != name) type = TRY(type_for_input(name, context));
+        out.data<bool>()[row] =
+            !TRY(input_error_of(arguments[0].at(row).as<std::string_view>(), type, context));
+    }
+    return {};
+}
+
+class InputErrorRow final : public SetSource {
+  public:
+    static Result<std::unique_ptr<SetSource>> open(EvalContext& context,
+                                                   std::span<const Value> arguments) {
+        const Type type = TRY(type_for_input(arguments[1].as<std::string_view>(), context));
+        auto row = std::make_unique<InputErrorRow>();
+        if (const auto failure =
+                TRY(input_error_of(arguments[0].as<std::string_view>(), type, context))) {
+            const Diagnostic& fields = failure->diagnostic();
+            row->fields_ = {fields.message, fields.detail, fields.hint,
+                            std::string(sqlstate_code(failure->state()))};
+        }
+        return std::unique_ptr<SetSource>(std::move(row));
+    }
+
+    Status next(EvalContext&, Chunk& out) override {
+        out = {};
+        for (const std::string& field : fields_)
+            out.columns.push_back(Vector::constant(field.empty() ? Value::null({type_oid::kText})
+                                                                 : Value::text(field)));
+        out.size = std::exchange(is_done_, true) ? 0 : 1;
+        return {};
+    }
+
+  private:
+    std::array<std::string, 4> fields_;
+    bool is_done_ = false;
+};
+
+std::optional<std::int32_t> base_type_of_domain(std::int32_t type) {
+    if (!find_type(static_cast<Oid>(type))) return std::nullopt;
+    return static_cast<std::int32_t>(base_type({static_cast<Oid>(type)}).oid);
+}
+
+constexpr FunctionSpec kInputFunctions[] = {
+    stable(function(15800, "pg_input_is_valid(text, text) -> boolean", input_is_valid,
+                    "Tests whether a string is valid input for the named type.",
+                    {"SELECT pg_input_is_valid('42000', 'smallint')", "f"})),
+    stable(function(15801, "to_regtypemod(text) -> integer", strict_catalog_kernel<"to_regtypemod">,
+                    "Type modifier in a type name, or -1 if it has none.",
+                    {"SELECT to_regtypemod('varchar(8)')", "12"})),
+    stable(function(15802, "pg_basetype(regtype) -> regtype", vectorise<base_type_of_domain>,
+                    "Base type of a domain; any other type is returned unchanged.")),
+};
+
+constexpr std::pair<std::string_view, Oid> kInputErrorColumns[] = {
+    {"message", type_oid::kText},
+    {"detail", type_oid::kText},
+    {"hint", type_oid::kText},
+    {"sql_error_code", type_oid::kText}};
+
+constexpr SetFunctionSpec kInputSets[] = {
+    {.oid = 15803,
+     .signature = "pg_input_error_info(text, text) -> setof record",
+     .summary = "Error that a string causes as input for the named type, or a row of nulls.",
+     .columns = kInputErrorColumns,
+     .volatility = Volatility::kStable,
+     .open = InputErrorRow::open},
+};
+
+}  // namespace
+
+bool is_invalid_input(const Error& error) {
+    // Data exceptions, and the syntax and lookup errors of types such as tsquery and regclass.
+    const std::string_view code = sqlstate_code(error.state());
+    return code.starts_with("22") || code.starts_with("3F") ||
+           (code.starts_with("42") && error.state() != SqlState::kInsufficientPrivilege);
+}
+
+Result<std::optional<Error>> domain_violation(const Value& value, EvalContext& context) {
+    const Oid type = value.type().oid;
+    Status checked = type < kFirstCatalogType
+                         ? Status()
+                         : context.check_domain(type, Vector::constant(value), 1);
+    if (checked.ok()) return std::optional<Error>();
+    // An error of a function in the constraint has a context. That function may have left partial changes.
+    Error failure = checked.take_error();
+    if (!sqlstate_code(failure.state()).starts_with("23") || !failure.diagnostic().context.empty())
+        return failure;
+    return std::optional(std::move(failure));
+}
+
+std::span<const FunctionSpec> input_functions() {
+    return kInputFunctions;
+}
+
+std::span<const SetFunctionSpec> input_set_functions() {
+    return kInputSets;
+}
+
+}  // namespace aerolith
