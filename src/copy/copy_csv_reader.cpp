@@ -46,8 +46,10 @@ Result<bool> CsvCopyReader::read_row(Chunk& out, std::size_t row) {
         const Field& field = fields_[column];
         const std::string& name = columns_[column].name;
         bool matches = field.text == options_.null_text;
-        bool is_null = matches && (field.quoted ? options_.force_null.contains(name)
-                                                : !options_.force_not_null.contains(name));
+        bool is_null =
+            matches && (field.quoted ? options_.force_null_all || options_.force_null.contains(name)
+                                     : !options_.force_not_null_all &&
+                                           !options_.force_not_null.contains(name));
         if (is_null)
             out.columns[column].set_null(row);
         else

@@ -1,4 +1,7 @@
 #include "copy/copy_options.h"
+#include "types/integer/integer.h"
+
+#include <boost/algorithm/string/predicate.hpp>
 
 namespace aerolith {
 namespace {
@@ -27,6 +30,36 @@ Result<std::set<std::string, std::less<>>> names_of(const ast::Option& option) {
     std::set<std::string, std::less<>> names;
     for (const ast::Identifier& name : option.names) names.insert(std::string(name.name));
     return names;
+}
+
+/// Returns the position of the option's value among `words`.
+Result<int> chosen_word(const ast::Option& option, std::string_view title,
+                        std::initializer_list<std::string_view> words) {
+    for (const std::string_view& word : words)
+        if (boost::iequals(word, option.text)) return static_cast<int>(&word - words.begin());
+    return error(SqlState::kInvalidParameterValue, "COPY {} \"{}\" not recognized", title,
+                 option.text)
+        .at(option.location);
+}
+
+Result<std::int64_t> read_reject_limit(const ast::Option& option) {
+    const std::int64_t limit = option.type == ast::Option::Type::kInteger
+                                   ? option.integer
+                                   : TRY(parse_integer<std::int64_t>(option.text));
+    if (limit > 0) return limit;
+    return error(SqlState::kInvalidParameterValue, "REJECT_LIMIT ({}) must be greater than zero",
+                 limit);
+}
+
+Status check_error_handling(const CopyOptions& options) {
+    if (options.reject_limit && !options.ignores_errors)
+        return Error(SqlState::kInvalidParameterValue,
+                     "COPY REJECT_LIMIT requires ON_ERROR to be set to IGNORE");
+    if (options.ignores_errors && options.format == CopyFormat::kBinary)
+        return Error(SqlState::kSyntaxError, "only ON_ERROR STOP is allowed in BINARY mode");
+    if (options.ignores_errors && options.format == CopyFormat::kJson)
+        return not_supported("ON_ERROR IGNORE in JSON mode");
+    return {};
 }
 
 Status check_csv_only(const CopyOptions& options, bool given, std::string_view what) {
@@ -85,12 +118,25 @@ Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
             options.force_quote_all = true;
         else if (option.name == "force_quote")
             options.force_quote = TRY(names_of(option));
+        else if (option.name == "force_not_null" && option.type == ast::Option::Type::kStar)
+            options.force_not_null_all = true;
+        else if (option.name == "force_null" && option.type == ast::Option::Type::kStar)
+            options.force_null_all = true;
         else if (option.name == "force_not_null")
             options.force_not_null = TRY(names_of(option));
         else if (option.name == "force_null")
             options.force_null = TRY(names_of(option));
         else if (option.name == "force_array")
             options.force_array = TRY(boolean_option(option));
+        else if (option.name == "on_error")
+            options.ignores_errors = TRY(chosen_word(option, "ON_ERROR", {"stop", "ignore"})) == 1;
+        else if (option.name == "log_verbosity")
+            options.verbosity = static_cast<CopyOptions::Verbosity>(
+                TRY(chosen_word(option, "LOG_VERBOSITY", {"silent", "default", "verbose"})));
+        else if (option.name == "reject_limit")
+            options.reject_limit = TRY(read_reject_limit(option));
+        else if (option.name == "default")
+            return not_supported("the COPY option DEFAULT", option.location);
         else if (option.name == "freeze")
             options.freeze = TRY(boolean_option(option));
         else if (option.name == "encoding") {
@@ -106,6 +152,9 @@ Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
         }
     }
     if (given.contains("quote") && !given.contains("escape")) options.escape = options.quote;
+    if (given.contains("on_error") && !statement.is_from)
+        return Error(SqlState::kInvalidParameterValue, "COPY ON_ERROR cannot be used with COPY TO");
+    TRY(check_error_handling(options));
     const bool is_json = options.format == CopyFormat::kJson;
     if (options.format == CopyFormat::kBinary || is_json) {
         for (std::string_view name : {"delimiter", "null"}) {

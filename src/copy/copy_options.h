@@ -21,9 +21,16 @@ struct CopyOptions {
     bool force_array = false;  // JSON only: wrap all rows in one array
     char quote = '"';
     char escape = '"';
-    bool force_quote_all = false;
+    bool force_quote_all = false, force_not_null_all = false, force_null_all = false;
     std::set<std::string, std::less<>> force_quote, force_not_null, force_null;
     bool freeze = false;
+    bool ignores_errors = false;    // ON_ERROR ignore
+    std::int64_t reject_limit = 0;  // the maximum number of skipped rows; 0 means no limit
+    enum class Verbosity : std::uint8_t {
+        kSilent,
+        kDefault,
+        kVerbose
+    } verbosity = Verbosity::kDefault;
     const Encoding* encoding = nullptr;
 };
 

@@ -3,8 +3,10 @@
 #include <chrono>
 
 #include "common/bytes.h"
+#include "common/clip_text.h"
 #include "copy/copy_csv_reader.h"
 #include "copy/copy_json_reader.h"
+#include "functions/misc/input_errors.h"
 #include "planner/physical/parallel_safety.h"
 #include "types/text/utf8.h"
 #include "types/text/wire_text.h"
@@ -67,6 +69,13 @@ Status CopyReader::set_field(Chunk& out, std::size_t row, std::size_t column,
     }
     bytes_.clear();
     Result<Datum> parsed = info.parse(text, typmod, format_, bytes_);
+    if (!parsed.ok() && skipping_ && is_invalid_input(parsed.error())) {
+        if (invalid_field_.empty())
+            invalid_field_ =
+                fmt::format("\"{}\": \"{}\"", columns_[column].name, clip_text(text, 100));
+        vector.set_null(row);
+        return {};
+    }
     if (!parsed.ok())
         return parsed.take_error().context(fmt::format("COPY {}, line {}, column {}: \"{}\"",
                                                        table_, line_, columns_[column].name,
@@ -84,7 +93,7 @@ Status CopyReader::skip_rest() {
 }
 
 bool CopyReader::may_share() const {
-    return crew_.pool && crew_.threads > 1 && consumed_ >= kUnsharedBytes &&
+    return !skipping_ && crew_.pool && crew_.threads > 1 && consumed_ >= kUnsharedBytes &&
            std::ranges::all_of(types_, [](const TypeInfo* type) {
                return type->oid < kFirstCatalogType && parses_without_session(type->oid);
            });
@@ -151,9 +160,50 @@ Status CopyReader::next(Chunk& out) {
     }
     if (!failure_.ok())
         return failure_.take_error().context(fmt::format("COPY {}, line {}", table_, line_ + 1));
-    out = Chunk();
-    for (const CopyColumn& column : columns_) out.columns.emplace_back(column.type);
-    return read_rows(out);
+    // An empty chunk ends the stream, so read on if all rows were skipped.
+    for (;;) {
+        const std::int64_t skipped_before = skipped_;
+        out = Chunk();
+        for (const CopyColumn& column : columns_) out.columns.emplace_back(column.type);
+        TRY(read_rows(out));
+        if (out.size > 0 || skipped_ == skipped_before) return {};
+    }
+}
+
+Result<bool> CopyReader::keeps_row(const Chunk& out, std::size_t row) {
+    TRY(skipping_->check_interrupts());
+    for (std::size_t i = 0; i < columns_.size() && invalid_field_.empty(); ++i) {
+        if (types_[i]->oid < kFirstCatalogType) continue;
+        const Value value = out.columns[i].value(row);
+        if (!TRY(domain_violation(value, *skipping_))) continue;
+        std::string text;
+        if (!value.is_null()) types_[i]->print(value.datum(), format_, text);
+        invalid_field_ = fmt::format(
+            "\"{}\": {}", columns_[i].name,
+            value.is_null() ? "null input" : fmt::format("\"{}\"", clip_text(text, 100)));
+    }
+    if (invalid_field_.empty()) return true;
+    if (options_.verbosity == CopyOptions::Verbosity::kVerbose)
+        send_notice(
+            fmt::format("skipping row due to data type incompatibility at line {} for column {}",
+                        line_, invalid_field_));
+    invalid_field_.clear();
+    if (++skipped_ <= options_.reject_limit || options_.reject_limit == 0) return false;
+    return in_row(error(SqlState::kInvalidTextRepresentation,
+                        "skipped more than REJECT_LIMIT ({}) rows due to data type incompatibility",
+                        options_.reject_limit));
+}
+
+void CopyReader::report_skipped_rows() const {
+    if (skipped_ > 0 && options_.verbosity != CopyOptions::Verbosity::kSilent)
+        send_notice(fmt::format("{} {} skipped due to data type incompatibility", skipped_,
+                                skipped_ == 1 ? "row was" : "rows were"));
+}
+
+void CopyReader::send_notice(std::string message) const {
+    skipping_->notice(Error(SqlState::kSuccessfulCompletion, std::move(message))
+                          .severity(Severity::kNotice)
+                          .diagnostic());
 }
 
 Status CopyReader::read_rows(Chunk& out) {
@@ -161,13 +211,18 @@ Status CopyReader::read_rows(Chunk& out) {
     constexpr std::chrono::milliseconds kTimeout(50);
     const auto start = std::chrono::steady_clock::now();
     const std::uint64_t consumed_before = consumed_;
+    Selection kept;
     while (out.size < kVectorSize) {
         if (!TRY(read_row(out, out.size))) break;
+        if (skipping_ && TRY(keeps_row(out, out.size)))
+            kept.push_back(static_cast<std::uint32_t>(out.size));
         ++out.size;
         if (consumed_ - consumed_before > kVectorBytes) break;
         if (std::exchange(has_asked_, false) && std::chrono::steady_clock::now() - start > kTimeout)
             break;
     }
+    if (skipping_ && kept.size() < out.size)
+        out.select(std::make_shared<Selection>(std::move(kept)));
     return {};
 }
 

@@ -30,6 +30,12 @@ class CopyReader : public RowSource {
     /// rows.
     void set_crew(WorkerGroup crew) { crew_ = crew; }
 
+    /// Implements ON_ERROR ignore: skips the rows that have a value which is invalid for its type. `eval` checks domains
+    /// and receives the notices; it must outlive the reader. Disables parallel parsing.
+    void skip_invalid_rows(EvalContext& eval) { skipping_ = &eval; }
+    /// Sends the notice with the number of skipped rows, if there are any.
+    void report_skipped_rows() const;
+
   protected:
     /// Parses one row into position `row` of `out`. Returns false at the end of the data.
     virtual Result<bool> read_row(Chunk& out, std::size_t row) = 0;
@@ -69,6 +75,9 @@ class CopyReader : public RowSource {
     };
 
     Status read_rows(Chunk& out);
+    /// Returns whether the row that was just read is valid, and counts it otherwise. Fails beyond REJECT_LIMIT.
+    Result<bool> keeps_row(const Chunk& out, std::size_t row);
+    void send_notice(std::string message) const;
     bool may_share() const;
     /// Starts parsing blocks until one more than the number of threads is in flight.
     void start_blocks();
@@ -78,6 +87,9 @@ class CopyReader : public RowSource {
     /// Waits for the oldest block and moves its rows to chunks_.
     Status finish_block();
 
+    EvalContext* skipping_ = nullptr;
+    std::string invalid_field_;  // describes the first invalid value of the current row, if any
+    std::int64_t skipped_ = 0;
     WorkerGroup crew_;
     std::uint64_t consumed_ = 0;
     bool has_end_marker_ = false;

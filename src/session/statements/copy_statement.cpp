@@ -168,6 +168,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     auto reader = make_copy_reader([&client] { return client.read_copy_data(); }, options,
                                    table->name, std::move(columns), session.format());
     TRY(session.transaction().begin_statement());
+    if (options.ignores_errors) reader->skip_invalid_rows(session.eval());
     CountedRows counted(*reader, job);
     StatementRun run(plan, session);
     ExecContext& context = run.open_at(session.transaction().advance_command());
@@ -176,12 +177,11 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     reader->set_crew(WorkerGroup::for_maintenance(session.workers(), context));
     CollectTarget none;
     TRY(run.run(none));
+    reader->report_skipped_rows();
     return fmt::format("COPY {}", context.statement.rows_affected);
 }
 
 Result<BoundStatement> bind_copied_query(const ast::Statement& query, Backend& session) {
-    if (query.kind == ast::StatementKind::kMerge)
-        return Error(SqlState::kFeatureNotSupported, "MERGE not supported in COPY");
     if (!is_query_kind(query.kind)) return not_supported("COPY of this statement");
     if (const auto* select = query.try_as<ast::SelectStatement>(); select && select->into)
         return Error(SqlState::kFeatureNotSupported, "COPY (SELECT INTO) is not supported");
@@ -212,13 +212,17 @@ Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
     const RelationPtr table = system ? std::make_shared<const RelationDescriptor>(
                                            system_relation(*system, session.catalog()))
                                      : TRY(find_relation(statement.relation, session));
-    if (table->has_query() || table->partition_key) {
+    if (!table->populated)
+        return error(SqlState::kFeatureNotSupported,
+                     "cannot copy from unpopulated materialized view \"{}\"", table->name)
+            .hint("Use the REFRESH MATERIALIZED VIEW command.");
+    if (table->kind == RelationKind::kView || table->partition_key) {
         return error(SqlState::kWrongObjectType, "cannot copy from {} \"{}\"",
                      table->partition_key ? "partitioned table" : relation_kind_name(table->kind),
                      table->name)
             .hint("Try the COPY (SELECT ...) TO variant.");
     }
-    if (table->kind != RelationKind::kTable)
+    if (!table->has_rows())
         return error(SqlState::kWrongObjectType, "cannot copy from {} \"{}\"",
                      relation_kind_name(table->kind), table->name);
     TRY(check_force_columns(*table, options.force_quote));
