@@ -17,7 +17,7 @@ namespace aerolith {
 struct BackupRun {
     const Repository& repository;
     NodeStorage& storage;
-    const WorkerGroup crew;
+    const WorkerGroup worker_group;
     CancelToken& cancel;
     Job& job;
     /// Share of the CPUs that the work may use even while the server is busy; see CpuThrottle.
@@ -25,7 +25,7 @@ struct BackupRun {
     /// Warnings to send to the client when the work is done.
     std::vector<std::string> warnings = {};
 
-    /// Calls `work` for each work item number in [first, parts) on the threads of `crew`, and reports the progress to
+    /// Calls `work` for each work item number in [first, parts) on the threads of `worker_group`, and reports the progress to
     /// `job`. `reached` is called periodically, while no `work` call is running, with a number below which all items
     /// are done.
     Status for_each_part(std::size_t parts, const std::function<Status(std::size_t part)>& work,

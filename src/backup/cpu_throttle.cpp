@@ -23,7 +23,7 @@ std::int64_t CpuThrottle::account(ProcessorUse use, std::int64_t own) {
     const auto others = static_cast<double>(std::max<std::int64_t>(use.process - own, 0));
     // Leave headroom: statements would use more CPU than they got, and their clients and the kernel need some too.
     const double headroom = std::min(3 * others, 1.5 * wall);
-    const double allowed = std::max(least_ * wall, processors_ * wall - others - headroom);
+    const double allowed = std::max(min_share_ * wall, processors_ * wall - others - headroom);
     debt_ = std::max(0.0, debt_ + static_cast<double>(own) - allowed);
     return static_cast<std::int64_t>(debt_);
 }

@@ -17,7 +17,7 @@ struct ProcessorUse {
 class CpuThrottle {
   public:
     CpuThrottle(double processors, double min_share)
-        : processors_(processors), least_(processors * min_share) {}
+        : processors_(processors), min_share_(processors * min_share) {}
 
     /// Records an interval in which the throttled work used `own` nanoseconds of the process's CPU time. Returns the
     /// accumulated CPU time in excess of its allowance, in nanoseconds.
@@ -29,7 +29,7 @@ class CpuThrottle {
   private:
     static ProcessorUse so_far();
 
-    const double processors_, least_;
+    const double processors_, min_share_;
     ProcessorUse last_ = so_far();
     double debt_ = 0;
 };

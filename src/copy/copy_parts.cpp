@@ -18,21 +18,21 @@ Result<bool> copy_to_in_parallel(const PhysicalNode& plan, StatementContext& ses
     if (!writer.can_encode_in_parallel() || !source || source->kind != PlanKind::kScan)
         return false;
     const RelationDescriptor& table = *static_cast<const PhysicalScan*>(source)->table;
-    const WorkerGroup crew = maintenance_workers(table, session);
-    if (crew.threads < 2) return false;
-    const std::size_t ahead = 2 * crew.threads;
+    const WorkerGroup worker_group = maintenance_workers(table, session);
+    if (worker_group.threads < 2) return false;
+    const std::size_t ahead = 2 * worker_group.threads;
     // A range whose output exceeds this limit is redone by the caller, which streams it.
     const auto max_bytes =
         static_cast<std::size_t>(number_setting(context.eval, "maintenance_work_mem")) / ahead;
     std::vector<EncodedCopyRows> printed;
     while (printed.size() < ahead) printed.push_back(writer.new_encoded_rows(max_bytes));
 
-    const Parallelism division{.workers = static_cast<int>(crew.threads) - 1};
+    const Parallelism division{.workers = static_cast<int>(worker_group.threads) - 1};
     ParallelSpec divided{rows, division, rows};
     divided.min_parts = static_cast<std::size_t>(
         std::min(session.stored_bytes(table) / kStoredBytesOfPart, kMaxCopyParts));
     ParallelPipeline pipeline(divided, context);
-    context.node.workers = crew.pool;
+    context.node.workers = worker_group.pool;
     if (!TRY(pipeline.prepare())) return false;
     // The caller always processes the first range, which begins the stream.
     for (const auto& worker : pipeline.workers())

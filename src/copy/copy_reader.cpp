@@ -93,14 +93,14 @@ Status CopyReader::skip_rest() {
 }
 
 bool CopyReader::may_share() const {
-    return !skipping_ && crew_.pool && crew_.threads > 1 && consumed_ >= kUnsharedBytes &&
-           std::ranges::all_of(types_, [](const TypeInfo* type) {
+    return !skipping_ && worker_group_.pool && worker_group_.threads > 1 &&
+           consumed_ >= kUnsharedBytes && std::ranges::all_of(types_, [](const TypeInfo* type) {
                return type->oid < kFirstCatalogType && parses_without_session(type->oid);
            });
 }
 
 void CopyReader::start_blocks() {
-    while (failure_.ok() && blocks_.size() <= crew_.threads) {
+    while (failure_.ok() && blocks_.size() <= worker_group_.threads) {
         if (Result<bool> filled = fill(kCopyBlockBytes); !filled.ok())
             failure_ = filled.take_error();
         const std::string_view text = buffered().substr(0, 2 * kCopyBlockBytes);
@@ -109,7 +109,7 @@ void CopyReader::start_blocks() {
         Block& block = blocks_.emplace_back();
         block.text = text.substr(0, bytes);
         consume(bytes);
-        block.task.emplace(*crew_.pool, *crew_.use,
+        block.task.emplace(*worker_group_.pool, *worker_group_.use,
                            [this, &block] { return parse_block(block, 0); });
     }
 }

@@ -26,9 +26,9 @@ class CopyReader : public RowSource {
     CopyReader(CopyInput input, CopyOptions options, std::string table,
                std::vector<CopyColumn> columns, const FormatSettings& format);
     Status next(Chunk& out) override;
-    /// Enables parallel parsing: the threads of `crew` parse blocks of a long stream while the caller consumes earlier
+    /// Enables parallel parsing: the threads of `worker_group` parse blocks of a long stream while the caller consumes earlier
     /// rows.
-    void set_crew(WorkerGroup crew) { crew_ = crew; }
+    void set_worker_group(WorkerGroup worker_group) { worker_group_ = worker_group; }
 
     /// Implements ON_ERROR ignore: skips the rows that have a value which is invalid for its type. `eval` checks domains
     /// and receives the notices; it must outlive the reader. Disables parallel parsing.
@@ -90,7 +90,7 @@ class CopyReader : public RowSource {
     EvalContext* skipping_ = nullptr;
     std::string invalid_field_;  // describes the first invalid value of the current row, if any
     std::int64_t skipped_ = 0;
-    WorkerGroup crew_;
+    WorkerGroup worker_group_;
     std::uint64_t consumed_ = 0;
     bool has_end_marker_ = false;
     Status failure_;            // an input error, reported after the pending blocks

@@ -39,8 +39,8 @@ bool CopyWriter::can_encode_in_parallel() const {
         columns_, [](const CopyColumn& column) { return parses_without_session(column.type.oid); });
 }
 
-void CopyWriter::set_crew(const WorkerGroup& crew) {
-    if (crew.threads > 1 && can_encode_in_parallel()) crew_ = crew;
+void CopyWriter::set_worker_group(const WorkerGroup& worker_group) {
+    if (worker_group.threads > 1 && can_encode_in_parallel()) worker_group_ = worker_group;
 }
 
 EncodedCopyRows CopyWriter::new_encoded_rows(std::size_t max_bytes) const {
@@ -94,11 +94,11 @@ Status CopyWriter::send_batches(std::size_t left) {
 }
 
 Result<bool> CopyWriter::push(Chunk& chunk) {
-    if (crew_.pool && rows_ >= kVectorSize && chunk.size >= kMinBatchRows) {
+    if (worker_group_.pool && rows_ >= kVectorSize && chunk.size >= kMinBatchRows) {
         if (!spare_) spare_.emplace(new_encoded_rows(kMaxBatchBytes));
         Batch& batch = *batches_.emplace_back(new Batch{chunk, std::move(*spare_)});
         spare_.reset();
-        batch.task.emplace(*crew_.pool, *crew_.use, [&batch]() -> Status {
+        batch.task.emplace(*worker_group_.pool, *worker_group_.use, [&batch]() -> Status {
             TRY(batch.printed.push(batch.chunk));
             return {};
         });

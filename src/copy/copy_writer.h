@@ -34,7 +34,7 @@ class CopyWriter final : public RowSink {
   public:
     CopyWriter(Client& client, CopyOptions options, std::vector<CopyColumn> columns,
                const FormatSettings& format);
-    void set_crew(const WorkerGroup& crew);
+    void set_worker_group(const WorkerGroup& worker_group);
     Status begin();
     Result<bool> push(Chunk& chunk) override;
     Status end();
@@ -65,7 +65,7 @@ class CopyWriter final : public RowSink {
     const FormatSettings format_;  // a copy, as other threads read it
     CopyEncoder encoder_;
     std::optional<EncodedCopyRows> spare_;  // the last batch's buffer, kept for reuse
-    WorkerGroup crew_;
+    WorkerGroup worker_group_;
     std::uint64_t rows_ = 0;
     std::deque<std::unique_ptr<Batch>> batches_;
 };

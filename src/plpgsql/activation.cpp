@@ -228,11 +228,11 @@ Status Places::assign(Activation& function, const std::vector<RowTypeField>& fie
 }
 
 Result<bool> FirstRows::push(Chunk& chunk) {
-    for (std::size_t at = 0; at < chunk.size && rows.size() < most_; ++at) {
+    for (std::size_t at = 0; at < chunk.size && rows.size() < max_rows_; ++at) {
         std::vector<Value>& row = rows.emplace_back();
         for (const Vector& column : chunk.columns) row.push_back(column.value(at));
     }
-    return drains_ || rows.size() < most_;
+    return drains_ || rows.size() < max_rows_;
 }
 
 std::vector<RowTypeField> fields_of(const Prepared& prepared) {

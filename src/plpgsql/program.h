@@ -292,15 +292,15 @@ class Places {
 class FirstRows final : public PushTarget {
   public:
     /// With `drains`, the query runs to its end and the other rows are discarded.
-    explicit FirstRows(std::size_t most, bool drains = false) : most_(most), drains_(drains) {}
+    explicit FirstRows(std::size_t most, bool drains = false) : max_rows_(most), drains_(drains) {}
     Result<bool> push(Chunk& chunk) override;
     std::uint64_t wanted() const override {
-        return drains_ ? UINT64_MAX : std::max(most_ - rows.size(), std::size_t{1});
+        return drains_ ? UINT64_MAX : std::max(max_rows_ - rows.size(), std::size_t{1});
     }
     std::vector<std::vector<Value>> rows;
 
   private:
-    std::size_t most_;
+    std::size_t max_rows_;
     bool drains_;
 };
 

@@ -29,7 +29,7 @@ class DelayingClient final : public ForwardingClient {
         return client_.describe_rows(columns.fields, columns.formats);
     }
     /// Discards the delayed messages.
-    void forget() {
+    void discard() {
         columns_.reset();
         tag_.reset();
     }

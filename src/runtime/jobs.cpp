@@ -33,9 +33,9 @@ void Job::set_cancel_token(CancelToken& cancel) {
     jobs_->running_.at(number_).cancel = &cancel;
 }
 
-void Job::set_state_listener(std::function<void(JobState)> told) {
+void Job::set_state_listener(std::function<void(JobState)> listener) {
     std::lock_guard lock(jobs_->mutex_);
-    jobs_->running_.at(number_).told = std::move(told);
+    jobs_->running_.at(number_).listener = std::move(listener);
 }
 
 void Job::advance(std::uint64_t by) {
@@ -96,8 +96,8 @@ bool Jobs::cancel(std::uint64_t number) {
 bool Jobs::request_state(std::uint64_t number, JobState state) {
     std::lock_guard lock(mutex_);
     const auto found = running_.find(number);
-    if (found == running_.end() || !found->second.told) return false;
-    found->second.told(found->second.record.state = state);
+    if (found == running_.end() || !found->second.listener) return false;
+    found->second.listener(found->second.record.state = state);
     return true;
 }
 

@@ -62,9 +62,9 @@ class Job {
     /// Registers the token that Jobs::cancel() cancels.
     /// REQUIRES: `cancel` stays valid until the job has finished.
     void set_cancel_token(CancelToken& cancel);
-    /// Registers the callback `told`, through which Jobs::request_state() asks the job to pause, continue or cancel.
-    /// The job must obey. `told` may run on any thread and must not call Job or Jobs.
-    void set_state_listener(std::function<void(JobState)> told);
+    /// Registers the callback `listener`, through which Jobs::request_state() asks the job to pause, continue or cancel.
+    /// The job must obey. `listener` may run on any thread and must not call Job or Jobs.
+    void set_state_listener(std::function<void(JobState)> listener);
     /// Adds `by` to the units of work done. If the total is known and now too low, raises it to match.
     void advance(std::uint64_t by = 1);
     void progress(std::uint64_t done, std::uint64_t total);
@@ -104,7 +104,7 @@ class Jobs {
     struct Running {
         JobRecord record;
         CancelToken* cancel = nullptr;
-        std::function<void(JobState)> told;
+        std::function<void(JobState)> listener;
     };
 
     void finish(std::uint64_t number, const Status& outcome);

@@ -363,7 +363,7 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
          !suspended.ok() && is_alone && can_retry_statement(suspended.error(), answer, runs);
          ++runs) {
         transaction_.abort_statement();
-        answer.forget();
+        answer.discard();
         portal->done = false;
         backend_.portals().add(portal);
         suspended = run_to_end(*portal, max_rows, ends, answer);

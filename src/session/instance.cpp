@@ -295,7 +295,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     parts->backups = std::make_unique<BackupScheduler>(BackupScheduler::Host{
         *parts->storage, [parts = parts.get()] { return backup_plan(*parts->setting_files); },
         leads, report});
-    parts->job_keeper = std::make_shared<JobScheduler>(JobScheduler::Host{
+    parts->job_scheduler = std::make_shared<JobScheduler>(JobScheduler::Host{
         *parts->storage,
         [parts = parts.get()] { return parts->has_joined.load() && !parts->terminating.load(); },
         leads, [parts = parts.get()](DurableJob& job) { run_in_session(job, *parts); }, report,

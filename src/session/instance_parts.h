@@ -101,7 +101,7 @@ struct Instance::Parts {
     std::unique_ptr<Service> sampler;  // samples sessions, checks the disk, sends traces
     std::unique_ptr<AutoAnalyzer> analyzer;
     std::unique_ptr<BackupScheduler> backups;
-    std::shared_ptr<JobScheduler> job_keeper;
+    std::shared_ptr<JobScheduler> job_scheduler;
 
     /// Returns the latest committed catalog of `database`. On a cache miss, loads it in a separate transaction.
     Result<CatalogPtr> catalog(Oid database);

@@ -32,19 +32,19 @@ void Mailbox::set_listener(std::function<void()> listener) {
     listener_ = std::move(listener);
 }
 
-void Mailbox::forget_if(const std::function<bool(const Notification&)>& is_unwanted) {
+void Mailbox::discard_if(const std::function<bool(const Notification&)>& is_unwanted) {
     std::lock_guard lock(mutex_);
     for (const Notification& one : waiting_)
         if (is_unwanted(one)) all_bytes_ -= bytes_of(one);
     std::erase_if(waiting_, is_unwanted);
 }
 
-void Mailbox::forget(const std::string& channel) {
-    forget_if([&](const Notification& one) { return one.channel == channel; });
+void Mailbox::discard(const std::string& channel) {
+    discard_if([&](const Notification& one) { return one.channel == channel; });
 }
 
 void Mailbox::discard_all_except(const std::set<std::string>& channels) {
-    forget_if([&](const Notification& one) { return !channels.contains(one.channel); });
+    discard_if([&](const Notification& one) { return !channels.contains(one.channel); });
 }
 
 bool NotificationHub::listen(Oid database, const std::string& channel,
@@ -125,7 +125,7 @@ void PendingNotifications::unlisten(NotificationHub& hub, Oid database, Mailbox&
         if (action.kind == Kind::kListen) kept.insert(action.channel);
         if (action.kind == Kind::kUnlisten && !kept.contains(action.channel)) {
             hub.unlisten(database, action.channel, mailbox);
-            mailbox.forget(action.channel);
+            mailbox.discard(action.channel);
         }
         if (action.kind == Kind::kUnlistenAll) {
             hub.unlisten_all(mailbox, kept);
@@ -143,7 +143,7 @@ void PendingNotifications::finish(bool committed, NotificationHub& hub, Oid data
     } else {
         for (const std::string& channel : listened_) {
             hub.unlisten(database, channel, mailbox);
-            mailbox.forget(channel);
+            mailbox.discard(channel);
         }
     }
     listened_.clear();

@@ -32,7 +32,7 @@ class Mailbox {
     /// Removes and returns all queued notifications.
     std::vector<Notification> take();
     /// Discards the queued notifications of `channel`.
-    void forget(const std::string& channel);
+    void discard(const std::string& channel);
     /// Discards the queued notifications of all channels except `channels`.
     void discard_all_except(const std::set<std::string>& channels);
     bool is_empty() const { return !filled_.load(std::memory_order_acquire); }
@@ -44,7 +44,7 @@ class Mailbox {
     static constexpr double kMaxBytes = 1 << 30;
     static inline std::atomic<std::size_t> all_bytes_{0};
 
-    void forget_if(const std::function<bool(const Notification&)>& is_unwanted);
+    void discard_if(const std::function<bool(const Notification&)>& is_unwanted);
 
     std::mutex mutex_;
     std::atomic<bool> filled_{false};

@@ -116,7 +116,7 @@ Error SessionImpl::recover(Error failure) noexcept {
     if (Fiber* fiber = Fiber::current()) fiber->close_reserve();
     backend_.constraints().clear_statement_cache();
     parser_ = Parser();
-    backend_.catalog_state().forget();
+    backend_.catalog_state().discard();
     transaction_.abort_statement();
     show_idle();
     return failure;

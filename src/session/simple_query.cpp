@@ -61,7 +61,7 @@ Status SessionImpl::run_string(std::string_view sql, CancelTimer& timer, Client&
     for (int runs = 1; !ran.ok() && is_alone && can_retry_statement(ran.error(), answer, runs);
          ++runs) {
         transaction_.abort_statement();
-        answer.forget();
+        answer.discard();
         ran = run_last(last, answer);
     }
     if (ran.ok()) return answer.release();

@@ -129,7 +129,7 @@ class ApplyContext {
     void erase_placement(std::string_view prefix) {
         if (!placement_ || placement_->is_everywhere()) return;
         batch_.erase_states(state_names::placed(prefix));
-        placement_->forget(prefix);
+        placement_->discard(prefix);
     }
     /// Returns the newest commit timestamp of all entries up to this one.
     Timestamp newest_commit() const { return std::max(last_commit_, commit_before_); }

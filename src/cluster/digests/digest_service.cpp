@@ -81,7 +81,7 @@ bool DigestService::step() {
         is_computing_.store(next_ || current_ || is_submitting);
     }
     ask_for_witnesses();
-    judge();
+    compare_digests();
     plan_when_due();
     return false;
 }

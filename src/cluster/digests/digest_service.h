@@ -113,9 +113,9 @@ class DigestService final : public PeerHandler {
     void plan_when_due();
     bool has_changed() const;
     void ask_for_witnesses();
-    void judge();
+    void compare_digests();
     bool has_valid_signature(const NodeDigests& answer);
-    void judge(const DigestRound& round, const DigestQuorum& jury);
+    void compare_digests(const DigestRound& round, const DigestQuorum& jury);
     void report_once(RaftIndex index, RaftNode node, const std::string& text);
 
     DigestOptions options_;
@@ -126,7 +126,7 @@ class DigestService final : public PeerHandler {
     mutable std::mutex mutex_;
     std::optional<Asked> next_;  // under mutex_
     std::set<RaftIndex> seen_;   // under mutex_
-    std::string damage_;  // under mutex_; empty if no corruption is known
+    std::string damage_;         // under mutex_; empty if no corruption is known
     std::atomic<bool> changed_{true};
     std::atomic<std::int64_t> planned_at_;
     std::int64_t took_ = 0;  // last round's duration in ns; service thread only
@@ -139,7 +139,7 @@ class DigestService final : public PeerHandler {
     std::optional<Asked> current_;
     std::optional<NodeDigests> outgoing_;
     std::int64_t sent_at_ = 0;
-    std::int64_t judged_at_ = 0;
+    std::int64_t compared_at_ = 0;
     bool unproven_ = false;
     RaftIndex witnessed_from_ = 0;  // first round started after corruption was found
     std::int64_t ask_witnesses_at_ = 0;

@@ -137,11 +137,11 @@ void DigestService::ask_for_witnesses() {
 }
 
 /// Answers that cannot be verified are retried, because the signer's key may become known later.
-void DigestService::judge() {
+void DigestService::compare_digests() {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    if (unproven_ && now >= judged_at_ + kAgainNanos) changed_.store(true);
+    if (unproven_ && now >= compared_at_ + kAgainNanos) changed_.store(true);
     if (!changed_.exchange(false)) return;
-    judged_at_ = now;
+    compared_at_ = now;
     Result<std::vector<DigestRound>> rounds = stored_rounds(store_);
     if (!rounds.ok()) return options_.report(Severity::kWarning, rounds.error().message());
     unproven_ = false;
@@ -150,7 +150,7 @@ void DigestService::judge() {
         unproven_ |= std::erase_if(round.answers, [this](const auto& answer) {
                          return !has_valid_signature(answer.second);
                      }) > 0;
-        judge(round, jury);
+        compare_digests(round, jury);
         round.answers.erase(options_.self);
         if (witnessed_from_ == 0 || round.index < witnessed_from_ || !round.is_agreed(jury))
             continue;
@@ -173,7 +173,7 @@ bool DigestService::has_valid_signature(const NodeDigests& answer) {
     return true;
 }
 
-void DigestService::judge(const DigestRound& round, const DigestQuorum& jury) {
+void DigestService::compare_digests(const DigestRound& round, const DigestQuorum& jury) {
     bool anybody = false;
     for (const auto& [node, answer] : round.answers) {
         const std::vector<std::size_t> buckets = round.differing_buckets(jury, node);

@@ -2,7 +2,7 @@
 
 namespace aerolith {
 
-void LeaderAnnouncer::run(const Replicas& replicas, std::int64_t now, const Tell& tell) {
+void LeaderAnnouncer::run(const Replicas& replicas, std::int64_t now, const Send& send) {
     if (now < look_at_) return;
     look_at_ = now + kLookNanos;
     std::map<RaftNode, std::string> news;
@@ -22,9 +22,9 @@ void LeaderAnnouncer::run(const Replicas& replicas, std::int64_t now, const Tell
     const bool again = now >= again_at_;
     if (again) again_at_ = now + kAgainNanos;
     for (const auto& [node, text] : news) {
-        if (again || told_[node] != text) tell(node, text);
+        if (again || announced_[node] != text) send(node, text);
     }
-    told_ = std::move(news);
+    announced_ = std::move(news);
 }
 
 Status LeaderAnnouncer::hear(RaftNode from, std::string_view news, const FindReplica& find) {

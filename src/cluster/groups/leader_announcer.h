@@ -11,11 +11,11 @@ namespace aerolith {
 class LeaderAnnouncer {
   public:
     using Replicas = std::vector<std::shared_ptr<RaftReplica>>;
-    using Tell = std::function<void(RaftNode to, const std::string& news)>;
+    using Send = std::function<void(RaftNode to, const std::string& news)>;
 
     /// Sends announcements for the groups that this node leads: changes promptly, and everything once per second. Call
     /// frequently. `replicas` must start with the system group.
-    void run(const Replicas& replicas, std::int64_t now, const Tell& tell);
+    void run(const Replicas& replicas, std::int64_t now, const Send& send);
     /// Delivers the announcements received from leader `from` to the local replicas.
     static Status hear(RaftNode from, std::string_view news, const FindReplica& find);
 
@@ -25,7 +25,7 @@ class LeaderAnnouncer {
 
     std::int64_t look_at_ = 0;
     std::int64_t again_at_ = 0;
-    std::map<RaftNode, std::string> told_;
+    std::map<RaftNode, std::string> announced_;
 };
 
 }  // namespace aerolith

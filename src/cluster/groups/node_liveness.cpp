@@ -15,17 +15,17 @@ bool NodeLiveness::beats(RaftNode node, std::string_view beat, std::int64_t now)
     if (!life.ok()) return false;
     std::lock_guard lock(mutex_);
     Node& known = nodes_[node];
-    known.heard_at = now;
+    known.last_contact = now;
     known.silent = false;
-    const bool anew = known.life && *known.life != *life;
+    const bool has_restarted = known.life && *known.life != *life;
     known.life = *life;
-    return anew;
+    return has_restarted;
 }
 
 void NodeLiveness::part(RaftNode node, std::int64_t now) {
     std::lock_guard lock(mutex_);
     Node& known = nodes_[node];
-    known.part_at = known.heard_at = now;
+    known.part_at = known.last_contact = now;
     known.silent = false;
 }
 
@@ -41,10 +41,10 @@ std::vector<RaftNode> NodeLiveness::newly_timed_out(std::int64_t now) {
     const std::int64_t asleep = now - std::exchange(looked_at_, now);
     for (auto& [node, known] : nodes_) {
         if (asleep > silence_ / 4) {
-            known.heard_at = std::min(now, known.heard_at + asleep);
+            known.last_contact = std::min(now, known.last_contact + asleep);
             known.part_at = std::min(now, known.part_at + asleep);
         }
-        if (known.silent || now - known.heard_at < silence_) continue;
+        if (known.silent || now - known.last_contact < silence_) continue;
         known.silent = true;
         fallen.push_back(node);
     }

@@ -34,7 +34,7 @@ class NodeLiveness {
   private:
     struct Node {
         std::int64_t part_at = INT64_MIN / 2;
-        std::int64_t heard_at = INT64_MIN / 2;
+        std::int64_t last_contact = INT64_MIN / 2;
         std::optional<std::uint64_t> life;
         bool silent = true;
     };

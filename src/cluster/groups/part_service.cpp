@@ -113,7 +113,7 @@ Status PartService::complete(const Part& part, AttemptPtr& current, bool sync,
                              const std::function<bool()>& go_on) {
     const Deadline end = Deadline::after(kPartTimeout);
     Deadline leaderless = Deadline::after(kLeaderTimeout * failure_timeout_scale);
-    Deadline patience = Deadline::after(kAnswerTimeout);
+    Deadline answer_deadline = Deadline::after(kAnswerTimeout);
     for (;;) {
         if (current && current->index != 0) {
             if (is_staged(part.group, *current, go_on)) return {};
@@ -127,12 +127,12 @@ Status PartService::complete(const Part& part, AttemptPtr& current, bool sync,
         const bool done = wait(answered, Deadline::after(kLookAtLeader)) == WaitResult::kReady;
         if (done && current->index != 0) continue;
         const bool same = current && leadership(part.group) == current->asked;
-        if (same && !done && !patience.passed()) continue;
+        if (same && !done && !answer_deadline.passed()) continue;
         if (same && done)
             (void)wait(never, Deadline::after(kLookAtLeader));  // leadership is changing
         give_up(current);
         current = attempt(part, sync);
-        patience = Deadline::after(kAnswerTimeout);
+        answer_deadline = Deadline::after(kAnswerTimeout);
     }
 }
 
@@ -141,9 +141,9 @@ bool PartService::is_staged(std::uint64_t group, const Attempt& attempt,
                             const std::function<bool()>& go_on) {
     if (!attempt.digest) return true;
     const std::shared_ptr<RaftReplica> replica = state_->find(group);
-    const Deadline patience = Deadline::after(kAnswerTimeout);
+    const Deadline answer_deadline = Deadline::after(kAnswerTimeout);
     while (replica->applied_index() < attempt.index) {
-        if (!go_on() || patience.passed()) return false;
+        if (!go_on() || answer_deadline.passed()) return false;
         Event never;
         (void)wait(never, Deadline::after(kLookAtApplied));
     }

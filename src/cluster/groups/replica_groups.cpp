@@ -54,7 +54,7 @@ std::shared_ptr<RaftReplica> ReplicaGroups::make(std::uint64_t group) {
     options.founder = options.founder && group == kSystemGroup;
     options.retain_after = [this, group] { return options_.retain_after(group); };
     if (group == kSystemGroup && !options_.system_quiesces) options.quiesce_after = 0;
-    options.heard_at = [this](RaftNode node) { return pulse_.part_at(node); };
+    options.last_contact = [this](RaftNode node) { return pulse_.part_at(node); };
     options.need_state = [this] { takeover_->begin(); };
     if (group != kSystemGroup)
         options.need_parts = [this, group](RaftIndex last) { parts_->want_all(group, last); };

@@ -75,7 +75,7 @@ class ReplicaGroups {
     /// Dispatches the frames of a message from another node to the replicas.
     void receive(RaftNode from, std::string_view message);
     /// Records that a fragment of a message has arrived from `from`, as a sign that the node is alive.
-    void heard_of(RaftNode from) { pulse_.part(from, runtime_.clock.monotonic_nanos()); }
+    void record_contact(RaftNode from) { pulse_.part(from, runtime_.clock.monotonic_nanos()); }
     /// Reports that the connection to the node has closed.
     void disconnected(RaftNode node);
     /// Serves another node's request for snapshot data, transaction parts or log entries. Callable from any thread.

@@ -118,7 +118,7 @@ void ClusterMembership::dial(const AddressBook& members) {
     AddressBook book = members;
     if (!members.contains(configuration_.node))
         book.insert(configuration_.peers.begin(), configuration_.peers.end());
-    book.insert(told_.begin(), told_.end());
+    book.insert(announced_.begin(), announced_.end());
     for (const auto& [node, address] : network_.introduced()) {
         const Result<bool> removed = was_removed(node);
         if (removed.ok() && !*removed) book.emplace(node, address);
@@ -185,7 +185,7 @@ void ClusterMembership::learn_members(RaftNode peer) {
         if (!node.ok() || !text.ok()) return;
         const Result<NodeAddress> address = parse_node_address(*text);
         const Result<bool> removed = was_removed(*node);
-        if (address.ok() && removed.ok() && !*removed) told_.insert_or_assign(*node, *address);
+        if (address.ok() && removed.ok() && !*removed) announced_.insert_or_assign(*node, *address);
     }
 }
 

@@ -117,7 +117,7 @@ class ClusterMembership final : public PeerHandler {
     Status request_replication_change(RaftNode leader, ReplicationMode mode, Deadline deadline,
                                       CancelToken* cancel);
     /// Records that a peer announced a replication mode different from this node's. Callable from any thread.
-    void heard_of(const Replication& others);
+    void record_contact(const Replication& others);
     /// Returns false if the node is draining, quarantined or proven faulty, and so should not be a leader.
     bool may_lead(RaftNode node) const;
     /// Returns the peers whose connections this node rejects, with the reason for each.
@@ -196,7 +196,7 @@ class ClusterMembership final : public PeerHandler {
     std::atomic<bool> admitted_;
     std::optional<Job> joining_;
     AddressBook dialled_;
-    AddressBook told_;  // members reported by the configured peers
+    AddressBook announced_;  // members reported by the configured peers
     AddressBook kept_;
     // Serializes membership changes, because each must count the voters that would remain.
     std::atomic<bool> deciding_ = false;

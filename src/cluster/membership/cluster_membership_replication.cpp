@@ -75,7 +75,7 @@ Status ClusterMembership::persist_mode_change(const ReplicationModeChange& order
     return store_.engine().flush();
 }
 
-void ClusterMembership::heard_of(const Replication& others) {
+void ClusterMembership::record_contact(const Replication& others) {
     std::lock_guard lock(others_mutex_);
     others_ = others;
 }

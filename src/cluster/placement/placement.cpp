@@ -91,7 +91,7 @@ void Placement::follow(std::vector<PlacedRange> commanded, Timestamp now, RaftIn
     for (const KeySpan& span : dropped) batch.drop_span(span);
 }
 
-void Placement::forget(std::string_view prefix) {
+void Placement::discard(std::string_view prefix) {
     PlacedRanges after = *ranges();
     const std::size_t gone = std::erase_if(
         after, [prefix](const PlacedRange& range) { return range.span.start.starts_with(prefix); });

@@ -69,7 +69,7 @@ class Placement {
     void follow(std::vector<PlacedRange> commanded, Timestamp now, RaftIndex index,
                 ApplyBatch& batch);
     /// Removes the ranges under a key prefix whose rows have been dropped permanently.
-    void forget(std::string_view prefix);
+    void discard(std::string_view prefix);
 
   private:
     bool has(const PlacedRange& range) const;

@@ -145,7 +145,7 @@ RaftUpdate LibraftCore::receive(RaftMessage message) {
     if (stopped_ || !member_of_group(message)) return finish();
     const bool of_leader = std::holds_alternative<AppendEntries>(message.body) ||
                            std::holds_alternative<InstallSnapshot>(message.body);
-    if (of_leader && message.term >= raft_current_term(&raft_)) heard_of_leader_ = now();
+    if (of_leader && message.term >= raft_current_term(&raft_)) last_leader_contact_ = now();
     auto* append = std::get_if<AppendEntries>(&message.body);
     if (!append) {
         raft_index known = 0;
@@ -187,7 +187,7 @@ void LibraftCore::receive_part(const RaftMessage& message) {
     if (append) {
         const auto implied =
             guards_.implied_configuration(*append, log_, raft_.configuration_uncommitted_index);
-        if (implied) tell_configuration(*implied);
+        if (implied) report_configuration(*implied);
     }
     LibraftEntries packed(append ? std::span<const RaftEntry>(append->entries)
                                  : std::span<const RaftEntry>());
@@ -213,7 +213,7 @@ void LibraftCore::receive_vote_request(const RaftMessage& message) {
         return;
     }
     // A non-voter never starts an election, so libraft would never clear a dead leader.
-    if (now() >= heard_of_leader_ + options_.election_timeout)
+    if (now() >= last_leader_contact_ + options_.election_timeout)
         raft_.follower_state.current_leader.id = 0;
     const std::span servers(raft_.configuration.servers, raft_.configuration.n);
     const auto self = std::find_if(servers.begin(), servers.end(), [&](const raft_server& server) {

@@ -58,12 +58,12 @@ class LibraftCore final : public RaftCore {
     void take_entries(const raft_update& update, const LibraftEntries* packed,
                       std::span<const RaftEntry> payload);
     void take_message(const raft_message& message);
-    void note_told(RaftNode member, RaftIndex commit);
+    void record_sent_commit(RaftNode member, RaftIndex commit);
     bool fill_from_log(RaftMessage& out, const raft_message& message);
     /// Adds newly committed entries to the update, and reports committed configurations to libraft.
     void settle();
     /// Reports to libraft that the configuration at `index` is committed.
-    void tell_configuration(RaftIndex index);
+    void report_configuration(RaftIndex index);
 
     void receive_part(const RaftMessage& message);
     void hear_refusal_of_snapshot(const RaftMessage& message, const AppendEntriesResult& result);
@@ -82,16 +82,16 @@ class LibraftCore final : public RaftCore {
     mutable raft raft_{};  // libraft's getters are not const
     RaftLog log_;
     RaftIndex commit_ = 0;
-    RaftIndex settled_ = 0;  // the last index that is committed and reported to libraft
+    RaftIndex settled_ = 0;     // the last index that is committed and reported to libraft
     RaftIndex handed_out_ = 0;  // last index delivered for applying
     // Last commit index sent to each member
-    std::map<RaftNode, std::pair<RaftTerm, RaftIndex>> told_commit_;
+    std::map<RaftNode, std::pair<RaftTerm, RaftIndex>> sent_commit_;
     std::map<RaftNode, RaftAnswers> answers_;
     std::map<RaftNode, RaftIndex> snapshot_sent_;  // index of the last snapshot sent
     std::optional<RaftSnapshot> installing_;
     RaftNode promoting_ = 0;
     RaftMillis nudge_at_ = 0;
-    RaftMillis heard_of_leader_ = 0;
+    RaftMillis last_leader_contact_ = 0;
     const RaftMessage* receiving_ = nullptr;
     bool stopped_ = false;
     RaftUpdate update_;

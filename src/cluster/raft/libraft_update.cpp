@@ -80,11 +80,11 @@ void LibraftCore::take_message(const raft_message& message) {
     out.group = options_.group;
     out.from = options_.self;
     if (!fill_from_log(out, message)) return;
-    guards_.tell_own_term(out, raft_current_term(&raft_));
+    guards_.report_own_term(out, raft_current_term(&raft_));
     // The host may lower the commit index of a message with entries, so only empty ones count.
     if (const auto* append = std::get_if<AppendEntries>(&out.body);
         append && append->entries.empty())
-        note_told(out.to, append->commit);
+        record_sent_commit(out.to, append->commit);
     auto* result = std::get_if<AppendEntriesResult>(&out.body);
     if (result && receiving_) {
         const auto* append = std::get_if<AppendEntries>(&receiving_->body);
@@ -96,8 +96,8 @@ void LibraftCore::take_message(const raft_message& message) {
     update_.messages.push_back(std::move(out));
 }
 
-void LibraftCore::note_told(RaftNode member, RaftIndex commit) {
-    auto& [term, index] = told_commit_[member];
+void LibraftCore::record_sent_commit(RaftNode member, RaftIndex commit) {
+    auto& [term, index] = sent_commit_[member];
     const RaftTerm now = raft_current_term(&raft_);
     index = term == now ? std::max(index, commit) : commit;
     term = now;
@@ -112,12 +112,12 @@ RaftUpdate LibraftCore::announce_commit() {
         const raft_server& member = raft_.configuration.servers[i];
         raft_index match = 0;
         if (member.id == options_.self || member.role == RAFT_SPARE ||
-            told_commit_[member.id] >= std::pair(term, commit_) ||
+            sent_commit_[member.id] >= std::pair(term, commit_) ||
             raft_match_index(&raft_, member.id, &match) != 0 || match < commit_)
             continue;
         update_.messages.push_back({options_.group, options_.self, member.id, term,
                                     AppendEntries{commit_, term_of_commit, commit_, {}}});
-        note_told(member.id, commit_);
+        record_sent_commit(member.id, commit_);
     }
     return finish();
 }
@@ -128,8 +128,8 @@ bool LibraftCore::all_caught_up() const {
     for (unsigned i = 0; i < raft_.configuration.n; ++i) {
         const raft_server& member = raft_.configuration.servers[i];
         if (member.id == options_.self || member.role == RAFT_SPARE) continue;
-        const auto told = told_commit_.find(member.id);
-        if (told == told_commit_.end() || told->second < said || match_index(member.id) < commit_)
+        const auto told = sent_commit_.find(member.id);
+        if (told == sent_commit_.end() || told->second < said || match_index(member.id) < commit_)
             return false;
     }
     return true;
@@ -193,11 +193,11 @@ void LibraftCore::settle() {
             handed_out_ = settled_;
             update_.committed.push_back({settled_, entry});
         }
-        if (entry.kind == RaftEntryKind::kConfiguration) tell_configuration(settled_);
+        if (entry.kind == RaftEntryKind::kConfiguration) report_configuration(settled_);
     }
 }
 
-void LibraftCore::tell_configuration(RaftIndex index) {
+void LibraftCore::report_configuration(RaftIndex index) {
     raft_event event{};
     event.type = RAFT_CONFIGURATION;
     event.configuration.index = index;

@@ -40,7 +40,7 @@ RaftIndex RaftGuards::commit_index(RaftIndex known, RaftIndex reported) const {
     return on(2) ? std::max(known, reported) : reported;
 }
 
-void RaftGuards::tell_own_term(RaftMessage& reply, RaftTerm own_term) const {
+void RaftGuards::report_own_term(RaftMessage& reply, RaftTerm own_term) const {
     const auto* result = std::get_if<RequestVoteResult>(&reply.body);
     if (on(3) && result && result->pre_vote && !result->granted)
         reply.term = std::max(reply.term, own_term);

@@ -38,7 +38,7 @@ class RaftGuards {
     RaftIndex commit_index(RaftIndex known, RaftIndex reported) const;
     /// G3: libraft rejects a pre-vote with the candidate's term. Substitutes the local term, or a candidate with a
     /// longer log and a lower term would never catch up.
-    void tell_own_term(RaftMessage& reply, RaftTerm own_term) const;
+    void report_own_term(RaftMessage& reply, RaftTerm own_term) const;
     /// G4: entries covered by the local snapshot are committed and so must match. Trims the message to start after the
     /// snapshot.
     void trim_to_snapshot(AppendEntries& message, const RaftLog& log) const;

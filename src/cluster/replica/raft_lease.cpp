@@ -6,13 +6,13 @@
 namespace aerolith {
 
 void RaftLease::heard(RaftNode leader, RaftTerm term, std::int64_t sent_at, bool released) {
-    if (leader == heard_from_ && term == heard_.term && sent_at <= heard_.sent_at) return;
-    heard_from_ = leader;
+    if (leader == last_sender_ && term == heard_.term && sent_at <= heard_.sent_at) return;
+    last_sender_ = leader;
     heard_ = {term, sent_at, released};
 }
 
 std::int64_t RaftLease::echo_to(RaftNode member, RaftTerm term) const {
-    return member == heard_from_ && term == heard_.term ? heard_.sent_at : 0;
+    return member == last_sender_ && term == heard_.term ? heard_.sent_at : 0;
 }
 
 void RaftLease::echoed(RaftNode member, RaftTerm term, std::int64_t sent_at) {

@@ -55,7 +55,7 @@ class RaftLease {
     std::int64_t span_;
     bool released_ = false;
     std::int64_t valid_from_ = 0;  // echoes of earlier frames do not count
-    RaftNode heard_from_ = 0;
+    RaftNode last_sender_ = 0;
     Contact heard_;
     std::map<RaftNode, Contact> echoes_;
 };

@@ -186,7 +186,7 @@ bool RaftReplica::leader_is_sending() const {
     if (status.state != RaftState::kFollower || status.leader == 0) return false;
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     return now - timers_.leader_contact_at() < kBusyNanos &&
-           now - options_.heard_at(status.leader) <= nanos(options_.raft.election_timeout);
+           now - options_.last_contact(status.leader) <= nanos(options_.raft.election_timeout);
 }
 
 /// Busy followers respond late. For a while that is no reason to step down, because another leader would not get faster
@@ -201,7 +201,7 @@ bool RaftReplica::majority_is_alive() const {
     for (const RaftMember& member : members) {
         if (member.role != RaftRole::kVoter) continue;
         there += member.id == self() ||
-                 now - options_.heard_at(member.id) <= nanos(options_.raft.election_timeout);
+                 now - options_.last_contact(member.id) <= nanos(options_.raft.election_timeout);
     }
     return there > count_voters(members) / 2;
 }

@@ -45,7 +45,7 @@ struct RaftReplicaOptions {
     std::function<void(std::uint64_t group, const Deposition&)> on_deposition;
     /// Returns when any bytes were last received from a node, in monotonic nanoseconds. This keeps a node that is
     /// sending a large message from being considered dead.
-    std::function<std::int64_t(RaftNode)> heard_at = [](RaftNode) { return INT64_MIN / 2; };
+    std::function<std::int64_t(RaftNode)> last_contact = [](RaftNode) { return INT64_MIN / 2; };
     /// Idle time after which the group is quiesced; 0 disables quiescing.
     RaftMillis quiesce_after = 0;
     /// If the node belongs to no group yet, bootstraps a one-member group from its existing data.
@@ -326,7 +326,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::size_t appliable() const;
     void compact();
     /// Truncates the oldest entries until `kept_bytes` remain, but only those whose effects are durable in the store.
-    void forget(std::size_t kept_bytes);
+    void discard(std::size_t kept_bytes);
     RaftIndex known_to_members() const;
     void rewrite_retained_entries();
     RaftUpdate begin_handover(RaftNode to);

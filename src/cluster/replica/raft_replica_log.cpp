@@ -180,7 +180,7 @@ void RaftReplica::log_has_grown(std::uint64_t bytes) {
 /// Truncates entries that are durable in the store and that slightly lagging followers do not need.
 void RaftReplica::compact() {
     if (recovery_.target() || is_suspended() || is_applying_) return;
-    if (retention_.enforce_limits(runtime_.clock, [this](std::size_t bytes) { forget(bytes); }))
+    if (retention_.enforce_limits(runtime_.clock, [this](std::size_t bytes) { discard(bytes); }))
         rewrite_retained_entries();
 }
 
@@ -191,14 +191,14 @@ RaftIndex RaftReplica::known_to_members() const {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     for (const RaftMember& member : core_->status().configuration) {
         const bool is_there =
-            now - options_.heard_at(member.id) <= nanos(options_.raft.election_timeout);
+            now - options_.last_contact(member.id) <= nanos(options_.raft.election_timeout);
         if (member.id != self() && member.role != RaftRole::kSpare && is_there)
             known = std::min(known, core_->match_index(member.id));
     }
     return known;
 }
 
-void RaftReplica::forget(std::size_t kept_bytes) {
+void RaftReplica::discard(std::size_t kept_bytes) {
     std::lock_guard lock(applying_);  // keeps retain_after() valid
     Result<AppliedState> durable = machine_.durable();
     if (is_suspended() || !durable.ok() || durable->index <= 1) return;
@@ -213,7 +213,7 @@ void RaftReplica::forget(std::size_t kept_bytes) {
     first = core_->status().first_index;  // the core may retain more than requested
     if (first == retention_.first_index()) return;
     retention_.truncate_below(first);
-    gate_.forget_below(first);
+    gate_.discard_below(first);
     // Rewrite the term and vote, because their segment may now be deleted.
     store_hard_state();
     recovery_.raise_min_index(first - 1);

@@ -54,7 +54,7 @@ class PeerConnection final : public std::enable_shared_from_this<PeerConnection>
     FrameReader& frames() { return frames_; }
     std::size_t unsent_bytes() const;
     /// Returns the monotonic time of the peer's last activity: sending bytes, or unblocking a full send buffer.
-    std::int64_t heard_nanos() const { return heard_; }
+    std::int64_t last_contact_nanos() const { return heard_; }
 
   private:
     void read_some();
@@ -71,7 +71,7 @@ class PeerConnection final : public std::enable_shared_from_this<PeerConnection>
     Owner* owner_;  // nullptr once closed
     FrameReader frames_;
     mutable std::mutex mutex_;
-    TlsSession tls_;  // under mutex_
+    TlsSession tls_;          // under mutex_
     std::string output_;      // under mutex_
     std::size_t sent_ = 0;    // under mutex_
     bool is_closed_ = false;  // under mutex_

@@ -75,7 +75,7 @@ void PeerLink::arm_watch() {
 
 void PeerLink::watch() {
     bool up = connected();
-    std::int64_t since = up ? connection_->heard_nanos() : attempt_began_;
+    std::int64_t since = up ? connection_->last_contact_nanos() : attempt_began_;
     std::chrono::nanoseconds silent(shared_.io.clock().monotonic_nanos() - since);
     // Require two consecutive checks, because this thread may have been too busy to read.
     bool suspected = std::exchange(suspected_, silent > shared_.options.silence);
@@ -204,7 +204,7 @@ Status PeerLink::greeted(const proto::Hello& hello) {
 }
 
 void PeerLink::answered(proto::Response& response) {
-    std::shared_ptr<Call> call = forget(response.id());
+    std::shared_ptr<Call> call = discard(response.id());
     if (!call) return;  // the caller has stopped waiting
     if (response.has_failure()) {
         call->answer = decode_remote_error(response.failure());
@@ -323,7 +323,7 @@ Result<std::string> PeerLink::call(PeerService service, std::string request, Dea
         waited = wait(call->answered, deadline);
     }
     if (waited == WaitResult::kTimeout) {
-        if (forget(id)) {
+        if (discard(id)) {
             send_cancel(id, CancelReason::kUserRequest);
             return error(SqlState::kConnectionFailure, "node {} did not answer in time", peer_);
         }
@@ -344,7 +344,7 @@ void PeerLink::send_cancel(std::uint64_t id, CancelReason reason) {
     post_flush();
 }
 
-std::shared_ptr<PeerLink::Call> PeerLink::forget(std::uint64_t id) {
+std::shared_ptr<PeerLink::Call> PeerLink::discard(std::uint64_t id) {
     std::lock_guard lock(mutex_);
     auto found = calls_.extract(id);
     return found.empty() ? nullptr : std::move(found.mapped());

@@ -69,7 +69,7 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     /// REQUIRES: mutex_ is held.
     bool has_room(const std::string& frame) const;
     void send_cancel(std::uint64_t id, CancelReason reason);
-    std::shared_ptr<Call> forget(std::uint64_t id);
+    std::shared_ptr<Call> discard(std::uint64_t id);
     Error not_connected() const;
 
     PeerShared& shared_;

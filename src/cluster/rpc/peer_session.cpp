@@ -16,9 +16,9 @@ std::string remote_address(const PeerConnection::Socket& socket) {
 
 }  // namespace
 
-PeerSession::PeerSession(PeerShared& shared, Keeper& keeper, PeerConnection::Socket socket)
+PeerSession::PeerSession(PeerShared& shared, Observer& observer, PeerConnection::Socket socket)
     : shared_(shared),
-      keeper_(keeper),
+      observer_(observer),
       address_(remote_address(socket)),
       connection_(std::make_shared<PeerConnection>(shared.io, shared.scratch_span(), shared.tls,
                                                    TlsSide::kServer, std::move(socket), *this)) {}
@@ -32,7 +32,7 @@ void PeerSession::start() {
 void PeerSession::watch() {
     timer_ = 0;
     std::chrono::nanoseconds silent(shared_.io.clock().monotonic_nanos() -
-                                    connection_->heard_nanos());
+                                    connection_->last_contact_nanos());
     // Require two consecutive checks, because this thread may have been too busy to read.
     bool suspected = std::exchange(suspected_, silent > shared_.options.silence);
     if (!admitted_ || (suspected && suspected_)) return end("timed out waiting for the peer");
@@ -54,7 +54,7 @@ void PeerSession::end(const std::string& why) {
         shared_.report(Severity::kWarning,
                        fmt::format("refused a connection from {}: {}", address_, why));
     }
-    keeper_.ended(*this);
+    observer_.ended(*this);
 }
 
 void PeerSession::written(std::size_t bytes) {
@@ -63,9 +63,9 @@ void PeerSession::written(std::size_t bytes) {
 
 void PeerSession::heard(std::size_t bytes) {
     if (counters_) PeerCounters::add(counters_->bytes_received, bytes);
-    const std::int64_t now = connection_->heard_nanos();
-    if (!admitted_ || now - told_heard_ < kHeardEveryNanos) return;
-    told_heard_ = now;
+    const std::int64_t now = connection_->last_contact_nanos();
+    if (!admitted_ || now - contact_reported_at_ < kContactIntervalNanos) return;
+    contact_reported_at_ = now;
     for (PeerHandler* handler : shared_.handlers)
         if (handler) handler->heard(node_);
 }
@@ -127,7 +127,7 @@ Status PeerSession::greeted(const proto::Hello& hello) {
     if (Result<NodeAddress> address = parse_node_address(hello.address()); address.ok())
         listens_ = std::move(address).value();
     connection_->frames().set_limit(kMaxEnvelopeBytes);
-    keeper_.admitted(*this);
+    observer_.admitted(*this);
     admitted_ = true;
     // Sent last, so that a peer that receives it knows it has been admitted.
     connection_->write(encode_frame(make_hello(shared_.options)));

@@ -15,15 +15,15 @@ class PeerSession final : public PeerConnection::Owner,
                           public std::enable_shared_from_this<PeerSession> {
   public:
     /// Owns the sessions and is notified of their start and end.
-    class Keeper {
+    class Observer {
       public:
-        virtual ~Keeper() = default;
+        virtual ~Observer() = default;
         /// Called when the peer has been authenticated. Replaces any earlier session of the same node.
         virtual void admitted(PeerSession& session) = 0;
         virtual void ended(PeerSession& session) = 0;
     };
 
-    PeerSession(PeerShared& shared, Keeper& keeper, PeerConnection::Socket socket);
+    PeerSession(PeerShared& shared, Observer& observer, PeerConnection::Socket socket);
 
     void start();
     /// Closes the session as if the peer had disconnected.
@@ -37,7 +37,7 @@ class PeerSession final : public PeerConnection::Owner,
   private:
     /// Limit on concurrent requests from one peer.
     static constexpr std::size_t kMaxRequests = 8192;
-    static constexpr std::int64_t kHeardEveryNanos = 20'000'000;
+    static constexpr std::int64_t kContactIntervalNanos = 20'000'000;
     /// The session is closed if the peer leaves more than this many response bytes unread.
     static constexpr std::size_t kMaxUnsentBytes = 256 * 1024 * 1024;
 
@@ -65,7 +65,7 @@ class PeerSession final : public PeerConnection::Owner,
     void disconnect_handlers();
 
     PeerShared& shared_;
-    Keeper& keeper_;
+    Observer& observer_;
     std::string address_;
     std::shared_ptr<PeerConnection> connection_;
     RaftNode node_ = 0;
@@ -74,7 +74,7 @@ class PeerSession final : public PeerConnection::Owner,
     bool admitted_ = false;
     bool suspected_ = false;  // the peer was silent at the last check
     bool is_known_to_be_refused_ = false;
-    std::int64_t told_heard_ = 0;
+    std::int64_t contact_reported_at_ = 0;
     TimerId timer_ = 0;
     std::unordered_map<std::uint64_t, std::shared_ptr<Running>> requests_;
 };

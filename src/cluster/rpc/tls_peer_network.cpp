@@ -86,8 +86,8 @@ void TlsPeerNetwork::accept() {
 
 void TlsPeerNetwork::accepted(PeerConnection::Socket socket) {
     if (sessions_.size() - admitted_.size() >= kMaxPendingHandshakes) return;
-    PeerSession::Keeper& keeper = *this;
-    auto session = std::make_shared<PeerSession>(shared_, keeper, std::move(socket));
+    PeerSession::Observer& observer = *this;
+    auto session = std::make_shared<PeerSession>(shared_, observer, std::move(socket));
     sessions_.insert(session);
     session->start();
 }

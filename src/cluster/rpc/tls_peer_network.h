@@ -23,7 +23,7 @@ namespace aerolith {
 /// `outbox_bytes` are queued for it, messages are dropped and calls fail with 53000. A call that times out also fails
 /// with 08006, and the peer may have executed it. When a peer's incoming connection closes, its running requests are
 /// cancelled and PeerHandler::disconnected() is called.
-class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Keeper {
+class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Observer {
   public:
     explicit TlsPeerNetwork(PeerNetworkOptions options);
     ~TlsPeerNetwork() override;

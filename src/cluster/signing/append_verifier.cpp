@@ -172,13 +172,13 @@ bool AppendVerifier::is_confirmed(const RaftMessage& message,
     const auto found = snapshots_.find(message.from);
     if (found == snapshots_.end()) return false;
     const auto& [proof, encoded] = found->second;
-    const auto judges = members_of(proof, encoded, snapshot.configuration);
+    const auto signers = members_of(proof, encoded, snapshot.configuration);
     if (proof.index != snapshot.index || snapshot.index <= certificates_.certificate().index ||
         snapshot.index <= std::min(certificates_.confirmed_index(), log_.chain().last_index()) ||
-        !snapshot.data->ends_with(bytes_of(proof.head)) || !judges)
+        !snapshot.data->ends_with(bytes_of(proof.head)) || !signers)
         return false;
     const AttestationVerifier judge = member_.verifier();
-    if (!judge.certifies(proof, AttestationKind::kCertAck, *judges)) return false;
+    if (!judge.certifies(proof, AttestationKind::kCertAck, *signers)) return false;
     // Require at least one honest signer among the voters known here, even if the group has since grown by one member
     // and tolerates one more fault.
     const std::size_t known = count_voters(log_.members());

@@ -21,7 +21,7 @@ void AttestationSender::prepare(const RaftMessage& message) {
         const bool backed =
             attestations_.has_said(commit) &&
             log_.known_term(attestations_.own_ack()->statement.index) == member_.term;
-        if (!member_.is_byzantine_mode() && told_[message.to] < commit && !backed &&
+        if (!member_.is_byzantine_mode() && announced_[message.to] < commit && !backed &&
             log_.durable_index() >= commit)
             want(acknowledgement(log_.durable_index(), member_.self));
     } else if (const auto* install = std::get_if<InstallSnapshot>(&message.body)) {
@@ -86,9 +86,9 @@ void AttestationSender::accompany(const RaftMessage& message,
     };
     if (const auto* append = std::get_if<AppendEntries>(&message.body)) {
         if (!append->entries.empty()) add_segment(append->prev_index + append->entries.size());
-        const auto told = told_.find(message.to);
+        const auto told = announced_.find(message.to);
         const RaftIndex commit = std::min(append->commit, certificates_.certified());
-        if (commit > (told == told_.end() ? 0 : told->second))
+        if (commit > (told == announced_.end() ? 0 : told->second))
             add_certificate(commit, message.to, add);
     } else if (const auto* install = std::get_if<InstallSnapshot>(&message.body)) {
         add_segment(install->snapshot.index);
@@ -212,22 +212,22 @@ void AttestationSender::add_certificate(
         member_.is_byzantine_mode() ? attestations_.certacks() : attestations_.acks();
     const std::optional<SignedAttestation>& own =
         member_.is_byzantine_mode() ? attestations_.own_certack() : attestations_.own_ack();
-    const RaftConfiguration& judges =
+    const RaftConfiguration& signers =
         member_.is_byzantine_mode() ? log_.configuration_at(index) : log_.members();
     const SignedAttestation* receivers = all.of(to, member_.term);
     const bool receiver_has =
-        is_voter(judges, to) && receivers && receivers->statement.index >= index;
+        is_voter(signers, to) && receivers && receivers->statement.index >= index;
     std::size_t missing =
-        quorum_of(member_.options.replication.mode, count_voters(judges)) - receiver_has;
+        quorum_of(member_.options.replication.mode, count_voters(signers)) - receiver_has;
     if (missing > 0 && attestations_.reach_of(own) >= index) {
         add(*own);
-        missing -= is_voter(judges, member_.self);
+        missing -= is_voter(signers, member_.self);
     }
     for (const SignedAttestation* each :
          all.covering(member_.term, index, to,
                       [this](const Attestation& one) { return log_.agrees(one); })) {
         if (missing == 0) return;
-        if (!is_voter(judges, each->statement.signer)) continue;
+        if (!is_voter(signers, each->statement.signer)) continue;
         add(*each);
         --missing;
     }

@@ -25,7 +25,7 @@ class AttestationSender {
         certack_sent_ = 0;
     }
     /// Records that `member` claims to know a certificate up to `index`.
-    void certified_at(RaftNode member, RaftIndex index) { told_[member] = index; }
+    void certified_at(RaftNode member, RaftIndex index) { announced_[member] = index; }
 
     /// Queues the attestations that the message needs for SigningGate::sign().
     void prepare(const RaftMessage& message);
@@ -68,7 +68,7 @@ class AttestationSender {
     const ElectionVerifier& elections_;
     const AppendVerifier& appends_;
     std::vector<Attestation> prepared_;
-    std::map<RaftNode, RaftIndex> told_;        // see certified_at()
+    std::map<RaftNode, RaftIndex> announced_;   // see certified_at()
     std::map<RaftNode, CertificateRank> sent_;  // highest certificate sent to each member
     RaftIndex certack_sent_ = 0;
 };

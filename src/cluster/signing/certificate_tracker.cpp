@@ -108,7 +108,7 @@ RaftIndex CertificateTracker::own_index() const {
 }
 
 void CertificateTracker::certify_in_two_phases() {
-    adopt_heard();
+    adopt_received();
     const RaftIndex covered =
         covered_by(attestations_.acks(), attestations_.reach_of(attestations_.own_ack()));
     if (log_.chain().term_at(covered) == member_.term &&
@@ -181,7 +181,7 @@ void CertificateTracker::add_later_signers(Certificate& proof) const {
 }
 
 /// Adopts received certificates that match the local log.
-void CertificateTracker::adopt_heard() {
+void CertificateTracker::adopt_received() {
     for (auto each = heard_.begin(); each != heard_.end();) {
         const Certificate& heard = each->second;
         const Digest* head = log_.chain().head_at(heard.index);
@@ -200,7 +200,7 @@ void CertificateTracker::adopt_heard() {
             continue;
         }
         adopt(std::move(certificate));
-        return adopt_heard();
+        return adopt_received();
     }
 }
 

@@ -74,7 +74,7 @@ class CertificateTracker {
                                         const std::optional<SignedAttestation>& own,
                                         RaftIndex index) const;
     void add_later_signers(Certificate& proof) const;
-    void adopt_heard();
+    void adopt_received();
 
     SigningMember& member_;
     const SignedLog& log_;

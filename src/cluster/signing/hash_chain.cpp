@@ -33,23 +33,23 @@ void HashChain::reset(RaftIndex index, RaftTerm term, const Digest& head) {
 
 Digest HashChain::content_of(const RaftBytes& data) {
     const auto found =
-        std::ranges::find_if(judged_, [&](const Judged& each) { return each.data == data; });
-    if (found == judged_.end()) return digest_of(*data);
+        std::ranges::find_if(verified_, [&](const Verified& each) { return each.data == data; });
+    if (found == verified_.end()) return digest_of(*data);
     const Digest content = found->content;
-    judged_.erase(judged_.begin(), found + 1);
+    verified_.erase(verified_.begin(), found + 1);
     return content;
 }
 
 std::vector<ChainLink> HashChain::links(RaftIndex prev, Digest head,
                                         std::span<const RaftEntry> entries) {
-    judged_.clear();
+    verified_.clear();
     std::vector<ChainLink> links;
     links.reserve(entries.size());
     for (const RaftEntry& entry : entries) {
         const Digest content = digest_of(*entry.data);
         head = extend_chain(head, ++prev, entry.term, entry.kind, content);
         links.push_back({entry.term, entry.kind, content, head});
-        judged_.push_back({entry.data, content});
+        verified_.push_back({entry.data, content});
     }
     return links;
 }
@@ -63,10 +63,10 @@ void HashChain::append(RaftIndex first, std::span<const RaftEntry> entries) {
         head = extend_chain(head, first++, entry.term, entry.kind, content);
         links_.push_back({entry.term, entry.kind, content, head});
     }
-    judged_.clear();
+    verified_.clear();
 }
 
-void HashChain::forget_below(RaftIndex first) {
+void HashChain::discard_below(RaftIndex first) {
     while (!links_.empty() && base_index_ + 1 < first) {
         base_head_ = links_.front().head;
         base_term_ = links_.front().term;

@@ -13,7 +13,7 @@ struct ChainLink {
     RaftTerm term = 0;
     RaftEntryKind kind = RaftEntryKind::kCommand;
     Digest content{};  ///< hash of the entry's data
-    Digest head{};  ///< chain hash up to and including the entry
+    Digest head{};     ///< chain hash up to and including the entry
 };
 
 /// Returns the chain hash at `index`, H(head, index, term, kind, content). `head` is the chain hash at the previous
@@ -34,7 +34,7 @@ class HashChain {
     /// Replaces everything from `first` on. REQUIRES: base_index() < first <= last_index() + 1.
     void append(RaftIndex first, std::span<const RaftEntry> entries);
     /// Discards the links before index `first`.
-    void forget_below(RaftIndex first);
+    void discard_below(RaftIndex first);
     /// Returns the links that `entries` would have after index `prev` with head `head`, without appending them.
     std::vector<ChainLink> links(RaftIndex prev, Digest head, std::span<const RaftEntry> entries);
 
@@ -49,7 +49,7 @@ class HashChain {
 
   private:
     /// A hash computed by links(), cached for the append() that usually follows.
-    struct Judged {
+    struct Verified {
         RaftBytes data;
         Digest content;
     };
@@ -59,7 +59,7 @@ class HashChain {
     RaftTerm base_term_ = 0;
     Digest base_head_{};
     std::deque<ChainLink> links_;
-    std::deque<Judged> judged_;
+    std::deque<Verified> verified_;
 };
 
 }  // namespace aerolith

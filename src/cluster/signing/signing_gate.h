@@ -33,7 +33,7 @@ class SigningGate {
     void set_term(RaftTerm term, bool leads);
     void appended(const RaftAppend& append);
     void durable(RaftIndex index, RaftTerm term);
-    void forget_below(RaftIndex first) { log_.forget_below(first); }
+    void discard_below(RaftIndex first) { log_.discard_below(first); }
 
     // --- Incoming messages
     /// Verifies and records the attestations of a frame. Call before admit().

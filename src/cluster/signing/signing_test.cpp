@@ -72,7 +72,7 @@ TEST_SUITE("signing") {
         chain.append(2, replacement);
         CHECK(chain.last_index() == 3);
         CHECK(*chain.head_at(3) == judged.back().head);
-        chain.forget_below(3);
+        chain.discard_below(3);
         CHECK(chain.base_index() == 2);
         CHECK(*chain.head_at(2) == judged.front().head);
         CHECK(chain.head_at(1) == nullptr);

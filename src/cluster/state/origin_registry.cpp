@@ -16,7 +16,7 @@ bool OriginRegistry::is_expected(const Origin& origin) {
     return find(origin) != nullptr;
 }
 
-void OriginRegistry::forget(std::uint64_t number) {
+void OriginRegistry::discard(std::uint64_t number) {
     std::lock_guard lock(mutex_);
     expected_.erase(number);
 }

@@ -31,10 +31,10 @@ class OriginRegistry {
     };
     using OutcomePtr = std::shared_ptr<Outcome>;
 
-    /// Starts tracking a request until forget() is called. Call before sending the request. `ticket` is set for a
+    /// Starts tracking a request until discard() is called. Call before sending the request. `ticket` is set for a
     /// CheckedCommit.
     OutcomePtr expect(std::uint64_t number, std::optional<CommitTicket> ticket = {});
-    void forget(std::uint64_t number);
+    void discard(std::uint64_t number);
     bool is_expected(const Origin& origin);
 
     /// Records the log index of each tracked request. The replica calls this before the entries become visible.

@@ -51,7 +51,7 @@ Status stage_parts(const std::map<std::uint64_t, RecoveredLog>& logs, MvccStore&
     return {};
 }
 
-Status forget_cluster(MvccStore& store, const SalvagedLog& salvaged) {
+Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
     using namespace state_names;
     ApplyBatch batch(store, false);
     for (const KeySpan& span : salvaged.missing) batch.drop_span(span);
@@ -89,7 +89,7 @@ Result<SalvagedLog> salvage_member(RaftNode self, MvccStore& store, LogStore& lo
     const auto ranges = placement.ranges();
     for (const PlacedRange& range : *ranges)
         if (!placement.serves(range.span, applied.commit)) salvaged.missing.push_back(range.span);
-    TRY(forget_cluster(store, salvaged));
+    TRY(erase_cluster_state(store, salvaged));
     return salvaged;
 }
 

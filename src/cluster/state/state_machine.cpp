@@ -75,7 +75,7 @@ void StateMachine::show(Timestamp timestamp, const std::vector<std::string>* cat
     for (std::string_view told : notifications) {
         if (notified_) notified_(told);
     }
-    told_.store(timestamp.value);
+    announced_.store(timestamp.value);
     if (waiting_.load() > 0) call_waiters();
 }
 
@@ -159,7 +159,7 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     if (somebody_waits) origins_->applied(context.origins());
     if (checker) report_decisions(decisions);
     if (map_changed && on_shard_map_) on_shard_map_();
-    tell_of_digests(context);
+    report_digests(context);
     return {};
 }
 
@@ -172,7 +172,7 @@ void StateMachine::report_decisions(const std::vector<CommitDecision>& decisions
     }
 }
 
-void StateMachine::tell_of_digests(const ApplyContext& context) {
+void StateMachine::report_digests(const ApplyContext& context) {
     if (context.takes_digests() && digest_hooks_.taken)
         digest_hooks_.taken(applied_.index, applied_.commit);
     if (context.digests_changed() && digest_hooks_.changed) digest_hooks_.changed();
@@ -208,7 +208,7 @@ void StateMachine::when_visible(Timestamp timestamp, std::function<void()> then)
     {
         std::lock_guard lock(waiters_mutex_);
         waiting_.fetch_add(1);
-        if (told_.load() < timestamp.value) {
+        if (announced_.load() < timestamp.value) {
             waiters_.emplace(timestamp, std::move(then));
             return;
         }
@@ -221,7 +221,7 @@ void StateMachine::call_waiters() {
     std::vector<std::function<void()>> due;
     {
         std::lock_guard lock(waiters_mutex_);
-        const auto end = waiters_.upper_bound(Timestamp{told_.load()});
+        const auto end = waiters_.upper_bound(Timestamp{announced_.load()});
         for (auto waiter = waiters_.begin(); waiter != end; ++waiter)
             due.push_back(std::move(waiter->second));
         waiters_.erase(waiters_.begin(), end);

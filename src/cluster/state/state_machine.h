@@ -49,7 +49,7 @@ class StateMachine {
     /// Resets visible() to 0, so that no commit is visible until the next load().
     void hide() {
         visible_.store(0);
-        told_.store(0);
+        announced_.store(0);
     }
 
     /// Durably advances the applied state to `state`. The effects of the skipped entries must already be in the store.
@@ -124,7 +124,7 @@ class StateMachine {
                         ApplyBatch& batch, std::set<std::uint64_t>& begun);
     void report_decisions(const std::vector<CommitDecision>& decisions);
     void call_waiters();
-    void tell_of_digests(const ApplyContext& context);
+    void report_digests(const ApplyContext& context);
     void show(Timestamp timestamp, const std::vector<std::string>* catalog_keys,
               const std::vector<std::string_view>& notifications = {});
 
@@ -144,7 +144,7 @@ class StateMachine {
     std::uint64_t large_bytes_ = kLargeTransaction;
     std::function<void()> on_progress_;
     std::atomic<std::uint64_t> visible_{0};
-    std::atomic<std::uint64_t> told_{0};  // like visible_, once notifications are delivered
+    std::atomic<std::uint64_t> announced_{0};  // like visible_, once notifications are delivered
     std::atomic<std::uint64_t> waiting_{0};
     std::mutex waiters_mutex_;
     std::multimap<Timestamp, std::function<void()>> waiters_;

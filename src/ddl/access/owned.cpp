@@ -31,13 +31,13 @@ class Owned {
         TRY(change_all([&](Oid& owner, std::optional<Acl>& acl) {
             return acl && !roles_.contains(owner) ? revoke(owner, *acl) : Status();
         }));
-        auto forget = [&](std::vector<DefaultAcl>& entries) -> Status {
+        auto discard = [&](std::vector<DefaultAcl>& entries) -> Status {
             std::erase_if(entries,
                           [&](const DefaultAcl& entry) { return roles_.contains(entry.role); });
             for (DefaultAcl& entry : entries) TRY(revoke(entry.role, entry.acl));
             return {};
         };
-        return change_default_acls(forget, context_);
+        return change_default_acls(discard, context_);
     }
 
   private:

@@ -74,9 +74,9 @@ char firing_mode(const ast::AlterTableCommand& command) {
 Status TableAlteration::enable_triggers(const ast::AlterTableCommand& command) {
     const bool enables = command.kind == ast::AlterTableKind::kEnableTrigger;
     const bool all = command.name == "all" || command.name == "user";
-    RelationDescriptor renewed = *table_;
+    RelationDescriptor rewritten = *table_;
     bool found = all;
-    for (TriggerDescriptor& trigger : renewed.triggers) {
+    for (TriggerDescriptor& trigger : rewritten.triggers) {
         if (!all && trigger.name != command.name) continue;
         found = true;
         trigger.enabled = firing_mode(command);
@@ -84,7 +84,7 @@ Status TableAlteration::enable_triggers(const ast::AlterTableCommand& command) {
     if (!found)
         return error(SqlState::kUndefinedObject, "trigger \"{}\" for table \"{}\" does not exist",
                      command.name, table_->name);
-    if (!renewed.triggers.empty()) TRY(save(renewed));
+    if (!rewritten.triggers.empty()) TRY(save(rewritten));
     if (command.name != "all") return {};
     const std::vector<ForeignKeyUse> references = references_to_rows(*table_, context_.catalog());
     const auto own = std::ranges::find(table_->constraints, 'f', &ConstraintDescriptor::kind);

@@ -20,19 +20,19 @@ Status TableAlteration::rewrite_or_validate_rows() {
     return {};
 }
 
-Result<RelationDescriptor> TableAlteration::renewed() {
+Result<RelationDescriptor> TableAlteration::rewritten() {
     RelationDescriptor placed = *table_;
     TRY(allocate_new_storage(placed, context_));
     return placed;
 }
 
-Status TableAlteration::adopt(const RelationDescriptor& renewed) {
+Status TableAlteration::adopt(const RelationDescriptor& rewritten) {
     RelationDescriptor placed = *table_;
-    ASSERT(placed.indexes.size() == renewed.indexes.size());
-    placed.storage = renewed.storage;
-    placed.overflow = renewed.overflow;
+    ASSERT(placed.indexes.size() == rewritten.indexes.size());
+    placed.storage = rewritten.storage;
+    placed.overflow = rewritten.overflow;
     for (std::size_t i = 0; i < placed.indexes.size(); ++i)
-        placed.indexes[i].storage = renewed.indexes[i].storage;
+        placed.indexes[i].storage = rewritten.indexes[i].storage;
     placed.was_copied = true;
     placed.copy.reset();  // a command may have reloaded the descriptor
     TRY(save(placed));
@@ -40,7 +40,7 @@ Status TableAlteration::adopt(const RelationDescriptor& renewed) {
 }
 
 Status TableAlteration::write_rows() {
-    const auto placed = std::make_shared<const RelationDescriptor>(TRY(renewed()));
+    const auto placed = std::make_shared<const RelationDescriptor>(TRY(rewritten()));
     // A new column's default may call a function that reads the table. If columns are only added, keep the old storage
     // in the catalog until the rewrite ends, so that such reads work.
     const bool only_adds = table_->key_columns == before_->key_columns &&

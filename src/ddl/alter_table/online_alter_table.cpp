@@ -97,7 +97,7 @@ Status OnlineAlterTable::resume(DurableJob& job) {
 }
 
 Status OnlineAlterTable::begin_copy() {
-    progress_ = {renewed_->storage, TRY(context_.new_oid()), encode_descriptor(*renewed_)};
+    progress_ = {rewritten_->storage, TRY(context_.new_oid()), encode_descriptor(*rewritten_)};
     TRY(job_->save(progress_));
     record_storages();
     return copy();
@@ -112,7 +112,8 @@ Status OnlineAlterTable::continue_copy(const std::string& shape) {
     if (!table_ || shape_of(*table_) != shape || !TRY(plan()))
         return altered_meanwhile(job.record.target);
     if (!is_ours(table_)) return begin_copy();
-    renewed_ = std::make_shared<const RelationDescriptor>(TRY(decode_relation(progress_.renewed)));
+    rewritten_ =
+        std::make_shared<const RelationDescriptor>(TRY(decode_relation(progress_.rewritten)));
     record_storages();
     const RowCopy& left = *table_->copy;
     journals_.assign(left.storages.begin() + std::ssize(storages_.storages), left.storages.end());
@@ -127,12 +128,12 @@ Result<bool> OnlineAlterTable::plan() {
         TableAlteration alteration(table_, context_);
         TRY(alteration.define(statement_));
         if (!alteration.writes_rows() || makes_sequence()) return {};
-        renewed_ = std::make_shared<const RelationDescriptor>(TRY(alteration.renewed()));
+        rewritten_ = std::make_shared<const RelationDescriptor>(TRY(alteration.rewritten()));
         for (const auto& [column, value] : alteration.values())
             values_[column] = {value.value->clone(), value.is_old};
         return {};
     }));
-    return renewed_ != nullptr;
+    return rewritten_ != nullptr;
 }
 
 bool OnlineAlterTable::makes_sequence() const {
@@ -144,7 +145,7 @@ bool OnlineAlterTable::makes_sequence() const {
 }
 
 void OnlineAlterTable::record_storages() {
-    storages_.storages = renewed_->storages();
+    storages_.storages = rewritten_->storages();
     storages_.storages.insert(storages_.storages.begin() + 1, progress_.places);
 }
 
@@ -168,7 +169,7 @@ Status OnlineAlterTable::begin_journal(TableCopy& copy) {
 
 Status OnlineAlterTable::copy() {
     constexpr int kMaxRuns = 50;
-    TableCopy copy(table_, renewed_, values_, progress_.places, progress_.position, context_,
+    TableCopy copy(table_, rewritten_, values_, progress_.places, progress_.position, context_,
                    *job_);
     for (const IndexId journal : journals_) copy.follow(journal);
     for (int runs = 1;; ++runs) {
@@ -225,7 +226,7 @@ Status OnlineAlterTable::swap() {
     table->copy.reset();
     TableAlteration alteration(table, context_);
     TRY(alteration.define(statement_));
-    TRY(alteration.adopt(*renewed_));
+    TRY(alteration.adopt(*rewritten_));
     drop_storage(*table, context_);
     Transaction& transaction = context_.transaction();
     transaction.drop_index_on_commit(progress_.places);

@@ -30,10 +30,10 @@ class OnlineAlterTable {
     struct Progress {
         // Key prefixes of the copied rows, and of the index that maps source row keys to their copies' keys.
         IndexId storage = 0, places = 0;
-        std::string renewed;              // the encoded descriptor of the copy
+        std::string rewritten;  // the encoded descriptor of the copy
         TableCopy::Position position;
 
-        void fields(auto& archive) { archive(storage, places, renewed, position); }
+        void fields(auto& archive) { archive(storage, places, rewritten, position); }
     };
 
     Result<bool> plan();
@@ -60,7 +60,7 @@ class OnlineAlterTable {
     const ast::AlterTableStatement& statement_;
     StatementContext& context_;
     RelationPtr table_;
-    std::shared_ptr<const RelationDescriptor> renewed_;
+    std::shared_ptr<const RelationDescriptor> rewritten_;
     NewValues values_;
     RowCopy storages_;
     std::vector<IndexId> journals_;  // the last one is in use

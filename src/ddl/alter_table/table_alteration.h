@@ -38,10 +38,10 @@ class TableAlteration {
     bool writes_rows() const { return writes_rows_; }
     const NewValues& values() const { return values_; }
     /// Returns the altered descriptor with newly allocated storage to copy the rows into.
-    Result<RelationDescriptor> renewed();
-    /// Switches the table to the storage of `renewed`, a result of renewed() into which the converted rows have been
+    Result<RelationDescriptor> rewritten();
+    /// Switches the table to the storage of `rewritten`, a result of rewritten() into which the converted rows have been
     /// copied, and verifies foreign keys.
-    Status adopt(const RelationDescriptor& renewed);
+    Status adopt(const RelationDescriptor& rewritten);
 
   private:
     Status apply(const ast::AlterTableCommand& command);

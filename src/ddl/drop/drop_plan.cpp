@@ -36,11 +36,11 @@ bool has_part(const RelationPtr& relation, Oid oid, std::int16_t column) {
 }  // namespace
 
 Status erase_schema(const SchemaDescriptor& schema, StatementContext& context) {
-    auto forget = [&](std::vector<DefaultAcl>& entries) {
+    auto discard = [&](std::vector<DefaultAcl>& entries) {
         std::erase_if(entries, [&](const DefaultAcl& entry) { return entry.schema == schema.oid; });
         return Status();
     };
-    TRY(change_default_acls(forget, context));
+    TRY(change_default_acls(discard, context));
     std::vector<ExtensionDescriptor> extensions = extensions_of(context);
     if (std::erase_if(extensions, [&](const auto& each) { return each.schema == schema.oid; }) > 0)
         TRY(put_extensions(std::move(extensions), context));

@@ -22,15 +22,16 @@ namespace {
 /// `parts` and `packed` each have one element per thread.
 Result<std::unique_ptr<SortedRun>> sort_entries(std::deque<IndexEntryBuffer> parts,
                                                 std::deque<PackedEntries> packed,
-                                                const WorkerGroup& crew) {
+                                                const WorkerGroup& worker_group) {
     if (std::ranges::all_of(parts, [](const IndexEntryBuffer& part) { return part.bytes() == 0; }))
-        if (std::unique_ptr<SortedRun> run = TRY(PackedEntries::sort(packed, crew))) return run;
-    TRY(crew.run(parts.size(), [&](std::size_t part) {
+        if (std::unique_ptr<SortedRun> run = TRY(PackedEntries::sort(packed, worker_group)))
+            return run;
+    TRY(worker_group.run(parts.size(), [&](std::size_t part) {
         packed[part].drain(std::bind_front(&IndexEntryBuffer::add, &parts[part]));
         return Status();
     }));
     auto sorted = std::make_unique<SortedEntries>();
-    TRY(sorted->sort(std::move(parts), crew));
+    TRY(sorted->sort(std::move(parts), worker_group));
     return std::unique_ptr<SortedRun>(std::move(sorted));
 }
 

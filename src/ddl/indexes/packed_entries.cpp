@@ -23,9 +23,9 @@ class PackedEntries::Run final : public SortedRun {
   public:
     explicit Run(RowPacking packing) : packing_(std::move(packing)) {}
 
-    Status sort(std::deque<PackedEntries>& parts, const WorkerGroup& crew) {
+    Status sort(std::deque<PackedEntries>& parts, const WorkerGroup& worker_group) {
         std::vector<Counts> places(parts.size(), Counts(kBuckets));
-        TRY(crew.run(parts.size(), [&](std::size_t part) {
+        TRY(worker_group.run(parts.size(), [&](std::size_t part) {
             for_each_number(parts[part],
                             [&](Number, std::size_t bucket) { ++places[part][bucket]; });
             return Status();
@@ -38,14 +38,14 @@ class PackedEntries::Run final : public SortedRun {
         starts.push_back(count_);
         numbers_ = std::make_unique_for_overwrite<Number[]>(count_);
         prefer_huge_pages(numbers_.get(), count_ * sizeof(Number));
-        TRY(crew.run(parts.size(), [&](std::size_t part) {
+        TRY(worker_group.run(parts.size(), [&](std::size_t part) {
             for_each_number(parts[part], [&](Number number, std::size_t bucket) {
                 numbers_[places[part][bucket]++] = number;
             });
             parts[part] = {};
             return Status();
         }));
-        return crew.run(kBuckets, [&](std::size_t bucket) {
+        return worker_group.run(kBuckets, [&](std::size_t bucket) {
             sort_bucket({numbers_.get() + starts[bucket], numbers_.get() + starts[bucket + 1]});
             return Status();
         });
@@ -158,7 +158,7 @@ void PackedEntries::drain(
 }
 
 Result<std::unique_ptr<SortedRun>> PackedEntries::sort(std::deque<PackedEntries>& parts,
-                                                       const WorkerGroup& crew) {
+                                                       const WorkerGroup& worker_group) {
     using Sorted = std::unique_ptr<SortedRun>;
     const Block* any = nullptr;
     std::string differing;
@@ -173,7 +173,7 @@ Result<std::unique_ptr<SortedRun>> PackedEntries::sort(std::deque<PackedEntries>
     const RowPacking packing(any->first, differing, any->shape.key_bytes);
     const auto sort_as = [&]<class Number>(Number) -> Result<Sorted> {
         auto run = std::make_unique<Run<Number>>(packing);
-        TRY(run->sort(parts, crew));
+        TRY(run->sort(parts, worker_group));
         return Sorted(std::move(run));
     };
     if (packing.bits() <= 64) return sort_as(std::uint64_t());

@@ -27,7 +27,7 @@ class PackedEntries {
     /// Sorts the entries of all per-thread buffers in `parts` into one run and empties `parts`. Returns nullptr and
     /// leaves `parts` unchanged if there are no entries, or if they differ in size or in more than 128 bits.
     static Result<std::unique_ptr<SortedRun>> sort(std::deque<PackedEntries>& parts,
-                                                   const WorkerGroup& crew);
+                                                   const WorkerGroup& worker_group);
 
   private:
     struct Block {

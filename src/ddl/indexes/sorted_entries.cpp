@@ -123,7 +123,7 @@ IndexEntryBuffer SortedEntries::sort_range(std::vector<IndexEntryBuffer> shares)
     return sorted;
 }
 
-Status SortedEntries::sort(std::deque<IndexEntryBuffer> parts, const WorkerGroup& crew) {
+Status SortedEntries::sort(std::deque<IndexEntryBuffer> parts, const WorkerGroup& worker_group) {
     for (const IndexEntryBuffer& part : parts) count_ += part.count_, bytes_ += part.bytes_;
     const std::vector<std::string> bounds = choose_bounds(parts);
     std::vector<unsigned __int128> heads;
@@ -131,7 +131,7 @@ Status SortedEntries::sort(std::deque<IndexEntryBuffer> parts, const WorkerGroup
     for (const std::string& bound : bounds) heads.push_back(head_of_key(bound));
     ranges_.resize(bounds.size() + 1);
     std::vector<std::vector<IndexEntryBuffer>> dealt(parts.size());  // by part, by range
-    TRY(crew.run(parts.size(), [&](std::size_t part) {
+    TRY(worker_group.run(parts.size(), [&](std::size_t part) {
         dealt[part].resize(ranges_.size());
         for (IndexEntryBuffer::Block& block : parts[part].blocks_) {
             stop_point();
@@ -142,7 +142,7 @@ Status SortedEntries::sort(std::deque<IndexEntryBuffer> parts, const WorkerGroup
         }
         return Status();
     }));
-    return crew.run(ranges_.size(), [&](std::size_t range) {
+    return worker_group.run(ranges_.size(), [&](std::size_t range) {
         stop_point();
         std::vector<IndexEntryBuffer> shares;
         shares.reserve(dealt.size());

@@ -35,9 +35,9 @@ class IndexEntryBuffer {
 /// the CPU cache, so no merge is needed. Input memory is freed as the sort proceeds.
 class SortedEntries final : public SortedRun {
   public:
-    /// Sorts the entries of the per-thread buffers `parts` on the threads of `crew`, consuming them. Must be called
+    /// Sorts the entries of the per-thread buffers `parts` on the threads of `worker_group`, consuming them. Must be called
     /// only once.
-    Status sort(std::deque<IndexEntryBuffer> parts, const WorkerGroup& crew);
+    Status sort(std::deque<IndexEntryBuffer> parts, const WorkerGroup& worker_group);
 
     Status read(const Reader& visit) const override;
     std::size_t count() const override { return count_; }

@@ -131,16 +131,17 @@ RowSample::RowSample(RelationPtr table, EvalContext& eval, Job* job)
       eval_(eval),
       job_(job),
       live_(TableFormat(table_).live_columns()),
-      most_(sample_rows(*table_, eval)),
+      max_rows_(sample_rows(*table_, eval)),
       random_(table_->oid) {
     for (std::int16_t number : live_) classes_.push_back(default_class_of(table_->column(number)));
 }
 
 Status RowSample::make_resumable(DurableJob& job) {
-    lasting_ = &job;
+    durable_job_ = &job;
     SampleProgress progress;
     TRY(job.read_progress(progress));
-    if (progress.table != encode_descriptor(*table_) || progress.rows.size() != most_) return {};
+    if (progress.table != encode_descriptor(*table_) || progress.rows.size() != max_rows_)
+        return {};
     first_key_ = std::move(progress.position);
     seen_ = saved_at_ = progress.seen;
     random_.seed(seen_);
@@ -158,7 +159,7 @@ Status RowSample::make_resumable(DurableJob& job) {
 /// A checkpoint contains the whole sample, so write one only after reading many times that many rows.
 Status RowSample::checkpoint(std::string position) {
     constexpr std::size_t kReadPerSampled = 256, kMaxBytes = 32u << 20, kBytesOfField = 9;
-    if (!lasting_ || seen_ - saved_at_ < kReadPerSampled * most_) return {};
+    if (!durable_job_ || seen_ - saved_at_ < kReadPerSampled * max_rows_) return {};
     SampleProgress progress{encode_descriptor(*table_), std::move(position), saved_at_ = seen_};
     std::size_t bytes = 0;
     for (const std::vector<SampledValue>& row : rows_) {
@@ -170,7 +171,7 @@ Status RowSample::checkpoint(std::string position) {
         }
         if (bytes > kMaxBytes) return {};
     }
-    return lasting_->checkpoint(progress);
+    return durable_job_->checkpoint(progress);
 }
 
 RowSample::Drawn RowSample::draw(std::size_t count) {
@@ -178,15 +179,16 @@ RowSample::Drawn RowSample::draw(std::size_t count) {
     if (job_) job_->advance(count);
     for (std::uint32_t row = 0; row < count; ++row, ++seen_) {
         const std::uint64_t place =
-            seen_ < most_ ? seen_ : std::uniform_int_distribution<std::uint64_t>(0, seen_)(random_);
-        if (place >= most_) continue;
+            seen_ < max_rows_ ? seen_
+                              : std::uniform_int_distribution<std::uint64_t>(0, seen_)(random_);
+        if (place >= max_rows_) continue;
         drawn.rows.push_back(row);
         drawn.places.push_back(place);
     }
     return drawn;
 }
 
-RowSample::Keeper RowSample::keeper(const TableFormat& format, const Drawn& drawn) {
+RowSample::RowSink RowSample::row_sink(const TableFormat& format, const Drawn& drawn) {
     return [this, in_order = ColumnOrder(format.table(), *table_),
             place = drawn.places.begin()](const Chunk& some) mutable {
         const Chunk rows = in_order(some);
@@ -209,9 +211,9 @@ Status RowSample::read(const RelationPtr& member, const Snapshot& snapshot,
     }
     if (!job_ || table_->partition_key) return {};
     const IndexSampling sampling{
-        .entries = most_,
+        .entries = max_rows_,
         .target = static_cast<std::size_t>(number_setting(eval_, "default_statistics_target")),
-        .pause = [this] { return rest_(), eval_.check_interrupts(); }};
+        .pause = [this] { return throttle_(), eval_.check_interrupts(); }};
     for (const IndexDescriptor& index : table_->indexes)
         expressions_.merge(TRY(sample_index(index, sampling, snapshot, transaction)));
     return {};
@@ -229,14 +231,14 @@ Status RowSample::read_rows(const TableFormat& format, const KeySpan& span,
         TRY(checkpoint(std::string(batch.key(0))));
         if (constexpr std::size_t kRowsPerRest = 8192; seen_ - rested_at_ >= kRowsPerRest) {
             rested_at_ = seen_;
-            rest_();
+            throttle_();
         }
         const Drawn drawn = draw(batch.size());
         if (drawn.rows.empty()) continue;
         chosen.clear();
         for (const std::uint32_t row : drawn.rows) chosen.add(batch.key(row), batch.value(row));
         chosen.finish();
-        const Keeper keep_next = keeper(format, drawn);
+        const RowSink keep_next = row_sink(format, drawn);
         TRY(decode_live(format, chosen, snapshot, transaction,
                         [&](const Chunk& some, const std::string_view*) {
                             keep_next(some);
@@ -261,7 +263,7 @@ Status RowSample::read_segment(const TableFormat& format, SegmentCursor& cursor,
             stored.columns.push_back(batch.column(static_cast<std::size_t>(number) - 1, type,
                                                   type_info(type.oid).physical));
         }
-        const Keeper keep_next = keeper(format, drawn);
+        const RowSink keep_next = row_sink(format, drawn);
         TRY(values.read(stored, snapshot, [&](Chunk& some, std::size_t) -> Result<bool> {
             keep_next(some);
             return true;

@@ -25,7 +25,7 @@ class RowSample {
     /// further checkpoints to it. Call before read(). REQUIRES: the table is not partitioned.
     Status make_resumable(DurableJob& job);
     /// Sets a throttling callback, which is called after every few thousand rows read from the store.
-    void set_throttle(std::function<void()> rest) { rest_ = std::move(rest); }
+    void set_throttle(std::function<void()> rest) { throttle_ = std::move(rest); }
 
     /// Samples the rows of `member`, which is the table or one of its partitions.
     Status read(const RelationPtr& member, const Snapshot& snapshot, Transaction& transaction);
@@ -37,7 +37,7 @@ class RowSample {
         Selection rows;
         std::vector<std::size_t> places;  // their slots in the reservoir
     };
-    using Keeper = std::function<void(const Chunk& rows)>;
+    using RowSink = std::function<void(const Chunk& rows)>;
 
     /// Saves a checkpoint that covers all rows before the key `position`, if one is due.
     Status checkpoint(std::string position);
@@ -48,21 +48,21 @@ class RowSample {
     Status read_segment(const TableFormat& format, SegmentCursor& cursor, const Snapshot& snapshot,
                         Transaction& transaction);
     /// Returns a callback that stores the chosen rows, one batch at a time.
-    Keeper keeper(const TableFormat& format, const Drawn& drawn);
+    RowSink row_sink(const TableFormat& format, const Drawn& drawn);
     void keep(const Chunk& rows, std::size_t row, std::size_t place);
 
     const RelationPtr table_;
     EvalContext& eval_;
     Job* const job_;
     const std::vector<std::int16_t> live_;
-    const std::size_t most_;
+    const std::size_t max_rows_;
     std::mt19937_64 random_;  // fixed seed: the same rows give the same plans
     std::vector<const OperatorClass*> classes_;
     std::vector<std::vector<SampledValue>> rows_;
     IndexExpressionStatistics expressions_;
     std::uint64_t seen_ = 0, rested_at_ = 0, saved_at_ = 0;
-    std::function<void()> rest_ = [] {};
-    DurableJob* lasting_ = nullptr;
+    std::function<void()> throttle_ = [] {};
+    DurableJob* durable_job_ = nullptr;
     std::string first_key_;
 };
 

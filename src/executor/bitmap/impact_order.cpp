@@ -39,9 +39,9 @@ Result<std::unique_ptr<ImpactOrder>> ImpactOrder::open(const BitmapSearch& searc
                                                        ExecContext& context, PushTarget& target) {
     const RankedSearch& ranked = *search.ranked;
     std::unique_ptr<ImpactOrder> order(new ImpactOrder(ranked, context, target));
-    order->most_ = TRY(row_bound(*ranked.sort, context));
+    order->max_rows_ = TRY(row_bound(*ranked.sort, context));
     const Value query = TRY(evaluate_scalar(*ranked.rank->children[1], context));
-    if (query.is_null() || order->most_ == 0 || order->most_ > kMaxRanksKept ||
+    if (query.is_null() || order->max_rows_ == 0 || order->max_rows_ > kMaxRanksKept ||
         !TRY(order->make_stages(TRY(fts::TsQuery::decode(query.as<std::string_view>())), index)))
         order.reset();
     return order;
@@ -72,7 +72,7 @@ Result<bool> ImpactOrder::make_stages(const fts::TsQuery& query, const PostingPa
 }
 
 bool ImpactOrder::is_out_of_reach(double rank) const {
-    return highest_.size() == most_ && rank < highest_.top();
+    return highest_.size() == max_rows_ && rank < highest_.top();
 }
 
 std::optional<std::vector<IndexSearchResult::ExtraTerm>> ImpactOrder::next_stage() {
@@ -114,7 +114,7 @@ Result<bool> ImpactOrder::push(Chunk& chunk) {
         unbeaten_ += tied_rank_ && rank >= *tied_rank_;
         if (is_out_of_reach(rank)) continue;
         highest_.push(rank);
-        if (highest_.size() > most_) highest_.pop();
+        if (highest_.size() > max_rows_) highest_.pop();
     }
     return target_.push(chunk);
 }

@@ -37,11 +37,11 @@ class ImpactOrder final : public PushTarget {
     /// If all rows of the current search stage have the same rank, returns the number of rows that will probably
     /// satisfy the LIMIT. Returns nullopt otherwise.
     std::optional<std::uint64_t> likely_enough() const {
-        return tied_rank_ ? std::optional(most_) : std::nullopt;
+        return tied_rank_ ? std::optional(max_rows_) : std::nullopt;
     }
     /// Returns true if the remaining rows of the current search stage can at best tie with the top N rows already
     /// pushed, and need not be read.
-    bool has_enough() const { return unbeaten_ >= most_; }
+    bool has_enough() const { return unbeaten_ >= max_rows_; }
     /// Returns the row keys among `keys` that have not been seen before, valid until the next call. If `notes` is true,
     /// marks them as seen.
     std::span<const std::string_view> unseen(std::span<const std::string_view> keys, bool notes);
@@ -62,7 +62,7 @@ class ImpactOrder final : public PushTarget {
     ExecContext& context_;
     PushTarget& target_;
     const EvaluatorPtr rank_;
-    std::uint64_t most_ = 0;
+    std::uint64_t max_rows_ = 0;
     std::vector<IndexSearchResult::ExtraTerm> terms_;  // per lexeme, without the impact byte
     std::vector<Stage> stages_;  // the last stage matches any impact and is never returned
     std::size_t next_ = 0;

@@ -46,7 +46,7 @@ Counts CountTable::read(const CountedObject& object) const {
     return sum;
 }
 
-void CountTable::forget(const CountedObject& object) {
+void CountTable::discard(const CountedObject& object) {
     for (Stripe& stripe : stripes_) {
         const std::lock_guard lock(stripe.mutex);
         const auto gone = stripe.counts.extract(object);

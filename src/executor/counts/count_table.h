@@ -16,11 +16,11 @@ namespace aerolith {
 enum class Count : std::uint8_t {
     kScans,
     kReturned,  ///< table: rows read by sequential scans; index: entries read
-    kFetched,  ///< table: rows read by bitmap scans; index: rows fetched
+    kFetched,   ///< table: rows read by bitmap scans; index: rows fetched
     kInserted,
     kUpdated,
     kDeleted,
-    kGrowth,  ///< rows gained since the row count in the table's statistics
+    kGrowth,   ///< rows gained since the row count in the table's statistics
     kChanged,  ///< rows modified since the last ANALYZE
     kVacuums,
     kAnalyses,
@@ -78,7 +78,7 @@ class CountTable {
     /// Zeroes the counters in `which`. If `object` is a database, also zeroes those of all its relations.
     void reset(const CountedObject& object, CountSet which);
     /// Removes the counters of a dropped object. A relation's kRowCounts are added to its database.
-    void forget(const CountedObject& object);
+    void discard(const CountedObject& object);
     CountsByObject read() const;
     Counts read(const CountedObject& object) const;
 

@@ -36,7 +36,7 @@ Result<Answer> call(RaftNode node, const Request& request, ExecContext& context)
 Result<PartitionRows> ask(RaftNode node, const FetchPartition& request, ExecContext& context) {
     PartitionRows rows = TRY(call<PartitionRows>(node, request, context));
     if (rows.next_block != 0 && rows.next_block <= request.first_block)
-        return FieldReader::damaged();
+        return FieldReader::corrupt();
     return rows;
 }
 

@@ -214,7 +214,7 @@ void PostingBlockReader::open_single(std::string_view term, std::string_view row
 }
 
 bool PostingBlockReader::fail() {
-    is_damaged_ = true;
+    is_corrupt_ = true;
     rest_ = rows_ = {};
     step_at_ = step_count_;
     return false;
@@ -294,7 +294,7 @@ void PostingBlockReader::append_numbers(std::size_t width, std::vector<std::uint
             std::size_t count = 0;
             while (count + kRowsOfPack <= std::size(numbers) && rows_.starts_with('\0')) {
                 count += unpack(last, numbers + count);
-                if (is_damaged_) return;
+                if (is_corrupt_) return;
                 last = numbers[count - 1];
             }
             out.insert(out.end(), numbers, numbers + count);

@@ -84,7 +84,7 @@ class PostingBlockReader {
     void append_numbers(std::size_t width, std::vector<std::uint64_t>& out);
     std::string_view term() const { return term_; }
     std::string_view row() const { return row_; }
-    Status status() const { return is_damaged_ ? Status(corrupt_postings()) : Status(); }
+    Status status() const { return is_corrupt_ ? Status(corrupt_postings()) : Status(); }
 
   private:
     bool fail();
@@ -98,7 +98,7 @@ class PostingBlockReader {
     std::string term_, row_;
     std::array<std::uint64_t, 1 + kRowsOfPack> sums_;  // prefix sums of the decoded row deltas
     std::size_t step_at_ = 0, step_count_ = 0;
-    bool is_single_ = false, is_at_first_row_ = false, is_damaged_ = false;
+    bool is_single_ = false, is_at_first_row_ = false, is_corrupt_ = false;
 };
 
 }  // namespace aerolith

@@ -251,7 +251,7 @@ Status RunBuilder::read(std::string_view first, std::string_view end, const Visi
 }
 
 Status RunBuilder::write_run(IndexId storage, Timestamp exact_through, ExecContext& context,
-                             const WorkerGroup& crew) {
+                             const WorkerGroup& worker_group) {
     constexpr std::size_t kRangesPerThread = 8;
     const auto number = static_cast<std::uint64_t>(TRY(context.node.row_ids.next_row_ids(1)));
     if (has_spilled()) {
@@ -259,11 +259,12 @@ Status RunBuilder::write_run(IndexId storage, Timestamp exact_through, ExecConte
         return put_run_entry(storage, number, exact_through, context.transaction);
     }
     end_pieces();
-    std::vector<std::string_view> bounds = dividing_terms((crew.threads - 1) * kRangesPerThread);
+    std::vector<std::string_view> bounds =
+        dividing_terms((worker_group.threads - 1) * kRangesPerThread);
     bounds.emplace(bounds.begin());
     bounds.emplace_back();
     std::vector<std::vector<PostingBlock>> ranges(bounds.size() - 1);
-    TRY(crew.run(ranges.size(), [&](std::size_t range) -> Status {
+    TRY(worker_group.run(ranges.size(), [&](std::size_t range) -> Status {
         PostingBlockWriter writer;
         TRY(read(bounds[range], bounds[range + 1],
                  [&](std::string_view term, std::span<const std::string_view> rows) {

@@ -40,7 +40,7 @@ class RunBuilder {
     /// Writes the postings as a new sorted run of the index. Readers trust the run without a recheck for rows last
     /// written at or before `exact_through`; see put_run_entry().
     Status write_run(IndexId storage, Timestamp exact_through, ExecContext& context,
-                     const WorkerGroup& crew = {});
+                     const WorkerGroup& worker_group = {});
     /// Writes the postings to the index's tail, one key per posting. REQUIRES: the rows are new.
     Status write_tail(IndexId storage, Transaction& transaction);
 

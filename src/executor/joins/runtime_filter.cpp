@@ -57,8 +57,8 @@ SelectionPtr rows_where(const Vector& values, std::size_t rows, auto is_key) {
 
 RuntimeFilter::RuntimeFilter(std::span<const std::int64_t> keys) {
     for (const std::int64_t key : keys)
-        least_ = std::min(least_, key), greatest_ = std::max(greatest_, key);
-    const std::uint64_t last = distance(least_, greatest_);
+        min_key_ = std::min(min_key_, key), max_key_ = std::max(max_key_, key);
+    const std::uint64_t last = distance(min_key_, max_key_);
     is_exact_ = last < std::max(keys.size() * kExactBitsPerKey,
                                 keys.size() < kManyKeys ? kExactBitsOfFew : kExactBitsOfMany);
     // The last bit of an exact bitmap stays clear and stands for all out-of-range values.
@@ -66,7 +66,8 @@ RuntimeFilter::RuntimeFilter(std::span<const std::int64_t> keys) {
                             : std::bit_ceil(keys.size() * kBloomBitsPerKey / 64 + 64));
     for (const std::int64_t key : keys) {
         if (is_exact_)
-            words_[distance(least_, key) / 64] |= std::uint64_t{1} << distance(least_, key) % 64;
+            words_[distance(min_key_, key) / 64] |= std::uint64_t{1}
+                                                    << distance(min_key_, key) % 64;
         else
             words_[bloom_word(mixed(key), words_.size())] |= bloom_bits(mixed(key));
     }
@@ -78,7 +79,7 @@ SelectionPtr RuntimeFilter::matching(const Vector& values, std::size_t rows) con
     if (is_exact_)
         return rows_where(
             values, rows,
-            [ words, count, least = least_ ](std::int64_t value) __attribute__((always_inline)) {
+            [ words, count, least = min_key_ ](std::int64_t value) __attribute__((always_inline)) {
                 const std::uint64_t bit = std::min(distance(least, value), count * 64 - 1);
                 return words[bit / 64] >> bit % 64 & 1;
             });

@@ -13,13 +13,13 @@ class RuntimeFilter {
     explicit RuntimeFilter(std::span<const std::int64_t> keys);
 
     /// Returns the smallest key. For an empty set, least() > greatest().
-    std::int64_t least() const { return least_; }
-    std::int64_t greatest() const { return greatest_; }
+    std::int64_t least() const { return min_key_; }
+    std::int64_t greatest() const { return max_key_; }
     /// Returns the positions of the rows whose value is in the set, possibly with some false positives.
     SelectionPtr matching(const Vector& values, std::size_t rows) const;
 
   private:
-    std::int64_t least_ = INT64_MAX, greatest_ = INT64_MIN;
+    std::int64_t min_key_ = INT64_MAX, max_key_ = INT64_MIN;
     bool is_exact_ = false;
     std::vector<std::uint64_t> words_;
 };

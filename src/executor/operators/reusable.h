@@ -20,8 +20,8 @@ class ReusableOperator : public Operator {
 
 /// Returns true if the operator tree can be reused for another statement.
 inline bool can_reuse(const Operator& tree) {
-    const auto* renewable = dynamic_cast<const ReusableOperator*>(&tree);
-    return renewable && renewable->is_reusable();
+    const auto* reusable = dynamic_cast<const ReusableOperator*>(&tree);
+    return reusable && reusable->is_reusable();
 }
 
 /// Calls end_statement() on the tree. REQUIRES: can_reuse(tree).

@@ -115,7 +115,7 @@ Error RowChecks::failure(const RowCheck& check) const {
 
 Error RowChecks::with_violations(Error error, const Expr& condition, const Chunk& rows,
                                  std::size_t row) const {
-    constexpr std::size_t kMaxTold = 5;
+    constexpr std::size_t kMaxReported = 5;
     if (condition.kind == ExprKind::kAnd)
         for (const ExprPtr& part : condition.children)
             error = with_violations(std::move(error), *part, rows, row);
@@ -133,7 +133,7 @@ Error RowChecks::with_violations(Error error, const Expr& condition, const Chunk
         if (schema.is_null() || document.is_null()) return std::vector<std::string>();
         TRY(check_json_schema(JsonbView(schema.as<std::string_view>())));
         return json_schema_violations(JsonbView(schema.as<std::string_view>()),
-                                      JsonbView(document.as<std::string_view>()), kMaxTold,
+                                      JsonbView(document.as<std::string_view>()), kMaxReported,
                                       context_.eval);
     }();
     if (!violations.ok() || violations->empty()) return error;

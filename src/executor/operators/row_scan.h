@@ -28,7 +28,7 @@ class RowScan final : public BatchSource {
     Result<bool> run(KeySpan span, PushTarget& target) {
         if (!scan_.unique_lookup) runtime_filters_.renew();
         span_ = std::move(span);
-        behind_.reset();
+        pending_.reset();
         rows_read_ = 0;
         TRY(open());
         if (scan_.expected_rows > 0) wanted_ = first_batch_rows(target);
@@ -36,7 +36,7 @@ class RowScan final : public BatchSource {
         if (scan_.expected_rows > 0 && !scan_.entry_filter.empty()) max_fetched_ = wanted_;
         Result<bool> more = push_all(target);
         cursor_.reset();
-        behind_.reset();
+        pending_.reset();
         return more;
     }
     /// Like run(), but stops after about `max_rows` rows and moves the start of `span` past them.
@@ -79,11 +79,11 @@ class RowScan final : public BatchSource {
         runtime_filters_.renew();
         std::size_t wanted = scan_.expected_rows > 0 ? first_batch_rows(target) : kFirstBatch;
         for (; !spans.empty(); wanted = std::min(kVectorSize, wanted * 4)) {
-            PendingRowFetch& behind = behind_.emplace(PendingRowFetch());
-            for (; !spans.empty() && behind.keys.size() < wanted; spans = spans.subspan(1))
-                behind.keys.push_back(std::move(spans.front().start));
+            PendingRowFetch& pending = pending_.emplace(PendingRowFetch());
+            for (; !spans.empty() && pending.keys.size() < wanted; spans = spans.subspan(1))
+                pending.keys.push_back(std::move(spans.front().start));
             TRY(request_remote_rows());
-            while (behind.fetched < behind.keys.size()) {
+            while (pending.fetched < pending.keys.size()) {
                 TRY(context_.eval.check_interrupts());
                 Chunk chunk;
                 TRY(fetch_rows(chunk));
@@ -98,7 +98,7 @@ class RowScan final : public BatchSource {
     Result<Batch> next(Chunk& chunk) override {
         for (;;) {
             TRY(context_.eval.check_interrupts());
-            if (behind_ && behind_->fetched < behind_->keys.size()) {
+            if (pending_ && pending_->fetched < pending_->keys.size()) {
                 TRY(fetch_rows(chunk));
             } else if (!TRY(read_batch())) {
                 return Batch::kEnd;
@@ -169,13 +169,13 @@ class RowScan final : public BatchSource {
     }
 
     Status find_rows() {
-        PendingRowFetch& behind = behind_.emplace(PendingRowFetch());
-        behind.keys.reserve(batch_.size());
+        PendingRowFetch& pending = pending_.emplace(PendingRowFetch());
+        pending.keys.reserve(batch_.size());
         EntryRows entries(format_, context_);
         const SelectionPtr passed = TRY(passing_entries());
         for (std::size_t at = 0; at < (passed ? passed->size() : batch_.size()); ++at) {
             const std::size_t i = passed ? (*passed)[at] : at;
-            TRY(entries.append(batch_.key(i), batch_.value(i), behind.keys));
+            TRY(entries.append(batch_.key(i), batch_.value(i), pending.keys));
         }
         return request_remote_rows();
     }
@@ -196,27 +196,27 @@ class RowScan final : public BatchSource {
     }
 
     Status request_remote_rows() {
-        PendingRowFetch& behind = *behind_;
+        PendingRowFetch& pending = *pending_;
         if (!may_be_remote(*scan_.table)) return {};
-        behind.ahead.clear(context_.snapshot.timestamp);
-        return context_.transaction.prefetch_remote_rows(context_.snapshot, behind.keys,
-                                                         behind.ahead);
+        pending.ahead.clear(context_.snapshot.timestamp);
+        return context_.transaction.prefetch_remote_rows(context_.snapshot, pending.keys,
+                                                         pending.ahead);
     }
 
     /// Fetches the next rows, stopping at about kVectorBytes so that wide rows are passed on early.
     Status fetch_rows(Chunk& chunk) {
-        PendingRowFetch& behind = *behind_;
-        behind.buffers.clear();
-        behind.buffers.reserve(behind.keys.size() - behind.fetched);  // views point into them
+        PendingRowFetch& pending = *pending_;
+        pending.buffers.clear();
+        pending.buffers.reserve(pending.keys.size() - pending.fetched);  // views point into them
         std::vector<std::string_view> keys, rows;
         const std::size_t max_rows =
             std::exchange(max_fetched_, std::min(kVectorSize, max_fetched_ * 2));
         for (std::size_t bytes = 0; bytes < kVectorBytes && keys.size() < max_rows &&
-                                    behind.fetched < behind.keys.size();) {
-            keys.push_back(behind.keys[behind.fetched++]);
-            RowBuffer& row = behind.buffers.emplace_back();
-            if (!TRY(
-                    context_.transaction.get(context_.snapshot, keys.back(), row, &behind.ahead))) {
+                                    pending.fetched < pending.keys.size();) {
+            keys.push_back(pending.keys[pending.fetched++]);
+            RowBuffer& row = pending.buffers.emplace_back();
+            if (!TRY(context_.transaction.get(context_.snapshot, keys.back(), row,
+                                              &pending.ahead))) {
                 if (scan_.index) return missing_row();
                 keys.pop_back();
                 continue;
@@ -276,7 +276,7 @@ class RowScan final : public BatchSource {
     // State of the current run():
     KeySpan span_;
     std::unique_ptr<ScanCursor> cursor_;
-    std::optional<PendingRowFetch> behind_;
+    std::optional<PendingRowFetch> pending_;
     std::size_t wanted_ = 0, rows_read_ = 0, max_rows_ = SIZE_MAX, max_fetched_ = kVectorSize;
     bool was_full_ = false;
     // The last chunk was decoded from table rows, which may refer to out-of-line values.

@@ -103,8 +103,8 @@ Status RunMerger::merge(PushTarget& target, std::uint64_t bound) {
 }
 
 std::size_t merge_fan_in(std::size_t memory) {
-    constexpr std::size_t kLeast = 6, kMax = 256;
-    return std::clamp(memory / (2 * spill_block_bytes(memory, 64)), kLeast, kMax);
+    constexpr std::size_t kMin = 6, kMax = 256;
+    return std::clamp(memory / (2 * spill_block_bytes(memory, 64)), kMin, kMax);
 }
 
 Status reduce_runs(std::vector<RowRun>& runs, std::size_t fan_in, std::size_t block_bytes,

@@ -129,13 +129,13 @@ struct Extreme {
         });
     }
     static Status decode(std::string_view in, std::byte* into, Arena& arena) {
-        const Error damaged(
+        const Error corrupt(
             SqlState::kProtocolViolation,
             "could not decode aggregate state received from another node: data is corrupt");
         Oid oid = TRY(ByteReader(in).get<Oid>());
         if (oid == kInvalidOid) return {};
         const TypeInfo* type = find_type(oid);
-        if (!type || (!keeps_first && !type->compare)) return damaged.clone();
+        if (!type || (!keeps_first && !type->compare)) return corrupt.clone();
         in.remove_prefix(sizeof(Oid));
         State& state = at(into);
         state.type = oid;
@@ -143,7 +143,7 @@ struct Extreme {
             if constexpr (std::is_same_v<T, std::string_view>) {
                 keep(state, Datum::of(in), true, arena);
             } else {
-                if (in.size() != sizeof(T)) return damaged.clone();
+                if (in.size() != sizeof(T)) return corrupt.clone();
                 keep(state, Datum::of(load_little<T>(in.data())), false, arena);
             }
             return {};

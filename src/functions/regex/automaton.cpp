@@ -21,7 +21,7 @@ RegexAutomaton::RegexAutomaton(const RegexNode& pattern, RegexAlphabet& alphabet
         start_ = loop;
     }
     visits_.resize(steps_.size());
-    forget();
+    discard();
 }
 
 int RegexAutomaton::add(Step step) {
@@ -167,7 +167,7 @@ RegexAutomaton::State RegexAutomaton::state_of(Steps steps) {
     if (auto found = states_.find(steps); found != states_.end()) return found->second;
     std::size_t more =
         alphabet_.size() * sizeof(Move) + steps.size() * sizeof(steps[0]) + kStateOverhead;
-    if (memory_ + more > kMaxMemoryOfOne && states_.size() > 2) forget();
+    if (memory_ + more > kMaxMemoryOfOne && states_.size() > 2) discard();
     memory_ += more;
     auto state = static_cast<State>(moves_.size());
     moves_.resize(moves_.size() + alphabet_.size(), kUnknown);
@@ -176,7 +176,7 @@ RegexAutomaton::State RegexAutomaton::state_of(Steps steps) {
     return state;
 }
 
-void RegexAutomaton::forget() {
+void RegexAutomaton::discard() {
     ++generation_;
     memory_ = 0;
     states_.clear();

@@ -55,8 +55,8 @@ class RegexAutomaton {
     static constexpr int kNone = -1;
     struct Step {
         enum class Kind : std::uint8_t { kRead, kSplit, kEdge, kLook, kEnd } kind;
-        int next = -1, other = -1;  // successor steps; only kSplit uses `other`
-        int set = -1;  // for kRead: index of the character set to match
+        int next = -1, other = -1;        // successor steps; only kSplit uses `other`
+        int set = -1;                     // for kRead: index of the character set to match
         const RegexNode* node = nullptr;  // for kEdge and kLook: the assertion
     };
     /// The key of a DFA state: the sorted NFA states that are waiting for the next character. Element 0 is instead the
@@ -79,7 +79,7 @@ class RegexAutomaton {
     bool admits(const RegexAssertion& edge, RegexAlphabet::Letter behind,
                 RegexAlphabet::Letter ahead) const;
     State state_of(Steps steps);
-    void forget();
+    void discard();
 
     bool first_visit(int step);
     void start_visits();

@@ -20,7 +20,7 @@ bool RegexDivider::divide(const Division& part, std::size_t begin, std::size_t e
     ++depth_;
     bool divided = divide_by_kind(part, begin, end);
     --depth_;
-    if (!divided) forget(part);
+    if (!divided) discard(part);
     return divided;
 }
 
@@ -46,12 +46,12 @@ bool RegexDivider::divide_by_kind(const Division& part, std::size_t begin, std::
     return false;
 }
 
-void RegexDivider::forget(const Division& part) {
+void RegexDivider::discard(const Division& part) {
     if (!part.traits.has_groups) return;
     const Division* last = &part;
-    for (; last->kind == Division::Kind::kRow; last = last->parts[1]) forget(*last->parts[0]);
+    for (; last->kind == Division::Kind::kRow; last = last->parts[1]) discard(*last->parts[0]);
     if (last->kind == Division::Kind::kGroup) groups_[static_cast<std::size_t>(last->number)] = {};
-    for (const Division* inner : last->parts) forget(*inner);
+    for (const Division* inner : last->parts) discard(*inner);
 }
 
 bool RegexDivider::divide_choice(const Division& choice, std::size_t begin, std::size_t end) {
@@ -88,7 +88,7 @@ bool RegexDivider::divide_row_with_references(const Division& row, std::size_t b
         if (!scanner_.fits(automata_.of(right), middle, end)) continue;
         if (!divide(left, begin, middle)) continue;
         if (divide(right, middle, end)) return true;
-        forget(left);
+        discard(left);
     }
     return false;
 }

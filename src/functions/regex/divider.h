@@ -20,7 +20,7 @@ class RegexDivider {
     /// and returns false. Also returns false if the scanner has stopped.
     bool divide(const Division& part, std::size_t begin, std::size_t end);
     /// Clears the captures of all groups within the subexpression `part`.
-    void forget(const Division& part);
+    void discard(const Division& part);
     /// Returns the captures, indexed by group number. Element 0 is unused.
     std::vector<RegexSpan>& groups() { return groups_; }
 

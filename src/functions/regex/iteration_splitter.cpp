@@ -29,7 +29,7 @@ bool RegexIterationSplitter::find(std::size_t begin, std::size_t end) {
                                        (found != from || may_be_empty(from));
         // Without back references an iteration cannot fail, so only the last one is divided.
         if (good && (found == end || body_.traits.has_references)) {
-            divider_.forget(body_);
+            divider_.discard(body_);
             good = divider_.divide(body_, from, found);
             if (good && found == end) return true;
         }

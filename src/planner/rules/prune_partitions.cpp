@@ -94,9 +94,9 @@ void expand_any(ExprPtr& expr) {
 }
 
 /// Evaluates a partition bound under a conjunction of conditions.
-class Judge {
+class PartitionTest {
   public:
-    Judge(std::span<const ExprPtr> conditions, std::span<const ScanColumn> columns)
+    PartitionTest(std::span<const ExprPtr> conditions, std::span<const ScanColumn> columns)
         : columns_(columns) {
         for (const ExprPtr& condition : conditions) {
             if (const auto known = Comparison::of(*condition, columns)) known_.push_back(*known);
@@ -207,7 +207,7 @@ class Judge {
 ExprPtr gate_of(const Expr& bound, std::span<const ExprPtr> conditions,
                 std::span<const ScanColumn> columns) {
     std::vector<ExprPtr> gates;
-    gates.push_back(Judge(conditions, columns).gate(bound));
+    gates.push_back(PartitionTest(conditions, columns).gate(bound));
     for (const ExprPtr& condition : conditions) {
         if (condition->kind != ExprKind::kOr) continue;
         std::vector<ExprPtr> arms;

@@ -49,7 +49,7 @@ class DemoRun {
             for (Child& child : children_)
                 if (child.process.reap()) ended(child);
         }
-        if (signals_heard_ == 0)
+        if (signals_received_ == 0)
             return Error(SqlState::kSystemError,
                          "all nodes of the demo cluster have exited unexpectedly");
         say("all nodes have stopped");
@@ -87,7 +87,7 @@ class DemoRun {
         signalfd_siginfo info;
         while (read(signals_, &info, sizeof(info)) == sizeof(info)) {
             if (info.ssi_signo == SIGCHLD) continue;
-            bool first = signals_heard_++ == 0;
+            bool first = signals_received_++ == 0;
             say(first ? "stopping the nodes; Ctrl-C again kills them" : "killing the nodes");
             for (Child& child : children_) child.process.send_signal(first ? SIGINT : SIGKILL);
         }
@@ -119,7 +119,7 @@ class DemoRun {
 
     void ended(Child& child) {
         take_output(child);
-        if (signals_heard_ > 0) return;
+        if (signals_received_ > 0) return;
         say(fmt::format("node {} has exited ({}). To restart it, run:\n  {}", child.node.number,
                         child.process.exit_description(),
                         command_line(start_arguments(cluster_, child.node))));
@@ -133,7 +133,7 @@ class DemoRun {
     const DemoCluster& cluster_;
     std::vector<Child> children_;
     int signals_ = -1;
-    int signals_heard_ = 0;
+    int signals_received_ = 0;
 };
 
 }  // namespace

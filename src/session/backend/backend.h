@@ -105,7 +105,7 @@ class Backend final : public StatementContext {
     InternalQueries& internal_queries() override { return constraints_; }
     Result<Oid> temporary_schema() override;
     void discard_sequence_on_commit(Oid sequence, std::uint32_t generation) override {
-        transaction_.forget_on_commit({sequence, generation});
+        transaction_.discard_on_commit({sequence, generation});
     }
     Result<SettingChange> read_setting(const ast::SetStatement& statement) override;
     JobOrigin job_origin() override;

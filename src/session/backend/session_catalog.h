@@ -23,7 +23,7 @@ class SessionCatalog {
     /// Updates current() with the commits applied on this node and the transaction's own changes.
     Status load();
     /// Invalidates the catalog so that the next load() reads it again. Used after an exception has aborted a statement.
-    void forget() { generation_ = 0; }
+    void discard() { generation_ = 0; }
     /// Returns true if no other session has changed the catalog since load(). Also returns true if the transaction has
     /// catalog changes of its own.
     bool is_newest() const {

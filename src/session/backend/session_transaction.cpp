@@ -145,7 +145,7 @@ Status SessionTransaction::commit_written() noexcept {
     std::vector<SequenceId> forgotten = forgotten_sequences_;
     finish(committed.ok());
     if (committed.ok()) {
-        for (const SequenceId& id : forgotten) backend_.storage().sequences().forget(id).ok();
+        for (const SequenceId& id : forgotten) backend_.storage().sequences().discard(id).ok();
     }
     return committed;
 }

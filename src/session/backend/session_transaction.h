@@ -92,7 +92,7 @@ class SessionTransaction {
     void note_export(std::string snapshot);
 
     OpenLargeObjects& large_objects() { return large_objects_; }
-    void forget_on_commit(SequenceId sequence) { forgotten_sequences_.push_back(sequence); }
+    void discard_on_commit(SequenceId sequence) { forgotten_sequences_.push_back(sequence); }
     /// Returns the Raft log index of the session's last committed write transaction, or 0 if there is none or it is
     /// unknown.
     std::uint64_t last_log_index() const { return last_log_index_; }
@@ -122,8 +122,7 @@ class SessionTransaction {
     Backend& backend_;
     TransactionState state_ = TransactionState::kIdle;
     /// The count() and the monotonic time at which begin_statement() last made a round trip to the leader.
-    std::optional<std::pair<std::uint64_t, std::int64_t>>
-        leader_asked_at_;
+    std::optional<std::pair<std::uint64_t, std::int64_t>> leader_asked_at_;
     std::unique_ptr<Transaction> transaction_;
     std::uint64_t count_ = 0;
     SavepointId base_savepoint_ = 0;

@@ -36,7 +36,7 @@ class DatabaseCopier {
         TRY(failpoint("database_copy.rows_written", session_.cancel_token()));
         if (Status ready = prepare_commit(); !ready.ok()) {
             for (const SequenceId& id : set_sequences_)
-                (void)session_.storage().sequences().forget(id);
+                (void)session_.storage().sequences().discard(id);
             return ready;
         }
         return session_.transaction_state().commit();

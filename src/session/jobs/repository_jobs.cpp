@@ -35,7 +35,8 @@ RepositoryWork::RepositoryWork(Backend& session, std::string place, RepositoryKe
     : session_(session),
       place_(std::move(place)),
       keys_(std::move(keys)),
-      crew_(WorkerGroup::for_maintenance(session.workers(), *session.make_exec_context())) {}
+      worker_group_(WorkerGroup::for_maintenance(session.workers(), *session.make_exec_context())) {
+}
 
 Status RepositoryWork::off_fiber(const std::function<Status()>& work) {
     Status done;
@@ -56,9 +57,9 @@ Status RepositoryWork::run_with(const Repository& repository, Job& job, bool res
                                 const std::function<Status(BackupRun&)>& work) {
     const std::int64_t percent =
         rests ? session_.parts().setting_files->integer("aerolith.backup_busy_share") : 100;
-    BackupRun run{repository, session_.storage(),
-                  crew_,      session_.cancel_token(),
-                  job,        static_cast<double>(percent) / 100};
+    BackupRun run{repository,    session_.storage(),
+                  worker_group_, session_.cancel_token(),
+                  job,           static_cast<double>(percent) / 100};
     TRY(work(run));
     warnings_ = std::move(run.warnings);
     return {};

@@ -34,7 +34,7 @@ class RepositoryWork {
     Backend& session_;
     const std::string place_;
     const RepositoryKeys keys_;
-    const WorkerGroup crew_;
+    const WorkerGroup worker_group_;
     std::vector<std::string> warnings_;
 };
 

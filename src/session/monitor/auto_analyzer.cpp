@@ -57,7 +57,7 @@ bool AutoAnalyzer::step() {
     const std::chrono::nanoseconds since(system_clock().monotonic_nanos() - last_round_);
     if (since < std::chrono::seconds(settings.integer("autovacuum_naptime"))) return false;
     last_round_ += since.count();
-    Status done = forget_dropped();
+    Status done = erase_dropped_counts();
     if (done.ok() && settings.value("autovacuum") == "on" && node_.leads())
         done = analyze_changed();
     if (!done.ok())
@@ -65,7 +65,7 @@ bool AutoAnalyzer::step() {
     return false;
 }
 
-Status AutoAnalyzer::forget_dropped() {
+Status AutoAnalyzer::erase_dropped_counts() {
     // Read the counters first: a counted object that the catalog lacks is then dropped or uncommitted.
     const CountsByObject counted = node_.counts.read();
     const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
@@ -76,7 +76,7 @@ Status AutoAnalyzer::forget_dropped() {
             if (catalog->relation(object.relation) || catalog->index(object.relation).index)
                 continue;
         }
-        node_.counts.forget(object);
+        node_.counts.discard(object);
     }
     return {};
 }
@@ -138,9 +138,9 @@ Result<bool> AutoAnalyzer::is_unchanged(Oid database, const RelationDescriptor& 
 }
 
 Status AutoAnalyzer::analyze(Oid database, const RelationPtr& table) {
-    constexpr std::uint64_t kBytesWorthLasting = 4u << 20;
+    constexpr std::uint64_t kMinBytesForDurableJob = 4u << 20;
     if (!TRY(store(database, *table, nullptr))) return {};
-    if (node_.table_sizes->bytes(table->storage) < kBytesWorthLasting)
+    if (node_.table_sizes->bytes(table->storage) < kMinBytesForDurableJob)
         return run_as_job(std::string(kJob), table->name,
                           [&](Job& job) { return sample(database, table, job, nullptr, stop_); });
     for (const StoredJob& other : TRY(JobTable(node_.storage->transactions()).list()))
@@ -165,8 +165,8 @@ Status AutoAnalyzer::run(DurableJob& job, CancelToken& cancel) {
     });
 }
 
-Status AutoAnalyzer::sample(Oid database, const RelationPtr& table, Job& job, DurableJob* lasting,
-                            CancelToken& cancel) {
+Status AutoAnalyzer::sample(Oid database, const RelationPtr& table, Job& job,
+                            DurableJob* durable_job, CancelToken& cancel) {
     TransactionManager& transactions = node_.storage->transactions();
     const std::unique_ptr<SessionSlot> slot = transactions.attach_session(0, &cancel);
     const std::unique_ptr<Transaction> reader = transactions.begin(*slot, {.read_only = true});
@@ -179,7 +179,7 @@ Status AutoAnalyzer::sample(Oid database, const RelationPtr& table, Job& job, Du
     StatementUse use{cancel};
     const TableStatistics statistics = TRY(metered(use, [&]() -> Result<TableStatistics> {
         RowSample rows(table, eval, &job);
-        if (lasting) TRY(rows.make_resumable(*lasting));
+        if (durable_job) TRY(rows.make_resumable(*durable_job));
         rows.set_throttle(
             [&] { rest_for(parameter(*table, "autovacuum_vacuum_cost_delay"), cancel); });
         TRY(rows.read(table, snapshot, *reader));

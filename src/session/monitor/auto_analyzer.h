@@ -31,15 +31,15 @@ class AutoAnalyzer {
 
   private:
     bool step();
-    Status forget_dropped();
+    Status erase_dropped_counts();
     Status analyze_changed();
     bool is_due(const RelationDescriptor& table, const TableStatistics* known,
                 const Counts& counts);
     /// Analyzes `table`, unless it is being altered or is already being analyzed.
     Status analyze(Oid database, const RelationPtr& table);
-    /// Samples the rows of `table` and reports progress to `job`. `lasting` is the corresponding durable job, or
+    /// Samples the rows of `table` and reports progress to `job`. `durable_job` is the corresponding durable job, or
     /// nullptr if there is none.
-    Status sample(Oid database, const RelationPtr& table, Job& job, DurableJob* lasting,
+    Status sample(Oid database, const RelationPtr& table, Job& job, DurableJob* durable_job,
                   CancelToken& cancel);
     /// Returns the table's storage parameter `name`, or the server setting if the table has none.
     std::string parameter(const RelationDescriptor& table, std::string_view name) const;

@@ -15,8 +15,8 @@ Status PlanInstance::run(PushTarget& target) {
     // Move the tree out, so that a failure destroys it in whatever state it is left.
     OperatorPtr tree = kept_ ? std::move(kept_) : make_operator_tree(*plan_->root, *context_);
     TRY(tree->run(target));
-    if (!is_renewable_) is_renewable_ = can_reuse(*tree);
-    if (*is_renewable_) {
+    if (!is_reusable_) is_reusable_ = can_reuse(*tree);
+    if (*is_reusable_) {
         end_statement_of(*tree);
         kept_ = std::move(tree);
     }

@@ -26,7 +26,7 @@ class PlanInstance {
     std::optional<ExecContext> context_;
     OperatorPtr kept_;
     bool has_run_ = false;
-    std::optional<bool> is_renewable_;
+    std::optional<bool> is_reusable_;
 };
 
 }  // namespace aerolith

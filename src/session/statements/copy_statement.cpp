@@ -174,7 +174,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     ExecContext& context = run.open_at(session.transaction().advance_command());
     context.statement.copy_source = &counted;
     counted.report_inserts(context, client.progress(), statement.where != nullptr);
-    reader->set_crew(WorkerGroup::for_maintenance(session.workers(), context));
+    reader->set_worker_group(WorkerGroup::for_maintenance(session.workers(), context));
     CollectTarget none;
     TRY(run.run(none));
     reader->report_skipped_rows();
@@ -285,7 +285,7 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
     ExecContext& context = run.open_at(session.transaction().advance_command());
     context.statement.variables = session.frame().embedding.values;
     context.statement.reads_once = !statement.query;
-    writer.set_crew(WorkerGroup::for_maintenance(session.workers(), context));
+    writer.set_worker_group(WorkerGroup::for_maintenance(session.workers(), context));
     if (statement.query || !TRY(copy_to_in_parallel(*plan->root, session, context, writer, job)))
         TRY(run.run(counted));
     TRY(writer.end());

@@ -68,7 +68,7 @@ Result<std::string> end_prepared_transaction(std::string_view id, bool commits, 
     if (commits) {
         if (backend.transaction().changes_catalog()) backend.catalog_state().note_own_changes();
         for (const auto& [oid, generation] : prepared->forgotten)
-            backend.transaction_state().forget_on_commit({oid, generation});
+            backend.transaction_state().discard_on_commit({oid, generation});
     }
     TRY(backend.transaction_state().commit());
     return std::string(command);

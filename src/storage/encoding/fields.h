@@ -19,10 +19,10 @@ class FieldReader : public BasicFieldReader<FieldReader> {
     using BasicFieldReader::BasicFieldReader;
 
     /// Fails with 08P01 if the input read so far is malformed.
-    Status status() const { return failed() ? Status(damaged()) : Status(); }
+    Status status() const { return failed() ? Status(corrupt()) : Status(); }
     /// Like status(), but also fails if unread bytes remain.
-    Status finish() const { return is_complete() ? Status() : Status(damaged()); }
-    static Error damaged() {
+    Status finish() const { return is_complete() ? Status() : Status(corrupt()); }
+    static Error corrupt() {
         return Error(SqlState::kProtocolViolation, "message from another node is malformed");
     }
 

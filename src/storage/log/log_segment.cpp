@@ -25,7 +25,7 @@ std::string_view padding_of(std::string_view data) {
     return {kZeros, padded(data.size()) - data.size()};
 }
 
-Error damaged_log(const std::string& name) {
+Error corrupt_log(const std::string& name) {
     return error(SqlState::kDataCorrupted, "log segment \"{}\" is corrupt", name);
 }
 
@@ -169,14 +169,14 @@ Status LogSegment::read(std::uint64_t& sequence, std::uint64_t& durable,
 Status LogSegment::read_records(std::string_view body, std::uint32_t count,
                                 const std::function<Status(const LogRecord&)>& each) {
     for (std::uint32_t i = 0; i < count; ++i) {
-        if (body.size() < kRecordHeadBytes) return damaged_log(name_);
+        if (body.size() < kRecordHeadBytes) return corrupt_log(name_);
         LogRecord record;
         auto size = load_little<std::uint32_t>(body.data());
         record.kind = static_cast<LogRecordKind>(load_little<std::uint32_t>(body.data() + 4));
         record.group = load_little<std::uint64_t>(body.data() + 8);
         record.index = load_little<std::uint64_t>(body.data() + 16);
         record.term = load_little<std::uint64_t>(body.data() + 24);
-        if (body.size() - kRecordHeadBytes < padded(size)) return damaged_log(name_);
+        if (body.size() - kRecordHeadBytes < padded(size)) return corrupt_log(name_);
         record.data = body.substr(kRecordHeadBytes, size);
         body.remove_prefix(kRecordHeadBytes + padded(size));
         TRY(each(record));

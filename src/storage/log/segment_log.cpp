@@ -53,7 +53,7 @@ class SegmentLog final : public LogStore {
     void note(const LogRecord& record, LogSegment& target);
     Result<SegmentPointer> new_segment(std::uint64_t bytes_needed);
     Status make_spare();
-    Status check_gap(std::size_t damaged, std::uint64_t expected);
+    Status check_gap(std::size_t corrupt, std::uint64_t expected);
     Status retire(const std::string& name, std::uint64_t size);
     Status fatal(Error error);
 
@@ -137,13 +137,13 @@ Status SegmentLog::replay(const std::function<Status(const LogRecord&)>& each) {
     return {};
 }
 
-/// Batch `expected` is missing after segment `damaged`. Fails if a later batch shows that it had been acknowledged.
-Status SegmentLog::check_gap(std::size_t damaged, std::uint64_t expected) {
-    for (std::size_t i = damaged; i < segments_.size(); ++i) {
+/// Batch `expected` is missing after segment `corrupt`. Fails if a later batch shows that it had been acknowledged.
+Status SegmentLog::check_gap(std::size_t corrupt, std::uint64_t expected) {
+    for (std::size_t i = corrupt; i < segments_.size(); ++i) {
         if (TRY(segments_[i]->durable_after_end()).value_or(0) < expected) continue;
         return error(SqlState::kDataCorrupted,
                      "log segment \"{}\" is corrupt before the end of the log",
-                     path(segments_[damaged]->name()))
+                     path(segments_[corrupt]->name()))
             .detail("An acknowledged batch cannot be read, but a later one can.");
     }
     return {};

@@ -12,9 +12,11 @@ class RocksIoListener final : public rocksdb::EventListener {
   public:
     bool ShouldBeNotifiedOnFileIO() override { return true; }
     // These threads run only flushes and compactions, so the mark is never removed.
-    void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { upkeep_.emplace(); }
+    void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override {
+        maintenance_.emplace();
+    }
     void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
-        upkeep_.emplace();
+        maintenance_.emplace();
     }
 
     void OnFileReadFinish(const rocksdb::FileOperationInfo& call) override {
@@ -30,11 +32,11 @@ class RocksIoListener final : public rocksdb::EventListener {
   private:
     static void count(IoOperation operation, const rocksdb::FileOperationInfo& call,
                       std::size_t bytes) {
-        count_io(upkeep_ ? IoSource::kMaintenance : IoSource::kRows, operation, bytes,
+        count_io(maintenance_ ? IoSource::kMaintenance : IoSource::kRows, operation, bytes,
                  call.duration.count());
     }
 
-    static inline thread_local std::optional<BackgroundWork> upkeep_;
+    static inline thread_local std::optional<BackgroundWork> maintenance_;
 };
 
 }  // namespace aerolith

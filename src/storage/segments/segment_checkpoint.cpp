@@ -83,18 +83,18 @@ Status SegmentCheckpoint::add(const Segment& segment) {
 }
 
 Result<std::string> SegmentCheckpoint::read(std::uint64_t& offset) {
-    const auto damaged = [] {
+    const auto corrupt = [] {
         return Error(SqlState::kDataCorrupted, "checkpoint of a columnar segment build is corrupt");
     };
     char frame[kFrameBytes] = {};
     TRY(file_->pread(frame, sizeof frame, offset));
     const auto size = load_little<std::uint32_t>(frame);
     offset += sizeof frame + size;
-    if (offset > TRY(file_->size())) return damaged();
+    if (offset > TRY(file_->size())) return corrupt();
     std::string record(size, '\0');
     TRY(file_->pread(record.data(), size, offset - size));
     if (crc32c(kFrameSeed, record) != load_little<std::uint32_t>(frame + sizeof size))
-        return damaged();
+        return corrupt();
     return record;
 }
 

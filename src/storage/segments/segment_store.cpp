@@ -15,7 +15,7 @@ constexpr std::size_t kRowsPerChangeRebuilt = 16, kRowsPerChangeDropped = 4;
 constexpr std::int64_t kIdleNanos = 60'000'000'000;
 /// Files are read in whole columns, so a scan that needs a smaller fraction of a segment uses the row store.
 constexpr std::size_t kLoadedRowsPerWanted = 16;
-constexpr std::size_t kMaxWishes = 1024;
+constexpr std::size_t kMaxBuildRequests = 1024;
 
 bool overlap(const KeySpan& left, const KeySpan& right) {
     return (right.end.empty() || left.start < right.end) && right.start < left.end;
@@ -86,8 +86,9 @@ void SegmentStore::invalidate_rows(const KeySpan& span) {
     drop_overlapping(span);
     for (Build& build : builds_)
         if (overlap(build.span, span)) build.delta = nullptr;
-    const auto gone = std::erase_if(
-        build_requests_, [&](const auto& wish) { return overlap(wish.second.span, span); });
+    const auto gone = std::erase_if(build_requests_, [&](const auto& pending_build) {
+        return overlap(pending_build.second.span, span);
+    });
     if (gone > 0 && !jobs_.empty()) wake_();
 }
 
@@ -154,14 +155,16 @@ void SegmentStore::missed(const SegmentRequest& request, const KeySpan& span, st
 
 bool SegmentStore::add_build_request(const SegmentRequest& request, const KeySpan& span,
                                      std::size_t rows) {
-    if (build_requests_.size() >= kMaxWishes && !build_requests_.contains(request.table.start))
+    if (build_requests_.size() >= kMaxBuildRequests &&
+        !build_requests_.contains(request.table.start))
         build_requests_.erase(build_requests_.begin());
-    BuildRequest& wish =
+    BuildRequest& pending_build =
         build_requests_.try_emplace(request.table.start, BuildRequest{request, span}).first->second;
-    wish.request = request;
-    wish.span = {std::min(wish.span.start, span.start), std::max(wish.span.end, span.end)};
-    wish.rows += rows;
-    return wish.rows >= kRowsWorthBuilding;
+    pending_build.request = request;
+    pending_build.span = {std::min(pending_build.span.start, span.start),
+                          std::max(pending_build.span.end, span.end)};
+    pending_build.rows += rows;
+    return pending_build.rows >= kRowsWorthBuilding;
 }
 
 SegmentStore::Residence SegmentStore::make_room(const Entry* replaced) {

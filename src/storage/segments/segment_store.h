@@ -114,9 +114,9 @@ class SegmentStore {
     /// of rebuilding it if possible. Called without holding mutex_.
     Result<Entry> make_entry(const Entry& old, const KeySpan& span, RowShapePtr shape,
                              Residence home, SegmentCheckpoint* checkpoint);
-    /// Returns the span of the next segment to build for the request `wish`. Sets `replaces` to whether an outdated
+    /// Returns the span of the next segment to build for the request `pending_build`. Sets `replaces` to whether an outdated
     /// segment already exists there.
-    KeySpan next_span(const BuildRequest& wish, bool& replaces);
+    KeySpan next_span(const BuildRequest& pending_build, bool& replaces);
     /// Removes and returns a job that is cancelled or has no work left, or nullptr if there is none.
     std::unique_ptr<SegmentJob> take_ended_job();
     /// Returns whether build checkpoints may grow; they must leave half of the disk budget to segments. Called without

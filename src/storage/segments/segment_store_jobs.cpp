@@ -17,8 +17,9 @@ Status SegmentStore::resume_builds() {
 std::unique_ptr<SegmentJob> SegmentStore::take_ended_job() {
     for (const auto& [table, job] : jobs_) {
         if (job->state() == JobState::kCancelling) build_requests_.erase(table);
-        const auto wish = build_requests_.find(table);
-        if (wish == build_requests_.end() || wish->second.rows < kRowsWorthBuilding)
+        const auto pending_build = build_requests_.find(table);
+        if (pending_build == build_requests_.end() ||
+            pending_build->second.rows < kRowsWorthBuilding)
             return std::move(jobs_.extract(table).mapped());
     }
     return nullptr;
@@ -29,10 +30,10 @@ bool SegmentStore::has_checkpoint_room() const {
     return disk_bytes_ + checkpoint_bytes_ + options_.sizes.bytes <= options_.disk_bytes / 2;
 }
 
-KeySpan SegmentStore::next_span(const BuildRequest& wish, bool& replaces) {
-    KeySpan span{wish.span.start, wish.request.table.end};
+KeySpan SegmentStore::next_span(const BuildRequest& pending_build, bool& replaces) {
+    KeySpan span{pending_build.span.start, pending_build.request.table.end};
     auto is_good = [&](const Entry& entry) {
-        return *entry.segment->shape == *wish.request.shape && !needs_rebuild(entry);
+        return *entry.segment->shape == *pending_build.request.shape && !needs_rebuild(entry);
     };
     auto next = first_ending_after(span.start);
     for (; next != entries_.end() && next->first <= span.start && is_good(next->second); ++next)
@@ -56,28 +57,30 @@ bool SegmentStore::build_next() {
     const auto job_of = [&](const std::string& table) {
         return jobs_.contains(table) ? jobs_.at(table).get() : nullptr;
     };
-    const auto found = std::ranges::find_if(build_requests_, [&](const auto& wish) {
-        const SegmentJob* job = job_of(wish.first);
-        return wish.second.rows >= kRowsWorthBuilding &&
+    const auto found = std::ranges::find_if(build_requests_, [&](const auto& pending_build) {
+        const SegmentJob* job = job_of(pending_build.first);
+        return pending_build.second.rows >= kRowsWorthBuilding &&
                !(job && job->state() == JobState::kPaused);
     });
     if (found == build_requests_.end()) return false;
     SegmentJob* job = job_of(found->first);
-    const BuildRequest wish = std::move(build_requests_.extract(found).mapped());
+    const BuildRequest pending_build = std::move(build_requests_.extract(found).mapped());
     bool replaces = false;
-    const KeySpan span = next_span(wish, replaces);
-    if (span.start >= wish.span.end) return true;
-    const SegmentPtr built =
-        build(lock, span, wish.request.shape, job && !replaces ? job->checkpoint() : nullptr);
-    if (built && built->span.end < wish.span.end)
-        add_build_request(wish.request, {built->span.end, wish.span.end}, wish.rows);
+    const KeySpan span = next_span(pending_build, replaces);
+    if (span.start >= pending_build.span.end) return true;
+    const SegmentPtr built = build(lock, span, pending_build.request.shape,
+                                   job && !replaces ? job->checkpoint() : nullptr);
+    if (built && built->span.end < pending_build.span.end)
+        add_build_request(pending_build.request, {built->span.end, pending_build.span.end},
+                          pending_build.rows);
     if (!built || replaces) return true;
-    const std::string& table = wish.request.table.start;
+    const std::string& table = pending_build.request.table.start;
     const KeySpan wanted =
-        build_requests_.contains(table) ? build_requests_.at(table).span : wish.span;
+        build_requests_.contains(table) ? build_requests_.at(table).span : pending_build.span;
     lock.unlock();
     if (!job) {
-        auto begun = SegmentJob::begin({wish.request, wish.span}, options_, wake_);
+        auto begun =
+            SegmentJob::begin({pending_build.request, pending_build.span}, options_, wake_);
         const std::lock_guard again(mutex_);
         job = (jobs_[table] = std::move(begun)).get();
     }

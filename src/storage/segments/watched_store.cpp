@@ -17,7 +17,7 @@ class WrittenSpan {
     void add(Family family, std::string_view key) {
         if (family == Family::kRows) add(family, key, KeySpan::of_key(key).end);
     }
-    void tell(const InvalidateRows& invalidate_rows) const {
+    void notify(const InvalidateRows& invalidate_rows) const {
         if (span_) invalidate_rows(*span_);
     }
 
@@ -64,7 +64,7 @@ class WatchedLoad final : public StoreLoad {
     Status finish() override {
         Status status = load_->finish();
         if (last_row_) written_.add(Family::kRows, *last_row_);
-        written_.tell(invalidate_rows_);
+        written_.notify(invalidate_rows_);
         return status;
     }
 
@@ -86,7 +86,7 @@ class WatchedStore final : public OrderedStore {
     Status write(StoreBatch& batch) override {
         auto& watched = static_cast<WatchedBatch&>(batch);
         Status status = store_.write(*watched.batch);
-        watched.written.tell(invalidate_rows_);
+        watched.written.notify(invalidate_rows_);
         return status;
     }
     std::unique_ptr<StoreLoad> new_load() override {

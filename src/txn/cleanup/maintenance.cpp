@@ -46,12 +46,12 @@ Status Maintenance::remove_dropped_indexes() {
     for (const auto& [index, dropped_at] : TRY(read_dropped_indexes(store_))) {
         if (dropped_at > store_.horizon_of(index)) continue;
         TRY(replica_.propose_and_wait(encode_entry(DropIndex{dropped_at, index})));
-        TRY(forget_retention(index));
+        TRY(erase_retention(index));
     }
     return {};
 }
 
-Status Maintenance::forget_retention(std::uint32_t index) {
+Status Maintenance::erase_retention(std::uint32_t index) {
     for (const Retention& retention : TRY(read_retentions(store_))) {
         if (retention.index != index) continue;
         const std::unique_ptr<SessionSlot> slot = transactions_.attach_session(0);

@@ -44,7 +44,7 @@ class Maintenance {
     Status flush_if_due();
     Status recycle_log();
     Status remove_dropped_indexes();
-    Status forget_retention(std::uint32_t index);
+    Status erase_retention(std::uint32_t index);
 
     MvccStore& store_;
     LogStore& log_;

@@ -105,7 +105,7 @@ Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(CommitRequest
         else if (tracks_reads_ && request.read_spans)
             ended.reads = copy_of(*request.read_spans);
         recent_.add(std::move(ended));
-        forget_old();
+        discard_old();
     }
     const ProposeOptions options{
         .sync = request.sync, .quiet = request.quiet, .lends_thread = request.lends_thread};
@@ -121,10 +121,10 @@ bool CommitPipeline::recording() {
 }
 
 /// Drops the recorded commits that no transaction needs. Future snapshots are at or above visible().
-void CommitPipeline::forget_old() {
+void CommitPipeline::discard_old() {
     Timestamp needed = replica_.visible();
     if (!serializable_.empty()) needed = std::min(needed, *serializable_.begin());
-    recent_.forget_up_to(needed);
+    recent_.discard_up_to(needed);
 }
 
 Result<std::optional<Timestamp>> CommitPipeline::check_serializable(
@@ -219,7 +219,7 @@ void CommitPipeline::end_serializable(Timestamp snapshot) {
     std::lock_guard lock(mutex_);
     serializable_.erase(serializable_.find(snapshot));
     if (serializable_.empty()) record_until_ = clock_.monotonic_nanos() + kLingerNanos;
-    forget_old();
+    discard_old();
 }
 
 }  // namespace aerolith

@@ -87,7 +87,7 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
     void finish_commit(const Status& outcome, const std::optional<std::string>& prepares,
                        const std::optional<std::string>& ends);
     bool recording();
-    void forget_old();
+    void discard_old();
     /// Runs RecentCommits::check(), and also checks that the commit does not invalidate a prepared transaction.
     Result<std::optional<Timestamp>> check_serializable(const CommitRequest& request,
                                                         const WrittenKeys& writes) const;

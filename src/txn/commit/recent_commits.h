@@ -27,7 +27,7 @@ class RecentCommits {
     struct Ended {
         Timestamp at;
         std::shared_ptr<const WrittenKeys> writes;  // null for a read-only transaction
-        std::shared_ptr<const ReadSpans> reads;  // null if the read set is unknown
+        std::shared_ptr<const ReadSpans> reads;     // null if the read set is unknown
         /// The newest commit that the transaction can depend on: `at`, or its snapshot if it was read-only.
         Timestamp horizon;
         // The first commit that overwrote one of the transaction's reads, or nullopt if none did.
@@ -50,7 +50,7 @@ class RecentCommits {
     std::size_t count_after(Timestamp snapshot) const {
         return static_cast<std::size_t>(ended_.end() - first_after(snapshot));
     }
-    void forget_up_to(Timestamp snapshot) { ended_.erase(ended_.begin(), first_after(snapshot)); }
+    void discard_up_to(Timestamp snapshot) { ended_.erase(ended_.begin(), first_after(snapshot)); }
     void clear() { ended_.clear(); }
 
     /// Returns a read set that covers the whole key space.

@@ -73,7 +73,7 @@ Status ByzantineCommits::commit_in_slot(GatewaySession& session, CommitRequest& 
     Pending commit{session, request, origin.number, *outcome, digest.finish()};
     Status result = await_outcome(commit);
     session.set_committing(nullptr);
-    origins_.forget(origin.number);
+    origins_.discard(origin.number);
     return result;
 }
 
@@ -140,7 +140,7 @@ void ByzantineCommits::take_reply(Pending& commit, Reply& reply) {
         if (!verify_done(commit, reply) || commit.failure) return;
         std::lock_guard lock(commit.session.mutex);
         if (commit.session.term == reply.term && commit.outcome.applied.is_set())
-            commit.session.forget_all();  // the leader has released the locks
+            commit.session.clear_locks();  // the leader has released the locks
         return;
     }
     if (commit.failure || (reply.verdict != Verdict::kFailed && reply.verdict != Verdict::kLost))

@@ -199,7 +199,7 @@ TEST_CASE("failover: a commit that did not get into the log is made by the next 
 
 TEST_CASE("failover: without a leader statements end after a while") {
     ClusterTransactionsOptions options = hasty();
-    options.patience.next_leader = milliseconds(2000);
+    options.timeouts.next_leader = milliseconds(2000);
     World world(3, options);
     Client a(world[3]), b(world[2]);
     a.begin();

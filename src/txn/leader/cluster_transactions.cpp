@@ -37,7 +37,7 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
                network.send(node, PeerService::kLeader, encode_request(RecallMessage{}));
            }},
           network, std::move(options.members), options.times, [this] { wake(); }),
-      client_(source, network, service_, replica, options.patience, runtime.random.next()),
+      client_(source, network, service_, replica, options.timeouts, runtime.random.next()),
       locks_(client_, origins_, gateway_lock_bytes(options.spill), options.calls_before_lease,
              [this] { wake(); }),
       commits_(client_, locks_, replica, origins_, first_commit_number(runtime.clock),
@@ -59,19 +59,19 @@ ClusterTransactions::~ClusterTransactions() {
 
 void ClusterTransactions::start() {
     const Leadership now = source_.leadership();
-    auto gateway = runtime_.scheduler.start_service({"gateway", {}, kUpkeepEvery}, [this] {
-        if (locks_.upkeep()) return false;
+    auto gateway = runtime_.scheduler.start_service({"gateway", {}, kMaintenanceInterval}, [this] {
+        if (locks_.maintain()) return false;
         client_.pause();
         return true;
     });
-    auto leader = runtime_.scheduler.start_service({"leader", {}, kUpkeepEvery}, [this] {
-        service_.upkeep();
+    auto leader = runtime_.scheduler.start_service({"leader", {}, kMaintenanceInterval}, [this] {
+        service_.maintain();
         return false;
     });
     {
         std::lock_guard lock(mutex_);
-        gateway_upkeep_ = std::move(gateway);
-        leader_upkeep_ = std::move(leader);
+        gateway_maintenance_ = std::move(gateway);
+        leader_maintenance_ = std::move(leader);
     }
     changed(now);
 }
@@ -83,8 +83,8 @@ void ClusterTransactions::stop() {
     std::unique_ptr<Service> gateway, leader;
     {
         std::lock_guard lock(mutex_);
-        gateway = std::move(gateway_upkeep_);
-        leader = std::move(leader_upkeep_);
+        gateway = std::move(gateway_maintenance_);
+        leader = std::move(leader_maintenance_);
     }
 }
 
@@ -112,8 +112,8 @@ void ClusterTransactions::changed(const Leadership& leadership) {
 
 void ClusterTransactions::wake() {
     std::lock_guard lock(mutex_);
-    if (gateway_upkeep_) gateway_upkeep_->wake();
-    if (leader_upkeep_) leader_upkeep_->wake();
+    if (gateway_maintenance_) gateway_maintenance_->wake();
+    if (leader_maintenance_) leader_maintenance_->wake();
 }
 
 }  // namespace aerolith

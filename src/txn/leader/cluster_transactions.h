@@ -16,7 +16,7 @@ struct ClusterTransactionsOptions {
     /// Returns the nodes that must register their locks with a new leader. The list may include this node.
     std::function<std::vector<RaftNode>()> members;
     LeaderServiceTimeouts times;
-    LeaderTimeout patience;
+    LeaderTimeouts timeouts;
     /// This node's applied copy of the shard map. Must outlive the ClusterTransactions.
     const ShardMap* map = nullptr;
     /// The logs of the shards' Raft groups, to which transactions append their writes before the commit; nullptr if
@@ -79,7 +79,7 @@ class ClusterTransactions {
     Status place_rows(const PlacementChange& order, CancelToken& cancel);
 
   private:
-    static constexpr std::chrono::milliseconds kUpkeepEvery{50};
+    static constexpr std::chrono::milliseconds kMaintenanceInterval{50};
 
     void changed(const Leadership& leadership);
     void wake();
@@ -95,8 +95,8 @@ class ClusterTransactions {
     std::unique_ptr<ReadQuorum> quorum_;
     std::unique_ptr<ByzantineCommits> byzantine_;
     std::mutex mutex_;
-    std::unique_ptr<Service> gateway_upkeep_;
-    std::unique_ptr<Service> leader_upkeep_;
+    std::unique_ptr<Service> gateway_maintenance_;
+    std::unique_ptr<Service> leader_maintenance_;
 };
 
 }  // namespace aerolith

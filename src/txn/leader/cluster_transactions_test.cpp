@@ -129,7 +129,7 @@ TEST_CASE("cluster: releases that got lost are repeated") {
     a.begin();
     REQUIRE(a.transaction->lock_relation(7, RelationLockMode::kAccessShare).ok());
     a.transaction->rollback();
-    b.begin();  // waits for the next round of the upkeep at most
+    b.begin();  // waits for the next round of maintenance at most
     CHECK(b.transaction->lock_relation(7, RelationLockMode::kAccessExclusive).ok());
     a.begin();
     REQUIRE(a.lock(2).ok());
@@ -333,7 +333,7 @@ TEST_CASE("cluster: sequences go on over all nodes and leaders") {
     plain.max = 1001;
     CHECK(world[3].sequences->nextval(b, {9, 0}, plain, "s").error().message() ==
           "nextval: reached maximum value of sequence \"s\" (1001)");
-    CHECK(world[3].sequences->forget({9, 0}).ok());
+    CHECK(world[3].sequences->discard({9, 0}).ok());
     CHECK(world[1].sequences->nextval(b, {9, 0}, plain, "s").value() == 1);
 }
 

@@ -14,7 +14,7 @@ Status GatewayCommits::commit(LockOwner& owner, CommitRequest request) {
     session.set_committing(outcome);
     Status result = commit_as(session, request, number, *outcome);
     session.set_committing(nullptr);
-    origins_.forget(number);
+    origins_.discard(number);
     if (result.ok() && request.log_index) *request.log_index = outcome->index.load();
     if (result.ok()) commits_.fetch_add(1, std::memory_order_relaxed);
     return result;
@@ -138,7 +138,7 @@ std::optional<Status> GatewayCommits::conclude(GatewaySession& session, const Le
         // The transaction is committed even if this wait is interrupted; the next snapshot waits again.
         (void)client_.await_visible(committed->timestamp, cancel, true);
         std::lock_guard lock(session.mutex);
-        if (session.term == leader.term) session.forget_all();  // the leader has released them
+        if (session.term == leader.term) session.clear_locks();  // the leader has released them
         return Status();
     }
     // An earlier request, whose reply was lost, may have succeeded.

@@ -9,7 +9,7 @@ namespace aerolith {
 
 /// A session's lease on the row locks of some indexes, as its own node sees it; IndexLeases is the leader's side. A
 /// lease is identified by the number of its LeaseRequest. The session's next request returns it, and so does
-/// GatewayLocks::upkeep(). Guarded by GatewaySession::mutex.
+/// GatewayLocks::maintain(). Guarded by GatewaySession::mutex.
 class GatewayLease {
   public:
     /// Counts a call to the leader for rows of `index`, and returns whether to request a lease instead. That is the case

@@ -17,7 +17,7 @@ void GatewayLocks::attach(LockOwner& owner) {
     sessions_.push_back(owner.gateway_);
 }
 
-// upkeep() may still hold a pointer to the session. The `detached` flag, set under the mutex, keeps it from using the
+// maintain() may still hold a pointer to the session. The `detached` flag, set under the mutex, keeps it from using the
 // destroyed owner.
 void GatewayLocks::detach(LockOwner& owner) {
     ASSERT(owner.held_.empty());
@@ -28,7 +28,7 @@ void GatewayLocks::detach(LockOwner& owner) {
     std::erase(sessions_, owner.gateway_);
     if (!session.introduced) return;
     ended_.push_back(session.id);
-    wake_upkeep_();
+    wake_maintenance_();
 }
 
 std::vector<GatewaySessionPtr> GatewayLocks::sessions() {
@@ -289,7 +289,7 @@ void GatewayLocks::release_after(LockOwner& owner, std::size_t position) {
     {
         std::lock_guard lock(session.mutex);
         needs_confirmation = session.may_block_others();
-        if (!session.forget_after(position)) return;
+        if (!session.truncate_locks(position)) return;
     }
     send_release(session, false, needs_confirmation);
 }
@@ -299,7 +299,8 @@ void GatewayLocks::end_transaction(GatewaySession& session) {
     {
         std::lock_guard lock(session.mutex);
         needs_confirmation = session.may_block_others();
-        const bool tell = session.forget_after(0) || session.has_begun || session.release_from != 0;
+        const bool must_notify =
+            session.truncate_locks(0) || session.has_begun || session.release_from != 0;
         session.has_begun = false;
         if (session.lost) {  // session-level advisory locks are lost too
             session.owner.session_held_.clear();
@@ -307,7 +308,7 @@ void GatewayLocks::end_transaction(GatewaySession& session) {
             session.lost = false;
             return;
         }
-        if (!tell) return;
+        if (!must_notify) return;
         session.end_unconfirmed = true;
         session.release_until = session.next_number;
     }
@@ -323,14 +324,14 @@ void GatewayLocks::send_release(GatewaySession& session, bool transaction_ended,
     Release release;
     {
         std::lock_guard lock(session.mutex);
-        if (leader.leader == 0 || session.term != leader.term) return;  // upkeep() does it
+        if (leader.leader == 0 || session.term != leader.term) return;  // maintain() does it
         release = {session.counts(), session.release_until, transaction_ended};
     }
     if (!needs_confirmation || client_.leads(leader))
         return client_.send(leader, encode_request(ReleaseRequest{head, release}));
     CancelToken never;
     Result<Reply> reply = client_.call(leader, encode_request(SettleRequest{head, {release}, {}}),
-                                       Deadline::after(client_.patience().release), never);
+                                       Deadline::after(client_.timeouts().release), never);
     if (!reply.ok() || reply->verdict != Verdict::kDone) return;
     Result<SettleAnswer> answer = reply->as<SettleAnswer>();
     if (answer.ok() && answer->busy.empty()) settled(session, release, leader);

@@ -15,15 +15,15 @@ namespace aerolith {
 /// also recorded locally, to avoid repeated requests and to re-register them with a new leader after a failover.
 class GatewayLocks final : public LockManager {
   public:
-    /// `max_bytes` limits the local memory for one transaction's row locks. `wake_upkeep` must schedule a prompt call
-    /// of upkeep(). For `calls_before_lease`, see ClusterTransactionsOptions.
+    /// `max_bytes` limits the local memory for one transaction's row locks. `wake_maintenance` must schedule a prompt call
+    /// of maintain(). For `calls_before_lease`, see ClusterTransactionsOptions.
     GatewayLocks(LeaderClient& client, OriginRegistry& origins, std::size_t max_bytes,
-                 std::uint64_t calls_before_lease, std::function<void()> wake_upkeep)
+                 std::uint64_t calls_before_lease, std::function<void()> wake_maintenance)
         : client_(client),
           origins_(origins),
           max_bytes_(max_bytes),
           calls_before_lease_(calls_before_lease),
-          wake_upkeep_(std::move(wake_upkeep)) {}
+          wake_maintenance_(std::move(wake_maintenance)) {}
 
     void attach(LockOwner& owner) override;
     void detach(LockOwner& owner) override;
@@ -50,7 +50,7 @@ class GatewayLocks final : public LockManager {
     /// Runs one round of background work: registers the sessions' locks with a new leader, returns their leases, and
     /// resends unconfirmed releases. Blocks for the leader's replies. Returns false if the leader could not be reached;
     /// the caller should then retry soon.
-    bool upkeep();
+    bool maintain();
 
     // --- For commits
     static GatewaySession& session_of(const LockOwner& owner) { return *owner.gateway_; }
@@ -100,12 +100,12 @@ class GatewayLocks final : public LockManager {
     OriginRegistry& origins_;
     const std::size_t max_bytes_;
     const std::uint64_t calls_before_lease_;
-    const std::function<void()> wake_upkeep_;
+    const std::function<void()> wake_maintenance_;
     std::mutex sessions_mutex_;
     std::vector<GatewaySessionPtr> sessions_;
     std::vector<std::uint64_t> ended_;  // closed sessions that the leader may still know
     std::uint64_t next_id_ = 1;
-    // Used only by upkeep()
+    // Used only by maintain()
     Leadership registering_;
     std::string registration_;
     bool registered_ = false;

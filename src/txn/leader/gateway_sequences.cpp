@@ -30,9 +30,9 @@ Result<SequenceState> GatewaySequences::state(SequenceId id, const SequenceOptio
     return SequenceState{answer.last_value, answer.is_called, answer.log_count};
 }
 
-Status GatewaySequences::forget(SequenceId id) {
+Status GatewaySequences::discard(SequenceId id) {
     TRY(client_.ask(statement_cancel_token(), [&](const Leadership& leader) {
-        return encode_request(ForgetSequenceRequest{client_.head(leader), {id, SequenceOptions()}});
+        return encode_request(DropSequenceRequest{client_.head(leader), {id, SequenceOptions()}});
     }));
     return {};
 }

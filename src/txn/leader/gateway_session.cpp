@@ -88,7 +88,7 @@ void GatewaySession::remove_modes(const LockTag& tag, LockMask modes) {
         masks.erase(found);
 }
 
-bool GatewaySession::forget_after(std::size_t position) {
+bool GatewaySession::truncate_locks(std::size_t position) {
     DEBUG_ASSERT(is_held(mutex));
     if (numbers.size() <= position) return false;
     release_unacknowledged(numbers.at(position));
@@ -126,8 +126,8 @@ void GatewaySession::evict_old_row_locks() {
     claimed.erase(claimed.begin(), next_claim);
 }
 
-void GatewaySession::forget_all() {
-    (void)forget_after(0);
+void GatewaySession::clear_locks() {
+    (void)truncate_locks(0);
     release_from = 0;
     lease.discard();
     has_begun = false;

@@ -80,8 +80,8 @@ struct GatewaySession {
     void release_unacknowledged(std::uint64_t number);
     /// Removes the lock acquisitions at or after `position` and marks them for release at the leader. Returns whether
     /// there were any.
-    bool forget_after(std::size_t position);
-    void forget_all();
+    bool truncate_locks(std::size_t position);
+    void clear_locks();
     /// Drops the older half of the row locks from this node's memory. The leader keeps them, but they cannot be
     /// registered with a new leader, so the transaction fails with 40001 after a failover.
     void evict_old_row_locks();

@@ -17,7 +17,7 @@ class RaftReplica;
 class ReadQuorum;
 
 /// Timeouts for requests to the leader.
-struct LeaderTimeout {
+struct LeaderTimeouts {
     /// How long a statement waits for a leader, counted from the last contact with one.
     std::chrono::milliseconds next_leader{10'000};
     /// How long to wait for the reply to a request that does not block at the leader.
@@ -31,12 +31,12 @@ struct LeaderTimeout {
 class LeaderClient {
   public:
     LeaderClient(LeadershipSource& source, PeerNetwork& network, PeerHandler& own, Replica& replica,
-                 LeaderTimeout patience, std::uint64_t incarnation)
+                 LeaderTimeouts timeouts, std::uint64_t incarnation)
         : source_(source),
           network_(network),
           own_(own),
           replica_(replica),
-          timeout_(patience),
+          timeout_(timeouts),
           incarnation_(incarnation) {}
 
     /// Enables byzantine mode. REQUIRES: no request has been sent yet, and both arguments outlive this object.
@@ -96,13 +96,13 @@ class LeaderClient {
                       const std::function<std::string(const Leadership&)>& make);
 
     /// Waits until this node has applied all commits up to `timestamp`. Fails on cancellation or stop(). With
-    /// `needs_leader`, it also fails with 57P03 if there has been no leader for LeaderTimeout::next_leader.
+    /// `needs_leader`, it also fails with 57P03 if there has been no leader for LeaderTimeouts::next_leader.
     Status await_visible(Timestamp timestamp, CancelToken& cancel, bool needs_leader = false);
     /// Waits until this node has applied everything that the leader had applied when it replied. In byzantine mode, if
     /// a quorum knows of no such commit, it deposes the leader and fails with 40001.
     Status await_reply(const Reply& reply, CancelToken& cancel);
 
-    const LeaderTimeout& patience() const { return timeout_; }
+    const LeaderTimeouts& timeouts() const { return timeout_; }
 
   private:
     void wake_all();
@@ -111,7 +111,7 @@ class LeaderClient {
     PeerNetwork& network_;
     PeerHandler& own_;
     Replica& replica_;
-    const LeaderTimeout timeout_;
+    const LeaderTimeouts timeout_;
     const std::uint64_t incarnation_;
     RaftReplica* byzantine_ = nullptr;
     ReadQuorum* quorum_ = nullptr;

@@ -50,7 +50,7 @@ bool LeaderService::all_registered(LeaderTerm& term) {
     return true;
 }
 
-void LeaderService::upkeep() {
+void LeaderService::maintain() {
     std::shared_ptr<LeaderTerm> term;
     std::int64_t began;
     {
@@ -63,7 +63,7 @@ void LeaderService::upkeep() {
     if (!term->is_open() &&
         (waited >= std::chrono::nanoseconds(times_.registration).count() || all_registered(*term)))
         term->open();
-    term->upkeep();
+    term->maintain();
     drop_absent_nodes(term);
 }
 
@@ -86,17 +86,17 @@ bool LeaderService::is_present(RaftNode node) {
     if (node == parts_.source.self()) return true;
     if (!network_.connected(node)) return false;
     std::lock_guard lock(mutex_);
-    return !unheard_.contains(node);
+    return !silent_.contains(node);
 }
 
 void LeaderService::heard(RaftNode from) {
     std::lock_guard lock(mutex_);
-    unheard_.erase(from);
+    silent_.erase(from);
 }
 
 void LeaderService::disconnected(RaftNode peer) {
     std::lock_guard lock(mutex_);
-    unheard_.insert(peer);
+    silent_.insert(peer);
 }
 
 void LeaderService::received(RaftNode from, std::string_view message) {
@@ -120,7 +120,7 @@ Result<std::string> LeaderService::called(RaftNode from, std::string_view reques
     LeaderRequest kind{};
     reader(version, kind);
     if (!reader.status().ok() || version != kLeaderVersion)
-        return encode_failure(FieldReader::damaged(), parts_.replica.visible());
+        return encode_failure(FieldReader::corrupt(), parts_.replica.visible());
     FieldReader ahead = reader;  // every request begins with its head
     RequestHead head;
     ahead(head);

@@ -38,7 +38,7 @@ class LeaderService final : public PeerHandler {
     void changed(const Leadership& leadership);
     /// Runs periodic work: lets a new leader start serving requests once all nodes have registered their locks or the
     /// wait has timed out, and releases the locks of disconnected nodes.
-    void upkeep();
+    void maintain();
     /// Ends the current term and serves no further requests.
     void stop();
 
@@ -69,9 +69,9 @@ class LeaderService final : public PeerHandler {
     std::mutex mutex_;
     std::shared_ptr<LeaderTerm> term_;
     std::int64_t began_ = 0;
-    std::set<RaftNode> unheard_;  ///< nodes silent since their connection closed
+    std::set<RaftNode> silent_;  ///< nodes silent since their connection closed
     std::uint64_t earlier_commits_ = 0;
-    std::map<RaftNode, std::int64_t> absent_since_;  ///< used only by upkeep()
+    std::map<RaftNode, std::int64_t> absent_since_;  ///< used only by maintain()
 };
 
 }  // namespace aerolith

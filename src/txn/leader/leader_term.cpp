@@ -119,8 +119,8 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<SetSequenceRequest>(from, reader, cancel);
         case LeaderRequest::kSequenceState:
             return run<SequenceStateRequest>(from, reader, cancel);
-        case LeaderRequest::kForgetSequence:
-            return run<ForgetSequenceRequest>(from, reader, cancel);
+        case LeaderRequest::kDropSequence:
+            return run<DropSequenceRequest>(from, reader, cancel);
         case LeaderRequest::kPlaceShards:
             return run<PlaceShardsRequest>(from, reader, cancel);
         case LeaderRequest::kPlaceRows:
@@ -129,7 +129,7 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
         case LeaderRequest::kRecall:
             break;  // one-way messages; see LeaderService::received()
     }
-    return failure(FieldReader::damaged());
+    return failure(FieldReader::corrupt());
 }
 
 bool LeaderTerm::has_registered(RaftNode node) {
@@ -170,7 +170,7 @@ void LeaderTerm::propose_drop_locks(const std::shared_ptr<LeaderTerm>& self, Raf
     });
 }
 
-void LeaderTerm::upkeep() {
+void LeaderTerm::maintain() {
     std::vector<RaftNode> nodes;
     {
         std::lock_guard lock(mutex_);

@@ -71,12 +71,12 @@ class LeaderTerm {
     /// Drops the node's sessions that are not executing a request. Returns whether all sessions were dropped.
     bool drop_idle_sessions(RaftNode node);
     /// Proposes a DropLocks entry for an unreachable node, so that the node cannot register its locks with a later
-    /// leader. Once the entry is applied, upkeep() releases the locks.
+    /// leader. Once the entry is applied, maintain() releases the locks.
     static void propose_drop_locks(const std::shared_ptr<LeaderTerm>& self, RaftNode node);
     /// Runs periodic work: releases the locks of dropped nodes, removes the logged writes (transaction parts) of
     /// transactions that will never commit, splits and merges shards, and adjusts which nodes store which rows. May
     /// block.
-    void upkeep();
+    void maintain();
     /// Ends the term because another node may be the leader. Waiting requests fail.
     void end();
 
@@ -121,7 +121,7 @@ class LeaderTerm {
     std::string take(RaftNode from, const TakeValuesRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const SetSequenceRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const SequenceStateRequest& request, CancelToken& cancel);
-    std::string take(RaftNode from, const ForgetSequenceRequest& request, CancelToken& cancel);
+    std::string take(RaftNode from, const DropSequenceRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const PlaceShardsRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const PlaceRowsRequest& request, CancelToken& cancel);
 
@@ -191,7 +191,7 @@ class LeaderTerm {
     std::mutex mutex_;
     std::map<RaftNode, Registered> registered_;
     std::vector<RaftNode> nodes_to_drop_;
-    // Used only by upkeep()
+    // Used only by maintain()
     std::int64_t shards_looked_at_ = 0;
     std::int64_t suspicious_until_ = 0;
     std::int64_t look_for_parts_at_ = 0;

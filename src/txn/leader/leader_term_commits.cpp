@@ -90,7 +90,7 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     Status sound = for_each_key(request.entry, [this](std::string_view key) { load_.note(key); });
     if (!sound.ok() || (request.prepares && !request.prepares->valid()) ||
         (request.conditions && (!parts_.byzantine || !request.conditions->valid())))
-        return failure(FieldReader::damaged());
+        return failure(FieldReader::corrupt());
     if (request.serializable && session.serializable != request.snapshot)
         return failure(locks_lost_error());  // this term has not tracked conflicts with its reads
     PartStager::Staged alone(stager_, request.number);
@@ -159,7 +159,7 @@ std::string LeaderTerm::attested(RaftIndex index, const Origin& origin) {
 }
 
 std::string LeaderTerm::take(RaftNode from, const AbandonRequest& request, CancelToken& cancel) {
-    if (!parts_.byzantine) return failure(FieldReader::damaged());
+    if (!parts_.byzantine) return failure(FieldReader::corrupt());
     const CheckedCommit empty{{from, request.number}, {request.ticket, {}, {}, {}}, {}};
     const Status logged = replica_.propose_and_wait(
         empty.entry(), [&] { return !ended_.load() && !cancel.is_cancelled(); });
@@ -188,7 +188,7 @@ std::string LeaderTerm::take(RaftNode from, const BeginSerializableRequest& requ
 
 std::string LeaderTerm::take(RaftNode, const TakeValuesRequest& request, CancelToken&) {
     const SequenceOptions options = request.sequence.options();
-    if (options.increment == 0) return failure(FieldReader::damaged());
+    if (options.increment == 0) return failure(FieldReader::corrupt());
     Result<std::optional<SequenceValues>> values = sequences_.take(request.sequence.id(), options);
     if (!values.ok()) return failure(values.error());
     if (!values->has_value()) return done(TakeValuesAnswer{});
@@ -207,8 +207,8 @@ std::string LeaderTerm::take(RaftNode, const SequenceStateRequest& request, Canc
     return done(SequenceStateAnswer{state->last_value, state->is_called, state->log_count});
 }
 
-std::string LeaderTerm::take(RaftNode, const ForgetSequenceRequest& request, CancelToken&) {
-    Status forgotten = sequences_.forget(request.sequence.id());
+std::string LeaderTerm::take(RaftNode, const DropSequenceRequest& request, CancelToken&) {
+    Status forgotten = sequences_.discard(request.sequence.id());
     return forgotten.ok() ? done() : failure(forgotten.error());
 }
 

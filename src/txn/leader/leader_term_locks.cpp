@@ -36,7 +36,7 @@ std::string LeaderTerm::take(RaftNode from, const AcquireRequest& request, Cance
         request.policy > (relation ? WaitPolicy::kOutwait : WaitPolicy::kNoWait) ||
         request.kind > AcquireKind::kSessionAdvisory ||
         advisory != (request.kind != AcquireKind::kPlain))
-        return failure(FieldReader::damaged());
+        return failure(FieldReader::corrupt());
     return for_session(from, request.session, [&](LeaderSession& session) {
         const LockName& lock = request.lock;
         const bool of_session = request.kind == AcquireKind::kSessionAdvisory;
@@ -65,7 +65,7 @@ std::string LeaderTerm::take(RaftNode from, const AcquireRowsRequest& request,
     auto is_row = [](const LockName& lock) {
         return lock.valid() && lock.lock_class == LockClass::kRow;
     };
-    if (!std::ranges::all_of(request.locks, is_row)) return failure(FieldReader::damaged());
+    if (!std::ranges::all_of(request.locks, is_row)) return failure(FieldReader::corrupt());
     return for_session(from, request.session, [&](LeaderSession& session) {
         if (Status bounded = locks_.bound_memory(session.owner, &cancel); !bounded.ok())
             return failure(bounded.error());
@@ -84,7 +84,7 @@ std::string LeaderTerm::take(RaftNode from, const AcquireAllRequest& request, Ca
     auto is_relation = [](const LockName& lock) {
         return lock.valid() && lock.lock_class == LockClass::kRelation;
     };
-    if (!std::ranges::all_of(request.locks, is_relation)) return failure(FieldReader::damaged());
+    if (!std::ranges::all_of(request.locks, is_relation)) return failure(FieldReader::corrupt());
     return for_session(from, request.session, [&](LeaderSession& session) {
         const std::size_t before = session.owner.position();
         std::uint64_t number = request.number;
@@ -143,7 +143,7 @@ std::string LeaderTerm::take(RaftNode from, const LeaseRequest& request, CancelT
 }
 
 std::string LeaderTerm::take(RaftNode from, const ReleaseAdvisoryRequest& request, CancelToken&) {
-    if (!request.lock.valid()) return failure(FieldReader::damaged());
+    if (!request.lock.valid()) return failure(FieldReader::corrupt());
     return for_session(from, request.session, [&](LeaderSession& session) {
         if (locks_.release_advisory(session.owner, request.lock.tag(), request.lock.mode))
             --session.session_held;

@@ -61,7 +61,7 @@ Status LeaderTerm::check_order(const PlacementChange& order) const {
     for (const PlacementChange::Span& span : order.spans) {
         const bool is_user_data =
             order.kind != PlacementChange::Kind::kPlace || span.start >= first_user_key;
-        if (span.start >= span.end || !is_user_data) return FieldReader::damaged();
+        if (span.start >= span.end || !is_user_data) return FieldReader::corrupt();
     }
     return {};
 }

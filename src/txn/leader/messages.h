@@ -35,7 +35,7 @@ enum class LeaderRequest : std::uint8_t {
     kTakeValues = 13,
     kSetSequence = 14,
     kSequenceState = 15,
-    kForgetSequence = 16,
+    kDropSequence = 16,
     kPlaceShards = 18,
     kPlaceRows = 20,
     kStage = 21,
@@ -410,8 +410,8 @@ struct SequenceStateAnswer {
     std::int64_t log_count = 0;
     void fields(auto& archive) { archive(last_value, is_called, log_count); }
 };
-struct ForgetSequenceRequest {
-    static constexpr LeaderRequest kKind = LeaderRequest::kForgetSequence;
+struct DropSequenceRequest {
+    static constexpr LeaderRequest kKind = LeaderRequest::kDropSequence;
     RequestHead head;
     SequenceMessage sequence;
     void fields(auto& archive) { archive(head, sequence); }

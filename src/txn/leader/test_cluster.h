@@ -309,9 +309,9 @@ class World {
     }
     Node& operator[](RaftNode node) { return *nodes[node - 1]; }
 
-    /// Makes `leader` the leader of a new term, and informs it and, if `tell_followers`, all other reachable nodes. The
+    /// Makes `leader` the leader of a new term, and informs it and, if `notify_followers`, all other reachable nodes. The
     /// informed nodes always register before the registration timeout.
-    void elect(RaftNode leader, bool tell_followers = true) {
+    void elect(RaftNode leader, bool notify_followers = true) {
         clock.pause();
         const RaftTerm term = log.elect(leader);
         for (auto& node : nodes) {
@@ -322,7 +322,7 @@ class World {
         }
         tell(leader, {term, leader});
         for (auto& node : nodes) {
-            if (tell_followers && node->id != leader && !is_cut(node->id))
+            if (notify_followers && node->id != leader && !is_cut(node->id))
                 tell(node->id, {term, leader});
         }
         for (auto& node : nodes) {
@@ -478,7 +478,7 @@ inline ClusterTransactionsOptions hasty() {
     ClusterTransactionsOptions options;
     options.times.registration = milliseconds(100);
     options.times.disconnection = milliseconds(100);
-    options.patience.next_leader = testing::kHangTimeout;
+    options.timeouts.next_leader = testing::kHangTimeout;
     return options;
 }
 

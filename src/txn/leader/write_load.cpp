@@ -16,7 +16,7 @@ std::uint64_t scatter(std::uint64_t number) {
 }  // namespace
 
 void WriteLoad::note(std::string_view key) {
-    if (most_ == 0) return;
+    if (max_rate_ == 0) return;
     const std::uint64_t number = written_.fetch_add(1, std::memory_order_relaxed);
     if ((scatter(number) & skipped_.load(std::memory_order_relaxed)) != 0) return;
     std::lock_guard lock(mutex_);
@@ -56,7 +56,7 @@ std::uint64_t WriteLoad::per_second(const Shard& shard) const {
 
 /// The median of the first half of the samples must also divide the second half.
 std::optional<std::string> WriteLoad::middle(const Shard& shard) const {
-    if (most_ == 0 || per_second(shard) < most_) return {};
+    if (max_rate_ == 0 || per_second(shard) < max_rate_) return {};
     std::lock_guard lock(mutex_);
     std::vector<std::string_view> keys = keys_of(shard);
     if (keys.size() < kFewestSamples) return {};

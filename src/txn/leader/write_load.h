@@ -15,7 +15,7 @@ class WriteLoad {
     static constexpr std::int64_t kWindowNanos = 10'000'000'000;
 
     /// `most` is the rate in writes per second at which a shard counts as busy; 0 disables sampling.
-    explicit WriteLoad(std::uint64_t most) : most_(most) {}
+    explicit WriteLoad(std::uint64_t most) : max_rate_(most) {}
 
     void note(std::string_view key);
     /// Ends the current sampling window if it is complete, and returns whether it did. per_second() and middle()
@@ -40,7 +40,7 @@ class WriteLoad {
 
     std::vector<std::string_view> keys_of(const Shard& shard) const;
 
-    const std::uint64_t most_;
+    const std::uint64_t max_rate_;
     std::atomic<std::uint64_t> written_{0};
     std::atomic<std::uint64_t> skipped_{0};  // one in skipped_ + 1 writes is sampled
     mutable std::mutex mutex_;

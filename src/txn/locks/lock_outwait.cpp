@@ -9,7 +9,8 @@
 namespace aerolith {
 
 Error LockTable::closed_error() {
-    return Error(SqlState::kCannotConnectNow, "could not acquire lock because this node is no longer the leader");
+    return Error(SqlState::kCannotConnectNow,
+                 "could not acquire lock because this node is no longer the leader");
 }
 
 Result<LockOutcome> LockTable::outwait(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
@@ -57,8 +58,8 @@ void LockTable::join_outwaited(const LockTag& tag, const LockOwner& owner, LockM
 
 /// Notifies kOutwait waiters of a release. `left` is the set of modes that the owner still holds. REQUIRES: the
 /// partition's mutex is held.
-void LockTable::tell_outwaiters(Partition& partition, const LockTag& tag, const LockOwner& owner,
-                                LockMask left) {
+void LockTable::notify_outwaiters(Partition& partition, const LockTag& tag, const LockOwner& owner,
+                                  LockMask left) {
     DEBUG_ASSERT(is_held(partition.mutex));
     std::erase_if(partition.outwaiters, [&](LockOutwaiter* waiter) {
         if (waiter->tag != tag || (left & waiter->conflicts)) return false;

@@ -25,7 +25,7 @@ Status LockTable::bound_memory(LockOwner& owner, const StopRequest* cancel) {
     TRY(spilled_.add(owner, std::move(all), *spill_, pause));
 
     // The locks are in both places now. Nothing below may fail.
-    for (const std::size_t taken : claims_.forget(owner, claims.size()))
+    for (const std::size_t taken : claims_.discard(owner, claims.size()))
         in_table.push_back(claims[taken]);
     for (const SpilledLocks::Lock& lock : in_table) evict(owner, lock);
     owner.remove_row_locks();

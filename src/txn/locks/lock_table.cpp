@@ -241,7 +241,7 @@ bool LockTable::claim_rows(LockOwner& owner, std::span<const LockTag> rows) {
     if (const std::size_t count = owner.claimed_.in_order.size() - before; count > 0)
         owner.push_held({LockClass::kRow, rows.front().high, count}, 0, LockOwner::Place::kClaims);
     else if (before == 0)
-        claims_.forget(owner, 0);
+        claims_.discard(owner, 0);
     return all;
 }
 
@@ -249,7 +249,7 @@ void LockTable::release_claims(LockOwner& owner, const LockOwner::Held& batch) {
     const std::vector<std::uint64_t>& claimed = owner.claimed_.in_order;
     const std::vector<std::uint64_t> rows(
         claimed.end() - static_cast<std::ptrdiff_t>(batch.tag.low), claimed.end());
-    for (const std::size_t taken : claims_.forget(owner, rows.size()))
+    for (const std::size_t taken : claims_.discard(owner, rows.size()))
         release_shared({LockClass::kRow, batch.tag.high, rows[taken]}, owner, RowClaims::kMask);
 }
 
@@ -360,7 +360,7 @@ void LockTable::remove_grant(Partition& partition, const LockTag& tag, LockOwner
     Grant* grant = find_grant(entry, owner);
     ASSERT(grant);
     grant->mask &= static_cast<LockMask>(~taken);
-    if (!partition.outwaiters.empty()) tell_outwaiters(partition, tag, owner, grant->mask);
+    if (!partition.outwaiters.empty()) notify_outwaiters(partition, tag, owner, grant->mask);
     if (grant->mask == 0) {
         *grant = entry.grants.back();
         entry.grants.pop_back();

@@ -160,8 +160,8 @@ class LockTable final : public LockManager {
     Result<LockOutcome> outwait(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
                                 CancelToken& cancel);
     void join_outwaited(const LockTag& tag, const LockOwner& owner, LockMask mask);
-    static void tell_outwaiters(Partition& partition, const LockTag& tag, const LockOwner& owner,
-                                LockMask left);
+    static void notify_outwaiters(Partition& partition, const LockTag& tag, const LockOwner& owner,
+                                  LockMask left);
     static void refuse_outwaiters(Partition& partition);
     static Error closed_error();
     AllLocks lock_all();

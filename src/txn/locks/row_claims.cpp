@@ -41,7 +41,7 @@ LockOwner* RowClaims::take(const LockTag& row) {
     return nullptr;
 }
 
-std::vector<std::size_t> RowClaims::forget(LockOwner& owner, std::size_t count) {
+std::vector<std::size_t> RowClaims::discard(LockOwner& owner, std::size_t count) {
     std::lock_guard lock(mutex_);
     ClaimedRows& claimed = owner.claimed_;
     std::vector<std::size_t> taken;

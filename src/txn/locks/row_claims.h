@@ -21,7 +21,7 @@ class RowClaims {
     /// The lock mode (FOR UPDATE) that a claimed row gets when its lock moves into the lock table.
     static constexpr LockMask kMask = lock_bit(static_cast<std::uint8_t>(RowLockMode::kUpdate));
 
-    /// Registers the owner before it claims (locks) its first row. forget() unregisters it when it has no claims left.
+    /// Registers the owner before it claims (locks) its first row. discard() unregisters it when it has no claims left.
     void enter(LockOwner& owner);
     /// Returns whether any owner may hold a claim (a compact row lock). Lock-free, so that ordinary lock requests can
     /// skip the other methods cheaply.
@@ -33,11 +33,11 @@ class RowClaims {
              const std::function<bool()>& may_claim);
     bool has(const LockOwner& owner, const LockTag& row);
     /// Removes the claim (compact lock) on `row` and returns its owner, or nullptr if there is no claim. The caller
-    /// moves the lock into the lock table; forget() later reports that to the owner.
+    /// moves the lock into the lock table; discard() later reports that to the owner.
     LockOwner* take(const LockTag& row);
     /// Releases the owner's last `count` claims (compact row locks). Returns the positions, among these, of the claims
     /// that take() has moved to the lock table.
-    std::vector<std::size_t> forget(LockOwner& owner, std::size_t count);
+    std::vector<std::size_t> discard(LockOwner& owner, std::size_t count);
 
     struct Listed {
         const LockOwner* owner;

@@ -29,7 +29,7 @@ namespace {
 constexpr RaftMillis kElectionTimeout = 400;
 constexpr RaftMillis kHeartbeat = 50;
 constexpr RaftMillis kRestAfter = 1000;
-constexpr std::chrono::milliseconds kUpkeepEvery{200};
+constexpr std::chrono::milliseconds kMaintenanceInterval{200};
 
 PeerNetworkOptions network_options(const ClusterNodeOptions& options,
                                    const NodeConfiguration& configuration) {
@@ -57,7 +57,7 @@ class ClusterNode::RaftFrames final : public PeerHandler {
     void received(RaftNode from, std::string_view message) override {
         if (membership_.admitted()) groups_.receive(from, message);
     }
-    void heard(RaftNode from) override { groups_.heard_of(from); }
+    void heard(RaftNode from) override { groups_.record_contact(from); }
     Result<std::string> called(RaftNode, std::string_view, CancelToken&) override {
         return Error(SqlState::kProtocolViolation,
                      "the Raft service accepts only one-way messages, not requests");
@@ -233,7 +233,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         network_->refuse(membership_->refusals());
     };
     peers.on_replication_mismatch = [this](const Replication& others) {
-        membership_->heard_of(others);
+        membership_->record_contact(others);
     };
     peers.on_removed = [note = RemovalMarker(runtime.disk, options_.data_directory)] {
         note.write();
@@ -256,8 +256,8 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
                                       store, *network_, configuration_.node, runtime.random.next());
     ClusterTransactionsOptions transactions;
     for (auto* timeout : {&transactions.times.registration, &transactions.times.disconnection,
-                          &transactions.patience.next_leader, &transactions.patience.answer,
-                          &transactions.patience.release})
+                          &transactions.timeouts.next_leader, &transactions.timeouts.answer,
+                          &transactions.timeouts.release})
         *timeout *= failure_timeout_scale;
     transactions.map = options_.map;
     transactions.parts = parts_.get();
@@ -298,7 +298,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     digests_->start(replica());
     TRY(network_->start());
     transactions_->start();
-    upkeep_ = runtime.scheduler.start_service({"members", {}, kUpkeepEvery}, [this] {
+    maintenance_ = runtime.scheduler.start_service({"members", {}, kMaintenanceInterval}, [this] {
         membership_->run();
         balance_->run();
         if (elections_) elections_->summarize_other_groups();
@@ -384,7 +384,7 @@ void ClusterNode::stop() {
     if (parts_) parts_->stop();
     if (groups_) groups_->stop();  // wakes callers that wait for a proposal
     if (network_) network_->stop();
-    upkeep_.reset();
+    maintenance_.reset();
     fetches_.reset();
 }
 

@@ -134,7 +134,7 @@ class ClusterNode {
     std::unique_ptr<PartService> parts_;
     std::unique_ptr<LeaderBalancer> balance_;
     std::unique_ptr<ClusterTransactions> transactions_;
-    std::unique_ptr<Service> upkeep_;
+    std::unique_ptr<Service> maintenance_;
 };
 
 }  // namespace aerolith

@@ -48,7 +48,7 @@ struct NodeStorage::Parts {
         reclaimer.reset();
         // Else the log thread might wait forever to apply its last entries.
         if (store && disk_space->store_lacks_space()) disk_space->release_reserve();
-        upkeep.reset();
+        maintain.reset();
         if (cluster) cluster->stop();
         if (alone) alone->stop();
         scrub.reset();
@@ -72,7 +72,7 @@ struct NodeStorage::Parts {
     std::unique_ptr<SequenceManager> sequences;
     std::unique_ptr<Maintenance> maintenance;
     std::unique_ptr<Scrub> scrub;
-    std::unique_ptr<Service> upkeep;
+    std::unique_ptr<Service> maintain;
     std::unique_ptr<SpaceReclaimer> reclaimer;
 
     StoredReplica& replica() { return cluster ? cluster->replica() : alone->replica(); }
@@ -130,7 +130,7 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
     ScrubOptions scrubbing{options.scrub_interval, digest_options(options).report};
     scrub = std::make_unique<Scrub>(std::move(scrubbing), digests(), *store, runtime);
     scrub->start();
-    upkeep = runtime.scheduler.start_service({"upkeep", {}, options.maintenance_every}, [this] {
+    maintain = runtime.scheduler.start_service({"upkeep", {}, options.maintenance_every}, [this] {
         maintenance->run();
         return false;
     });

@@ -29,7 +29,7 @@ class DroppedRows {
         return found != indexes_.end() && found->second <= moment;
     }
     /// Converts an unreachable-node error into 72000 if the span belongs to a dropped table.
-    Error judge(Error failure, const KeySpan& span) const {
+    Error explain_failure(Error failure, const KeySpan& span) const {
         if (failure.state() != SqlState::kCannotConnectNow || !were_dropped_by(span, kNewest))
             return failure;
         return Error(SqlState::kSnapshotTooOld,
@@ -190,7 +190,7 @@ Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVi
             continue;
         }
         Result<std::optional<RowReadResponse>> asked = try_to_ask(question, cancel);
-        if (!asked.ok()) return dropped.judge(asked.take_error(), question.span);
+        if (!asked.ok()) return dropped.explain_failure(asked.take_error(), question.span);
         const std::optional<RowReadResponse>& answer = *asked;
         if (!answer) continue;
         for (const RowReadEntry& line : answer->lines) {
@@ -211,7 +211,7 @@ Status CommittedRows::check_kept(Timestamp since, CancelToken& cancel) {
     for (const PlacedRange& range : *ranges) {
         if (dropped.were_dropped_by(range.span, since)) continue;
         Result<bool> read = get(range.span.start, since, row, cancel);
-        if (!read.ok()) return dropped.judge(read.take_error(), range.span);
+        if (!read.ok()) return dropped.explain_failure(read.take_error(), range.span);
     }
     return {};
 }

@@ -132,7 +132,7 @@ Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest&
         case RowReadKind::kChanges:
             return changes(store, question);
     }
-    return FieldReader::damaged();
+    return FieldReader::corrupt();
 }
 
 }  // namespace aerolith

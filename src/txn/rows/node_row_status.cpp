@@ -6,7 +6,7 @@ namespace aerolith {
 
 void NodeRowStatusTable::put(RaftNode node, const NodeRowStatus& news) {
     std::lock_guard lock(mutex_);
-    Heard& heard = heard_[node];
+    Received& heard = heard_[node];
     if (node == self_) applied_before_ = heard.written(kAppliedOfFirst);
     heard = {news, clock_.monotonic_nanos()};
 }
@@ -44,7 +44,7 @@ Timestamp NodeRowStatusTable::oldest_snapshot(const std::set<RaftNode>& nodes) c
     return oldest;
 }
 
-RaftIndex NodeRowStatusTable::Heard::written(std::uint64_t group) const {
+RaftIndex NodeRowStatusTable::Received::written(std::uint64_t group) const {
     const auto found = std::ranges::find(news.durable, group, &NodeRowStatus::Durable::group);
     return found == news.durable.end() ? 0 : found->index;
 }

@@ -43,7 +43,7 @@ class NodeRowStatusTable {
     static constexpr std::int64_t kLately = 10'000'000'000;
     static constexpr std::int64_t kMissing = 300'000'000'000;
 
-    struct Heard {
+    struct Received {
         NodeRowStatus news;
         std::int64_t at = 0;
         RaftIndex written(std::uint64_t group) const;
@@ -54,7 +54,7 @@ class NodeRowStatusTable {
     const ShardMap& map_;
     Clock& clock_;
     mutable std::mutex mutex_;
-    std::map<RaftNode, Heard> heard_;
+    std::map<RaftNode, Received> heard_;
     // This node's applied index at its previous report; under mutex_
     RaftIndex applied_before_ = 0;
 };

@@ -3,7 +3,7 @@
 namespace aerolith {
 
 namespace {
-constexpr std::chrono::milliseconds kUpkeepEvery{100};
+constexpr std::chrono::milliseconds kMaintenanceInterval{100};
 }  // namespace
 
 void NodeRows::connect(MvccStore& store, PeerNetwork& network, Replica& replica) {
@@ -20,13 +20,13 @@ void NodeRows::start(Scheduler& scheduler, RowReplicatorHost host) {
         std::lock_guard lock(mutex_);
         return std::exchange(to_write_off_, {});
     };
-    upkeep_ = std::make_unique<RowReplicator>(std::move(host));
-    service_thread_ =
-        scheduler.start_service({"rows", {}, kUpkeepEvery}, [this] { return upkeep_->step(); });
+    maintenance_ = std::make_unique<RowReplicator>(std::move(host));
+    service_thread_ = scheduler.start_service({"rows", {}, kMaintenanceInterval},
+                                              [this] { return maintenance_->step(); });
 }
 
 void NodeRows::stop() {
-    if (upkeep_) upkeep_->stop();
+    if (maintenance_) maintenance_->stop();
     service_thread_.reset();
 }
 

@@ -52,7 +52,7 @@ class NodeRows {
     NodeRowStatusTable board_;
     std::optional<RowSources> sources_;
     std::unique_ptr<RowService> service_;
-    std::unique_ptr<RowReplicator> upkeep_;
+    std::unique_ptr<RowReplicator> maintenance_;
     std::unique_ptr<Service> service_thread_;
     std::mutex mutex_;
     std::set<RaftNode> to_write_off_;  // under mutex_

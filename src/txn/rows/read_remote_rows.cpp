@@ -47,7 +47,7 @@ Result<std::optional<RowReadResponse>> read_remote_rows(const RowSources& source
     const std::string request = encode_rows_message(asked);
     // An estimate is not worth waiting for.
     const bool waits = question.kind != RowReadKind::kSize;
-    const Deadline patience = Deadline::after(waits ? kTimeout : std::chrono::seconds(0));
+    const Deadline timeouts = Deadline::after(waits ? kTimeout : std::chrono::seconds(0));
     const Direction direction = question.reverse ? Direction::kReverse : Direction::kForward;
     Event never;
     for (;;) {
@@ -66,7 +66,7 @@ Result<std::optional<RowReadResponse>> read_remote_rows(const RowSources& source
             TRY(cancel.check());
             if (!may_go_elsewhere(answer.error())) return answer.take_error();
         }
-        if (patience.passed()) return nobody_has_rows(piece);
+        if (timeouts.passed()) return nobody_has_rows(piece);
         if (wait(never, Deadline::after(kLookAgain), &cancel) == WaitResult::kCancelled)
             return cancel.error();
     }

@@ -10,13 +10,13 @@ namespace aerolith {
 // by the fields in order. Never change or reuse a kind; changing fields requires a new version.
 
 enum class RowReadKind : std::uint8_t {
-    kRow = 1,        ///< the key's row in the snapshot
-    kNewest = 2,     ///< the key's newest committed version
+    kRow = 1,     ///< the key's row in the snapshot
+    kNewest = 2,  ///< the key's newest committed version
     /// Whether the row has kept its unique keys since the snapshot; see MvccStore::keys_kept_since().
     kKeysKept = 3,
     kUntouched = 4,  ///< whether the span has no versions at all
     kScan = 5,
-    kDivide = 6,  ///< The start keys of subranges of similar size; see MvccStore::divide().
+    kDivide = 6,   ///< The start keys of subranges of similar size; see MvccStore::divide().
     kSize = 7,     ///< the estimated size in bytes
     kRows = 9,     ///< the keys' rows in the snapshot, as many as fit in one answer
     kStored = 10,  ///< a scan of raw stored versions, including the VersionHead
@@ -54,9 +54,9 @@ struct RowReadEntry {
 
 /// The reply to a RowReadRequest. Fields that the request's kind does not use stay empty.
 struct RowReadResponse {
-    bool found = false;  ///< The row exists or, for kKeysKept and kUntouched, the answer is yes.
+    bool found = false;    ///< The row exists or, for kKeysKept and kUntouched, the answer is yes.
     bool deleted = false;  ///< the newest version is a deletion; `row` is the key it moved to
-    bool more = false;  ///< the span has more rows after those in `lines`
+    bool more = false;     ///< the span has more rows after those in `lines`
     Timestamp commit;
     std::uint64_t size = 0;  ///< kSize: bytes; kRows: number of keys covered
     std::string row;
@@ -98,7 +98,7 @@ Result<T> decode_rows_message(std::string_view bytes) {
     T message;
     reader(version, message);
     TRY(reader.finish());
-    if (version != kRowsVersion) return FieldReader::damaged();
+    if (version != kRowsVersion) return FieldReader::corrupt();
     return message;
 }
 

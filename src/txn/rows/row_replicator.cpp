@@ -24,8 +24,8 @@ bool RowReplicator::step() {
 
 void RowReplicator::tell() {
     const std::int64_t now = host_.clock.monotonic_nanos();
-    if (now < told_at_ + kTellEvery) return;
-    told_at_ = now;
+    if (now < reported_at_ + kReportInterval) return;
+    reported_at_ = now;
     NodeRowStatus news{{{kAppliedOfFirst, host_.applied()}}, host_.oldest_snapshot()};
     if (!host_.sources.placement.is_everywhere() && !add_written(news).ok()) return;
     const RaftNode self = host_.sources.placement.self();

@@ -49,7 +49,7 @@ class RowReplicator {
     void stop() { stopping_.cancel(CancelReason::kShutdown); }
 
   private:
-    static constexpr std::int64_t kTellEvery = 200'000'000;
+    static constexpr std::int64_t kReportInterval = 200'000'000;
     static constexpr std::int64_t kWriteEvery = 5'000'000'000;
 
     struct Fill {
@@ -78,7 +78,7 @@ class RowReplicator {
 
     RowReplicatorHost host_;
     CancelToken stopping_;
-    std::int64_t told_at_ = 0;
+    std::int64_t reported_at_ = 0;
     /// For each Raft group, the index in the system group's log after which this node no longer needs the group's log.
     std::map<std::uint64_t, RaftIndex> unneeded_;
     bool has_to_write_ = false;

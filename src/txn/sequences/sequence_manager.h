@@ -57,7 +57,7 @@ class SequenceManager {
         return source_.state(id, options);
     }
     /// Deletes the sequence's stored state. Call it after DROP SEQUENCE has committed.
-    Status forget(SequenceId id) { return source_.forget(id); }
+    Status discard(SequenceId id) { return source_.discard(id); }
 
   private:
     SequenceSource& source_;

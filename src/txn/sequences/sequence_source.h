@@ -50,7 +50,7 @@ class SequenceSource {
     virtual Status set(SequenceId id, std::int64_t value, bool is_called) = 0;
     virtual Result<SequenceState> state(SequenceId id, const SequenceOptions& options) = 0;
     /// Deletes the sequence's stored state. Call it after DROP SEQUENCE has committed.
-    virtual Status forget(SequenceId id) = 0;
+    virtual Status discard(SequenceId id) = 0;
 };
 
 }  // namespace aerolith

@@ -129,7 +129,7 @@ Result<SequenceState> SequenceTable::state(SequenceId id, const SequenceOptions&
     return live->state;
 }
 
-Status SequenceTable::forget(SequenceId id) {
+Status SequenceTable::discard(SequenceId id) {
     {
         std::lock_guard lock(mutex_);
         live_.erase(id);

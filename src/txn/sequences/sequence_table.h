@@ -23,7 +23,7 @@ class SequenceTable final : public SequenceSource {
                                                const SequenceOptions& options) override;
     Status set(SequenceId id, std::int64_t value, bool is_called) override;
     Result<SequenceState> state(SequenceId id, const SequenceOptions& options) override;
-    Status forget(SequenceId id) override;
+    Status discard(SequenceId id) override;
 
   private:
     struct Live {

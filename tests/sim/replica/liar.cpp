@@ -29,7 +29,7 @@ std::string Liar::twist(RaftNode to, std::string bytes, const RaftReplica& hones
     if (lie_ == Lie::kReplay) {
         sent_.push_back(bytes);
         if (random_.below(4)) return bytes;
-        ++told_;
+        ++announced_;
         return sent_[random_.below(sent_.size())];
     }
     for (RaftMessage& message : frame.messages) twist_message(frame, message, honest);
@@ -44,7 +44,7 @@ void Liar::sign_again(RaftFrame& frame, Attestation said) {
                each.statement.index == said.index;
     });
     frame.statements.push_back(sign_attestations(context_, signatures_, {std::move(said)}).front());
-    ++told_;
+    ++announced_;
 }
 
 void Liar::twist_message(RaftFrame& frame, RaftMessage& message, const RaftReplica& honest) {
@@ -60,12 +60,12 @@ void Liar::twist_message(RaftFrame& frame, RaftMessage& message, const RaftRepli
         case Lie::kUnsignedEntries:
             if (!append || append->entries.empty() || random_.below(2)) return;
             append->entries.back().data = changed(append->entries.back().data);
-            ++told_;
+            ++announced_;
             return;
         case Lie::kFalseCommit:
             if (!append) return;
             append->commit = append->prev_index + append->entries.size();
-            ++told_;
+            ++announced_;
             return;
         case Lie::kForgedAcks:
             if (!append) return;
@@ -106,11 +106,11 @@ void Liar::twist_message(RaftFrame& frame, RaftMessage& message, const RaftRepli
             if (!request) return;
             request->last_index += 1000;
             request->last_term = std::max(request->last_term, message.term - 1);
-            ++told_;
+            ++announced_;
             return;
         case Lie::kWithhold:
             if (!append) return;
-            told_ += std::erase_if(frame.statements, [](const SignedAttestation& each) {
+            announced_ += std::erase_if(frame.statements, [](const SignedAttestation& each) {
                 return each.statement.kind == AttestationKind::kAck ||
                        each.statement.kind == AttestationKind::kCertAck;
             });
@@ -122,7 +122,7 @@ void Liar::twist_message(RaftFrame& frame, RaftMessage& message, const RaftRepli
                 data.back() = static_cast<char>(data.back() ^ 1);
                 install->snapshot.data = std::make_shared<const std::string>(std::move(data));
             }
-            ++told_;
+            ++announced_;
             return;
         case Lie::kHideCertificate:
             for (const SignedAttestation& each : std::vector(frame.statements)) {
@@ -143,7 +143,7 @@ void Liar::twist_message(RaftFrame& frame, RaftMessage& message, const RaftRepli
         case Lie::kFlood:
             if (!result || random_.below(20)) return;
             message.term += 1 + random_.below(3);
-            ++told_;
+            ++announced_;
             return;
         case Lie::kReplay:
         case Lie::kRewrite:
@@ -174,12 +174,12 @@ void Liar::twist_backing(RaftFrame& frame) {
                 if (random_.below(2)) continue;
                 each.head[0] ^= 1;
                 for (SignedAttestation& said : each.statements) said.statement.head[0] ^= 1;
-                ++told_;
+                ++announced_;
             }
             if (backing.new_term && random_.below(2)) {
                 backing.new_term->base.term = backing.new_term->term - 1;
                 backing.new_term->base.head[0] ^= 1;
-                ++told_;
+                ++announced_;
             }
             break;
         case Lie::kForgedSnapshot:

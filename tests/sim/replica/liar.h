@@ -43,7 +43,7 @@ class Liar {
     std::string twist(RaftNode to, std::string frame, const RaftReplica& honest);
     Lie lie() const { return lie_; }
     /// Returns the number of lies so far.
-    std::uint64_t told() const { return told_; }
+    std::uint64_t told() const { return announced_; }
 
   private:
     void twist_message(RaftFrame& frame, RaftMessage& message, const RaftReplica& honest);
@@ -60,7 +60,7 @@ class Liar {
     Random& random_;
     Digest context_;
     SimSignatures signatures_;
-    std::uint64_t told_ = 0;
+    std::uint64_t announced_ = 0;
     RaftNode victim_ = 0;
     RaftTerm lied_in_ = 0;
     HashChain forged_;  // the log that was sent to the victim

@@ -62,7 +62,7 @@ void LyingStory::propose() {
     ReplicaStory::propose();
     if (!is_whole_ || is_over_ || random_.below(8)) return;
     if (tells(Lie::kWithhold)) soon([this] { silence_leader(); });
-    if (tells(Lie::kAmnesia)) soon([this] { forget(); });
+    if (tells(Lie::kAmnesia)) soon([this] { discard(); });
 }
 
 void LyingStory::soon(std::function<void()> then) {
@@ -80,7 +80,7 @@ void LyingStory::silence_leader() {
 }
 
 /// Whoever knew better than the liar is not heard.
-void LyingStory::forget() {
+void LyingStory::discard() {
     ReplicaNode& liar = node(first_liar());
     if (is_over_ || !liar.up()) return;
     silence_leader();

@@ -43,7 +43,7 @@ class LyingStory final : public ReplicaStory {
     bool tells(Lie lie) const;
     void soon(std::function<void()> then);
     void silence_leader();
-    void forget();
+    void discard();
     bool is_honest(RaftNode id) const { return !lies_.contains(id); }
     void judge_crash_mode();
     void judge_byzantine_mode();

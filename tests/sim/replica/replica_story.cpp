@@ -57,7 +57,7 @@ ReplicaStory::ReplicaStory(std::uint64_t seed)
       network_(scheduler_, random_, [this](RaftNode from, RaftNode to, const std::string& frame) {
           ReplicaNode& node = *nodes_[to - 1];
           if (!node.up() || !are_of_one_mode(from, to)) return;
-          node.groups().heard_of(from);
+          node.groups().record_contact(from);
           node.groups().receive(from, frame);
       }) {
     count_ = random_.below(3) ? 3 : 5;

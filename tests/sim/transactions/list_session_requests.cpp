@@ -145,7 +145,7 @@ void ListSession::ask_unchecked() {
     cluster.locks().release_all_advisory(slot_->locks());
     (void)cluster.sequences().set(kOtherSequence, 7, true);
     (void)cluster.sequences().state(kOtherSequence, {});
-    (void)cluster.sequences().forget(kOtherSequence);
+    (void)cluster.sequences().discard(kOtherSequence);
     const std::string start = numbered_key(kEmptyTable, 0), end = numbered_key(kEmptyTable, 1);
     PlacementChange order;
     order.spans = {{start, end}};

@@ -110,7 +110,7 @@ SimPeers::Handlers LyingLeader::intercept(const SimPeers::Handlers& honest) {
 
 bool LyingLeader::tells(LeaderLie lie, std::uint64_t one_in) {
     if (!is_active || !replica_ || lie != lie_ || random_.below(one_in) != 0) return false;
-    ++told_;
+    ++announced_;
     return true;
 }
 

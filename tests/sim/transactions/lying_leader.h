@@ -56,7 +56,7 @@ class LyingLeader {
 
     bool is_active = false;
     LeaderLie lie() const { return lie_; }
-    std::uint64_t told() const { return told_; }
+    std::uint64_t told() const { return announced_; }
     /// Returns the kinds of requests whose replies kAnyReply has falsified.
     const std::set<LeaderRequest>& falsified() const { return falsified_; }
 
@@ -86,7 +86,7 @@ class LyingLeader {
     PeerNetwork* network_ = nullptr;
     std::unique_ptr<Log> log_;
     std::vector<std::unique_ptr<Handler>> handlers_;
-    std::uint64_t told_ = 0;
+    std::uint64_t announced_ = 0;
     std::set<LeaderRequest> falsified_;
     Timestamp last_commit_, old_snapshot_;
     std::string last_values_;

@@ -33,8 +33,8 @@ void TransactionNode::wire(Runtime& runtime) {
     options.shard_writes = 2;
     options.times.registration = std::chrono::milliseconds(500);
     options.times.disconnection = std::chrono::milliseconds(500);
-    options.patience.next_leader = std::chrono::milliseconds(3000);
-    options.patience.answer = std::chrono::milliseconds(1000);
+    options.timeouts.next_leader = std::chrono::milliseconds(3000);
+    options.timeouts.answer = std::chrono::milliseconds(1000);
     if (replication.mode == ReplicationMode::kByzantine) options.byzantine = &replica();
     Replica& log = liar ? liar->attach(replica(), *network_) : replica();
     cluster_ = std::make_unique<ClusterTransactions>(replica(), *network_, log, store(), runtime,

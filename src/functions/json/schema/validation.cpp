@@ -102,7 +102,7 @@ Result<bool> SchemaValidation::apply(JsonbView schema, const SchemaInstance& ins
 }
 
 Result<bool> SchemaValidation::holds(JsonbView schema, const SchemaInstance& instance) {
-    const ScopedValue quiet(most_, std::size_t{0});
+    const ScopedValue quiet(max_errors_, std::size_t{0});
     return apply(schema, instance);
 }
 

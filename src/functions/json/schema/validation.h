@@ -11,7 +11,7 @@ struct SchemaInstance {
     JsonbView value;
     const SchemaInstance* parent = nullptr;
     std::string_view key = {};  ///< the key, if the parent is an object
-    std::size_t index = 0;  ///< the index, if the parent is an array
+    std::size_t index = 0;      ///< the index, if the parent is an array
 
     SchemaInstance member(std::size_t at) const { return {value.member(at), this, value.key(at)}; }
     SchemaInstance item(std::size_t at) const { return {value.item(at), this, {}, at}; }
@@ -24,7 +24,7 @@ class SchemaValidation {
   public:
     /// `most` is the maximum number of violations to record as messages.
     SchemaValidation(JsonbView root, std::size_t most, EvalContext& context)
-        : context(context), root_(root), most_(most) {}
+        : context(context), root_(root), max_errors_(most) {}
 
     /// Returns true if `instance` is valid against `schema`, and records any violations.
     Result<bool> apply(JsonbView schema, const SchemaInstance& instance);
@@ -44,14 +44,14 @@ class SchemaValidation {
         return false;
     }
     /// Returns true if validation should continue after a violation, to collect more messages.
-    bool wants_more() const { return violations.size() < most_; }
+    bool wants_more() const { return violations.size() < max_errors_; }
 
     EvalContext& context;
     std::vector<std::string> violations;
 
   private:
     const JsonbView root_;
-    std::size_t most_;
+    std::size_t max_errors_;
     std::size_t depth_ = 0;
 };
 

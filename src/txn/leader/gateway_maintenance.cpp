@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-bool GatewayLocks::upkeep() {
+bool GatewayLocks::maintain() {
     end_leases();
     const Leadership now = client_.source().leadership();
     if (now.leader == 0 || client_.stopped()) return true;  // woken when a leader is elected
@@ -36,7 +36,7 @@ std::string GatewayLocks::gather(const Leadership& leadership) {
         session->release_from = 0;
         session->lease.discard();
         session->end_unconfirmed = false;
-        if (session->has_committed()) session->forget_all();
+        if (session->has_committed()) session->clear_locks();
         if (session->lost || session->holds_nothing()) continue;
         if (!session->knows_all_locks() || session->drops_before != origins_.drops() ||
             origins_.had_commits_between(session->known_in, leadership.term)) {
@@ -57,7 +57,7 @@ std::string GatewayLocks::gather(const Leadership& leadership) {
 bool GatewayLocks::register_sessions(const Leadership& leadership) {
     CancelToken never;
     Result<Reply> reply =
-        client_.call(leadership, registration_, Deadline::after(client_.patience().answer), never);
+        client_.call(leadership, registration_, Deadline::after(client_.timeouts().answer), never);
     if (!reply.ok() || reply->verdict != Verdict::kDone) return false;
     Result<RegisterAnswer> answer = reply->as<RegisterAnswer>();
     if (!answer.ok()) return false;
@@ -93,7 +93,7 @@ bool GatewayLocks::settle(const Leadership& leader) {
     if (request.releases.empty() && request.ended.empty()) return true;
     CancelToken never;
     Result<Reply> reply = client_.call(leader, encode_request(request),
-                                       Deadline::after(client_.patience().answer), never);
+                                       Deadline::after(client_.timeouts().answer), never);
     if (!reply.ok() || reply->verdict != Verdict::kDone) return false;
     Result<SettleAnswer> answer = reply->as<SettleAnswer>();
     if (!answer.ok()) return false;

@@ -21,7 +21,7 @@ Status BackupRun::for_each_part(std::size_t parts,
         const Deadline end =
             Deadline::after(std::chrono::seconds(is_slow || next == first ? 0 : 1));
         std::atomic<std::int64_t> used{0};
-        TRY(crew.run(is_slow ? 1 : crew.threads, [&](std::size_t) -> Status {
+        TRY(worker_group.run(is_slow ? 1 : worker_group.threads, [&](std::size_t) -> Status {
             const std::int64_t before = thread_processor_time();
             for (std::size_t part = next++; part < parts; part = end.passed() ? parts : next++) {
                 TRY(cancel.check());
