@@ -49,22 +49,9 @@ constexpr std::pair<ObjectType, std::string_view> kObjectWords[] = {
 
 /// Tags that depend only on the statement kind.
 constexpr std::pair<ast::StatementKind, std::string_view> kFixedTags[] = {
-    {ast::StatementKind::kCreateSchema, "CREATE SCHEMA"},
-    {ast::StatementKind::kCreateExtension, "CREATE EXTENSION"},
-    {ast::StatementKind::kCreateForeignWrapper, "CREATE FOREIGN DATA WRAPPER"},
-    {ast::StatementKind::kCreateForeignServer, "CREATE SERVER"},
-    {ast::StatementKind::kCreateView, "CREATE VIEW"},
-    {ast::StatementKind::kCreateIndex, "CREATE INDEX"},
-    {ast::StatementKind::kCreateSequence, "CREATE SEQUENCE"},
-    {ast::StatementKind::kAlterSequence, "ALTER SEQUENCE"},
-    {ast::StatementKind::kCreateAggregate, "CREATE AGGREGATE"},
-    {ast::StatementKind::kCreateOperator, "CREATE OPERATOR"},
-    {ast::StatementKind::kAlterOperator, "ALTER OPERATOR"},
-    {ast::StatementKind::kCreateCast, "CREATE CAST"},
-    {ast::StatementKind::kCreateTrigger, "CREATE TRIGGER"},
-    {ast::StatementKind::kCreateType, "CREATE TYPE"},
-    {ast::StatementKind::kCreateDomain, "CREATE DOMAIN"},
-    {ast::StatementKind::kRefreshMaterializedView, "REFRESH MATERIALIZED VIEW"},
+#define AEROLITH_HANDLER(kind, function, tag) {ast::StatementKind::k##kind, tag},
+#include "ddl/handlers.def"
+#undef AEROLITH_HANDLER
 };
 
 constexpr std::string_view kOtherTags[] = {"ALTER DEFAULT PRIVILEGES",
@@ -98,7 +85,7 @@ std::string_view object_words(ObjectType type) {
 
 std::string event_tag(const ast::Statement& statement) {
     for (const auto& [kind, tag] : kFixedTags)
-        if (kind == statement.kind) return std::string(tag);
+        if (kind == statement.kind && !tag.empty()) return std::string(tag);
     if (const auto* create = statement.try_as<ast::CreateTableStatement>())
         return create->server.empty() ? "CREATE TABLE" : "CREATE FOREIGN TABLE";
     if (const auto* drop = statement.try_as<ast::DropStatement>())
@@ -126,7 +113,6 @@ std::string event_tag(const ast::Statement& statement) {
         return tag_of(
             search->change == ast::TextSearchStatement::Change::kCreate ? "CREATE" : "ALTER",
             search->object_type);
-    if (statement.kind == ast::StatementKind::kCreateRule) return "CREATE RULE";
     if (const auto* policy = statement.try_as<ast::PolicyStatement>())
         return policy->is_new ? "CREATE POLICY" : "ALTER POLICY";
     if (const auto* owned = statement.try_as<ast::OwnedStatement>())

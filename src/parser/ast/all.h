@@ -1,7 +1,7 @@
 #pragma once
 
-/// Includes the header of every statement in statements.def. Code that needs only one statement should include that
-/// statement's header instead.
+/// Includes the statements that are inspected outside their own handlers, such as by event triggers. Code that needs
+/// only one statement should include that statement's header instead.
 #include "parser/ast/administration.h"
 #include "parser/ast/alter_object.h"
 #include "parser/ast/alter_table.h"
