@@ -70,19 +70,15 @@ class DescriptorMapper {
     KIND(RoleDescriptor, role_descriptor)
     KIND(RelationDescriptor, relation_descriptor)
     KIND(LargeObjectDescriptor, large_object_descriptor)
-    KIND(FunctionDescriptor, function_descriptor)
-    KIND(TypeDescriptor, type_descriptor)
-    KIND(OperatorDescriptor, operator_descriptor)
-    KIND(CastDescriptor, cast_descriptor)
-    KIND(EventTriggerDescriptor, event_trigger_descriptor)
-    KIND(ForeignWrapperDescriptor, foreign_wrapper_descriptor)
-    KIND(ForeignServerDescriptor, foreign_server_descriptor)
-    KIND(DictionaryDescriptor, dictionary_descriptor)
-    KIND(ConfigurationDescriptor, configuration_descriptor)
+#define OBJECT_KIND(Object, Descriptor, stored) KIND(Descriptor, stored)
+    AEROLITH_OBJECT_KINDS(OBJECT_KIND)
+#undef OBJECT_KIND
 
   private:
     // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the caller copies it at once
-    static const std::string& to_field(const std::string& member) { return member; }
+    static const std::string& to_field(const std::string& member) {
+        return member;
+    }
     template <class T>
     static auto to_field(T member) {
         if constexpr (std::is_enum_v<T> || std::is_same_v<T, char>) {
@@ -143,13 +139,42 @@ class DescriptorMapper {
             VALUE(second);
     }
 
-    void map(BoundColumn& d, catalog_proto::BoundColumn& m) { VALUE(number), VALUE(name); }
+    /// Implements STORED_FIELD.
+    template <class T>
+    void map_field(T& member, auto& m, [[maybe_unused]] auto get, [[maybe_unused]] auto set,
+                   [[maybe_unused]] auto nested, [[maybe_unused]] auto has) {
+        if constexpr (requires { member.has_value(); }) {
+            if (map_presence(member, has(m))) map_field(*member, m, get, set, nested, has);
+        } else if constexpr (std::is_same_v<T, StoredTree>) {
+            if (encodes_ ? member != nullptr : has(m)) map(member, *nested(m));
+        } else if constexpr (!std::is_class_v<T> || std::is_same_v<T, std::string>) {
+            encodes_ ? set(m, to_field(member)) : from_field(get(m), member);
+        } else if constexpr (requires { member.begin(); }) {
+            map_list(member, *nested(m));
+        } else {
+            map(member, *nested(m));
+        }
+    }
+
+    void map(ObjectDescriptor auto& d, auto& m) {
+        map(static_cast<ObjectHead&>(d), *m.mutable_head());
+        const auto mapper = [&](auto& member, auto... accessors) {
+            this->map_field(member, m, accessors...);
+        };
+        d.map_fields(mapper);
+    }
+
+    void map(BoundColumn& d, catalog_proto::BoundColumn& m) {
+        VALUE(number), VALUE(name);
+    }
 
     void map(BoundCast& d, catalog_proto::BoundCast& m) {
         VALUE(source), VALUE(target), VALUE(context), VALUE(method), VALUE(function);
     }
 
-    void map(BoundParameter& d, catalog_proto::BoundParameter& m) { VALUE(name), VALUE(type); }
+    void map(BoundParameter& d, catalog_proto::BoundParameter& m) {
+        VALUE(name), VALUE(type);
+    }
 
     void map(StoredTree& tree, catalog_proto::BoundTree& m) {
         if (!encodes_) tree = std::make_shared<BoundTree>();
@@ -162,7 +187,9 @@ class DescriptorMapper {
         VALUE(grantee), VALUE(grantor), VALUE(granted), VALUE(grantable);
     }
 
-    void map(Acl& d, catalog_proto::Acl& m) { map_list(d, *m.mutable_items()); }
+    void map(Acl& d, catalog_proto::Acl& m) {
+        map_list(d, *m.mutable_items());
+    }
 
     void map(DefaultAcl& d, catalog_proto::DefaultAcl& m) {
         VALUE(oid), VALUE(role), VALUE(schema), VALUE(object_type), MESSAGE(acl);
@@ -191,7 +218,9 @@ class DescriptorMapper {
         VALUE(role), VALUE(grantor), VALUE(admin), OPTIONAL_VALUE(inherit), VALUE(no_set);
     }
 
-    void map(RoleSettings& d, catalog_proto::RoleSettings& m) { VALUE(database), LIST(settings); }
+    void map(RoleSettings& d, catalog_proto::RoleSettings& m) {
+        VALUE(database), LIST(settings);
+    }
 
     void map(RoleDescriptor& d, catalog_proto::RoleDescriptor& m) {
         VALUE(oid), VALUE(name), VALUE(superuser), VALUE(inherit), VALUE(create_role);
@@ -205,7 +234,9 @@ class DescriptorMapper {
         VALUE(comment);
     }
 
-    void map(Type& d, catalog_proto::Type& m) { VALUE(oid), VALUE(typmod); }
+    void map(Type& d, catalog_proto::Type& m) {
+        VALUE(oid), VALUE(typmod);
+    }
 
     void map(ColumnDescriptor& d, catalog_proto::ColumnDescriptor& m) {
         VALUE(number), VALUE(name), MESSAGE(type), VALUE(not_null), VALUE(dropped);
@@ -243,7 +274,9 @@ class DescriptorMapper {
         VALUE(deferred), VALUE(comment), VALUE(parent);
     }
 
-    void map(ObjectUse& d, catalog_proto::ObjectUse& m) { VALUE(object), VALUE(column); }
+    void map(ObjectUse& d, catalog_proto::ObjectUse& m) {
+        VALUE(object), VALUE(column);
+    }
 
     void map(PolicyDescriptor& d, catalog_proto::PolicyDescriptor& m) {
         VALUE(oid), VALUE(name), VALUE(command), VALUE(permissive), LIST(roles);
@@ -259,7 +292,9 @@ class DescriptorMapper {
         VALUE(slot_hash), VALUE(shards), VALUE(colocated_with);
     }
 
-    void map(RowCopy& d, catalog_proto::RowCopy& m) { VALUE(journal), LIST(storages); }
+    void map(RowCopy& d, catalog_proto::RowCopy& m) {
+        VALUE(journal), LIST(storages);
+    }
 
     void map(SequenceDescriptor& d, catalog_proto::SequenceDescriptor& m) {
         MESSAGE(type), VALUE(start), VALUE(increment), VALUE(minimum), VALUE(maximum);
@@ -267,9 +302,13 @@ class DescriptorMapper {
         VALUE(owner_column), VALUE(is_identity);
     }
 
-    void map(PartitionKey& d, catalog_proto::PartitionKey& m) { VALUE(strategy), LIST(columns); }
+    void map(PartitionKey& d, catalog_proto::PartitionKey& m) {
+        VALUE(strategy), LIST(columns);
+    }
 
-    void map(BoundValue& d, catalog_proto::BoundValue& m) { VALUE(kind), VALUE(bytes); }
+    void map(BoundValue& d, catalog_proto::BoundValue& m) {
+        VALUE(kind), VALUE(bytes);
+    }
 
     void map(PartitionBound& d, catalog_proto::PartitionBound& m) {
         VALUE(is_default), LIST(values), LIST(upper), VALUE(modulus), VALUE(remainder);
@@ -304,56 +343,20 @@ class DescriptorMapper {
         MESSAGE(plain), MESSAGE(moving), VALUE(combine), VALUE(sort_operator);
     }
 
-    void map(FunctionDescriptor& d, catalog_proto::FunctionDescriptor& m) {
-        map(d, *m.mutable_head());
-        VALUE(kind), VALUE(language), LIST(parameters), VALUE(result), VALUE(returns_set);
-        VALUE(volatility), VALUE(strict), VALUE(security_definer), VALUE(leakproof);
-        VALUE(parallel), VALUE(cost), VALUE(rows), LIST(settings), VALUE(body);
-        VALUE(standard_body), LIST(statements), OPTIONAL_MESSAGE(aggregate);
+    void map(EnumLabel& d, catalog_proto::EnumLabel& m) {
+        VALUE(oid), VALUE(name), VALUE(place);
     }
-
-    void map(EnumLabel& d, catalog_proto::EnumLabel& m) { VALUE(oid), VALUE(name), VALUE(place); }
 
     void map(DomainCheck& d, catalog_proto::DomainCheck& m) {
         VALUE(oid), VALUE(name), TREE(condition), VALUE(validated), VALUE(comment);
     }
 
-    void map(TypeDescriptor& d, catalog_proto::TypeDescriptor& m) {
-        map(d, *m.mutable_head());
-        VALUE(kind), VALUE(array), LIST(labels), VALUE(relation), LIST(attributes), MESSAGE(base);
-        VALUE(not_null), TREE(default_value), LIST(checks), VALUE(implementation);
-    }
-
-    void map(OperatorName& d, catalog_proto::OperatorName& m) { VALUE(schema), VALUE(name); }
-
-    void map(OperatorDescriptor& d, catalog_proto::OperatorDescriptor& m) {
-        map(d, *m.mutable_head());
-        VALUE(left), VALUE(right), VALUE(result), VALUE(function), MESSAGE(commutator);
-        MESSAGE(negator), VALUE(restriction), VALUE(join), VALUE(hashes), VALUE(merges);
+    void map(OperatorName& d, catalog_proto::OperatorName& m) {
+        VALUE(schema), VALUE(name);
     }
 
     void map(CastSpec& d, catalog_proto::CastSpec& m) {
         VALUE(source), VALUE(target), VALUE(context), VALUE(method), VALUE(function);
-    }
-
-    void map(CastDescriptor& d, catalog_proto::CastDescriptor& m) {
-        map(d, *m.mutable_head());
-        MESSAGE(spec);
-    }
-
-    void map(EventTriggerDescriptor& d, catalog_proto::EventTriggerDescriptor& m) {
-        map(d, *m.mutable_head());
-        VALUE(event), VALUE(function), VALUE(enabled), LIST(tags);
-    }
-
-    void map(ForeignWrapperDescriptor& d, catalog_proto::ForeignWrapperDescriptor& m) {
-        map(d, *m.mutable_head());
-        LIST(options);
-    }
-
-    void map(ForeignServerDescriptor& d, catalog_proto::ForeignServerDescriptor& m) {
-        map(d, *m.mutable_head());
-        VALUE(wrapper), OPTIONAL_VALUE(type), OPTIONAL_VALUE(version), LIST(options);
     }
 
     void map(fts::DictionaryOption& d, catalog_proto::DictionaryOption& m) {
@@ -368,16 +371,8 @@ class DescriptorMapper {
         VALUE(kind), LIST(options), LIST(files), VALUE(inner);
     }
 
-    void map(DictionaryDescriptor& d, catalog_proto::DictionaryDescriptor& m) {
-        map(d, *m.mutable_head());
-        MESSAGE(source);
-    }
-
-    void map(fts::Mapping& d, catalog_proto::Mapping& m) { VALUE(kind), VALUE(dictionary); }
-
-    void map(ConfigurationDescriptor& d, catalog_proto::ConfigurationDescriptor& m) {
-        map(d, *m.mutable_head());
-        LIST(mappings);
+    void map(fts::Mapping& d, catalog_proto::Mapping& m) {
+        VALUE(kind), VALUE(dictionary);
     }
 
     const bool encodes_;
@@ -457,18 +452,10 @@ Result<Descriptor> decode_object(std::string_view bytes) {
     return decode<Descriptor>(bytes);
 }
 
-#define OBJECT_KIND(Descriptor)                                \
+#define OBJECT_KIND(Object, Descriptor, stored)                \
     template std::string encode_descriptor(const Descriptor&); \
-    template Result<Descriptor> decode_object(std::string_view)
-OBJECT_KIND(FunctionDescriptor);
-OBJECT_KIND(TypeDescriptor);
-OBJECT_KIND(OperatorDescriptor);
-OBJECT_KIND(CastDescriptor);
-OBJECT_KIND(EventTriggerDescriptor);
-OBJECT_KIND(ForeignWrapperDescriptor);
-OBJECT_KIND(ForeignServerDescriptor);
-OBJECT_KIND(DictionaryDescriptor);
-OBJECT_KIND(ConfigurationDescriptor);
+    template Result<Descriptor> decode_object(std::string_view);
+AEROLITH_OBJECT_KINDS(OBJECT_KIND)
 #undef OBJECT_KIND
 
 }  // namespace aerolith

@@ -218,15 +218,9 @@ TEST_CASE("descriptor codec: every member survives, and every truncation is reje
     check_round_trips(decode_role);
     check_round_trips(decode_relation);
     check_round_trips(decode_large_object);
-    check_round_trips(decode_object<FunctionDescriptor>);
-    check_round_trips(decode_object<TypeDescriptor>);
-    check_round_trips(decode_object<OperatorDescriptor>);
-    check_round_trips(decode_object<CastDescriptor>);
-    check_round_trips(decode_object<EventTriggerDescriptor>);
-    check_round_trips(decode_object<ForeignWrapperDescriptor>);
-    check_round_trips(decode_object<ForeignServerDescriptor>);
-    check_round_trips(decode_object<DictionaryDescriptor>);
-    check_round_trips(decode_object<ConfigurationDescriptor>);
+#define CHECK_KIND(Object, Descriptor, stored) check_round_trips(decode_object<Descriptor>);
+    AEROLITH_OBJECT_KINDS(CHECK_KIND)
+#undef CHECK_KIND
 }
 
 TEST_CASE("descriptor codec: the bytes are fixed, and unknown fields are ignored") {

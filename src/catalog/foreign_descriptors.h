@@ -1,6 +1,7 @@
 #pragma once
 
 #include "catalog/descriptors.h"
+#include "catalog/stored_field.h"
 
 // SQL/MED objects. They do not belong to a schema, and their options have the form "name=value". No wrapper has a
 // handler, so foreign tables can be defined but not read, as in PostgreSQL for such wrappers.
@@ -10,22 +11,31 @@ struct ForeignWrapperDescriptor : ObjectHead {
     // Identifies this kind of object in storage keys; never change it
     static constexpr char kClass = 'w';
     static constexpr Oid kCatalog = 2328;  // pg_foreign_data_wrapper
+    static constexpr std::string_view kWords = "foreign-data wrapper";
 
     std::vector<std::string> options;
 
     std::vector<Oid> needs() const { return {}; }
+    void visit_oids(auto&&) {}
+    void map_fields(auto& mapper) { STORED_FIELD(options); }
 };
 
 struct ForeignServerDescriptor : ObjectHead {
     // Identifies this kind of object in storage keys; never change it
     static constexpr char kClass = 'v';
     static constexpr Oid kCatalog = 1417;  // pg_foreign_server
+    static constexpr std::string_view kWords = "server";
 
     Oid wrapper = kInvalidOid;
     std::optional<std::string> type, version;
     std::vector<std::string> options;
 
     std::vector<Oid> needs() const { return {wrapper}; }
+    void visit_oids(auto&& visit) { visit(wrapper); }
+    void map_fields(auto& mapper) {
+        STORED_FIELD(wrapper), STORED_FIELD(type), STORED_FIELD(version);
+        STORED_FIELD(options);
+    }
 };
 
 }  // namespace aerolith

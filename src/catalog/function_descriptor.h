@@ -1,6 +1,7 @@
 #pragma once
 
 #include "catalog/descriptors.h"
+#include "catalog/stored_field.h"
 
 namespace aerolith {
 
@@ -17,12 +18,12 @@ struct FunctionParameter {
 
 /// The state type and support functions that compute an aggregate.
 struct AggregateMethod {
-    Oid state = kInvalidOid;  // the type of the state
+    Oid state = kInvalidOid;             // the type of the state
     std::optional<std::string> initial;  // the initial state as text; nullopt means NULL
-    Oid transition = kInvalidOid;  // computes the next state from a state and a row
-    Oid inverse = kInvalidOid;  // removes a row from the state
-    Oid final = kInvalidOid;  // computes the result; invalid: the state is the result
-    bool final_extra = false;  // `final` also takes a NULL for each argument
+    Oid transition = kInvalidOid;        // computes the next state from a state and a row
+    Oid inverse = kInvalidOid;           // removes a row from the state
+    Oid final = kInvalidOid;             // computes the result; invalid: the state is the result
+    bool final_extra = false;            // `final` also takes a NULL for each argument
     char final_modify = 'r';             // pg_aggregate.aggfinalmodify
     std::int32_t space = 0;              // pg_aggregate.aggtransspace
 };
@@ -71,6 +72,15 @@ struct FunctionDescriptor : ObjectHead {
     std::vector<Oid> needs() const;
     /// Returns the parameter defaults and the statements of a SQL-standard body.
     std::vector<StoredTree> trees() const;
+    void visit_oids(auto&& visit) { visit(parameters, result, statements, aggregate); }
+    void map_fields(auto& mapper) {
+        STORED_FIELD(kind), STORED_FIELD(language), STORED_FIELD(parameters);
+        STORED_FIELD(result), STORED_FIELD(returns_set), STORED_FIELD(volatility);
+        STORED_FIELD(strict), STORED_FIELD(security_definer), STORED_FIELD(leakproof);
+        STORED_FIELD(parallel), STORED_FIELD(cost), STORED_FIELD(rows);
+        STORED_FIELD(settings), STORED_FIELD(body), STORED_FIELD(standard_body);
+        STORED_FIELD(statements), STORED_FIELD(aggregate);
+    }
 };
 
 }  // namespace aerolith

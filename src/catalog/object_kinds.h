@@ -13,20 +13,37 @@
 
 namespace aerolith {
 
-/// The kinds of catalog objects that share the code for storage, DROP, RENAME, OWNER TO and COMMENT
-/// (docs/internals/adding-a-catalogue-object.md). Each descriptor derives from ObjectHead and defines:
-/// - kClass: the letter that identifies the kind in storage keys.
-/// - kCatalog: the OID of the system catalog that lists it.
-/// - needs(): the functions, types and operators that it depends on. May include built-in and invalid OIDs.
+/// Expands X(object in memory, descriptor, alternative of StoredDescriptor) for each kind of catalog object that shares
+/// the code for storage, DROP, RENAME, OWNER TO and COMMENT. docs/internals/adding-a-catalogue-object.md lists the
+/// members that a descriptor defines.
+#define AEROLITH_OBJECT_KINDS(X)                                                      \
+    X(Routine, FunctionDescriptor, function_descriptor)                               \
+    X(TypeDescriptor, TypeDescriptor, type_descriptor)                                \
+    X(UserOperator, OperatorDescriptor, operator_descriptor)                          \
+    X(CastDescriptor, CastDescriptor, cast_descriptor)                                \
+    X(EventTriggerDescriptor, EventTriggerDescriptor, event_trigger_descriptor)       \
+    X(ForeignWrapperDescriptor, ForeignWrapperDescriptor, foreign_wrapper_descriptor) \
+    X(ForeignServerDescriptor, ForeignServerDescriptor, foreign_server_descriptor)    \
+    X(UserDictionary, DictionaryDescriptor, dictionary_descriptor)                    \
+    X(ConfigurationDescriptor, ConfigurationDescriptor, configuration_descriptor)
+
+/// A tuple with the ObjectTable of each kind.
+// NOLINTNEXTLINE(bugprone-macro-parentheses): Object is a type
+#define AEROLITH_TABLE_OF(Object, Descriptor, stored) \
+    std::declval<std::tuple<ObjectTable<Object>>>(),
 using ObjectTables =
-    std::tuple<ObjectTable<Routine>, ObjectTable<TypeDescriptor>, ObjectTable<UserOperator>,
-               ObjectTable<CastDescriptor>, ObjectTable<EventTriggerDescriptor>,
-               ObjectTable<ForeignWrapperDescriptor>, ObjectTable<ForeignServerDescriptor>,
-               ObjectTable<UserDictionary>, ObjectTable<ConfigurationDescriptor>>;
+    decltype(std::tuple_cat(AEROLITH_OBJECT_KINDS(AEROLITH_TABLE_OF) std::tuple<>()));
+#undef AEROLITH_TABLE_OF
 
 template <class Descriptor>
 concept ObjectDescriptor = requires {
-    Descriptor::kCatalog;
+    Descriptor::kClass;
+};
+
+/// An object that is dropped automatically with its `table`, and with each column in `table_columns()`.
+template <class Descriptor>
+concept AttachedDescriptor = requires(const Descriptor& object) {
+    object.table_columns();
 };
 
 }  // namespace aerolith

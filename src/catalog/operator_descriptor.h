@@ -1,6 +1,7 @@
 #pragma once
 
 #include "catalog/descriptors.h"
+#include "catalog/stored_field.h"
 #include "functions/function.h"
 
 namespace aerolith {
@@ -28,6 +29,15 @@ struct OperatorDescriptor : ObjectHead {
     bool hashes = false, merges = false;
 
     std::vector<Oid> needs() const { return {left, right, result, function}; }
+    void visit_oids(auto&& visit) {
+        visit(left, right, result, function, commutator.schema, negator.schema, restriction, join);
+    }
+    void map_fields(auto& mapper) {
+        STORED_FIELD(left), STORED_FIELD(right), STORED_FIELD(result);
+        STORED_FIELD(function), STORED_FIELD(commutator), STORED_FIELD(negator);
+        STORED_FIELD(restriction), STORED_FIELD(join), STORED_FIELD(hashes);
+        STORED_FIELD(merges);
+    }
 };
 
 /// A user-defined operator together with an OperatorSpec, so that it can be used like a built-in operator. Not copyable

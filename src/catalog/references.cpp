@@ -46,6 +46,7 @@ References references_of(Oid object, const Catalog& catalog) {
             for (const FunctionParameter& parameter : descriptor.parameters)
                 add_referenced_type(parameter.type, found);
         }
+        if constexpr (AttachedDescriptor<Descriptor>) found.required.insert(descriptor.table);
         if constexpr (requires { descriptor.trees(); })
             for (const StoredTree& tree : descriptor.trees()) add_tree_uses(tree, found);
     });

@@ -3,6 +3,7 @@
 #include <mutex>
 
 #include "catalog/descriptors.h"
+#include "catalog/stored_field.h"
 #include "functions/full_text/configuration.h"
 
 namespace aerolith {
@@ -17,6 +18,8 @@ struct DictionaryDescriptor : ObjectHead {
     fts::DictionarySource source;
 
     std::vector<Oid> needs() const { return {source.inner}; }
+    void visit_oids(auto&& visit) { visit(source.inner); }
+    void map_fields(auto& mapper) { STORED_FIELD(source); }
 };
 
 /// A user-defined text search dictionary, which is built on first use. Thread-safe.
@@ -50,6 +53,8 @@ struct ConfigurationDescriptor : ObjectHead {
         for (const fts::Mapping& mapping : mappings) all.push_back(mapping.dictionary);
         return all;
     }
+    void visit_oids(auto&& visit) { visit(mappings); }
+    void map_fields(auto& mapper) { STORED_FIELD(mappings); }
 };
 
 }  // namespace aerolith

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "catalog/descriptors.h"
+#include "catalog/stored_field.h"
 
 namespace aerolith {
 
@@ -47,6 +48,15 @@ struct TypeDescriptor : ObjectHead {
         std::vector<StoredTree> all{default_value};
         for (const DomainCheck& check : checks) all.push_back(check.condition);
         return all;
+    }
+    void visit_oids(auto&& visit) {
+        visit(array, labels, relation, attributes, base, default_value, checks);
+    }
+    void map_fields(auto& mapper) {
+        STORED_FIELD(kind), STORED_FIELD(array), STORED_FIELD(labels);
+        STORED_FIELD(relation), STORED_FIELD(attributes), STORED_FIELD(base);
+        STORED_FIELD(not_null), STORED_FIELD(default_value), STORED_FIELD(checks);
+        STORED_FIELD(implementation);
     }
 };
 

@@ -74,6 +74,23 @@ void DropPlan::find_owned_sequences(const RelationDescriptor& table, std::int16_
     }
 }
 
+void DropPlan::find_attached(ObjectUse owner, std::vector<Item>& found) const {
+    context_.catalog().for_each_object(
+        [&]<class Descriptor>([[maybe_unused]] const Descriptor& each) {
+            if constexpr (AttachedDescriptor<Descriptor>) {
+                if (each.table != owner.object ||
+                    (owner.column != 0 && !each.table_columns().contains(owner.column)))
+                    return;
+                found.push_back(object_item(object_of(each, context_), ""));
+                found.back().named = true;
+            }
+        });
+}
+
+DropPlan::Item DropPlan::object_item(const SchemaObject& object, std::string on) const {
+    return {nullptr, 0, object.head.oid, false, object.text(), std::move(on), object};
+}
+
 void DropPlan::visit_all(std::vector<Item> items) {
     std::ranges::sort(items, std::greater<>(), &Item::oid);
     for (Item& item : items) visit(std::move(item));
@@ -91,7 +108,12 @@ void DropPlan::visit(Item item) {
         // Dropping a column is tracked separately from dropping its default.
         constexpr std::int16_t kWhole = 10000;
         const auto part = static_cast<std::int16_t>(item.column ? item.column + kWhole : 0);
-        if (!seen_.insert({item.oid, part}).second) return;
+        if (!seen_.insert({item.oid, part}).second) {
+            // The object is already in the plan as a dependent of another object.
+            for (Item& other : items_)
+                other.named |= item.named && other.object && other.oid == item.oid;
+            return;
+        }
         std::vector<Item> users;
         if (item.object) find_users(*item.object, users);
         if (item.column != 0) find_column_users(item.relation, item.column, users);
@@ -123,6 +145,7 @@ void DropPlan::visit(Item item) {
                  item.text});
         }
         find_owned_sequences(*item.relation, 0, dependents);
+        find_attached({item.relation->oid}, dependents);
         for (Oid oid : context_.catalog().children(item.relation->oid)) {
             const RelationPtr child = context_.catalog().relation(oid);
             dependents.push_back(
@@ -194,8 +217,7 @@ void DropPlan::find_needing(Oid needed, const std::string& on, std::vector<Item>
     if (needed == kInvalidOid) return;
     context_.catalog().for_each_object([&](const auto& descriptor) {
         if (std::ranges::count(descriptor.needs(), needed) == 0) return;
-        SchemaObject user = object_of(descriptor, context_);
-        found.push_back({nullptr, 0, descriptor.oid, false, user.text(), on, std::move(user)});
+        found.push_back(object_item(object_of(descriptor, context_), on));
     });
 }
 
@@ -218,9 +240,8 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
         std::set<Oid> used{function.result};
         for (const FunctionParameter& parameter : function.parameters) used.insert(parameter.type);
         if (!used.contains(type) && !(array != kInvalidOid && used.contains(array))) continue;
-        SchemaObject user = object_of(function, context_);
-        found.push_back({nullptr, 0, number, false, user.text(),
-                         used.contains(type) ? on : on + "[]", std::move(user)});
+        found.push_back(
+            object_item(object_of(function, context_), used.contains(type) ? on : on + "[]"));
     }
     for (const auto& [number, other] : catalog.types()) {
         const std::string of_type =
@@ -236,8 +257,7 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
                              other->owner});
         }
         if (!is_used(other->base.oid)) continue;
-        SchemaObject user = object_of(*other, context_);
-        found.push_back({nullptr, 0, number, false, user.text(), on, std::move(user)});
+        found.push_back(object_item(object_of(*other, context_), on));
     }
 }
 
@@ -267,9 +287,9 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
 }
 
 void DropPlan::add_object(const SchemaObject& object) {
-    visit({nullptr, 0, object.head.oid, true, object.text(), "", object});
-    // The object may already be in the plan as a dependent of another object.
-    for (Item& item : items_) item.named |= item.object && item.oid == object.head.oid;
+    Item item = object_item(object, "");
+    item.named = true;
+    visit(std::move(item));
 }
 
 void DropPlan::add_relation(const RelationPtr& relation) {
@@ -286,8 +306,7 @@ void DropPlan::add_schema(const SchemaDescriptor& schema) {
     }
     context_.catalog().for_each_object([&](const auto& descriptor) {
         if (descriptor.schema != schema.oid) return;
-        SchemaObject object = object_of(descriptor, context_);
-        inside.push_back({nullptr, 0, descriptor.oid, false, object.text(), on, std::move(object)});
+        inside.push_back(object_item(object_of(descriptor, context_), on));
     });
     visit_all(std::move(inside));
 }
@@ -303,6 +322,7 @@ void DropPlan::add_column(const RelationPtr& table, std::int16_t column) {
 void DropPlan::find_column_users(const RelationPtr& table, std::int16_t column,
                                  std::vector<Item>& dependents) const {
     find_owned_sequences(*table, column, dependents);
+    find_attached({table->oid, column}, dependents);
     for (const ForeignKeyUse& use : referencing_constraints(*table, context_.catalog(), true)) {
         const auto& columns = use.constraint().referenced_columns;
         const auto& own = use.constraint().columns;

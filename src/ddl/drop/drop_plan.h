@@ -51,6 +51,9 @@ class DropPlan {
         std::string removal = {};
         Oid owner = kInvalidOid;  ///< the role that runs `removal` if `relation` is null
     };
+    Item object_item(const SchemaObject& object, std::string on) const;
+    /// Finds the objects that are dropped automatically with a table or column; see AttachedDescriptor.
+    void find_attached(ObjectUse owner, std::vector<Item>& found) const;
     void find_users(const SchemaObject& object, std::vector<Item>& found);
     void find_parts(const RelationPtr& relation, const SchemaObject& object,
                     std::vector<Item>& found);

@@ -10,12 +10,13 @@ void DropPlan::find_readers(ObjectUse used, const std::string& on, std::vector<I
     const Catalog& catalog = context_.catalog();
     const auto is_reader = [&](const StoredTree& tree) { return depends_on(tree, used); };
     const auto add_object = [&](const auto& descriptor) {
-        SchemaObject user = object_of(descriptor, context_);
-        found.push_back({nullptr, 0, descriptor.oid, false, user.text(), on, std::move(user)});
+        found.push_back(object_item(object_of(descriptor, context_), on));
     };
-    for (const auto& [oid, routine] : catalog.routines())
-        if (std::ranges::any_of(routine->descriptor.trees(), is_reader))
-            add_object(routine->descriptor);
+    catalog.for_each_object([&]<class Descriptor>([[maybe_unused]] const Descriptor& each) {
+        // A domain outlives its checks.
+        if constexpr (requires { each.trees(); } && !std::is_same_v<Descriptor, TypeDescriptor>)
+            if (std::ranges::any_of(each.trees(), is_reader)) add_object(each);
+    });
     for (const auto& [oid, type] : catalog.types()) {
         if (is_reader(type->default_value)) add_object(*type);
         for (const DomainCheck& check : type->checks) {

@@ -1,5 +1,6 @@
 #include "planner/deparse/catalog_names.h"
 
+#include "catalog/object_lookup.h"
 #include "catalog/text_search.h"
 #include "catalog/virtual_table.h"
 #include "planner/bind/resolve.h"
@@ -107,6 +108,10 @@ std::string CatalogNames::operator_name(const OperatorSpec& op) const {
 std::string CatalogNames::operator_signature(const OperatorSpec& op) const {
     return fmt::format("{}({},{})", operator_name(op),
                        op.left == kInvalidOid ? "NONE" : type({op.left}), type({op.right}));
+}
+
+std::string CatalogNames::object(const ObjectHead& head) const {
+    return in_schema(head, !is_hidden(head.oid, search_path, catalog));
 }
 
 }  // namespace aerolith

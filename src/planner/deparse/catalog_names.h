@@ -26,6 +26,8 @@ struct CatalogNames {
     std::string routine(const FunctionDescriptor& function) const;
     /// Returns the name of a text search configuration or dictionary. `type` is regconfig or regdictionary.
     std::string text_search(Oid type, const ObjectHead& object) const;
+    /// Returns the name of an object of catalog/object_kinds.h that its schema and name identify.
+    std::string object(const ObjectHead& head) const;
     /// Returns the name of an operator, such as "+" or "s.+".
     std::string operator_name(const OperatorSpec& op) const;
     /// Returns an operator's name with its operand types, such as "s.+(integer,text)".

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "catalog/object_lookup.h"
 #include "catalog/text_search.h"
 #include "ddl/catalog/catalog_view.h"
 #include "functions/function.h"
@@ -56,9 +57,10 @@ Result<Value> text_search_is_visible(CatalogView& session, const std::vector<Val
     return Value::boolean(is_bare(shown_names(session).text_search(type, *head)));
 }
 
-/// For object kinds that exist only in pg_catalog.
-Result<Value> is_visible(CatalogView&, const std::vector<Value>&) {
-    return Value::boolean(true);
+/// For object kinds whose names are unique within a schema. Built-in objects count as visible.
+Result<Value> is_visible(CatalogView& session, const std::vector<Value>& arguments) {
+    return Value::boolean(
+        !is_hidden(oid_at(arguments, 0), session.search_path(), session.catalog()));
 }
 
 constexpr CatalogFunction kVisibilityFunctions[] = {

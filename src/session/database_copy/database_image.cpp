@@ -32,7 +32,10 @@ std::set<Oid> DatabaseImage::remove_temporary() {
     });
     const auto remove = [&]<class Descriptor>(std::vector<Descriptor>& list) {
         std::erase_if(list, [&](const Descriptor& each) {
-            if (!removed.contains(each.schema)) return false;
+            bool is_temporary = removed.contains(each.schema);
+            if constexpr (AttachedDescriptor<Descriptor>)
+                is_temporary |= removed.contains(each.table);
+            if (!is_temporary) return false;
             removed.insert(each.oid);
             if constexpr (std::is_same_v<Descriptor, RelationDescriptor>)
                 removed.insert({each.row_type, each.row_array});

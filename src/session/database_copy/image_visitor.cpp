@@ -133,30 +133,13 @@ class ImageWalker {
     void walk(FunctionParameter& d) { walk(d.type, d.default_value); }
     void walk(AggregateMethod& d) { walk(d.state, d.transition, d.inverse, d.final); }
     void walk(AggregateDefinition& d) { walk(d.plain, d.moving, d.combine, d.sort_operator); }
-    void walk(FunctionDescriptor& d) {
-        head(d), walk(d.parameters, d.result, d.statements, d.aggregate);
-    }
     void walk(EnumLabel& d) { walk(d.oid); }
     void walk(DomainCheck& d) { walk(d.oid, d.condition); }
-    void walk(TypeDescriptor& d) {
-        head(d);
-        walk(d.array, d.labels, d.relation, d.attributes, d.base, d.default_value, d.checks);
-    }
-    void walk(OperatorDescriptor& d) {
-        head(d);
-        walk(d.left, d.right, d.result, d.function, d.commutator.schema, d.negator.schema,
-             d.restriction, d.join);
-    }
-    void walk(CastDescriptor& d) {
-        head(d), walk(d.spec.source, d.spec.target, d.spec.function);
-        d.name = cast_name(d.spec.source, d.spec.target);
-    }
-    void walk(EventTriggerDescriptor& d) { head(d), walk(d.function); }
-    void walk(ForeignWrapperDescriptor& d) { head(d); }
-    void walk(ForeignServerDescriptor& d) { head(d), walk(d.wrapper); }
-    void walk(DictionaryDescriptor& d) { head(d), walk(d.source.inner); }
     void walk(fts::Mapping& d) { walk(d.dictionary); }
-    void walk(ConfigurationDescriptor& d) { head(d), walk(d.mappings); }
+    void walk(ObjectDescriptor auto& d) {
+        head(d);
+        d.visit_oids([this](auto&... members) { this->walk(members...); });
+    }
 
     DatabaseImage& image_;
     const ImageVisitor& visitor_;

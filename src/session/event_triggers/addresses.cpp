@@ -90,17 +90,12 @@ class AddressList {
                        cast.comment});
     }
     void add(const EventTriggerDescriptor&) {}
-    void add(const DictionaryDescriptor& object) {
-        all.push_back(in_schema(object.kCatalog, object, std::string(object.kWords)));
-    }
-    void add(const ConfigurationDescriptor& object) {
-        all.push_back(in_schema(object.kCatalog, object, std::string(object.kWords)));
-    }
-    void add(const ForeignWrapperDescriptor& wrapper) {
-        add_without_schema(wrapper.kCatalog, wrapper, "foreign-data wrapper");
-    }
-    void add(const ForeignServerDescriptor& server) {
-        add_without_schema(server.kCatalog, server, "server");
+    void add(const ObjectDescriptor auto& object) {
+        ObjectAddress& address =
+            all.emplace_back(in_schema(object.kCatalog, object, std::string(object.kWords)));
+        if (object.schema != kInvalidOid) return;
+        address.identity = quoted_name(object.name);
+        address.names = {object.name};
     }
 
     std::vector<ObjectAddress> all;
@@ -135,12 +130,6 @@ class AddressList {
                 {},
                 false,
                 object.comment};
-    }
-
-    void add_without_schema(Oid catalog, const ObjectHead& object, std::string type) {
-        ObjectAddress& address = all.emplace_back(in_schema(catalog, object, std::move(type)));
-        address.identity = quoted_name(object.name);
-        address.names = {object.name};
     }
 
     void add_with_arguments(ObjectAddress address, const std::vector<Oid>& types) {

@@ -70,6 +70,18 @@ bool is_owned_sequence(Oid oid, const Catalog& catalog) {
     return relation && relation->sequence && relation->sequence->owner_table != kInvalidOid;
 }
 
+/// Returns whether the object was dropped automatically with its table or with a column of that table.
+bool has_lost_its_table(Oid oid, const CatalogDifference& difference) {
+    bool has_lost = false;
+    difference.before.with_object(
+        oid, [&]<class Descriptor>([[maybe_unused]] const Descriptor& object) {
+            if constexpr (AttachedDescriptor<Descriptor>)
+                has_lost =
+                    !difference.after.relation(object.table) || difference.tag == "ALTER TABLE";
+        });
+    return has_lost;
+}
+
 /// Returns whether `part` is a column default that uses a dropped sequence or function.
 bool has_lost_a_need(const ObjectAddress& part, Oid table, const CatalogDifference& difference) {
     if (part.type != "default value") return false;
@@ -127,7 +139,7 @@ EventRows dropped_objects(const CatalogDifference& difference) {
             if (same_in(after, object) || (after.empty() && object.column != 0)) continue;
             const bool original = is_named(object, difference);
             const bool is_automatic =
-                is_owned_sequence(oid, difference.before) ||
+                is_owned_sequence(oid, difference.before) || has_lost_its_table(oid, difference) ||
                 (object.is_part && (after.empty() || difference.tag == "ALTER TABLE") &&
                  !has_lost_a_need(object, oid, difference));
             (original || whole_is_named ? named : others)

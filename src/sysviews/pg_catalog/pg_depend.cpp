@@ -55,6 +55,15 @@ Status add_dependencies(DependencyRows& rows, const TypeDescriptor& type) {
     return rows.on_trees(self, {type.default_value});
 }
 
+Status add_attachment(DependencyRows& rows, const AttachedDescriptor auto& object) {
+    const DependencyRows::End self{object.kCatalog, object.oid};
+    std::set<std::int16_t> columns = object.table_columns();
+    if (columns.empty()) columns.insert(0);
+    for (const std::int16_t column : columns)
+        TRY(rows.add(self, {kClassOfRelations, object.table, column}, 'a'));
+    return rows.on_trees(self, object.trees());
+}
+
 Status add_dependencies(DependencyRows& rows, const ExtensionDescriptor& extension) {
     const DependencyRows::End self{kClassOfExtensions, extension.oid};
     TRY(rows.add(self, {kClassOfSchemas, extension.schema}));
@@ -117,7 +126,9 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
         if (entry.schema)
             TRY(rows.add({kClassOfDefaultAcls, entry.oid}, {kClassOfSchemas, entry.schema}, 'a'));
     Status emitted;
-    catalog.for_each_object([&](const auto& object) {
+    catalog.for_each_object([&]<class Descriptor>(const Descriptor& object) {
+        if constexpr (AttachedDescriptor<Descriptor>)
+            if (emitted.ok()) emitted = add_attachment(rows, object);
         if (emitted.ok()) emitted = add_needs(rows, object.kCatalog, object, object.needs());
     });
     return emitted;

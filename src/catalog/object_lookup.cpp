@@ -1,0 +1,14 @@
+#include "catalog/object_lookup.h"
+
+namespace aerolith {
+
+bool is_hidden(Oid object, std::span<const Oid> path, const Catalog& catalog) {
+#define AEROLITH_CHECK_KIND(Object, Descriptor, stored)            \
+    if (const auto found = catalog.objects<Object>().find(object)) \
+        return find_on_path<Object>(descriptor_of(*found).name, path, catalog) != found;
+    AEROLITH_OBJECT_KINDS(AEROLITH_CHECK_KIND)
+#undef AEROLITH_CHECK_KIND
+    return false;
+}
+
+}  // namespace aerolith
