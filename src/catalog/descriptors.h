@@ -216,6 +216,8 @@ struct ConstraintDescriptor {
 };
 
 struct TriggerDescriptor {
+    static constexpr Oid kCatalog = 2620;  // pg_trigger
+    static constexpr std::string_view kWords = "trigger";
     static constexpr std::uint8_t kInsert = 1, kDelete = 2, kUpdate = 4, kTruncate = 8;
 
     Oid oid = kInvalidOid;
@@ -241,6 +243,9 @@ struct TriggerDescriptor {
 
 /// A row-level security policy: which rows the given roles may read and write.
 struct PolicyDescriptor {
+    static constexpr Oid kCatalog = 3256;  // pg_policy
+    static constexpr std::string_view kWords = "policy";
+
     Oid oid = kInvalidOid;
     std::string name;
     char command = '*';  // pg_policy.polcmd: r select, a insert, w update, d delete, * all
@@ -253,6 +258,9 @@ struct PolicyDescriptor {
 
 /// A rewrite rule, defined by CREATE RULE.
 struct RuleDescriptor {
+    static constexpr Oid kCatalog = 2618;  // pg_rewrite
+    static constexpr std::string_view kWords = "rule";
+
     Oid oid = kInvalidOid;
     std::string name;
     std::uint8_t event = 0;  // one of the event bits of TriggerDescriptor

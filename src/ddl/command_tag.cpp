@@ -1,5 +1,6 @@
 #include "ddl/command_tag.h"
 
+#include "ddl/objects/object_kind.h"
 #include "parser/ast/all.h"
 
 namespace aerolith {
@@ -7,43 +8,16 @@ namespace {
 
 using ast::ObjectType;
 
-/// The keywords of object types that belong to one database.
+/// The keywords of object types that belong to one database and have no ObjectKind.
 constexpr std::pair<ObjectType, std::string_view> kObjectWords[] = {
-    {ObjectType::kAccessMethod, "ACCESS METHOD"},
-    {ObjectType::kAggregate, "AGGREGATE"},
-    {ObjectType::kCast, "CAST"},
-    {ObjectType::kCollation, "COLLATION"},
-    {ObjectType::kConversion, "CONVERSION"},
-    {ObjectType::kDomain, "DOMAIN"},
     {ObjectType::kExtension, "EXTENSION"},
-    {ObjectType::kForeignDataWrapper, "FOREIGN DATA WRAPPER"},
-    {ObjectType::kForeignServer, "SERVER"},
     {ObjectType::kForeignTable, "FOREIGN TABLE"},
-    {ObjectType::kFunction, "FUNCTION"},
     {ObjectType::kIndex, "INDEX"},
-    {ObjectType::kLanguage, "LANGUAGE"},
     {ObjectType::kLargeObject, "LARGE OBJECT"},
     {ObjectType::kMaterializedView, "MATERIALIZED VIEW"},
-    {ObjectType::kOperator, "OPERATOR"},
-    {ObjectType::kOperatorClass, "OPERATOR CLASS"},
-    {ObjectType::kOperatorFamily, "OPERATOR FAMILY"},
-    {ObjectType::kPolicy, "POLICY"},
-    {ObjectType::kProcedure, "PROCEDURE"},
-    {ObjectType::kPublication, "PUBLICATION"},
-    {ObjectType::kRoutine, "ROUTINE"},
-    {ObjectType::kRule, "RULE"},
     {ObjectType::kSchema, "SCHEMA"},
     {ObjectType::kSequence, "SEQUENCE"},
-    {ObjectType::kStatistics, "STATISTICS"},
-    {ObjectType::kSubscription, "SUBSCRIPTION"},
     {ObjectType::kTable, "TABLE"},
-    {ObjectType::kTextSearchConfiguration, "TEXT SEARCH CONFIGURATION"},
-    {ObjectType::kTextSearchDictionary, "TEXT SEARCH DICTIONARY"},
-    {ObjectType::kTextSearchParser, "TEXT SEARCH PARSER"},
-    {ObjectType::kTextSearchTemplate, "TEXT SEARCH TEMPLATE"},
-    {ObjectType::kTransform, "TRANSFORM"},
-    {ObjectType::kTrigger, "TRIGGER"},
-    {ObjectType::kType, "TYPE"},
     {ObjectType::kView, "VIEW"},
 };
 
@@ -80,7 +54,8 @@ std::string tag_of(std::string_view verb, ObjectType type) {
 std::string_view object_words(ObjectType type) {
     for (const auto& [each, words] : kObjectWords)
         if (each == type) return words;
-    return type == ObjectType::kEventTrigger ? "EVENT TRIGGER" : "";
+    const ObjectKind* kind = find_object_kind(type);
+    return kind ? kind->keywords : std::string_view();
 }
 
 std::string event_tag(const ast::Statement& statement) {
@@ -126,9 +101,12 @@ std::string event_tag(const ast::Statement& statement) {
 }
 
 bool is_event_tag(std::string_view tag) {
-    for (std::string_view verb : {"CREATE", "ALTER", "DROP"})
+    for (std::string_view verb : {"CREATE", "ALTER", "DROP"}) {
         for (const auto& [type, words] : kObjectWords)
             if (tag == tag_of(verb, type)) return true;
+        for (const ObjectKind& kind : object_kinds())
+            if (has_events(kind.type) && tag == tag_of(verb, kind.type)) return true;
+    }
     return std::ranges::count(kOtherTags, tag) > 0;
 }
 

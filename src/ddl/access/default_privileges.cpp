@@ -5,19 +5,19 @@
 namespace aerolith {
 namespace {
 
-struct ObjectKind {
+struct DefaultAclKind {
     AclKind kind;
     char letter;
     std::string_view plural;
 };
-constexpr ObjectKind kKinds[] = {
+constexpr DefaultAclKind kKinds[] = {
     {AclKind::kTable, 'r', "relations"},    {AclKind::kSequence, 'S', "sequences"},
     {AclKind::kFunction, 'f', "functions"}, {AclKind::kType, 'T', "types"},
     {AclKind::kSchema, 'n', "schemas"},
 };
 
-const ObjectKind& kind_of(const DefaultAcl& entry) {
-    return *std::ranges::find(kKinds, entry.object_type, &ObjectKind::letter);
+const DefaultAclKind& kind_of(const DefaultAcl& entry) {
+    return *std::ranges::find(kKinds, entry.object_type, &DefaultAclKind::letter);
 }
 
 auto find_entry(auto& entries, AclKind kind, Oid role, Oid schema) {
@@ -81,7 +81,7 @@ Status change_default_acl(const AclChange& change, AclKind kind, Oid schema,
         auto entry = find_entry(entries, kind, change.grantor, schema);
         if (entry == entries.end()) {
             const Oid oid = TRY(context.new_oid());
-            const char letter = std::ranges::find(kKinds, kind, &ObjectKind::kind)->letter;
+            const char letter = std::ranges::find(kKinds, kind, &DefaultAclKind::kind)->letter;
             entry = entries.insert(entry, {oid, change.grantor, schema, letter, {}});
             entry->acl = implied_acl(*entry);
         }

@@ -1,14 +1,12 @@
 #include "parser/ast/drop.h"
 #include "ddl/access/authorize.h"
 #include "ddl/dependency_lock.h"
-#include "ddl/drop/drop_absent.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/handlers.h"
 #include "ddl/indexes/drop_index.h"
 #include "ddl/names.h"
 #include "ddl/objects/extension.h"
-#include "ddl/objects/objects.h"
-#include "ddl/tables/table_parts.h"
+#include "ddl/objects/object_kind.h"
 #include "planner/deparse/catalog_names.h"
 
 namespace aerolith {
@@ -129,18 +127,40 @@ Status drop_schema_named(const ast::ObjectReference& object, const ast::DropStat
     return erase_schema(dropped, context);
 }
 
-/// Drops objects of the kinds listed in catalog/object_kinds.h.
-Result<std::string> drop_objects(const ast::DropStatement& statement, StatementContext& context) {
+/// Like find_object(), but also locks the table of a trigger, policy or rule.
+FoundObject find_dropped_object(const ObjectLookup& lookup) {
+    const auto& [kind, reference, context] = lookup;
+    for (Oid locked = kInvalidOid;;) {
+        std::optional<SchemaObject> object = TRY(find_object(kind.type, reference, context));
+        if (!object || !object->table || object->table->oid == locked) return object;
+        TRY(require_owner(*object, context));
+        locked = object->table->oid;
+        TRY(context.transaction().lock_relation(locked, RelationLockMode::kAccessExclusive));
+        TRY(context.refresh_catalog());
+    }
+}
+
+Status drop_absent(const ObjectLookup& lookup, bool if_exists) {
+    const auto& [kind, reference, context] = lookup;
+    const std::string_view schema =
+        reference.name.qualified() ? relation_name(reference.name).schema : reference.on.schema;
+    if (schema.empty() || context.catalog().find_schema(schema))
+        return kind.drop_missing(lookup, if_exists);
+    return report_missing(SqlState::kInvalidSchemaName, fmt::format("schema \"{}\"", schema),
+                          if_exists, context);
+}
+
+Status drop_objects(const ObjectKind& kind, const ast::DropStatement& statement,
+                    StatementContext& context) {
     std::vector<SchemaObject> found;
-    std::string tag = TRY(drop_absent(statement, {}, context));
     for (const ast::ObjectReference& reference : statement.objects) {
-        Result<std::optional<SchemaObject>> object =
-            find_object(statement.object_type, reference, context);
+        const ObjectLookup lookup{kind, reference, context};
+        FoundObject object = find_dropped_object(lookup);
         if (!object.ok() &&
             (!statement.if_exists || object.error().state() != SqlState::kUndefinedObject))
             return object.take_error();
         if (!object.ok() || !*object) {
-            TRY(drop_absent(statement, {&reference, 1}, context));
+            TRY(drop_absent(lookup, statement.if_exists));
             continue;
         }
         if (const RoutinePtr routine = context.catalog().routines().find((*object)->head.oid);
@@ -151,16 +171,16 @@ Result<std::string> drop_objects(const ast::DropStatement& statement, StatementC
                 .hint("Use DROP AGGREGATE to drop aggregate functions.");
         const SchemaDescriptor* schema = context.catalog().schema((*object)->head.schema);
         if (!schema || !authority_of(context).owns(context.current_role(), schema->owner))
-            TRY(require_owner_of((*object)->head, (*object)->kind, context));
+            TRY(require_owner(**object, context));
         TRY(check_not_of_extension((*object)->head.oid, (*object)->text(), context));
         found.push_back(std::move(**object));
     }
+    if (found.empty()) return {};
     DropPlan plan(context);
     for (const SchemaObject& object : found) plan.add_object(object);
     const std::string what = found.size() == 1 ? found[0].text() : std::string();
     TRY(plan.check_dependents(statement.behavior == ast::DropBehavior::kCascade, what));
-    TRY(plan.execute());
-    return tag;
+    return plan.execute();
 }
 
 }  // namespace
@@ -187,9 +207,10 @@ Result<std::string> execute_drop(const ast::Statement& syntax, StatementContext&
                                statement.behavior == ast::DropBehavior::kCascade, context));
         return std::string("DROP EXTENSION");
     }
-    if (is_schema_object(statement.object_type)) return drop_objects(statement, context);
-    if (is_table_scoped_object(statement.object_type)) return drop_table_part(statement, context);
-    return drop_absent(statement, statement.objects, context);
+    const ObjectKind* kind = find_object_kind(statement.object_type);
+    if (!kind) return not_supported("dropping this kind of object");
+    TRY(drop_objects(*kind, statement, context));
+    return fmt::format("DROP {}", kind->keywords);
 }
 
 }  // namespace aerolith

@@ -10,6 +10,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/extension.h"
 #include "ddl/tables/referencing.h"
+#include "ddl/tables/table_parts.h"
 #include "planner/deparse/catalog_names.h"
 
 namespace aerolith {
@@ -29,8 +30,7 @@ bool has_part(const RelationPtr& relation, Oid oid, std::int16_t column) {
     const auto is_in = [oid](const auto& parts) {
         return std::ranges::any_of(parts, [oid](const auto& part) { return part.oid == oid; });
     };
-    return is_in(relation->constraints) || is_in(relation->indexes) || is_in(relation->triggers) ||
-           is_in(relation->policies) || is_in(relation->rules);
+    return is_in(relation->constraints) || is_in(relation->indexes);
 }
 
 }  // namespace
@@ -88,7 +88,7 @@ void DropPlan::find_attached(ObjectUse owner, std::vector<Item>& found) const {
 }
 
 DropPlan::Item DropPlan::object_item(const SchemaObject& object, std::string on) const {
-    return {nullptr, 0, object.head.oid, false, object.text(), std::move(on), object};
+    return {object.table, 0, object.head.oid, false, object.text(), std::move(on), object};
 }
 
 void DropPlan::visit_all(std::vector<Item> items) {
@@ -115,7 +115,7 @@ void DropPlan::visit(Item item) {
             return;
         }
         std::vector<Item> users;
-        if (item.object) find_users(*item.object, users);
+        if (item.is_standalone()) find_users(*item.object, users);
         if (item.column != 0) find_column_users(item.relation, item.column, users);
         visit_all(std::move(users));
         items_.push_back(std::move(item));
@@ -167,13 +167,9 @@ void DropPlan::visit(Item item) {
 void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& object,
                           std::vector<Item>& found) {
     const Oid oid = object.head.oid;
-    const std::string table = CatalogNames{context_.catalog(), {}}.relation(relation->oid);
     for (const TriggerDescriptor& trigger : relation->triggers) {
         if (trigger.function != oid || trigger.parent) continue;
-        const std::string name = quoted_name(trigger.name);
-        found.push_back({relation, 0, trigger.oid, false,
-                         fmt::format("trigger {} on {}", name, describe(*relation)), object.text(),
-                         std::nullopt, fmt::format("DROP TRIGGER {} ON {}", name, table)});
+        found.push_back(object_item(table_object(relation, trigger.oid, context_), object.text()));
     }
     // An extension's operator class depends on all of the extension's functions.
     auto has_class_of_it = [&](const IndexColumn& column) {
@@ -321,6 +317,8 @@ void DropPlan::add_column(const RelationPtr& table, std::int16_t column) {
 
 void DropPlan::find_column_users(const RelationPtr& table, std::int16_t column,
                                  std::vector<Item>& dependents) const {
+    const std::string on =
+        fmt::format("column {} of {}", quoted_name(table->column(column).name), describe(*table));
     find_owned_sequences(*table, column, dependents);
     find_attached({table->oid, column}, dependents);
     for (const ForeignKeyUse& use : referencing_constraints(*table, context_.catalog(), true)) {
@@ -329,27 +327,17 @@ void DropPlan::find_column_users(const RelationPtr& table, std::int16_t column,
         const bool goes_along =
             use.table->oid == table->oid && std::ranges::find(own, column) != own.end();
         if (goes_along || std::ranges::find(columns, column) == columns.end()) continue;
-        dependents.push_back(
-            {use.table, foreign_key_part(use.position), use.constraint().oid, false,
-             fmt::format("constraint {} on {}", quoted_name(use.constraint().name),
-                         describe(*use.table)),
-             fmt::format("column {} of {}", quoted_name(table->column(column).name),
-                         describe(*table))});
+        dependents.push_back({use.table, foreign_key_part(use.position), use.constraint().oid,
+                              false,
+                              fmt::format("constraint {} on {}", quoted_name(use.constraint().name),
+                                          describe(*use.table)),
+                              on});
     }
-    const std::string table_name = CatalogNames{context_.catalog(), {}}.relation(table->oid);
     for (const TriggerDescriptor& trigger : table->triggers) {
         if (std::ranges::count(trigger.columns, column) == 0) continue;
-        const std::string name = quoted_name(trigger.name);
-        dependents.push_back(
-            {table, 0, trigger.oid, false, fmt::format("trigger {} on {}", name, describe(*table)),
-             fmt::format("column {} of {}", quoted_name(table->column(column).name),
-                         describe(*table)),
-             std::nullopt, fmt::format("DROP TRIGGER {} ON {}", name, table_name)});
+        dependents.push_back(object_item(table_object(table, trigger.oid, context_), on));
     }
-    find_readers(
-        {table->oid, column},
-        fmt::format("column {} of {}", quoted_name(table->column(column).name), describe(*table)),
-        dependents);
+    find_readers({table->oid, column}, on, dependents);
 }
 
 Status DropPlan::check_dependents(bool cascade, std::string_view what) {
@@ -357,7 +345,7 @@ Status DropPlan::check_dependents(bool cascade, std::string_view what) {
     for (std::size_t i = items_.size(); i-- > 0;) {
         const Item& item = items_[i];
         const bool is_part =
-            !item.object && item.relation && (item.column != 0 || !item.removal.empty());
+            item.relation && (item.object || item.column != 0 || !item.removal.empty());
         if (item.named || (is_part && seen_.contains({item.relation->oid, 0}))) continue;
         lines.push_back(cascade ? "drop cascades to " + item.text
                                 : fmt::format("{} depends on {}", item.text, item.on));
@@ -403,7 +391,7 @@ Status erase_relation(const RelationDescriptor& relation, CatalogStore& store,
 Status DropPlan::execute_parts() {
     // Write first: an online ALTER TABLE commits midway, but not in a transaction that has written.
     for (const Item& item : items_)
-        if (const std::optional<SchemaObject>& object = item.object)
+        if (const std::optional<SchemaObject>& object = item.object; item.is_standalone())
             TRY(context_.store().release_name(object->object_class, object->head.schema,
                                               object->key));
     // Process parents first: a child cannot drop an inherited part while its parent still has it.
@@ -411,8 +399,11 @@ Status DropPlan::execute_parts() {
         return item.relation ? inheritance_depth(*item.relation, context_.catalog()) : 0;
     });
     for (const Item& item : items_) {
-        if (item.removal.empty() || (item.relation && seen_.contains({item.relation->oid, 0})))
-            continue;
+        if (item.relation && seen_.contains({item.relation->oid, 0})) continue;
+        if (item.object)
+            TRY(item.relation ? erase_table_object(*item.object, context_)
+                              : prepare_drop(item.oid, context_));
+        if (item.removal.empty()) continue;
         // The CASCADE of an earlier removal may have taken it.
         if (item.relation &&
             !has_part(context_.catalog().relation(item.relation->oid), item.oid, item.column))
@@ -427,7 +418,7 @@ Status DropPlan::execute_parts() {
         TRY(find_utility(statement.kind)(statement, context_));
     }
     for (const Item& item : items_)
-        if (item.object) TRY(erase_object(*item.object, context_.store()));
+        if (item.is_standalone()) TRY(erase_object(*item.object, context_.store()));
     return context_.catalog_changed();
 }
 
@@ -455,7 +446,7 @@ Status DropPlan::execute() {
     };
     // Lock objects before tables: a transaction that refers to the object may still need the table.
     for (const Item& item : items_)
-        if (item.object && item.named) TRY(lock_for_dependency(item.oid, true, context_));
+        if (item.is_standalone() && item.named) TRY(lock_for_dependency(item.oid, true, context_));
     for (const Item& item : items_) {
         if (!is_whole(item)) continue;
         TRY(require_unused(*item.relation, "DROP TABLE", context_));

@@ -50,6 +50,9 @@ class DropPlan {
         /// itself.
         std::string removal = {};
         Oid owner = kInvalidOid;  ///< the role that runs `removal` if `relation` is null
+
+        /// Returns whether the item is an object with a catalog row of its own, unlike a trigger, policy or rule.
+        bool is_standalone() const { return object && !relation; }
     };
     Item object_item(const SchemaObject& object, std::string on) const;
     /// Finds the objects that are dropped automatically with a table or column; see AttachedDescriptor.

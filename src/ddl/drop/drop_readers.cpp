@@ -1,6 +1,7 @@
 // The part of DropPlan that finds the stored expressions and queries that use an object.
 #include "catalog/tree_owners.h"
 #include "ddl/drop/drop_plan.h"
+#include "ddl/tables/table_parts.h"
 #include "functions/text/text_functions.h"
 #include "planner/deparse/catalog_names.h"
 
@@ -60,19 +61,6 @@ std::optional<DropPlan::Item> DropPlan::reader_item(const RelationPtr& relation,
         return Item{relation, 0, relation->oid, false, describe(*relation), on};
     const std::string name = quoted_name(owned.name);
     const std::string table = CatalogNames{context_.catalog(), {}}.relation(relation->oid);
-    const auto part_item = [&](std::string_view word, std::string removal) {
-        return Item{relation,
-                    0,
-                    part,
-                    false,
-                    fmt::format("{} {} on {}", word, name, describe(*relation)),
-                    on,
-                    std::nullopt,
-                    std::move(removal)};
-    };
-    const auto dropped_on_table = [&](std::string_view word) {
-        return part_item(word, fmt::format("DROP {} {} ON {}", word, name, table));
-    };
     // A partition's copy of a constraint, index or trigger is dropped with its parent's.
     switch (kind) {
         case kGenerated:
@@ -80,9 +68,15 @@ std::optional<DropPlan::Item> DropPlan::reader_item(const RelationPtr& relation,
         case kCheck:
             if (relation->partition_bound && !relation->find_constraint(owned.name)->is_local)
                 return std::nullopt;
-            return part_item("constraint",
-                             fmt::format("ALTER TABLE {}{} DROP CONSTRAINT {} CASCADE",
-                                         relation->partition_key ? "" : "ONLY ", table, name));
+            return Item{relation,
+                        0,
+                        part,
+                        false,
+                        fmt::format("constraint {} on {}", name, describe(*relation)),
+                        on,
+                        std::nullopt,
+                        fmt::format("ALTER TABLE {}{} DROP CONSTRAINT {} CASCADE",
+                                    relation->partition_key ? "" : "ONLY ", table, name)};
         case kKey:
         case kIndexPredicate:
             if (relation->find_index(part)->parent) return std::nullopt;
@@ -90,12 +84,11 @@ std::optional<DropPlan::Item> DropPlan::reader_item(const RelationPtr& relation,
         case kTriggerCondition:
             if (std::ranges::find(relation->triggers, part, &TriggerDescriptor::oid)->parent)
                 return std::nullopt;
-            return dropped_on_table("trigger");
+            [[fallthrough]];
         case kPolicy:
-            return dropped_on_table("policy");
         case kRuleCondition:
         case kRuleAction:
-            return dropped_on_table("rule");
+            return object_item(table_object(relation, part, context_), on);
         default:
             return Item{relation,
                         relation->find_column(owned.name)->number,

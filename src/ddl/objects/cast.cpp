@@ -1,6 +1,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/definitions.h"
+#include "ddl/objects/object_kind.h"
 #include "parser/ast/definition.h"
 #include "planner/bind/coerce.h"
 #include "types/type_info.h"
@@ -76,6 +77,24 @@ Status check_without_function(const TypeInfo& source, const TypeInfo& target,
     return not_supported("a cast WITHOUT FUNCTION between these types");
 }
 
+FoundObject find_cast_object(const ObjectLookup& lookup) {
+    const auto& [kind, reference, context] = lookup;
+    const std::vector<Oid> types = TRY(types_named(reference.argument_types, context));
+    if (const auto own = context.catalog().casts().find(kInvalidOid, cast_name(types[0], types[1])))
+        return std::optional(object_of(*own, context));
+    if (context.catalog().cast(types[0], types[1]))
+        return not_supported("changing a built-in cast");
+    return std::optional<SchemaObject>();
+}
+
+Error missing_cast(const ObjectLookup& lookup) {
+    Result<std::vector<std::string>> types =
+        display_argument_types(lookup.reference, lookup.context);
+    if (!types.ok()) return types.take_error();
+    return error(SqlState::kUndefinedObject, "cast from type {} to type {} does not exist",
+                 types->front(), types->back());
+}
+
 }  // namespace
 
 SchemaObject object_of(const CastDescriptor& cast, StatementContext& context) {
@@ -85,14 +104,8 @@ SchemaObject object_of(const CastDescriptor& cast, StatementContext& context) {
             cast.name};
 }
 
-Result<std::optional<SchemaObject>> find_cast_object(const ast::ObjectReference& reference,
-                                                     StatementContext& context) {
-    const std::vector<Oid> types = TRY(types_named(reference.argument_types, context));
-    if (const auto own = context.catalog().casts().find(kInvalidOid, cast_name(types[0], types[1])))
-        return std::optional(object_of(*own, context));
-    if (context.catalog().cast(types[0], types[1]))
-        return not_supported("changing a built-in cast");
-    return std::optional<SchemaObject>();
+std::vector<ObjectKind> kinds_of(std::type_identity<CastDescriptor>) {
+    return {{ast::ObjectType::kCast, "CAST", "cast", find_cast_object, missing_cast}};
 }
 
 Status require_owner_of_cast(const CastSpec& cast, StatementContext& context) {

@@ -7,7 +7,6 @@
 #include "ddl/objects/extension.h"
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/objects.h"
-#include "ddl/tables/table_parts.h"
 
 namespace aerolith {
 namespace {
@@ -205,17 +204,12 @@ Result<std::string> execute_comment(const ast::Statement& syntax, StatementConte
         case ast::ObjectType::kRole:
             TRY(on_named(statement, std::move(text), context));
             break;
-        case ast::ObjectType::kTrigger:
-        case ast::ObjectType::kPolicy:
-        case ast::ObjectType::kRule:
-            TRY(comment_on_table_part(statement, std::move(text), context));
-            break;
         default: {
             if (!is_schema_object(statement.object_type))
                 return not_supported("a comment on this kind of object");
             const SchemaObject object =
                 TRY(get_object(statement.object_type, statement.object, context));
-            TRY(require_owner_of(object.head, object.kind, context));
+            TRY(require_owner(object, context));
             TRY(change_head(
                 object, [&](ObjectHead& head) { head.comment = text; }, context));
         }

@@ -103,4 +103,12 @@ Status check_usable(const ScalarFunction& function, StatementContext& context) {
                                          function.spec->oid);
 }
 
+Result<std::vector<std::string>> display_argument_types(const ast::ObjectReference& reference,
+                                                        StatementContext& context) {
+    std::vector<std::string> names;
+    for (const Oid type : TRY(types_named(reference.argument_types, context)))
+        names.push_back(type == kInvalidOid ? "" : display_type_name(type, context));
+    return names;
+}
+
 }  // namespace aerolith

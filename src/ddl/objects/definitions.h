@@ -26,6 +26,9 @@ void warn_unknown_option(std::string_view object, const ast::Option& unknown,
 
 /// Returns the type's name for messages, schema-qualified if the search path would not find it.
 std::string display_type_name(Oid type, StatementContext& context);
+/// Returns the display_type_name() of each argument type of `reference`; an empty string for NONE.
+Result<std::vector<std::string>> display_argument_types(const ast::ObjectReference& reference,
+                                                        StatementContext& context);
 /// Returns the functions called `name`: built-in ones first, then user-defined ones in search path order.
 std::vector<const ScalarFunction*> functions_named(const QualifiedName& name,
                                                    StatementContext& context);
@@ -47,11 +50,7 @@ Status put_routine(FunctionDescriptor& function, bool replace, StatementContext&
 /// Returns the operator with exactly these operand types, or nullptr if there is none.
 const OperatorSpec* exact_operator(const QualifiedName& name, Oid left, Oid right,
                                    StatementContext& context);
-Result<std::optional<SchemaObject>> find_operator_object(const ast::ObjectReference& reference,
-                                                         StatementContext& context);
 
-Result<std::optional<SchemaObject>> find_cast_object(const ast::ObjectReference& reference,
-                                                     StatementContext& context);
 Status require_owner_of_cast(const CastSpec& cast, StatementContext& context);
 
 }  // namespace aerolith

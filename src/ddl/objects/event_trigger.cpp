@@ -2,6 +2,7 @@
 #include "ddl/command_tag.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/definitions.h"
+#include "ddl/objects/object_kind.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/trigger.h"
 #include "types/type_info.h"
@@ -36,8 +37,9 @@ Result<std::vector<std::string>> tags_of(const ast::CreateEventTriggerStatement&
 
 }  // namespace
 
-SchemaObject object_of(const EventTriggerDescriptor& trigger, StatementContext&) {
-    return {class_of(trigger), trigger, "event trigger", trigger.name, trigger.name};
+std::vector<ObjectKind> kinds_of(std::type_identity<EventTriggerDescriptor>) {
+    return {{ast::ObjectType::kEventTrigger, "EVENT TRIGGER", EventTriggerDescriptor::kWords,
+             find_in_database<EventTriggerDescriptor>}};
 }
 
 Result<std::string> execute_create_event_trigger(const ast::Statement& syntax,

@@ -2,6 +2,7 @@
 
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
+#include "ddl/objects/object_kind.h"
 #include "ddl/objects/objects.h"
 #include "parser/ast/foreign.h"
 
@@ -38,12 +39,14 @@ Result<Oid> usable(ast::ObjectType type, std::string_view name, StatementContext
 
 }  // namespace
 
-SchemaObject object_of(const ForeignWrapperDescriptor& wrapper, StatementContext&) {
-    return {class_of(wrapper), wrapper, "foreign-data wrapper", wrapper.name, wrapper.name};
+std::vector<ObjectKind> kinds_of(std::type_identity<ForeignWrapperDescriptor>) {
+    return {{ast::ObjectType::kForeignDataWrapper, "FOREIGN DATA WRAPPER",
+             ForeignWrapperDescriptor::kWords, find_in_database<ForeignWrapperDescriptor>}};
 }
 
-SchemaObject object_of(const ForeignServerDescriptor& server, StatementContext&) {
-    return {class_of(server), server, "server", server.name, server.name};
+std::vector<ObjectKind> kinds_of(std::type_identity<ForeignServerDescriptor>) {
+    return {{ast::ObjectType::kForeignServer, "SERVER", ForeignServerDescriptor::kWords,
+             find_in_database<ForeignServerDescriptor>}};
 }
 
 Result<std::string> execute_create_foreign_wrapper(const ast::Statement& syntax,

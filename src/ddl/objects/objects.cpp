@@ -5,25 +5,17 @@
 #include "ddl/command_tag.h"
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
-#include "ddl/objects/text_search.h"
+#include "ddl/objects/object_kind.h"
+#include "ddl/tables/table_parts.h"
 #include "functions/text/text_functions.h"
-#include "planner/bind/resolve.h"
+#include "planner/bind/binder.h"
+#include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 namespace {
 
 using ast::ObjectType;
-
-bool is_routine_type(ObjectType type) {
-    return type == ObjectType::kFunction || type == ObjectType::kProcedure ||
-           type == ObjectType::kRoutine || type == ObjectType::kAggregate;
-}
-
-bool is_text_search_type(ObjectType type) {
-    return type == ObjectType::kTextSearchDictionary ||
-           type == ObjectType::kTextSearchConfiguration;
-}
 
 bool is_visible(Oid schema, StatementContext& context) {
     const std::vector<Oid>& path = context.search_path();
@@ -35,21 +27,6 @@ std::string shown_name(const ObjectHead& head, StatementContext& context) {
     return is_visible(head.schema, context) || !schema
                ? quoted_name(head.name)
                : quoted_name(schema->name) + "." + quoted_name(head.name);
-}
-
-std::vector<RoutinePtr> routines_named(const ast::ObjectName& name, StatementContext& context) {
-    const Catalog& catalog = context.catalog();
-    const RoutineScope scope{catalog, context.search_path()};
-    return scope.named(name.qualified() ? name.parts[name.parts.size() - 2] : std::string_view(),
-                       name.base());
-}
-
-template <class Descriptor>
-std::optional<SchemaObject> find_without_schema(const ast::ObjectReference& reference,
-                                                StatementContext& context) {
-    const auto found =
-        context.catalog().objects<Descriptor>().find(kInvalidOid, reference.name.base());
-    return found ? std::optional(object_of(*found, context)) : std::nullopt;
 }
 
 /// Returns the error for giving `object` a name that is taken in `schema`.
@@ -71,7 +48,7 @@ Error name_taken(const SchemaObject& object, Oid schema, std::string_view name,
         return error(SqlState::kDuplicateFunction, "function {}{} already exists in schema \"{}\"",
                      name, arguments, target->name);
     }
-    const bool is_quoted = type || object.kind.starts_with("text search");
+    const bool is_quoted = object.key == object.head.name;
     return error(SqlState::kDuplicateObject, "{} {} already exists in schema \"{}\"", object.kind,
                  is_quoted ? fmt::format("\"{}\"", name) : std::string(name), target->name);
 }
@@ -131,6 +108,11 @@ SchemaObject object_of(const TypeDescriptor& type, StatementContext& context) {
     return {ObjectClass::kType, type, "type", shown_name(type, context), type.name};
 }
 
+std::string object_display_name(const ObjectHead& head, StatementContext& context) {
+    if (head.schema == kInvalidOid) return head.name;
+    return CatalogNames{context.catalog(), context.search_path()}.object(head);
+}
+
 SchemaObject object_of(Oid oid, StatementContext& context) {
     SchemaObject object;
     context.catalog().with_object(oid,
@@ -146,10 +128,8 @@ std::vector<SchemaObject> all_objects(StatementContext& context) {
 }
 
 bool is_schema_object(ObjectType type) {
-    return is_routine_type(type) || type == ObjectType::kType || type == ObjectType::kDomain ||
-           type == ObjectType::kOperator || type == ObjectType::kCast ||
-           type == ObjectType::kEventTrigger || type == ObjectType::kForeignDataWrapper ||
-           type == ObjectType::kForeignServer || is_text_search_type(type);
+    const ObjectKind* kind = find_object_kind(type);
+    return kind && kind->find;
 }
 
 std::string alter_tag(ObjectType type) {
@@ -161,67 +141,9 @@ Result<std::optional<SchemaObject>> find_object(ObjectType type,
                                                 StatementContext& context) {
     if (reference.name.qualified() && context.role_restriction() != kCascadedDrop)
         TRY(require_schema_usage(QualifiedName(reference.name).schema, context));
-    if (type == ObjectType::kOperator) return find_operator_object(reference, context);
-    if (is_text_search_type(type)) return find_user_text_search(type, reference.name, context);
-    if (type == ObjectType::kCast) return find_cast_object(reference, context);
-    if (type == ObjectType::kEventTrigger)
-        return find_without_schema<EventTriggerDescriptor>(reference, context);
-    if (type == ObjectType::kForeignDataWrapper)
-        return find_without_schema<ForeignWrapperDescriptor>(reference, context);
-    if (type == ObjectType::kForeignServer)
-        return find_without_schema<ForeignServerDescriptor>(reference, context);
-    if (is_routine_type(type)) {
-        const std::vector<RoutinePtr> named = routines_named(reference.name, context);
-        if (named.empty()) return std::optional<SchemaObject>();
-        std::vector<RoutinePtr> fitting;
-        const std::vector<Oid> types = TRY(types_named(reference.argument_types, context));
-        for (const RoutinePtr& routine : named) {
-            const FunctionDescriptor& function = routine->descriptor;
-            const char wrong_kind = type == ObjectType::kProcedure  ? 'f'
-                                    : type == ObjectType::kFunction ? 'p'
-                                                                    : 0;
-            if (!reference.arguments_given && function.kind == wrong_kind) continue;
-            std::vector<Oid> all;
-            all.reserve(function.parameters.size());
-            for (const FunctionParameter& parameter : function.parameters)
-                all.push_back(parameter.type);
-            if (!reference.arguments_given || function.input_types() == types || all == types)
-                fitting.push_back(routine);
-        }
-        if (fitting.size() > 1)
-            return error(SqlState::kAmbiguousFunction, "{} name \"{}\" is not unique",
-                         type == ObjectType::kProcedure ? "procedure" : "function",
-                         written_name(reference.name))
-                .hint(fmt::format("Specify the argument list to select the {} unambiguously.",
-                                  type == ObjectType::kProcedure ? "procedure" : "function"));
-        if (fitting.empty()) return std::optional<SchemaObject>();
-        const FunctionDescriptor& function = fitting[0]->descriptor;
-        const bool is_procedure = function.kind == 'p';
-        if ((type == ObjectType::kProcedure && !is_procedure) ||
-            (type == ObjectType::kFunction && is_procedure))
-            return error(SqlState::kWrongObjectType, "{} is not a {}", describe_routine(function),
-                         is_procedure ? "function" : "procedure");
-        if (type == ObjectType::kAggregate && !function.aggregate)
-            return error(SqlState::kWrongObjectType, "function {} is not an aggregate",
-                         describe_routine(function));
-        return std::optional(object_of(function, context));
-    }
-    if (type != ObjectType::kType && type != ObjectType::kDomain)
-        return std::optional<SchemaObject>();
-    const ast::ObjectName& name = reference.name;
-    const Catalog& catalog = context.catalog();
-    TypePtr found;
-    if (name.qualified()) {
-        const SchemaDescriptor* schema = catalog.find_schema(name.parts[name.parts.size() - 2]);
-        if (schema) found = catalog.types().find(schema->oid, name.base());
-    } else {
-        for (Oid schema : context.search_path())
-            if (!found) found = catalog.types().find(schema, name.base());
-    }
-    if (!found) return std::optional<SchemaObject>();
-    if (type == ObjectType::kDomain && found->kind != 'd')
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a domain", written_name(name));
-    return std::optional(object_of(*found, context));
+    if (!is_schema_object(type)) return std::optional<SchemaObject>();
+    const ObjectKind& kind = *find_object_kind(type);
+    return kind.find({kind, reference, context});
 }
 
 Result<SchemaObject> get_object(ObjectType type, const ast::ObjectReference& reference,
@@ -233,41 +155,8 @@ Result<SchemaObject> get_object(ObjectType type, const ast::ObjectReference& ref
 
 Error missing_object(ObjectType type, const ast::ObjectReference& reference,
                      StatementContext& context) {
-    const std::string name = written_name(reference.name);
-    if (type == ObjectType::kType || type == ObjectType::kDomain)
-        return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", name);
-    if (type == ObjectType::kEventTrigger)
-        return error(SqlState::kUndefinedObject, "event trigger \"{}\" does not exist", name);
-    if (type == ObjectType::kForeignDataWrapper)
-        return error(SqlState::kUndefinedObject, "foreign-data wrapper \"{}\" does not exist",
-                     name);
-    if (type == ObjectType::kForeignServer)
-        return error(SqlState::kUndefinedObject, "server \"{}\" does not exist", name);
-    if (is_text_search_type(type))
-        return error(SqlState::kUndefinedObject, "{} \"{}\" does not exist",
-                     type == ObjectType::kTextSearchDictionary ? DictionaryDescriptor::kWords
-                                                               : ConfigurationDescriptor::kWords,
-                     name);
-    Result<std::vector<Oid>> types = types_named(reference.argument_types, context);
-    if (!types.ok()) return types.take_error();
-    std::vector<std::string> shown;
-    for (Oid each : *types)
-        shown.push_back(each == kInvalidOid ? "" : display_type_name(each, context));
-    if (type == ObjectType::kOperator)
-        return error(SqlState::kUndefinedFunction, "operator does not exist: {}{}{} {}", shown[0],
-                     shown[0].empty() ? "" : " ", name, shown[1]);
-    if (type == ObjectType::kCast)
-        return error(SqlState::kUndefinedObject, "cast from type {} to type {} does not exist",
-                     shown[0], shown[1]);
-    const std::string_view word = type == ObjectType::kProcedure   ? "procedure"
-                                  : type == ObjectType::kRoutine   ? "routine"
-                                  : type == ObjectType::kAggregate ? "aggregate"
-                                                                   : "function";
-    if (!reference.arguments_given)
-        return error(SqlState::kUndefinedFunction, "could not find a {} named \"{}\"", word, name);
-    if (type == ObjectType::kAggregate && shown.empty()) shown.emplace_back("*");
-    return error(SqlState::kUndefinedFunction, "{} {}({}) does not exist", word, name,
-                 fmt::join(shown, ", "));
+    const ObjectKind& kind = *find_object_kind(type);
+    return kind.missing({kind, reference, context});
 }
 
 Result<RoutinePtr> find_routine(const ast::ObjectReference& reference, ObjectType type,
@@ -284,8 +173,14 @@ Status require_owner_of(const ObjectHead& object, std::string_view kind,
     return error(SqlState::kInsufficientPrivilege, "must be owner of {} {}", kind, object.name);
 }
 
+Status require_owner(const SchemaObject& object, StatementContext& context) {
+    if (object.table) return require_owner(*object.table, context);
+    return require_owner_of(object.head, object.kind, context);
+}
+
 Status change_head(const SchemaObject& object, const std::function<void(ObjectHead&)>& change,
                    StatementContext& context) {
+    if (object.table) return change_table_object(object, change, context);
     Status put;
     context.catalog().with_object(object.head.oid, [&](auto changed) {
         change(changed);
@@ -301,6 +196,7 @@ Status move_object(const SchemaObject& object, Oid schema, StatementContext& con
 }
 
 Status rename_object(const SchemaObject& object, std::string_view name, StatementContext& context) {
+    if (object.table) return rename_table_object(object, name, context);
     return store_as(object, object.head.schema, name, context);
 }
 

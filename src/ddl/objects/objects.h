@@ -10,7 +10,8 @@
 // Generic lookup and DDL operations for the object kinds in catalog/object_kinds.h.
 namespace aerolith {
 
-/// A catalog object of any kind in catalog/object_kinds.h, with the names that messages and the name index use.
+/// An object of any kind in catalog/object_kinds.h or catalog/table_objects.h, with its names for messages and for the
+/// name index.
 struct SchemaObject {
     ObjectClass object_class = ObjectClass::kFunction;
     ObjectHead head;
@@ -18,18 +19,24 @@ struct SchemaObject {
     // Name for messages, e.g. "f(integer)". Schema-qualified if the search path would not find it.
     std::string name;
     std::string key;  // its key in the catalog's name index
+    /// For a trigger, policy or rule: the table that stores it. Such an object has no class, schema or key.
+    RelationPtr table = nullptr;
 
     /// Returns the description for messages, e.g. "function f(integer)".
     std::string text() const { return std::string(kind) + " " + name; }
 };
 
+/// Returns the object's name for messages, schema-qualified if the search path would not find it.
+std::string object_display_name(const ObjectHead& head, StatementContext& context);
+/// Describes an object. A kind needs its own overload only if its schema and name do not identify an object.
+SchemaObject object_of(const ObjectDescriptor auto& object, StatementContext& context) {
+    return {class_of(object), object, object.kWords, object_display_name(object, context),
+            object.name};
+}
 SchemaObject object_of(const FunctionDescriptor& function, StatementContext& context);
 SchemaObject object_of(const TypeDescriptor& type, StatementContext& context);
 SchemaObject object_of(const OperatorDescriptor& op, StatementContext& context);
 SchemaObject object_of(const CastDescriptor& cast, StatementContext& context);
-SchemaObject object_of(const EventTriggerDescriptor& trigger, StatementContext& context);
-SchemaObject object_of(const ForeignWrapperDescriptor& wrapper, StatementContext& context);
-SchemaObject object_of(const ForeignServerDescriptor& server, StatementContext& context);
 SchemaObject object_of(const DictionaryDescriptor& dictionary, StatementContext& context);
 SchemaObject object_of(const ConfigurationDescriptor& configuration, StatementContext& context);
 /// Returns the object with this OID. REQUIRES: the object exists.
@@ -88,5 +95,8 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
                             bool is_procedure, StatementContext& context);
 /// Fails with 42501 ("must be owner of function f") unless the current role has the owner's privileges.
 Status require_owner_of(const ObjectHead& object, std::string_view kind, StatementContext& context);
+
+/// Fails with 42501 unless the current role has the privileges of the owner of the object, or of the object's table.
+Status require_owner(const SchemaObject& object, StatementContext& context);
 
 }  // namespace aerolith

@@ -2,6 +2,7 @@
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
+#include "ddl/objects/object_kind.h"
 #include "functions/type_functions.h"
 #include "parser/ast/definition.h"
 #include "planner/bind/resolve.h"
@@ -74,6 +75,34 @@ Result<Oid> operand_type(const ast::Option& option, StatementContext& context) {
     return option_type(option, context);
 }
 
+FoundObject find_operator_object(const ObjectLookup& lookup) {
+    const auto& [kind, reference, context] = lookup;
+    const std::vector<Oid> types = TRY(types_named(reference.argument_types, context));
+    if (types[1] == kInvalidOid)
+        return Error(SqlState::kSyntaxError, "postfix operators are not supported");
+    const OperatorSpec* found =
+        exact_operator(QualifiedName(reference.name), types[0], types[1], context);
+    if (!found) return std::optional<SchemaObject>();
+    if (found->oid < kFirstUserOid) return not_supported("changing a built-in operator");
+    return std::optional(object_of(found->oid, context));
+}
+
+Error missing_operator(const ObjectLookup& lookup) {
+    Result<std::vector<std::string>> types =
+        display_argument_types(lookup.reference, lookup.context);
+    if (!types.ok()) return types.take_error();
+    return error(SqlState::kUndefinedFunction, "operator does not exist: {}{}{} {}", types->front(),
+                 types->front().empty() ? "" : " ", written_name(lookup.reference.name),
+                 types->back());
+}
+
+Status drop_missing_operator(const ObjectLookup& lookup, bool if_exists) {
+    if (!if_exists || missing_operator(lookup).state() != SqlState::kUndefinedFunction)
+        return drop_missing_object(lookup, if_exists);
+    return report_missing(SqlState::kUndefinedFunction,
+                          "operator " + written_name(lookup.reference.name), true, lookup.context);
+}
+
 }  // namespace
 
 SchemaObject object_of(const OperatorDescriptor& op, StatementContext& context) {
@@ -91,16 +120,9 @@ const OperatorSpec* exact_operator(const QualifiedName& name, Oid left, Oid righ
     return nullptr;
 }
 
-Result<std::optional<SchemaObject>> find_operator_object(const ast::ObjectReference& reference,
-                                                         StatementContext& context) {
-    const std::vector<Oid> types = TRY(types_named(reference.argument_types, context));
-    if (types[1] == kInvalidOid)
-        return Error(SqlState::kSyntaxError, "postfix operators are not supported");
-    const OperatorSpec* found =
-        exact_operator(QualifiedName(reference.name), types[0], types[1], context);
-    if (!found) return std::optional<SchemaObject>();
-    if (found->oid < kFirstUserOid) return not_supported("changing a built-in operator");
-    return std::optional(object_of(found->oid, context));
+std::vector<ObjectKind> kinds_of(std::type_identity<OperatorDescriptor>) {
+    return {{ast::ObjectType::kOperator, "OPERATOR", "operator", find_operator_object,
+             missing_operator, drop_missing_operator}};
 }
 
 Result<std::string> execute_create_operator(const ast::Statement& syntax,

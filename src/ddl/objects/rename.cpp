@@ -5,7 +5,6 @@
 #include "ddl/objects/extension.h"
 #include "ddl/objects/objects.h"
 #include "ddl/tables/parents.h"
-#include "ddl/tables/table_parts.h"
 #include "parser/ast/alter_object.h"
 
 namespace aerolith {
@@ -179,14 +178,10 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
     if (is_schema_object(statement.object_type)) {
         const SchemaObject object =
             TRY(get_object(statement.object_type, statement.object, context));
-        TRY(require_owner_of(object.head, object.kind, context));
-        if (object.object_class != ObjectClass::kType)
+        TRY(require_owner(object, context));
+        if (!object.table && object.object_class != ObjectClass::kType)
             TRY(require_create(object.head.schema, context));
         TRY(rename_object(object, statement.new_name, context));
-        return alter_tag(statement.object_type);
-    }
-    if (is_table_scoped_object(statement.object_type)) {
-        TRY(rename_table_part(statement, context));
         return alter_tag(statement.object_type);
     }
     bool of_relation = statement.object_type == ast::ObjectType::kColumn ||
@@ -243,7 +238,7 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
     if (is_schema_object(statement.object_type)) {
         const SchemaObject object =
             TRY(get_object(statement.object_type, statement.object, context));
-        TRY(require_owner_of(object.head, object.kind, context));
+        TRY(require_owner(object, context));
         TRY(check_permanent(object.head.schema));
         TRY(move_object(object, target, context));
         return alter_tag(statement.object_type);

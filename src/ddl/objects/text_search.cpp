@@ -6,6 +6,7 @@
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
+#include "ddl/objects/object_kind.h"
 #include "planner/deparse/catalog_names.h"
 
 namespace aerolith {
@@ -160,6 +161,20 @@ Status alter_text_search(const ast::TextSearchStatement& statement, StatementCon
     return {};
 }
 
+FoundObject find_user_text_search(const ObjectLookup& lookup) {
+    const auto& [kind, reference, context] = lookup;
+    const QualifiedName name(reference.name);
+    const Oid oid = find_text_search_object(
+        kind.type == ast::ObjectType::kTextSearchDictionary ? fts::kRegdictionary : fts::kRegconfig,
+        name.schema, name.name, context.catalog(), context.search_path());
+    if (oid == kInvalidOid) return std::optional<SchemaObject>();
+    if (oid >= kFirstUserOid) return std::optional(object_of(oid, context));
+    return not_supported("changing a built-in text search configuration or dictionary")
+        .hint(
+            "Create a copy and change that instead, for example with CREATE TEXT SEARCH "
+            "CONFIGURATION ... (COPY = ...).");
+}
+
 }  // namespace
 
 SchemaObject object_of(const DictionaryDescriptor& dictionary, StatementContext& context) {
@@ -170,19 +185,14 @@ SchemaObject object_of(const ConfigurationDescriptor& configuration, StatementCo
     return text_search_object(configuration, context);
 }
 
-Result<std::optional<SchemaObject>> find_user_text_search(ast::ObjectType type,
-                                                          const ast::ObjectName& written,
-                                                          StatementContext& context) {
-    const QualifiedName name(written);
-    const Oid oid = find_text_search_object(
-        type == ast::ObjectType::kTextSearchDictionary ? fts::kRegdictionary : fts::kRegconfig,
-        name.schema, name.name, context.catalog(), context.search_path());
-    if (oid == kInvalidOid) return std::optional<SchemaObject>();
-    if (oid >= kFirstUserOid) return std::optional(object_of(oid, context));
-    return not_supported("changing a built-in text search configuration or dictionary")
-        .hint(
-            "Create a copy and change that instead, for example with CREATE TEXT SEARCH "
-            "CONFIGURATION ... (COPY = ...).");
+std::vector<ObjectKind> kinds_of(std::type_identity<DictionaryDescriptor>) {
+    return {{ast::ObjectType::kTextSearchDictionary, "TEXT SEARCH DICTIONARY",
+             DictionaryDescriptor::kWords, find_user_text_search}};
+}
+
+std::vector<ObjectKind> kinds_of(std::type_identity<ConfigurationDescriptor>) {
+    return {{ast::ObjectType::kTextSearchConfiguration, "TEXT SEARCH CONFIGURATION",
+             ConfigurationDescriptor::kWords, find_user_text_search}};
 }
 
 Result<std::string> execute_text_search(const ast::Statement& syntax, StatementContext& context) {

@@ -6,11 +6,6 @@
 // Helpers for CREATE and ALTER TEXT SEARCH DICTIONARY and TEXT SEARCH CONFIGURATION.
 namespace aerolith {
 
-/// Like find_object(), for a text search dictionary or configuration. Fails with 0A000 for a built-in one.
-Result<std::optional<SchemaObject>> find_user_text_search(ast::ObjectType type,
-                                                          const ast::ObjectName& name,
-                                                          StatementContext& context);
-
 /// Adds `options` to a dictionary's definition and rereads its files. If `replaces` is true, each option overrides its
 /// old value, and an option without a value is removed. Fails if the dictionary cannot be built.
 Status set_dictionary_options(fts::DictionarySource& source, std::span<const ast::Option> options,

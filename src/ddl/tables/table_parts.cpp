@@ -1,134 +1,140 @@
 #include "ddl/tables/table_parts.h"
 
-#include "ddl/access/authorize.h"
+#include "catalog/table_objects.h"
 #include "ddl/alter_table/table_alteration.h"
-#include "ddl/drop/drop_absent.h"
-#include "ddl/names.h"
-#include "ddl/objects/objects.h"
+#include "ddl/drop/drop_plan.h"
+#include "functions/text/text_functions.h"
 
 namespace aerolith {
 namespace {
 
-struct TriggerParts {
-    static constexpr auto kList = &RelationDescriptor::triggers;
-    static constexpr std::string_view kWord = "trigger", kOwner = "relation";
-};
-struct PolicyParts {
-    static constexpr auto kList = &RelationDescriptor::policies;
-    static constexpr std::string_view kWord = "policy", kOwner = "table";
-};
-struct RuleParts {
-    static constexpr auto kList = &RelationDescriptor::rules;
-    static constexpr std::string_view kWord = "rule", kOwner = "relation";
-};
-
-auto with_kind(ast::ObjectType type, const auto& change) {
-    if (type == ast::ObjectType::kRule) return change(RuleParts());
-    return type == ast::ObjectType::kTrigger ? change(TriggerParts()) : change(PolicyParts());
+Oid table_object_named(const RelationDescriptor& table, std::string_view kind,
+                       std::string_view name) {
+    Oid found = kInvalidOid;
+    for_each_table_object(table, [&](const auto& each) {
+        if (each.kWords == kind && each.name == name) found = each.oid;
+    });
+    return found;
 }
 
-auto find_part(auto& parts, std::string_view name) {
-    return std::ranges::find_if(parts, [&](const auto& part) { return part.name == name; });
+/// Returns the parent from which a partition inherits the trigger, or null if `object` is not an inherited trigger.
+RelationPtr trigger_parent_of(const RelationDescriptor& table, Oid object, const Catalog& catalog) {
+    const auto trigger = std::ranges::find(table.triggers, object, &TriggerDescriptor::oid);
+    return trigger != table.triggers.end() && trigger->parent ? catalog.relation(table.parents[0])
+                                                              : nullptr;
 }
 
-/// Returns the parent from which a partition inherits the trigger, or nullptr if the object is not inherited.
-RelationPtr trigger_parent_of(ast::ObjectType type, const RelationDescriptor& table,
-                              std::string_view name, const Catalog& catalog) {
-    const auto trigger = find_part(table.triggers, name);
-    const bool is_copy =
-        type == ast::ObjectType::kTrigger && trigger != table.triggers.end() && trigger->parent;
-    return is_copy ? catalog.relation(table.parents[0]) : nullptr;
+FoundObject find_table_object(const ObjectLookup& lookup) {
+    const auto& [kind, reference, context] = lookup;
+    const RelationPtr table = TRY(find_relation(reference.on, context, true));
+    const Oid oid =
+        table ? table_object_named(*table, kind.words, reference.name.base()) : kInvalidOid;
+    return oid != kInvalidOid ? std::optional(table_object(table, oid, context)) : std::nullopt;
 }
 
-/// Applies `change` to a trigger, policy or rule. The current role must own the table.
-Status change_part(ast::ObjectType type, const ast::ObjectReference& reference,
-                   StatementContext& context, const auto& change) {
-    const RelationPtr table = TRY(find_relation(reference.on, context));
-    TRY(require_owner(*table, context));
-    RelationDescriptor changed = *table;
-    TRY(with_kind(type, [&](auto kind) -> Status {
-        auto& parts = changed.*kind.kList;
-        const auto part = find_part(parts, reference.name.base());
-        if (part == parts.end())
-            return error(SqlState::kUndefinedObject, "{} \"{}\" for table \"{}\" does not exist",
-                         kind.kWord, reference.name.base(), table->name);
-        return change(kind, parts, *part);
-    }));
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
+Error missing_table_object(const ObjectLookup& lookup) {
+    const auto& [kind, reference, context] = lookup;
+    if (Result<RelationPtr> table = find_relation(reference.on, context); !table.ok())
+        return table.take_error();
+    return error(SqlState::kUndefinedObject, "{} \"{}\" for {} \"{}\" does not exist", kind.words,
+                 reference.name.base(), kind.type == ast::ObjectType::kRule ? "relation" : "table",
+                 reference.on.name);
+}
+
+Status drop_missing_table_object(const ObjectLookup& lookup, bool if_exists) {
+    const auto& [kind, reference, context] = lookup;
+    const std::string table = fmt::format("relation \"{}\"", display_name(reference.on));
+    if (!TRY(find_relation(reference.on, context, true)))
+        return report_missing(SqlState::kUndefinedTable, table, if_exists, context);
+    if (!if_exists) return missing_table_object(lookup);
+    return report_missing(SqlState::kUndefinedObject,
+                          fmt::format("{} \"{}\" for {}", kind.words, reference.name.base(), table),
+                          true, context);
 }
 
 }  // namespace
 
-bool is_table_scoped_object(ast::ObjectType type) {
-    return type == ast::ObjectType::kTrigger || type == ast::ObjectType::kPolicy ||
-           type == ast::ObjectType::kRule;
+std::vector<ObjectKind> table_object_kinds() {
+    const auto kind = [](ast::ObjectType type, std::string_view keywords, std::string_view words) {
+        return ObjectKind{type,
+                          keywords,
+                          words,
+                          find_table_object,
+                          missing_table_object,
+                          drop_missing_table_object};
+    };
+    return {kind(ast::ObjectType::kTrigger, "TRIGGER", TriggerDescriptor::kWords),
+            kind(ast::ObjectType::kPolicy, "POLICY", PolicyDescriptor::kWords),
+            kind(ast::ObjectType::kRule, "RULE", RuleDescriptor::kWords)};
 }
 
-Result<std::string> drop_table_part(const ast::DropStatement& statement,
-                                    StatementContext& context) {
-    const ast::ObjectReference& reference = statement.objects[0];
-    const std::string_view name = reference.name.base();
-    const RelationPtr table = TRY(find_relation(reference.on, context, true));
-    const bool exists =
-        table && with_kind(statement.object_type, [&](auto kind) {
-            return find_part(*table.*kind.kList, name) != (*table.*kind.kList).end();
-        });
-    if (!exists) return drop_absent(statement, statement.objects, context);
-    TRY(require_owner(*table, context));
-    TRY(context.transaction().lock_relation(table->oid, RelationLockMode::kAccessExclusive));
-    TRY(context.refresh_catalog());
-    RelationDescriptor changed = *TRY(find_relation(reference.on, context));
-    if (const RelationPtr giver =
-            trigger_parent_of(statement.object_type, changed, name, context.catalog()))
-        return error(SqlState::kDependentObjectsStillExist,
-                     "cannot drop trigger {0} on table {1} because trigger {0} on table {2} "
-                     "requires it",
-                     name, changed.name, giver->name)
-            .hint(fmt::format("You can drop trigger {} on table {} instead.", name, giver->name));
-    with_kind(statement.object_type, [&](auto kind) {
-        return std::erase_if(changed.*kind.kList,
-                             [&](const auto& part) { return part.name == name; });
+SchemaObject table_object(const RelationPtr& table, Oid oid, StatementContext& context) {
+    SchemaObject object;
+    for_each_table_object(*table, [&](const auto& each) {
+        if (each.oid != oid) return;
+        object.head = {oid, kInvalidOid, each.name, table->owner, std::nullopt, each.comment};
+        object.kind = each.kWords;
+    });
+    object.name = quoted_name(object.head.name) + " on " + DropPlan(context).describe(*table);
+    object.table = table;
+    return object;
+}
+
+Status change_table_object(const SchemaObject& object,
+                           const std::function<void(ObjectHead&)>& change,
+                           StatementContext& context) {
+    ObjectHead head = object.head;
+    change(head);
+    RelationDescriptor changed = *object.table;
+    for_each_object_list(changed, [&]<class Descriptor>(std::vector<Descriptor>& list) {
+        const auto found = std::ranges::find(list, head.oid, &Descriptor::oid);
+        if (found == list.end()) return;
+        found->name = head.name;
+        found->comment = head.comment;
+        std::ranges::sort(list, {}, &Descriptor::name);
     });
     TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
-    TRY(TableAlteration::propagate_to_partitions(changed, RelationLockMode::kAccessExclusive,
-                                                 context));
-    if (statement.object_type == ast::ObjectType::kRule) return std::string("DROP RULE");
-    return std::string(statement.object_type == ast::ObjectType::kTrigger ? "DROP TRIGGER"
-                                                                          : "DROP POLICY");
+    return context.catalog_changed();
 }
 
-Status rename_table_part(const ast::RenameStatement& statement, StatementContext& context) {
-    const RelationPtr table = TRY(find_relation(statement.object.on, context));
-    const std::string_view name = statement.object.name.base();
-    if (const RelationPtr giver =
-            trigger_parent_of(statement.object_type, *table, name, context.catalog()))
+Status rename_table_object(const SchemaObject& object, std::string_view name,
+                           StatementContext& context) {
+    const RelationDescriptor& table = *object.table;
+    if (const RelationPtr parent = trigger_parent_of(table, object.head.oid, context.catalog()))
         return error(SqlState::kFeatureNotSupported, "cannot rename trigger \"{}\" on table \"{}\"",
-                     name, table->name)
+                     object.head.name, table.name)
             .hint(fmt::format("Rename the trigger on the partitioned table \"{}\" instead.",
-                              giver->name));
-    TRY(change_part(statement.object_type, statement.object, context,
-                    [&](auto kind, auto& parts, auto& part) -> Status {
-                        if (find_part(parts, statement.new_name) != parts.end())
-                            return error(SqlState::kDuplicateObject,
-                                         "{} \"{}\" for {} \"{}\" already exists", kind.kWord,
-                                         statement.new_name, kind.kOwner, statement.object.on.name);
-                        part.name = statement.new_name;
-                        std::ranges::sort(parts, {}, [](const auto& each) { return each.name; });
-                        return {};
-                    }));
-    return TableAlteration::propagate_to_partitions(*table, RelationLockMode::kAccessExclusive,
+                              parent->name));
+    if (table_object_named(table, object.kind, name) != kInvalidOid)
+        return error(SqlState::kDuplicateObject, "{} \"{}\" for {} \"{}\" already exists",
+                     object.kind, name,
+                     object.kind == PolicyDescriptor::kWords ? "table" : "relation", table.name);
+    TRY(change_table_object(
+        object, [&](ObjectHead& head) { head.name = name; }, context));
+    return TableAlteration::propagate_to_partitions(table, RelationLockMode::kAccessExclusive,
                                                     context);
 }
 
-Status comment_on_table_part(const ast::CommentStatement& statement, std::string text,
-                             StatementContext& context) {
-    return change_part(statement.object_type, statement.object, context,
-                       [&](auto, auto&, auto& part) -> Status {
-                           part.comment = text;
-                           return {};
-                       });
+Status erase_table_object(const SchemaObject& object, StatementContext& context) {
+    constexpr auto kMode = RelationLockMode::kAccessExclusive;
+    TRY(context.transaction().lock_relation(object.table->oid, kMode));
+    TRY(context.refresh_catalog());
+    const RelationPtr table = context.catalog().relation(object.table->oid);
+    if (!table) return {};
+    if (const RelationPtr parent = trigger_parent_of(*table, object.head.oid, context.catalog()))
+        return error(SqlState::kDependentObjectsStillExist,
+                     "cannot drop trigger {0} on table {1} because trigger {0} on table {2} "
+                     "requires it",
+                     object.head.name, table->name, parent->name)
+            .hint(fmt::format("You can drop trigger {} on table {} instead.", object.head.name,
+                              parent->name));
+    RelationDescriptor changed = *table;
+    for_each_object_list(changed, [&](auto& list) {
+        std::erase_if(list, [&](const auto& each) { return each.oid == object.head.oid; });
+    });
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    return TableAlteration::propagate_to_partitions(changed, kMode, context);
 }
 
 }  // namespace aerolith

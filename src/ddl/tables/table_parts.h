@@ -1,18 +1,24 @@
 #pragma once
 
-#include "ddl/statement_context.h"
-#include "parser/ast/alter_object.h"
-#include "parser/ast/comment.h"
-#include "parser/ast/drop.h"
+#include "ddl/objects/object_kind.h"
 
-// DROP, RENAME and COMMENT for triggers, policies and rules, whose names are scoped to their table.
+// Lookup and storage of triggers, policies and rules, for the generic code in ddl/objects/objects.h.
 namespace aerolith {
 
-/// Returns true for triggers, policies and rules.
-bool is_table_scoped_object(ast::ObjectType type);
-Result<std::string> drop_table_part(const ast::DropStatement& statement, StatementContext& context);
-Status rename_table_part(const ast::RenameStatement& statement, StatementContext& context);
-Status comment_on_table_part(const ast::CommentStatement& statement, std::string text,
-                             StatementContext& context);
+/// Returns the entries of object_kinds() for triggers, policies and rules.
+std::vector<ObjectKind> table_object_kinds();
+/// Describes the trigger, policy or rule of `table` that has this OID. REQUIRES: the object exists.
+SchemaObject table_object(const RelationPtr& table, Oid oid, StatementContext& context);
+/// Implements change_head() for the name and the comment.
+Status change_table_object(const SchemaObject& object,
+                           const std::function<void(ObjectHead&)>& change,
+                           StatementContext& context);
+/// Renames the object, also in partitions. Fails with 42710 if the name is taken, and with 0A000 if the object is
+/// inherited from a partitioned table.
+Status rename_table_object(const SchemaObject& object, std::string_view name,
+                           StatementContext& context);
+/// Locks the object's table and removes the object, also from partitions. Does nothing if the object no longer exists.
+/// Fails with 2BP01 if the object is inherited from a partitioned table.
+Status erase_table_object(const SchemaObject& object, StatementContext& context);
 
 }  // namespace aerolith

@@ -1,6 +1,7 @@
 #include "session/catalog_functions/comments.h"
 
 #include "catalog/plpgsql_oids.h"
+#include "catalog/table_objects.h"
 #include "catalog/virtual_table.h"
 #include "ddl/catalog/catalog_view.h"
 #include "ddl/catalog/large_object_store.h"
@@ -12,6 +13,9 @@ std::vector<CommentRow> comments_in(const Catalog& catalog, Oid database, bool s
     std::vector<CommentRow> rows;
     auto add = [&](Oid object, Oid class_oid, std::int32_t column, std::string_view text) {
         if (!text.empty()) rows.push_back({object, class_oid, column, text});
+    };
+    const auto add_object = [&](const auto& object) {
+        add(object.oid, object.kCatalog, 0, object.comment);
     };
     if (shared) {
         for (const auto& [oid, each] : catalog.databases())
@@ -29,12 +33,7 @@ std::vector<CommentRow> comments_in(const Catalog& catalog, Oid database, bool s
             add(index.oid, kRelationClass, 0, index.comment);
         for (const ConstraintDescriptor& constraint : relation->constraints)
             add(constraint.oid, kConstraintClass, 0, constraint.comment);
-        for (const TriggerDescriptor& trigger : relation->triggers)
-            add(trigger.oid, kTriggerClass, 0, trigger.comment);
-        for (const RuleDescriptor& rule : relation->rules)
-            add(rule.oid, kRuleClass, 0, rule.comment);
-        for (const PolicyDescriptor& policy : relation->policies)
-            add(policy.oid, kPolicyClass, 0, policy.comment);
+        for_each_table_object(*relation, add_object);
     }
     for (const auto& [oid, type] : catalog.types()) {
         for (const DomainCheck& check : type->checks)
@@ -50,8 +49,7 @@ std::vector<CommentRow> comments_in(const Catalog& catalog, Oid database, bool s
         add(kPlpgsqlExtension, kExtensionClass, 0, *here.plpgsql);
         add(kPlpgsqlLanguage, kLanguageClass, 0, "PL/pgSQL procedural language");
     }
-    catalog.for_each_object(
-        [&](const auto& object) { add(object.oid, object.kCatalog, 0, object.comment); });
+    catalog.for_each_object(add_object);
     return rows;
 }
 

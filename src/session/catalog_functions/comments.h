@@ -16,8 +16,7 @@ struct CommentRow {
 };
 
 inline constexpr Oid kRelationClass = 1259, kSchemaClass = 2615, kConstraintClass = 2606,
-                     kDatabaseClass = 1262, kRoleClass = 1260, kTriggerClass = 2620,
-                     kPolicyClass = 3256, kRuleClass = 2618, kExtensionClass = 3079,
+                     kDatabaseClass = 1262, kRoleClass = 1260, kExtensionClass = 3079,
                      kLanguageClass = 2612;
 
 /// Returns the comments on the objects of `database` or, if `shared`, on all databases and roles.

@@ -1,5 +1,6 @@
 #include "session/event_triggers/addresses.h"
 
+#include "catalog/table_objects.h"
 #include "ddl/names.h"
 #include "planner/deparse/catalog_names.h"
 #include "session/catalog_functions/comments.h"
@@ -51,10 +52,11 @@ class AddressList {
             ObjectHead head{index.oid, relation.schema, index.name, kInvalidOid, {}, index.comment};
             all.emplace_back(in_schema(kRelationClass, head, "index")).is_part = true;
         }
-        for (const TriggerDescriptor& each : relation.triggers)
-            add_part(kTriggerClass, each.oid, "trigger", each.name, each.comment);
-        for (const PolicyDescriptor& each : relation.policies)
-            add_part(kPolicyClass, each.oid, "policy", each.name, each.comment);
+        for_each_table_object(relation, [&](const auto& each) {
+            ObjectAddress& part = add_part(each.kCatalog, each.oid, std::string(each.kWords),
+                                           each.name, each.comment);
+            if (each.kCatalog == RuleDescriptor::kCatalog) part.schema.clear();  // as in PostgreSQL
+        });
     }
 
     void add(const FunctionDescriptor& function) {

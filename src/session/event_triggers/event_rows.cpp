@@ -1,6 +1,7 @@
 #include "session/event_triggers/event_rows.h"
 
 #include "ddl/command_tag.h"
+#include "ddl/objects/object_kind.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/all.h"
 #include "session/event_triggers/addresses.h"
@@ -53,8 +54,8 @@ bool is_named(const ObjectAddress& object, const CatalogDifference& difference) 
         });
     const auto* drop = difference.statement.try_as<ast::DropStatement>();
     if (!drop) return false;
-    const std::string_view words =
-        drop->object_type == ast::ObjectType::kDomain ? "TYPE" : object_words(drop->object_type);
+    const ObjectKind* kind = find_object_kind(drop->object_type);
+    const std::string words = in_capitals(kind ? kind->words : object_words(drop->object_type));
     const bool is_of_kind = words == "ROUTINE" ? object.catalog == FunctionDescriptor::kCatalog
                                                : in_capitals(object.type) == words;
     return is_of_kind && std::ranges::any_of(drop->objects, [&](const ast::ObjectReference& named) {

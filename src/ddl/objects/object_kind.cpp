@@ -1,0 +1,81 @@
+#include "ddl/objects/object_kind.h"
+
+#include "ddl/tables/table_parts.h"
+
+namespace aerolith {
+namespace {
+
+Status reject_drop_of_kind(const ObjectLookup& lookup, bool) {
+    return not_supported(fmt::format("DROP {}", lookup.kind.keywords));
+}
+
+/// PostgreSQL's kinds that cannot be created here. DROP IF EXISTS and the filters of event triggers can name them.
+constexpr ObjectKind kUnimplementedKinds[] = {
+    {ast::ObjectType::kAccessMethod, "ACCESS METHOD", "access method"},
+    {ast::ObjectType::kCollation, "COLLATION", "collation", nullptr, missing_by_name,
+     reject_drop_of_kind},
+    {ast::ObjectType::kConversion, "CONVERSION", "conversion"},
+    {ast::ObjectType::kLanguage, "LANGUAGE", "language"},
+    {ast::ObjectType::kOperatorClass, "OPERATOR CLASS", "operator class", nullptr, missing_by_name,
+     reject_drop_of_kind},
+    {ast::ObjectType::kOperatorFamily, "OPERATOR FAMILY", "operator family", nullptr,
+     missing_by_name, reject_drop_of_kind},
+    {ast::ObjectType::kPublication, "PUBLICATION", "publication"},
+    {ast::ObjectType::kStatistics, "STATISTICS", "statistics object"},
+    {ast::ObjectType::kSubscription, "SUBSCRIPTION", "subscription", nullptr, missing_by_name,
+     reject_drop_of_kind},
+    {ast::ObjectType::kTextSearchParser, "TEXT SEARCH PARSER", "text search parser"},
+    {ast::ObjectType::kTextSearchTemplate, "TEXT SEARCH TEMPLATE", "text search template"},
+    {ast::ObjectType::kTransform, "TRANSFORM", "transform", nullptr, missing_by_name,
+     reject_drop_of_kind},
+};
+
+}  // namespace
+
+std::span<const ObjectKind> object_kinds() {
+    static const auto* const all = [] {
+        auto* kinds = new std::vector<ObjectKind>(table_object_kinds());
+#define AEROLITH_ADD_KINDS(Object, Descriptor, stored) \
+    std::ranges::copy(kinds_of(std::type_identity<Descriptor>()), std::back_inserter(*kinds));
+        AEROLITH_OBJECT_KINDS(AEROLITH_ADD_KINDS)
+#undef AEROLITH_ADD_KINDS
+        std::ranges::copy(kUnimplementedKinds, std::back_inserter(*kinds));
+        return kinds;
+    }();
+    return *all;
+}
+
+const ObjectKind* find_object_kind(ast::ObjectType type) {
+    for (const ObjectKind& kind : object_kinds())
+        if (kind.type == type) return &kind;
+    return nullptr;
+}
+
+Status prepare_drop(Oid object, StatementContext& context) {
+    decltype(ObjectKind::before_drop) hook = nullptr;
+    context.catalog().with_object(object, [&]<class Descriptor>(const Descriptor&) {
+        hook = kinds_of(std::type_identity<Descriptor>()).front().before_drop;
+    });
+    return hook ? hook(object, context) : Status();
+}
+
+Error missing_by_name(const ObjectLookup& lookup) {
+    return error(SqlState::kUndefinedObject, "{} \"{}\" does not exist", lookup.kind.words,
+                 written_name(lookup.reference.name));
+}
+
+Status drop_missing_object(const ObjectLookup& lookup, bool if_exists) {
+    Error missing = lookup.kind.missing(lookup);
+    if (!if_exists) return missing;
+    lookup.context.notice(Severity::kNotice, missing.diagnostic().message + ", skipping");
+    return {};
+}
+
+Status report_missing(SqlState state, const std::string& what, bool if_exists,
+                      StatementContext& context) {
+    if (!if_exists) return Error(state, what + " does not exist");
+    context.notice(Severity::kNotice, what + " does not exist, skipping");
+    return {};
+}
+
+}  // namespace aerolith
