@@ -10,8 +10,6 @@
 namespace aerolith {
 namespace {
 
-constexpr std::int16_t kHighestTarget = 10000;
-
 std::string lower(std::string_view text) {
     std::string word(text);
     for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
@@ -21,16 +19,9 @@ std::string lower(std::string_view text) {
 }  // namespace
 
 Status TableAlteration::set_statistics(const ast::AlterTableCommand& command) {
-    int target = command.number;
-    if (target < -1)
-        return error(SqlState::kInvalidParameterValue, "statistics target {} is too low", target);
-    if (target > kHighestTarget) {
-        target = kHighestTarget;
-        context_.notice(Severity::kWarning,
-                        fmt::format("lowering statistics target to {}", target));
-    }
+    const std::int16_t target = TRY(checked_statistics_target(command.number, context_));
     RelationDescriptor changed = *table_;
-    TRY(column_of(changed, command.name))->statistics_target = static_cast<std::int16_t>(target);
+    TRY(column_of(changed, command.name))->statistics_target = target;
     return save(changed);
 }
 

@@ -205,4 +205,14 @@ Status erase_object(const SchemaObject& object, CatalogStore& store) {
     return store.erase(object.object_class, object.head.oid);
 }
 
+Status report_existing(std::string_view kind, std::string_view name, bool if_not_exists,
+                       StatementContext& context) {
+    Error exists = error(SqlState::kDuplicateObject, "{} \"{}\" already exists{}", kind, name,
+                         if_not_exists ? ", skipping" : "");
+    if (!if_not_exists) return exists;
+    exists.diagnostic().severity = Severity::kNotice;
+    context.notice(std::move(exists.diagnostic()));
+    return {};
+}
+
 }  // namespace aerolith

@@ -99,4 +99,8 @@ Status require_owner_of(const ObjectHead& object, std::string_view kind, Stateme
 /// Fails with 42501 unless the current role has the privileges of the owner of the object, or of the object's table.
 Status require_owner(const SchemaObject& object, StatementContext& context);
 
+/// Reports that CREATE has found the name of its object taken. Fails with 42710, or sends a notice if `if_not_exists`.
+Status report_existing(std::string_view kind, std::string_view name, bool if_not_exists,
+                       StatementContext& context);
+
 }  // namespace aerolith

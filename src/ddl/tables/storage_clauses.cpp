@@ -251,4 +251,15 @@ Result<char> column_storage(std::string_view mode, Type type) {
     return error(SqlState::kInvalidParameterValue, "invalid storage type \"{}\"", mode);
 }
 
+Result<std::int16_t> checked_statistics_target(std::int64_t target, StatementContext& context) {
+    constexpr std::int16_t kHighestTarget = 10000;
+    if (target < -1)
+        return error(SqlState::kInvalidParameterValue, "statistics target {} is too low", target);
+    if (target > kHighestTarget) {
+        target = kHighestTarget;
+        context.notice(Severity::kWarning, fmt::format("lowering statistics target to {}", target));
+    }
+    return static_cast<std::int16_t>(target);
+}
+
 }  // namespace aerolith

@@ -39,4 +39,7 @@ Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
 /// and with 0A000 if the type allows only PLAIN.
 Result<char> column_storage(std::string_view mode, Type type);
 
+/// Returns the value of SET STATISTICS, lowered with a warning if it is too high. Fails with 22023 below -1.
+Result<std::int16_t> checked_statistics_target(std::int64_t target, StatementContext& context);
+
 }  // namespace aerolith
