@@ -6,7 +6,7 @@ options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
        Sequence, Routine, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
-       Prepare, Cursor, Notify, Call, Foreign, TextSearch, Backup, Job, Unsupported;
+       Prepare, Cursor, Notify, Call, Foreign, TextSearch, Backup, Job, Statistics, Unsupported;
 
 @parser::postinclude {
 #include "parser/antlr/parser_base.h"
@@ -64,14 +64,15 @@ createStatement
     : K_CREATE ( createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
                | createSequence | createRoutine | createTrigger | createPolicy | createRule | createType | createDomain | createRole
                | createExtension | createAggregate | createOperator | createCast | createEventTrigger
-               | createForeignWrapper | createForeignServer | createForeignTable | createTextSearch | unsupportedCreate )
+               | createForeignWrapper | createForeignServer | createForeignTable | createTextSearch
+               | createStatistics | unsupportedCreate )
     ;
 
 alterStatement
     : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterRule | alterType
               | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | alterForeignObject
-              | alterSystem | alterTextSearch | alterExtension | unsupportedAlter )
+              | alterSystem | alterTextSearch | alterExtension | alterStatistics | unsupportedAlter )
     ;
 
 dropStatement

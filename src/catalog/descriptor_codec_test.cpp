@@ -111,6 +111,8 @@ MEMBERS(fts::DictionarySource, d.kind, d.options, d.files, d.inner)
 MEMBERS(DictionaryDescriptor, static_cast<ObjectHead&>(d), d.source)
 MEMBERS(fts::Mapping, d.kind, d.dictionary)
 MEMBERS(ConfigurationDescriptor, static_cast<ObjectHead&>(d), d.mappings)
+MEMBERS(StatisticsDescriptor, static_cast<ObjectHead&>(d), d.table, d.columns, d.expressions,
+        d.kinds, d.target)
 #undef MEMBERS
 
 /// Sets every stored member to a random value. Strings are arbitrary bytes.

@@ -8,6 +8,7 @@
 #include "catalog/object_table.h"
 #include "catalog/operator_descriptor.h"
 #include "catalog/routine.h"
+#include "catalog/statistics_descriptor.h"
 #include "catalog/text_search_descriptors.h"
 #include "catalog/type_descriptor.h"
 
@@ -25,7 +26,8 @@ namespace aerolith {
     X(ForeignWrapperDescriptor, ForeignWrapperDescriptor, foreign_wrapper_descriptor) \
     X(ForeignServerDescriptor, ForeignServerDescriptor, foreign_server_descriptor)    \
     X(UserDictionary, DictionaryDescriptor, dictionary_descriptor)                    \
-    X(ConfigurationDescriptor, ConfigurationDescriptor, configuration_descriptor)
+    X(ConfigurationDescriptor, ConfigurationDescriptor, configuration_descriptor)     \
+    X(StatisticsDescriptor, StatisticsDescriptor, statistics_descriptor)
 
 /// A tuple with the ObjectTable of each kind.
 // NOLINTNEXTLINE(bugprone-macro-parentheses): Object is a type

@@ -21,7 +21,6 @@ constexpr ObjectKind kUnimplementedKinds[] = {
     {ast::ObjectType::kOperatorFamily, "OPERATOR FAMILY", "operator family", nullptr,
      missing_by_name, reject_drop_of_kind},
     {ast::ObjectType::kPublication, "PUBLICATION", "publication"},
-    {ast::ObjectType::kStatistics, "STATISTICS", "statistics object"},
     {ast::ObjectType::kSubscription, "SUBSCRIPTION", "subscription", nullptr, missing_by_name,
      reject_drop_of_kind},
     {ast::ObjectType::kTextSearchParser, "TEXT SEARCH PARSER", "text search parser"},
