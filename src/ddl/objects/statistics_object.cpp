@@ -1,3 +1,5 @@
+#include "ddl/objects/statistics_object.h"
+
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
@@ -147,6 +149,30 @@ Result<std::string> execute_alter_statistics(const ast::Statement& syntax,
                                 statement.if_exists));
     }
     return alter_tag(kType);
+}
+
+std::vector<StatisticsDescriptor> statistics_objects(Oid table, const Catalog& catalog) {
+    std::vector<StatisticsDescriptor> found;
+    for (const auto& [oid, object] : catalog.objects<StatisticsDescriptor>())
+        if (object->table == table) found.push_back(*object);
+    return found;
+}
+
+Status copy_statistics_objects(const RelationDescriptor& model, const RelationDescriptor& table,
+                               bool with_comments, StatementContext& context) {
+    for (StatisticsDescriptor& copy : statistics_objects(model.oid, context.catalog())) {
+        copy.schema = table.schema;
+        copy.owner = table.owner;
+        copy.table = table.oid;
+        copy.target = -1;
+        if (!with_comments) copy.comment.clear();
+        for (std::int16_t& number : copy.columns)
+            number = table.find_column(model.column(number).name)->number;
+        std::ranges::sort(copy.columns);
+        for (StoredTree& tree : copy.expressions) tree = renumbered(tree, model, table);
+        TRY(put_with_chosen_name(copy, table, context));
+    }
+    return {};
 }
 
 }  // namespace aerolith

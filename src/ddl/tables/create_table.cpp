@@ -125,6 +125,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     TRY(ensure_overflow_storage(table, context));
     TRY(context.store().put(table));
     TRY(context.catalog_changed());
+    for (TableLike& model : models) TRY(model.add_statistics());
     if (!is_foreign) TRY(create_table_shards(table, context.catalog(), context));
     return tag;
 }

@@ -3,6 +3,7 @@
 #include "catalog/tree_owners.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/objects/objects.h"
+#include "ddl/objects/statistics_object.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -90,7 +91,7 @@ Result<bool> same_expression(const StoredTree& one, const RelationDescriptor& ta
 }
 
 Status rebind_for_new_types(const RelationDescriptor& before, RelationDescriptor& table,
-                            std::span<const std::int16_t> columns, CatalogView& session) {
+                            std::span<const std::int16_t> columns, StatementContext& session) {
     const auto rebind = [&](StoredTree& tree) -> Status {
         if (std::ranges::any_of(columns, [&](std::int16_t column) {
                 return depends_on(tree, {table.oid, column}, table.oid);
@@ -114,6 +115,10 @@ Status rebind_for_new_types(const RelationDescriptor& before, RelationDescriptor
     for (IndexDescriptor& index : table.indexes) {
         for (IndexColumn& key : index.columns) TRY(rebind(key.expression));
         TRY(rebind(index.predicate));
+    }
+    for (StatisticsDescriptor& object : statistics_objects(table.oid, session.catalog())) {
+        for (StoredTree& tree : object.expressions) TRY(rebind(tree));
+        if (!object.expressions.empty()) TRY(session.store().put(object));
     }
     return {};
 }
@@ -144,6 +149,10 @@ Status check_type_may_change(ObjectUse column, std::string_view name, StatementC
         if (any_depends(routine->descriptor.trees()))
             return type_is_fixed("by a function or procedure",
                                  object_of(routine->descriptor, context).text(), name);
+    for (const auto& [oid, object] : catalog.objects<StatisticsDescriptor>())
+        if (any_depends(object->trees()))
+            return type_is_fixed("in a stored expression", object_of(*object, context).text(),
+                                 name);
     for (const auto& [oid, type] : catalog.types())
         if (any_depends(type->trees()))
             return type_is_fixed("by a domain", object_of(*type, context).text(), name);

@@ -18,9 +18,10 @@ Result<bool> same_expression(const StoredTree& one, const RelationDescriptor& ta
                              CatalogView& session);
 
 /// Rebinds the defaults of `columns`, and the CHECK constraints and indexes that read them, after a type change.
-/// `before` has the old types and `table` the new ones. Fails if an expression is no longer valid.
+/// `before` has the old types and `table` the new ones. Fails if an expression is no longer valid. Also rebinds
+/// and stores the table's statistics objects.
 Status rebind_for_new_types(const RelationDescriptor& before, RelationDescriptor& table,
-                            std::span<const std::int16_t> columns, CatalogView& session);
+                            std::span<const std::int16_t> columns, StatementContext& session);
 
 /// Fails with 0A000 if a view, rule, policy, trigger, routine or other stored expression that
 /// rebind_for_new_types() does not cover uses this column of a table or composite type.

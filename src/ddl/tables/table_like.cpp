@@ -4,6 +4,7 @@
 #include "catalog/key_forms.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/alter_identity.h"
+#include "ddl/objects/statistics_object.h"
 #include "ddl/tables/stored_expressions.h"
 #include "planner/bind/binder.h"
 
@@ -136,6 +137,11 @@ Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
     }
     table_.indexes.insert(index.primary ? table_.indexes.begin() : table_.indexes.end(), index);
     return {};
+}
+
+Status TableLike::add_statistics() {
+    if (!includes(ast::kLikeStatistics) || !table_.has_rows()) return {};
+    return copy_statistics_objects(*model_, table_, includes(ast::kLikeComments), context_);
 }
 
 }  // namespace aerolith

@@ -17,6 +17,8 @@ class TableLike {
     Status add_columns(TableBuilder& builder);
     /// Copies checks, keys and other indexes. Call it after adding the table's explicit constraints.
     Status add_constraints(TableBuilder& builder);
+    /// Copies statistics objects. Call it after storing the table.
+    Status add_statistics();
     /// Copies one index of the source table `model`, with its constraint, to `table`, which must have the columns of
     /// `model`. Returns the copy.
     static Result<IndexDescriptor*> copy_index(const RelationPtr& model,

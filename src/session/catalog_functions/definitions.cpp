@@ -13,6 +13,7 @@
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/event_triggers/addresses.h"
+#include "types/array/array.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -113,6 +114,9 @@ Result<std::vector<std::string>> shown_trees(CatalogView& session, const TreeAdd
     } else if (const RoutinePtr routine = catalog.routines().find(address.object)) {
         for (const FunctionParameter& parameter : routine->descriptor.parameters)
             if (!address.is_second) TRY(add(parameter.default_value, nullptr));
+    } else if (const auto object = catalog.objects<StatisticsDescriptor>().find(address.object)) {
+        for (const StoredTree& tree : object->expressions)
+            TRY(add(tree, catalog.relation(object->table).get()));
     } else if (const TypePtr domain = catalog.types().find(address.object)) {
         const RelationDescriptor row = domain_row(domain->base);
         if (address.part == kInvalidOid) TRY(add(domain->default_value, nullptr));
@@ -194,8 +198,49 @@ Result<Value> get_partition_condition(CatalogView& session, const std::vector<Va
     return sql.empty() ? no_text() : Value::text(sql);
 }
 
-Result<Value> get_nothing(CatalogView&, const std::vector<Value>&) {
-    return no_text();
+Result<Value> get_statistics_columns(CatalogView& session, const std::vector<Value>& arguments) {
+    const auto object =
+        session.catalog().objects<StatisticsDescriptor>().find(oid_at(arguments, 0));
+    if (!object) return no_text();
+    const RelationPtr table = session.catalog().relation(object->table);
+    std::string text = column_list(session, *table, object->columns);
+    for (const StoredTree& tree : object->expressions) {
+        const std::string sql = TRY(shown_expression(session, tree, table.get(), true));
+        const std::string strict = TRY(shown_expression(session, tree, table.get()));
+        const bool is_call = strict.ends_with(')') && !strict.starts_with('(');
+        text += (text.empty() ? "" : ", ") + (is_call ? sql : "(" + sql + ")");
+    }
+    return Value::text(text);
+}
+
+Result<Value> get_statistics_definition(CatalogView& session, const std::vector<Value>& arguments) {
+    const auto object =
+        session.catalog().objects<StatisticsDescriptor>().find(oid_at(arguments, 0));
+    if (!object) return no_text();
+    std::vector<std::string_view> kinds;
+    for (const auto& [letter, name] : object->kKinds)
+        if (object->has(letter) && object->kinds.size() < std::size(object->kKinds))
+            kinds.push_back(name);
+    const Value columns = TRY(get_statistics_columns(session, arguments));
+    return Value::text(
+        fmt::format("CREATE STATISTICS {}.{}{} ON {} FROM {}",
+                    quoted(session, session.catalog().schema(object->schema)->name),
+                    quoted(session, object->name),
+                    kinds.empty() ? "" : fmt::format(" ({})", fmt::join(kinds, ", ")),
+                    columns.as<std::string_view>(), shown_names(session).relation(object->table)));
+}
+
+Result<Value> get_statistics_expressions(CatalogView& session,
+                                         const std::vector<Value>& arguments) {
+    const auto object =
+        session.catalog().objects<StatisticsDescriptor>().find(oid_at(arguments, 0));
+    if (!object || object->expressions.empty()) return Value::null({type_oid::kTextArray});
+    ArrayBuilder array(type_oid::kText);
+    for (const std::string& text : TRY(shown_trees(session, {object->oid}, false)))
+        array.add_value(Value::text(text));
+    std::string bytes;
+    array.finish(bytes);
+    return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
 }
 
 /// Supports only the object kinds in catalog/object_kinds.h, and returns NULL for others.
@@ -242,7 +287,9 @@ constexpr CatalogFunction kDefinitionFunctions[] = {
     {"pg_get_ruledef", get_rule_definition},
     {"pg_get_partkeydef", get_partition_key},
     {"pg_get_partition_constraintdef", get_partition_condition},
-    {"pg_get_statisticsobjdef_columns", get_nothing},
+    {"pg_get_statisticsobjdef_columns", get_statistics_columns},
+    {"pg_get_statisticsobjdef_expressions", get_statistics_expressions},
+    {"pg_get_statisticsobjdef", get_statistics_definition},
     {"pg_describe_object", describe_object},
     {"pg_identify_object", identify_object},
 };
