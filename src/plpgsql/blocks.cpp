@@ -183,7 +183,7 @@ StepPtr make_block(const Statement& statement, const Block& block, Compiler& com
             Variable& variable = compiler.program().variables[initial.variable];
             variable.is_constant = declared.is_constant;
             variable.not_null = declared.not_null;
-            variable.collation = find_collation(declared.collation);
+            variable.collation = find_built_in_collation(declared.collation);
             if (!variable.collation && !declared.collation.empty())
                 compiler.fail(error(SqlState::kUndefinedObject,
                                     "collation \"{}\" for encoding \"UTF8\" does not exist",

@@ -17,8 +17,8 @@ void append_in_case(LetterCase wanted, const Collation& collation, std::string_v
 /// Returns true if lower() and upper() must use append_in_case() under the collation. Other collations use Unicode's
 /// simple case mappings, as the default collation does.
 inline bool has_own_case_mapping(const Collation& collation) {
-    return collation.provider == 'i' ||
-           (collation.provider == 'c' && collation.locale.empty() && collation.name != "C.utf8");
+    return collation.provider == 'i' || (collation.provider == 'c' && collation.locale.empty() &&
+                                         !collation.name.ends_with("C.utf8"));
 }
 
 /// Returns whether the language has its own rules for the letter I: Azerbaijani, Lithuanian, Turkish.

@@ -98,7 +98,7 @@ Result<const Collation*> collation_named(const ast::ObjectName& name, Type type,
         return error(SqlState::kDatatypeMismatch, "collations are not supported by type {}",
                      format_type({type.oid}))
             .at(location);
-    const Collation* collation = find_collation(name.base());
+    const Collation* collation = find_built_in_collation(name.base());
     if (!collation)
         return error(SqlState::kUndefinedObject,
                      "collation \"{}\" for encoding \"UTF8\" does not exist", name.base())

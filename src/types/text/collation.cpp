@@ -1,7 +1,10 @@
 #include "types/text/collation.h"
 
+#include "types/text/utf8.h"
+
 #include <unicode/coll.h>
 
+#include <charconv>
 #include <map>
 #include <mutex>
 #include <unordered_map>
@@ -50,7 +53,7 @@ std::span<const Collation> all_collations() {
     return *all;
 }
 
-const Collation* find_collation(std::string_view name) {
+const Collation* find_built_in_collation(std::string_view name) {
     if (name.empty()) return nullptr;
     static const auto* by_name = [] {
         auto* all = new std::unordered_map<std::string_view, const Collation*>;
@@ -60,6 +63,53 @@ const Collation* find_collation(std::string_view name) {
     }();
     const auto found = by_name->find(name);
     return found == by_name->end() ? nullptr : found->second;
+}
+
+Oid user_collation_oid(std::string_view key) {
+    Oid oid = kInvalidOid;
+    std::from_chars(key.data(), key.data() + key.size(), oid);
+    return oid;
+}
+
+const Collation* find_collation(std::string_view key) {
+    const Oid oid = user_collation_oid(key);
+    if (oid == kInvalidOid) return find_built_in_collation(key);
+    static std::mutex mutex;
+    static auto* known = new std::map<std::string, Collation, std::less<>>;
+    const std::lock_guard lock(mutex);
+    if (const auto found = known->find(key); found != known->end()) return &found->second;
+    const std::string_view locale = key.substr(key.rfind(':') + 1);
+    Collation collation{oid, std::string(key), std::string(locale), 'i'};
+    if (key.find(":libc:") != key.npos) {
+        const Collation* model = find_built_in_collation(locale);
+        if (!model) return nullptr;
+        collation.locale = model->locale;
+        collation.provider = 'c';
+    }
+    return &known->emplace(key, std::move(collation)).first->second;
+}
+
+Result<std::string> collation_rules(char provider, const std::string& locale) {
+    if (provider == 'c') {
+        const std::size_t dot = locale.find('.');
+        const bool is_utf8 = dot != locale.npos && is_utf8_name(locale.substr(dot + 1));
+        const Collation* model = find_built_in_collation(is_utf8 ? locale.substr(0, dot) + ".utf8"
+                                                         : locale == "POSIX" ? "C"
+                                                                             : locale);
+        if (model && model->provider == 'c') return "libc:" + model->name;
+        return error(SqlState::kInvalidParameterValue,
+                     "could not create locale \"{}\": No such file or directory", locale);
+    }
+    UErrorCode status = U_ILLEGAL_ARGUMENT_ERROR;
+    if (locale.size() < ULOC_FULLNAME_CAPACITY && is_ascii(locale)) {
+        status = U_ZERO_ERROR;
+        const auto tag = icu::Locale(locale.c_str()).toLanguageTag<std::string>(status);
+        const std::unique_ptr<icu::Collator> collator(
+            icu::Collator::createInstance(icu::Locale::forLanguageTag(tag, status), status));
+        if (collator && U_SUCCESS(status)) return "icu:" + tag;
+    }
+    return error(SqlState::kInvalidParameterValue, "could not open collator for locale \"{}\": {}",
+                 locale, u_errorName(status));
 }
 
 Status append_binary_sort_key(const Collation& collation, std::string_view text, std::string& out) {

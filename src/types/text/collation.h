@@ -11,17 +11,27 @@ namespace aerolith {
 
 /// A collation. All collations are deterministic: two strings are equal only if their bytes are equal.
 struct Collation {
-    Oid oid = kInvalidOid;  // never stored, because it depends on the ICU version
+    Oid oid = kInvalidOid;  // that of a built-in collation depends on the ICU version
+    /// The key under which descriptors and plans refer to the collation: the SQL name of a built-in collation, and
+    /// otherwise "OID:rules", where the rules come from collation_rules(). Any node can sort by a key without a catalog.
     std::string name;
-    std::string locale;  // ICU locale; empty for bytewise order
+    std::string locale;   // ICU locale; empty for bytewise order
     char provider = 'c';  // pg_collation.collprovider
 };
 
-/// Returns all collations: the bytewise ones ("default", "C", "POSIX", "ucs_basic", "C.utf8"), one like "de-AT-x-icu"
-/// for each ICU locale, and "de_AT" and "de_AT.utf8" for each locale with a country. These last also use ICU.
+/// Returns the built-in collations: the bytewise ones ("default", "C", "POSIX", "ucs_basic", "C.utf8"), one like
+/// "de-AT-x-icu" for each ICU locale, and "de_AT" and "de_AT.utf8" for each locale with a country. These also use ICU.
 std::span<const Collation> all_collations();
-/// Returns the collation with this name, or nullptr if there is none.
-const Collation* find_collation(std::string_view name);
+/// Returns the built-in collation with this SQL name, or nullptr if there is none.
+const Collation* find_built_in_collation(std::string_view name);
+/// Returns the collation whose Collation::name is `key`, or nullptr. The result is never freed, so `key` must not come
+/// from a client. Thread-safe.
+const Collation* find_collation(std::string_view key);
+/// Returns the OID in the key of a user-defined collation, or kInvalidOid for any other key.
+Oid user_collation_oid(std::string_view key);
+/// Returns the canonical form of a `locale` of the provider 'i' (ICU) or 'c' (libc). Fails with 22023 if the provider
+/// has no such locale.
+Result<std::string> collation_rules(char provider, const std::string& locale);
 
 /// Appends a sort key for `text`, encoded as ASCII letters. The bytewise order of the keys is the collation's order of
 /// the strings. Thread-safe.
