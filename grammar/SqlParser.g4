@@ -6,7 +6,7 @@ options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
        Sequence, Routine, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
-       Prepare, Cursor, Notify, Call, Foreign, TextSearch, Backup, Job, Statistics, Unsupported;
+       Prepare, Cursor, Notify, Call, Foreign, TextSearch, Backup, Job, Collation, Statistics, Unsupported;
 
 @parser::postinclude {
 #include "parser/antlr/parser_base.h"
@@ -65,14 +65,14 @@ createStatement
                | createSequence | createRoutine | createTrigger | createPolicy | createRule | createType | createDomain | createRole
                | createExtension | createAggregate | createOperator | createCast | createEventTrigger
                | createForeignWrapper | createForeignServer | createForeignTable | createTextSearch
-               | createStatistics | unsupportedCreate )
+               | createStatistics | createCollation | unsupportedCreate )
     ;
 
 alterStatement
     : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterRule | alterType
               | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | alterForeignObject
-              | alterSystem | alterTextSearch | alterExtension | alterStatistics | unsupportedAlter )
+              | alterSystem | alterTextSearch | alterExtension | alterStatistics | alterCollation | unsupportedAlter )
     ;
 
 dropStatement

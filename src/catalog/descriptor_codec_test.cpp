@@ -113,6 +113,7 @@ MEMBERS(fts::Mapping, d.kind, d.dictionary)
 MEMBERS(ConfigurationDescriptor, static_cast<ObjectHead&>(d), d.mappings)
 MEMBERS(StatisticsDescriptor, static_cast<ObjectHead&>(d), d.table, d.columns, d.expressions,
         d.kinds, d.target)
+MEMBERS(CollationDescriptor, static_cast<ObjectHead&>(d), d.provider, d.locale, d.rules, d.version)
 #undef MEMBERS
 
 /// Sets every stored member to a random value. Strings are arbitrary bytes.

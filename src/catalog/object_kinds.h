@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "catalog/cast_descriptor.h"
+#include "catalog/collation_descriptor.h"
 #include "catalog/event_trigger_descriptor.h"
 #include "catalog/foreign_descriptors.h"
 #include "catalog/object_table.h"
@@ -27,7 +28,8 @@ namespace aerolith {
     X(ForeignServerDescriptor, ForeignServerDescriptor, foreign_server_descriptor)    \
     X(UserDictionary, DictionaryDescriptor, dictionary_descriptor)                    \
     X(ConfigurationDescriptor, ConfigurationDescriptor, configuration_descriptor)     \
-    X(StatisticsDescriptor, StatisticsDescriptor, statistics_descriptor)
+    X(StatisticsDescriptor, StatisticsDescriptor, statistics_descriptor)              \
+    X(CollationDescriptor, CollationDescriptor, collation_descriptor)
 
 /// A tuple with the ObjectTable of each kind.
 // NOLINTNEXTLINE(bugprone-macro-parentheses): Object is a type

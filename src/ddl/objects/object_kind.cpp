@@ -12,8 +12,6 @@ Status reject_drop_of_kind(const ObjectLookup& lookup, bool) {
 /// PostgreSQL's kinds that cannot be created here. DROP IF EXISTS and the filters of event triggers can name them.
 constexpr ObjectKind kUnimplementedKinds[] = {
     {ast::ObjectType::kAccessMethod, "ACCESS METHOD", "access method"},
-    {ast::ObjectType::kCollation, "COLLATION", "collation", nullptr, missing_by_name,
-     reject_drop_of_kind},
     {ast::ObjectType::kConversion, "CONVERSION", "conversion"},
     {ast::ObjectType::kLanguage, "LANGUAGE", "language"},
     {ast::ObjectType::kOperatorClass, "OPERATOR CLASS", "operator class", nullptr, missing_by_name,

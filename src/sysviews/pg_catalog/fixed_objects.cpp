@@ -8,7 +8,6 @@
 #include "sysviews/pg_catalog/class_oids.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "types/text/collation.h"
 
 namespace aerolith {
 
@@ -50,22 +49,6 @@ Status produce_pg_init_privs(SystemViewContext& context, const VirtualTable::Emi
 
 Oid extension_of_server(CatalogView& session) {
     return has_plpgsql(session) ? kPlpgsqlExtension : kAerolithExtension;
-}
-
-Status produce_pg_collation(SystemViewContext&, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_collation", emit);
-    for (const Collation& collation : all_collations()) {
-        row.set("oid", collation.oid).set("collname", collation.name);
-        row.set("collnamespace", kPgCatalogSchema).set("collowner", kBootstrapRole);
-        row.set("collprovider", collation.provider)
-            .set("collisdeterministic", true)
-            .set("collencoding", -1);
-        if (collation.provider == 'c')
-            row.set("collcollate", collation.name).set("collctype", collation.name);
-        if (collation.provider == 'i') row.set("colliculocale", collation.locale);
-        TRY(row.emit());
-    }
-    return {};
 }
 
 Status produce_pg_language(SystemViewContext& context, const VirtualTable::Emit& emit) {
