@@ -92,8 +92,8 @@ struct BoundTree {
     /// The objects and columns that the tree depends on, sorted and distinct. Columns of the table that the expression
     /// belongs to have the object kOwnRow.
     std::vector<ObjectUse> uses;
-    /// The collations that the tree uses, sorted and distinct. They are stored by name because their OIDs depend on
-    /// ICU.
+    /// The built-in collations that the tree uses, sorted and distinct. They are stored by name because their OIDs
+    /// depend on ICU.
     std::vector<std::string> collations;
 
     bool is_statement() const { return kind >= Kind::kQuery && kind <= Kind::kRoutineStatement; }

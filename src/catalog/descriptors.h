@@ -120,7 +120,7 @@ struct ColumnDescriptor {
     char storage = 0;                     // pg_attribute.attstorage; 0: the type's default
     char compression = 0;                 // pg_attribute.attcompression
     bool is_local = true;                 // false if the column is only inherited
-    std::string collation = {};           // collation name; empty means the type's default
+    std::string collation = {};           // Collation::name; empty means the type's default
 };
 
 /// A key column of an index or a partition key.

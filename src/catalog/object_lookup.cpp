@@ -11,4 +11,10 @@ bool is_hidden(Oid object, std::span<const Oid> path, const Catalog& catalog) {
     return false;
 }
 
+ObjectHead collation_head(std::string_view key, const Catalog& catalog) {
+    if (const auto own = catalog.objects<CollationDescriptor>().find(user_collation_oid(key)))
+        return *own;
+    return {kInvalidOid, kPgCatalogSchema, std::string(key), kBootstrapRole, {}, {}};
+}
+
 }  // namespace aerolith

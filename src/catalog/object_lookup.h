@@ -21,4 +21,7 @@ std::shared_ptr<const Object> find_on_path(std::string_view name, std::span<cons
 /// Returns whether `object` exists, but find_on_path() does not find it. Only for kinds without overloaded names.
 bool is_hidden(Oid object, std::span<const Oid> path, const Catalog& catalog);
 
+/// Returns the schema and current SQL name of the collation whose Collation::name is `key`.
+ObjectHead collation_head(std::string_view key, const Catalog& catalog);
+
 }  // namespace aerolith

@@ -11,8 +11,11 @@ void add_referenced_type(Oid type, References& to) {
 }
 
 void add_referenced_columns(const std::vector<ColumnDescriptor>& columns, References& to) {
-    for (const ColumnDescriptor& column : columns)
-        if (!column.dropped) add_referenced_type(column.type.oid, to);
+    for (const ColumnDescriptor& column : columns) {
+        if (column.dropped) continue;
+        add_referenced_type(column.type.oid, to);
+        to.required.insert(user_collation_oid(column.collation));
+    }
 }
 
 void add_tree_uses(const StoredTree& tree, References& to) {
@@ -29,6 +32,9 @@ References references_of(Oid object, const Catalog& catalog) {
         add_referenced_columns(relation->columns, found);
         found.others.insert(relation->parents.begin(), relation->parents.end());
         for (const OwnedTree& owned : trees_of(*relation)) add_tree_uses(owned.tree, found);
+        for (const IndexDescriptor& index : relation->indexes)
+            for (const IndexColumn& key : index.columns)
+                found.required.insert(user_collation_oid(key.collation));
         for (const TriggerDescriptor& trigger : relation->triggers)
             found.others.insert(trigger.function);
         for (const ConstraintDescriptor& constraint : relation->constraints)

@@ -8,7 +8,7 @@ namespace aerolith {
 
 /// The objects that the definition of a relation, function, type or other object refers to.
 struct References {
-    /// The object's schema and the types of its columns, parameters and values. They must exist.
+    /// The object's schema and the types and collations of its columns, parameters and values. They must exist.
     std::set<Oid> required;
     /// The object's parent tables, the tables and functions that it references, and whatever its stored expressions
     /// use. May include built-in objects, and sub-objects such as indexes and constraints.

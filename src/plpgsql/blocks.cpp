@@ -1,11 +1,23 @@
+#include "planner/bind/binder.h"
 #include "planner/bind/polymorphic.h"
 #include "plpgsql/compiler.h"
-#include "types/text/collation.h"
 #include "types/type_info.h"
 
 /// BEGIN ... EXCEPTION ... END, IF and CASE.
 namespace aerolith::plpgsql {
 namespace {
+
+const Collation* declared_collation(const Declaration& declared, Compiler& compiler) {
+    if (declared.collation.empty()) return nullptr;
+    const std::vector<std::string_view> parts(declared.collation.begin(), declared.collation.end());
+    ast::ObjectName name;
+    name.parts = parts;
+    BindEnvironment environment = compiler.sql().bind_environment();
+    ParameterTypes parameters;
+    auto found = Binder(environment, parameters).bind_collation(name, {type_oid::kText});
+    if (!found.ok()) compiler.fail(found.take_error(), declared.position);
+    return *found;
+}
 
 struct Initial {
     std::uint32_t variable = 0;
@@ -183,12 +195,7 @@ StepPtr make_block(const Statement& statement, const Block& block, Compiler& com
             Variable& variable = compiler.program().variables[initial.variable];
             variable.is_constant = declared.is_constant;
             variable.not_null = declared.not_null;
-            variable.collation = find_built_in_collation(declared.collation);
-            if (!variable.collation && !declared.collation.empty())
-                compiler.fail(error(SqlState::kUndefinedObject,
-                                    "collation \"{}\" for encoding \"UTF8\" does not exist",
-                                    declared.collation),
-                              declared.position);
+            variable.collation = declared_collation(declared, compiler);
             if (declared.not_null && declared.value.empty())
                 compiler.fail(error(SqlState::kNullValueNotAllowed,
                                     "variable \"{}\" must have a default value, since it's "

@@ -54,7 +54,8 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
     value = TRY(binder.coercer().coerce(std::move(value), type, CastContext::kAssignment));
     std::int16_t number = column->number;
     TRY(check_type_may_change({table_->oid, number}, column->name, context_));
-    const std::string collation = TRY(stored_collation(command.definition->collation, type));
+    const std::string collation =
+        TRY(stored_collation(command.definition->collation, type, context_));
     // Index expressions, predicates and checks can give other results under another collation.
     const bool keeps_rows =
         !command.expr && is_widening(column->type, type) && collation == column->collation;

@@ -138,6 +138,7 @@ Status decode_foreign_catalog_row(std::string_view key, std::string_view row, Ca
         case ObjectClass::kRole:
         case ObjectClass::kSchema:
         case ObjectClass::kRelation:
+        case ObjectClass::kCollation:
         case ObjectClass::kType:
             return add_row(key, row, catalog);
         default:

@@ -186,6 +186,22 @@ void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& objec
     }
 }
 
+void DropPlan::find_collated(const RelationPtr& relation, const SchemaObject& collation,
+                             std::vector<Item>& found) const {
+    const auto has_it = [&](const auto& column) {
+        return user_collation_oid(column.collation) == collation.head.oid;
+    };
+    for (const ColumnDescriptor& column : relation->columns) {
+        if (column.dropped || !has_it(column)) continue;
+        found.push_back(relation->has_query() ? Item{relation, 0, relation->oid, false,
+                                                     describe(*relation), collation.text()}
+                                              : column_item(relation, column, collation.text()));
+    }
+    for (const IndexDescriptor& index : relation->indexes)
+        if (!index.parent && std::ranges::any_of(index.columns, has_it))
+            found.push_back(index_item(relation, index, collation.text()));
+}
+
 DropPlan::Item DropPlan::column_item(const RelationPtr& relation, const ColumnDescriptor& column,
                                      std::string on) const {
     const auto reads_column = [&](const IndexColumn& key) {
@@ -265,6 +281,7 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
     find_readers({oid}, on, found);
     for (const auto& [number, relation] : catalog.relations()) {
         find_parts(relation, object, found);
+        if (object.object_class == ObjectClass::kCollation) find_collated(relation, object, found);
         if (relation->server == oid)
             found.push_back({relation, 0, number, false, describe(*relation), on});
     }

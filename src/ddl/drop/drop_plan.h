@@ -60,6 +60,9 @@ class DropPlan {
     void find_users(const SchemaObject& object, std::vector<Item>& found);
     void find_parts(const RelationPtr& relation, const SchemaObject& object,
                     std::vector<Item>& found);
+    /// Finds the columns and indexes of `relation` that have a collation.
+    void find_collated(const RelationPtr& relation, const SchemaObject& collation,
+                       std::vector<Item>& found) const;
     void find_needing(Oid needed, const std::string& on, std::vector<Item>& found) const;
     void find_users_of_type(Oid type, Oid array, const std::string& on,
                             std::vector<Item>& found) const;

@@ -308,7 +308,7 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
         return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", element.column)
             .at(element.location);
     }
-    part.collation = TRY(stored_collation(element.collation, part.type));
+    part.collation = TRY(stored_collation(element.collation, part.type, context_));
     part.descending = element.direction == ast::SortDirection::kDescending;
     part.nulls_first = element.nulls == ast::NullsOrder::kDefault
                            ? part.descending

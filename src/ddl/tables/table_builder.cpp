@@ -9,7 +9,6 @@
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/stored_expressions.h"
 #include "executor/overflow/compression.h"
-#include "planner/bind/collations.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -75,9 +74,11 @@ std::vector<std::string> TableBuilder::own_names() const {
     return names;
 }
 
-Result<std::string> stored_collation(const ast::ObjectName& name, Type type) {
+Result<std::string> stored_collation(const ast::ObjectName& name, Type type, CatalogView& session) {
     if (name.empty()) return std::string();
-    const Collation& collation = *TRY(collation_named(name, type, name.location));
+    BindEnvironment environment = session.bind_environment();
+    ParameterTypes parameters;
+    const Collation& collation = *TRY(Binder(environment, parameters).bind_collation(name, type));
     if (collation.provider == 'd') return std::string();
     return collation.name;
 }
@@ -131,7 +132,7 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
                       ? Type{serial}
                       : TRY(Binder(environment, parameters).bind_type_name(*syntax.type));
     TRY(check_column_type(column.name, column.type));
-    column.collation = TRY(stored_collation(syntax.collation, column.type));
+    column.collation = TRY(stored_collation(syntax.collation, column.type, context_));
     if (!syntax.storage.empty()) column.storage = TRY(column_storage(syntax.storage, column.type));
     if (!syntax.compression.empty())
         column.compression = TRY(column_compression(syntax.compression, column.type));

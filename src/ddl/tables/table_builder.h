@@ -11,7 +11,7 @@ inline constexpr std::size_t kMaxColumns = 1600;
 Error too_many_columns();
 /// Resolves a COLLATE clause to the name that the column stores. Returns an empty string if `name` is empty or is the
 /// default collation.
-Result<std::string> stored_collation(const ast::ObjectName& name, Type type);
+Result<std::string> stored_collation(const ast::ObjectName& name, Type type, CatalogView& session);
 
 /// Adds columns, constraints and indexes to a table's descriptor, for CREATE TABLE, ALTER TABLE and CREATE INDEX.
 /// Reserves the names that it uses. The caller stores the descriptor.

@@ -1,3 +1,4 @@
+#include "catalog/object_lookup.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/handlers.h"
@@ -15,7 +16,8 @@ namespace aerolith {
 namespace {
 
 /// Replacing a view may only add columns at the end.
-Status check_replaceable(const RelationDescriptor& old, const RelationDescriptor& view) {
+Status check_replaceable(const RelationDescriptor& old, const RelationDescriptor& view,
+                         const Catalog& catalog) {
     if (view.columns.size() < old.columns.size())
         return Error(SqlState::kInvalidTableDefinition, "cannot drop columns from view");
     for (std::size_t i = 0; i < old.columns.size(); ++i) {
@@ -39,7 +41,8 @@ Status check_replaceable(const RelationDescriptor& old, const RelationDescriptor
         if (collation(old) != collation(view))
             return error(SqlState::kInvalidTableDefinition,
                          "cannot change collation of view column \"{}\" from \"{}\" to \"{}\"",
-                         old.columns[i].name, collation(old), collation(view));
+                         old.columns[i].name, collation_head(collation(old), catalog).name,
+                         collation_head(collation(view), catalog).name);
     }
     return {};
 }
@@ -134,7 +137,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
         if (existing->kind != RelationKind::kView)
             return error(SqlState::kWrongObjectType, "\"{}\" is not a view", view.name);
         TRY(require_owner(*existing, context));
-        TRY(check_replaceable(*existing, view));
+        TRY(check_replaceable(*existing, view, context.catalog()));
         std::ranges::copy(existing->columns, view.columns.begin());
         view.triggers = existing->triggers;
         view.rules = existing->rules;

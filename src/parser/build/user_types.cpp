@@ -20,7 +20,9 @@ using Kind = ast::AlterTypeKind;
 /// Rejects linguistic collations, because domains and composite types always compare strings bytewise.
 void reject_linguistic_collation(const ast::ObjectName& collation) {
     for (std::string_view by_bytes : {"", "default", "C", "POSIX", "ucs_basic"})
-        if (collation.base() == by_bytes) return;
+        if (collation.base() == by_bytes &&
+            (!collation.qualified() || collation.parts[0] == "pg_catalog"))
+            return;
     refuse(
         not_supported("a linguistic collation in a domain or composite type", collation.location));
 }

@@ -23,7 +23,7 @@ Declaration Builder::declaration(Range range) {
     const std::uint32_t end = find(range, {K_COLLATE, K_NOT, K_DEFAULT, COLON_EQ, EQ});
     declared.type = needed_sql({range.at, end}, end);
     range.at = end;
-    if (accept(range, K_COLLATE)) declared.collation = target(range).name.back();
+    if (accept(range, K_COLLATE)) declared.collation = target(range).name;
     if (accept(range, K_NOT)) {
         if (!accept(range, K_NULL)) fail(range.at);
         declared.not_null = true;

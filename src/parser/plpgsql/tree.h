@@ -40,7 +40,7 @@ struct Declaration {
     int line = 0;
     int position = -1;
     Sql type;  // the declared type, such as integer, t.a%TYPE or t%ROWTYPE
-    std::string collation;
+    std::vector<std::string> collation;  // the parts of the name after COLLATE
     bool is_constant = false;
     bool not_null = false;
     Sql value;

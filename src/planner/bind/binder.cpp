@@ -37,6 +37,10 @@ Result<ExprPtr> Binder::bind_default(const ColumnDescriptor& column) {
     return aerolith::bind_default(*context_, column);
 }
 
+Result<const Collation*> Binder::bind_collation(const ast::ObjectName& name, Type type) {
+    return context_->names.bind_collation(name, type, name.location);
+}
+
 Result<Type> Binder::bind_type_name(const ast::TypeName& name) {
     return context_->names.bind_type_name(name);
 }

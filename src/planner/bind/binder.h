@@ -39,6 +39,8 @@ class Binder {
     /// value, or NULL.
     Result<ExprPtr> bind_default(const ColumnDescriptor& column);
     Result<Type> bind_type_name(const ast::TypeName& name);
+    /// Resolves a COLLATE clause on a value of `type`; see NameLookup::bind_collation().
+    Result<const Collation*> bind_collation(const ast::ObjectName& name, Type type);
     /// Builds the INSERT plan for COPY FROM into `columns` of `table`. Sets `inputs` to the plan columns that the COPY
     /// stream must fill, and `uses` to the tables that the plan accesses. `where` may be null.
     Result<LogicalPtr> bind_copy_insert(const RelationPtr& table,

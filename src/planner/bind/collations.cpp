@@ -1,5 +1,6 @@
 #include "planner/bind/collations.h"
 
+#include "catalog/object_lookup.h"
 #include "common/scoped_value.h"
 #include "functions/registry.h"
 #include "functions/text/collated_case.h"
@@ -9,12 +10,6 @@
 
 namespace aerolith {
 namespace {
-
-bool is_text(Type type) {
-    const Oid oid = base_type(type).oid;
-    return oid == type_oid::kText || oid == type_oid::kVarchar || oid == type_oid::kBpchar ||
-           oid == type_oid::kName;
-}
 
 /// The call has the same type as `value`, so it can replace `value` in any context.
 ExprPtr call(Oid function, ExprPtr value, const Collation* collation) {
@@ -93,19 +88,10 @@ Op& as(LogicalOp& op) {
 
 }  // namespace
 
-Result<const Collation*> collation_named(const ast::ObjectName& name, Type type, int location) {
-    if (type_info(type.oid).collation == kInvalidOid)
-        return error(SqlState::kDatatypeMismatch, "collations are not supported by type {}",
-                     format_type({type.oid}))
-            .at(location);
-    const Collation* collation = find_built_in_collation(name.base());
-    if (!collation)
-        return error(SqlState::kUndefinedObject,
-                     "collation \"{}\" for encoding \"UTF8\" does not exist", name.base())
-            .at(location);
-    if (collation->locale.empty() || is_text(type)) return collation;
-    return not_supported(fmt::format("a locale collation on type {}", format_type({type.oid})),
-                         location);
+bool supports_locales(Type type) {
+    const Oid oid = base_type(type).oid;
+    return oid == type_oid::kText || oid == type_oid::kVarchar || oid == type_oid::kBpchar ||
+           oid == type_oid::kName;
 }
 
 ExprPtr with_collation(ExprPtr value, const Collation& collation) {
@@ -125,12 +111,13 @@ std::string Collations::name_of(ColumnId column) const {
     return collation && collation->provider != 'd' ? collation->name : "";
 }
 
-Status Collations::combine(Derived& all, const Derived& more, int location) {
+Status Collations::combine(Derived& all, const Derived& more, int location) const {
     const bool differ = all.collation && more.collation && all.collation != more.collation;
     if (differ && all.is_explicit && more.is_explicit)
         return error(SqlState::kCollationMismatch,
                      "collation mismatch between explicit collations \"{}\" and \"{}\"",
-                     all.collation->name, more.collation->name)
+                     collation_head(all.collation->name, catalog_).name,
+                     collation_head(more.collation->name, catalog_).name)
             .at(location);
     if (all.is_explicit) return {};
     if (more.is_explicit || !all.collation)
@@ -141,7 +128,7 @@ Status Collations::combine(Derived& all, const Derived& more, int location) {
 }
 
 Result<bool> Collations::use_keys(std::span<ExprPtr> values, const Derived& derived) {
-    if (!std::ranges::all_of(values, is_text, &Expr::type)) return false;
+    if (!std::ranges::all_of(values, supports_locales, &Expr::type)) return false;
     if (derived.is_undecided)
         return Error(SqlState::kIndeterminateCollation,
                      "could not determine which collation to use for string comparison")
@@ -229,7 +216,7 @@ Status Collations::apply(SetFunctionItem& item) {
     for (ExprPtr& argument : item.arguments) TRY(combine(all, TRY(derive(argument)), -1));
     if (item.scalar) all = TRY(derive(item.scalar));
     all.is_explicit = false;
-    if (item.columns.size() == 1 && is_text(item.columns[0].type))
+    if (item.columns.size() == 1 && supports_locales(item.columns[0].type))
         columns_[item.columns[0].id] = all;
     return {};
 }

@@ -2,15 +2,14 @@
 
 #include <map>
 
-#include "parser/ast/node.h"
+#include "catalog/catalog.h"
 #include "planner/logical/operators.h"
 #include "types/text/collation.h"
 
 namespace aerolith {
 
-/// Looks up the collation in a COLLATE clause on a value of `type`. Fails with 42704 if it does not exist, with 42804
-/// if the type is not collatable, and with 0A000 for a locale collation on a non-string type.
-Result<const Collation*> collation_named(const ast::ObjectName& name, Type type, int location);
+/// Returns whether values of `type` can be sorted by the rules of a locale.
+bool supports_locales(Type type);
 /// Returns the expression `value COLLATE collation`.
 ExprPtr with_collation(ExprPtr value, const Collation& collation);
 
@@ -19,6 +18,8 @@ ExprPtr with_collation(ExprPtr value, const Collation& collation);
 /// ordering.
 class Collations {
   public:
+    explicit Collations(const Catalog& catalog) : catalog_(catalog) {}
+
     /// Records the collations of the `columns` of `table`. Call it before apply() on expressions that read them.
     void learn(const RelationDescriptor& table, const std::vector<ScanColumn>& columns);
     /// Derives collations and rewrites the plan in place. Fails with 42P21 if explicit collations conflict, and with
@@ -36,7 +37,7 @@ class Collations {
     };
 
     Result<Derived> derive(ExprPtr& expr);
-    static Status combine(Derived& all, const Derived& more, int location);
+    Status combine(Derived& all, const Derived& more, int location) const;
     /// Replaces the strings in `values` with their sort keys. Returns false, changing nothing, if bytewise order is
     /// already correct.
     static Result<bool> use_keys(std::span<ExprPtr> values, const Derived& derived);
@@ -48,6 +49,7 @@ class Collations {
     Status apply_to_expressions(LogicalOp& op);
     void unite(const std::vector<OutputColumn>& columns, const std::vector<ColumnId>& inputs);
 
+    const Catalog& catalog_;
     std::map<ColumnId, Derived> columns_;
     std::map<std::uint32_t, std::vector<ColumnId>> ctes_;
     // The collation of each value of the innermost ExprKind::kLet

@@ -29,7 +29,7 @@ Result<BoundStatement> bind_top_level(BindContext& context, const ast::Statement
         bound = TRY(bind_change(context, statement));
     }
     if (context.uses.has_collations() && !context.recorder.is_on()) {
-        Collations collations;
+        Collations collations(context.environment.catalog);
         TRY(collations.apply(*bound.plan));
         for (ResultField& field : bound.fields) field.collation = collations.name_of(field.id);
     }

@@ -114,4 +114,10 @@ std::string CatalogNames::object(const ObjectHead& head) const {
     return in_schema(head, !is_hidden(head.oid, search_path, catalog));
 }
 
+std::string CatalogNames::collation(std::string_view key) const {
+    const ObjectHead head = collation_head(key, catalog);
+    const auto first = find_on_path<CollationDescriptor>(head.name, search_path, catalog);
+    return in_schema(head, (first ? first->oid : kInvalidOid) == head.oid);
+}
+
 }  // namespace aerolith

@@ -28,6 +28,8 @@ struct CatalogNames {
     std::string text_search(Oid type, const ObjectHead& object) const;
     /// Returns the name of an object of catalog/object_kinds.h that its schema and name identify.
     std::string object(const ObjectHead& head) const;
+    /// Returns the name of the collation whose Collation::name is `key`.
+    std::string collation(std::string_view key) const;
     /// Returns the name of an operator, such as "+" or "s.+".
     std::string operator_name(const OperatorSpec& op) const;
     /// Returns an operator's name with its operand types, such as "s.+(integer,text)".

@@ -89,7 +89,7 @@ void Deparser::put(const Expr& expr, bool show_implicit) {
         case ExprKind::kCollate:
             open();
             put_paren(*expr.children.front(), show_implicit, expr);
-            out_ += " COLLATE " + names_.quoted(expr.value().as<std::string_view>());
+            out_ += " COLLATE " + names_.collation(expr.value().as<std::string_view>());
             return close();
         case ExprKind::kColumn: {
             auto label = labels_.find(expr.column());

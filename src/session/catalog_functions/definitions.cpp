@@ -51,8 +51,9 @@ std::string operator_class_text(CatalogView& session, const IndexColumn& column)
 }
 
 std::string index_column_options(CatalogView& session, const IndexColumn& column) {
-    std::string text =
-        column.collation.empty() ? "" : " COLLATE " + quoted(session, column.collation);
+    std::string text = column.collation.empty()
+                           ? ""
+                           : " COLLATE " + shown_names(session).collation(column.collation);
     if (!column.operator_class.empty()) text += " " + operator_class_text(session, column);
     if (column.descending) return text + (column.nulls_first ? " DESC" : " DESC NULLS LAST");
     return text + (column.nulls_first ? " NULLS FIRST" : "");
@@ -207,7 +208,9 @@ Result<Value> get_statistics_columns(CatalogView& session, const std::vector<Val
     for (const StoredTree& tree : object->expressions) {
         const std::string sql = TRY(shown_expression(session, tree, table.get(), true));
         const std::string strict = TRY(shown_expression(session, tree, table.get()));
-        const bool is_call = strict.ends_with(')') && !strict.starts_with('(');
+        const bool is_call = strict.ends_with(')') && !strict.starts_with('(') &&
+                             !strict.starts_with("ROW(") &&
+                             strict.find_first_of("':[") > strict.find('(');
         text += (text.empty() ? "" : ", ") + (is_call ? sql : "(" + sql + ")");
     }
     return Value::text(text);

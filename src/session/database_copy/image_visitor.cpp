@@ -91,11 +91,17 @@ class ImageWalker {
         stored = std::make_shared<const BoundTree>(std::move(tree));
     }
 
+    void collation(std::string& key) {
+        if (Oid oid = user_collation_oid(key)) walk_number(key, 0, oid);
+    }
     void walk(ColumnDescriptor& d) {
+        if (!d.dropped) collation(d.collation);
         walk(d.type, d.default_oid, d.default_value, d.acl);
         if (d.missing_value && !d.dropped) value(d.type.oid, *d.missing_value);
     }
-    void walk(IndexColumn& d) { walk(d.expression, d.type); }
+    void walk(IndexColumn& d) {
+        walk(d.expression, d.type), collation(d.collation), collation(d.sort_collation);
+    }
     void walk(IndexDescriptor& d) {
         walk(d.oid, d.storage, d.constraint, d.columns, d.predicate, d.parent);
     }

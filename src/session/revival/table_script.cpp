@@ -135,7 +135,9 @@ class ScriptWriter {
             quoted_name(column.name) + " " +
             (column.type.oid < kFirstCatalogType ? type_text(column.type)
                                                  : CatalogNames{now_, {}}.type(column.type));
-        if (!column.collation.empty()) sql += " COLLATE " + quoted_name(column.collation);
+        TRY(check_name_not_hijacked(user_collation_oid(column.collation), past_, now_));
+        if (!column.collation.empty())
+            sql += " COLLATE " + CatalogNames{named_, {}}.collation(column.collation);
         if (column.generated)
             sql += " GENERATED ALWAYS AS (" + TRY(expression_sql(column.default_value, table)) +
                    ") STORED";

@@ -1,3 +1,4 @@
+#include "catalog/object_lookup.h"
 #include "functions/misc/declared_size.h"
 #include "planner/bind/views/simple_view.h"
 #include "session/catalog_functions/stored_text.h"
@@ -109,10 +110,11 @@ Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emi
                 owner.updatable =
                     is_updatable(*relation, column.number, context.session.bind_environment());
             set_column(row, owner, column.number, column.name, column.type, column.not_null);
-            if (!column.collation.empty())
+            if (const ObjectHead collation = collation_head(column.collation, catalog);
+                !collation.name.empty())
                 row.set("collation_catalog", owner.database)
-                    .set("collation_schema", "pg_catalog")
-                    .set("collation_name", column.collation);
+                    .set("collation_schema", catalog.schema(collation.schema)->name)
+                    .set("collation_name", collation.name);
             if (column.identity)
                 set_identity(row, catalog, oid, column);
             else if (column.generated)

@@ -15,7 +15,7 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
     std::vector<ExprPtr> exprs, conditions;
     Scope scope;
     add_row_to_scope(context, insert.row, table.oid, insert.alias, true, scope);
-    Collations collations;
+    Collations collations(context.environment.catalog);
     collations.learn(table, insert.row);
     for (const ast::IndexElement& element : syntax.arbiter) {
         if (element.expr) {

@@ -1,7 +1,9 @@
 #include "planner/bind/context/name_lookup.h"
 
+#include "catalog/object_lookup.h"
 #include "catalog/virtual_table.h"
 #include "parser/ast/expressions.h"
+#include "planner/bind/collations.h"
 #include "planner/bind/context/statement_uses.h"
 #include "planner/bind/context/symbols.h"
 #include "types/type_info.h"
@@ -191,6 +193,46 @@ Result<Type> NameLookup::bind_type_name(const ast::TypeName& name, bool is_used)
 std::string NameLookup::schema_name(const RelationDescriptor& relation) const {
     const SchemaDescriptor* schema = environment_.catalog.schema(relation.schema);
     return schema ? schema->name : std::string();
+}
+
+Result<const Collation*> NameLookup::look_up_collation(const ast::ObjectName& name) const {
+    const auto& defined = environment_.catalog.objects<CollationDescriptor>();
+    const std::string key = symbols_.key(Symbols::Kind::kCollation, name.parts);
+    std::shared_ptr<const CollationDescriptor> own;
+    bool may_be_built_in = true;
+    if (symbols_.is_replaying()) {
+        own = defined.find(symbols_.find(key));
+    } else if (name.qualified()) {
+        const std::string_view written = name.parts[name.parts.size() - 2];
+        const SchemaDescriptor* schema = TRY(find_schema(written, name.location));
+        if (!schema)
+            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", written);
+        own = defined.find(schema->oid, name.base());
+        may_be_built_in = schema->oid == kPgCatalogSchema;
+    } else {
+        own = find_on_path<CollationDescriptor>(name.base(), search_path(), environment_.catalog);
+    }
+    if (!own) {
+        symbols_.note_collation(std::string(name.base()));
+        return may_be_built_in ? find_built_in_collation(name.base()) : nullptr;
+    }
+    symbols_.note(key, own->oid);
+    symbols_.note_use({own->oid});
+    return find_collation(own->key());
+}
+
+Result<const Collation*> NameLookup::bind_collation(const ast::ObjectName& name, Type type,
+                                                    int location) const {
+    if (type_info(type.oid).collation == kInvalidOid)
+        return error(SqlState::kDatatypeMismatch, "collations are not supported by type {}",
+                     format_type({type.oid}))
+            .at(location);
+    const Collation* collation = TRY(look_up_collation(name));
+    if (!collation)
+        return no_such_collation(fmt::to_string(fmt::join(name.parts, "."))).at(location);
+    if (collation->locale.empty() || supports_locales(type)) return collation;
+    return not_supported(fmt::format("a locale collation on type {}", format_type({type.oid})),
+                         location);
 }
 
 }  // namespace aerolith

@@ -38,6 +38,10 @@ class NameLookup {
     /// Resolves a type name and its modifiers. If `is_used` is false, the view or other definition being created
     /// records no dependency on the type.
     Result<Type> bind_type_name(const ast::TypeName& name, bool is_used = true) const;
+    /// Resolves the name in a COLLATE clause on a value of `type`. Fails with 42704 if the collation does not exist,
+    /// with 42804 if the type is not collatable, and with 0A000 for a locale collation on a non-string type.
+    Result<const Collation*> bind_collation(const ast::ObjectName& name, Type type,
+                                            int location) const;
     std::string schema_name(const RelationDescriptor& relation) const;
 
     /// Increases definition_depth(), the number of views, rules and policies being expanded, until the returned guard
@@ -51,6 +55,7 @@ class NameLookup {
     Result<RelationPtr> look_up_relation(const ast::RelationName& name, bool missing_ok) const;
     const VirtualTable* look_up_system_table(const ast::RelationName& name) const;
     Result<const TypeInfo*> look_up_type(const ast::ObjectName& name) const;
+    Result<const Collation*> look_up_collation(const ast::ObjectName& name) const;
     const TypeInfo* find_user_defined_type(const ast::ObjectName& name) const;
 
     const BindEnvironment& environment_;

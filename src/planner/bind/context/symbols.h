@@ -41,6 +41,7 @@ class Symbols {
         kNamedArguments = 'n',  ///< the function whose parameter names order a call's arguments
         kOperator = 'o',
         kConstraint = 'c',
+        kCollation = 'l',
     };
     /// Returns the symbol table key for a name as written, including the operand `types` if the name is overloaded.
     /// Returns an empty string unless recording or replaying, so that ordinary statements allocate nothing.

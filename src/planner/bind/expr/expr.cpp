@@ -193,8 +193,7 @@ Result<ExprPtr> bind_collate(BindContext& context, const ast::CollateExpr& colla
     ExprPtr operand = TRY(
         context.coercer.resolve_unknown(TRY(bind_expr(context, *collate.operand, scope, place))));
     const Collation& collation =
-        *TRY(collation_named(collate.collation, operand->type, collate.location));
-    context.symbols.note_collation(collation.name);
+        *TRY(context.names.bind_collation(collate.collation, operand->type, collate.location));
     if (context.recorder.is_on()) return record_collation(std::move(operand), collation.name);
     if (collation.provider != 'd') context.uses.note_collation();
     return context.uses.has_collations() ? with_collation(std::move(operand), collation)

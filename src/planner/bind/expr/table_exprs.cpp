@@ -34,7 +34,7 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
                                       const RelationDescriptor* table,
                                       const std::vector<ScanColumn>& row, ExprPlace place) {
     Scope& scope = context.new_scope();
-    Collations collations;
+    Collations collations(context.environment.catalog);
     if (table) {
         ScopeTable& entry = add_row_to_scope(context, row, kOwnRow,
                                              context.symbols.own_table_name(*table), true, scope);

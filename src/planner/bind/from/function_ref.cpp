@@ -99,8 +99,8 @@ Result<std::vector<RowField>> defined_fields(BindContext& context, const SetFunc
     for (std::size_t i = 0; i < definitions.size(); ++i) {
         RowField& field = fields.emplace_back(RowField{item.columns[i].name, item.columns[i].type});
         if (definitions[i].collation.empty()) continue;
-        field.collation =
-            TRY(collation_named(definitions[i].collation, field.type, definitions[i].location));
+        field.collation = TRY(context.names.bind_collation(definitions[i].collation, field.type,
+                                                           definitions[i].location));
         context.uses.note_collation();
     }
     return fields;

@@ -71,7 +71,7 @@ class PartitionConditions {
     Result<ExprPtr> finish(ExprPtr expr) {
         context_.uses.note_collations_of(parent_);
         if (!expr || !context_.uses.has_collations() || context_.recorder.is_on()) return expr;
-        Collations collations;
+        Collations collations(context_.environment.catalog);
         collations.learn(parent_, row_);
         TRY(collations.apply(expr));
         return expr;

@@ -68,7 +68,7 @@ Result<ExprPtr> bind_root(BindContext& context, const BoundTree& tree, const ast
                           const RelationDescriptor* table, const std::vector<ScanColumn>& row) {
     const ExprPlace place = place_of(tree.kind);
     if (!tree.parameters.empty()) {
-        Collations collations;
+        Collations collations(context.environment.catalog);
         collations.learn(*table, numbered_row(*table));
         collations.learn(*table, numbered_row(*table, kNewRowOffset));
         context.uses.note_collations_of(*table);

@@ -80,7 +80,7 @@ class BaseRow {
     BindContext& context_;
     const InsideTree inside_;
     Scope& scope_;
-    Collations collations_;
+    Collations collations_{context_.environment.catalog};
 };
 
 std::string_view obstacle_in_values(const std::vector<ProjectItem>& values,
