@@ -150,6 +150,12 @@ Error CancelToken::error() const {
             return Error(SqlState::kIdleInTransactionSessionTimeout,
                          "terminating connection due to idle-in-transaction timeout")
                 .severity(Severity::kFatal);
+        case CancelReason::kTransactionTimeout: {
+            Error timeout(SqlState::kIdleInTransactionSessionTimeout,
+                          "terminating connection due to transaction timeout");
+            timeout.diagnostic().custom_code = "25P04";  // defined by PostgreSQL 17
+            return std::move(timeout).severity(Severity::kFatal);
+        }
         case CancelReason::kAdministrator:
         case CancelReason::kShutdown:
             return Error(SqlState::kAdminShutdown,

@@ -40,6 +40,7 @@ enum class CancelReason : std::uint8_t {
     kUserRequest,
     kStatementTimeout,
     kIdleInTransactionTimeout,
+    kTransactionTimeout,
     kAdministrator,
     kShutdown
 };

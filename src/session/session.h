@@ -14,6 +14,7 @@
 #include "runtime/scheduler.h"
 #include "runtime/wait.h"
 #include "session/notifications.h"
+#include "session/tcp_settings.h"
 #include "types/text/encoding.h"
 
 namespace aerolith {
@@ -69,7 +70,7 @@ class Session {
                         std::span<const ValueFormat> result_formats) = 0;
     struct StatementDescription {
         std::vector<Oid> parameters;
-        std::vector<ResultField> fields;  // empty for NoData (`returns_rows` is false)
+        std::vector<ResultField> fields;   // empty for NoData (`returns_rows` is false)
         std::vector<ValueFormat> formats;  // only for a portal
         bool returns_rows = false;
     };
@@ -111,6 +112,8 @@ class Session {
     /// Returns how long the session may stay idle in its current state, or zero for no limit. After that time the
     /// caller closes the connection with 57P05, or with 25P03 inside a transaction block.
     virtual std::chrono::milliseconds idle_timeout() const = 0;
+    /// Returns the options that the caller applies to the client's socket.
+    virtual TcpSettings tcp_settings() const { return {}; }
     /// Removes and returns the pending LISTEN notifications. Returns none inside a transaction block.
     virtual std::vector<Notification> take_notifications() { return {}; }
     /// Sets a callback that is invoked from any thread when a notification arrives. nullptr removes it.

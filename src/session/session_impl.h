@@ -45,6 +45,7 @@ class SessionImpl final : public Session {
     const FormatSettings& format() const override { return settings_.format(); }
     const Encoding& client_encoding() const override { return *settings_.hot().client_encoding; }
     std::chrono::milliseconds idle_timeout() const override;
+    TcpSettings tcp_settings() const override { return settings_.hot().tcp; }
     std::vector<Notification> take_notifications() override;
     void set_notification_listener(std::function<void()> listener) override;
     std::vector<std::pair<std::string, std::string>> reported_settings() const override {

@@ -23,7 +23,8 @@ IsolationLevel isolation_level_named(std::string_view name) {
     return IsolationLevel::kReadCommitted;
 }
 
-SessionSettings::SessionSettings(BackendProcess& process) : process_(process) {
+SessionSettings::SessionSettings(BackendProcess& process)
+    : transaction_timer(process.executor, process.cancel_token()), process_(process) {
     on_change = [this](const SettingSpec& spec, std::string& value) {
         return changed(spec, value);
     };
@@ -82,6 +83,10 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
     if (spec.name == "idle_session_timeout") hot_.idle_timeout_ms = std::stoll(value);
     if (spec.name == "idle_in_transaction_session_timeout")
         hot_.idle_in_transaction_timeout_ms = std::stoll(value);
+    if (spec.name == "tcp_keepalives_idle") hot_.tcp.idle_seconds = std::stoi(value);
+    if (spec.name == "tcp_keepalives_interval") hot_.tcp.interval_seconds = std::stoi(value);
+    if (spec.name == "tcp_keepalives_count") hot_.tcp.probes = std::stoi(value);
+    if (spec.name == "tcp_user_timeout") hot_.tcp.user_timeout_ms = std::stoi(value);
     if (spec.name == "work_mem")
         hot_.work_mem_bytes = static_cast<std::size_t>(std::stoll(value)) * 1024;
     if (spec.name == "gin_pending_list_limit")
@@ -117,6 +122,8 @@ Status SessionSettings::changed(const SettingSpec& spec, std::string& value) {
         process_.slot->set_lock_timeout(std::chrono::milliseconds(std::stoll(value)));
     if (spec.name == "deadlock_timeout")
         process_.slot->set_deadlock_timeout(std::chrono::milliseconds(std::stoll(value)));
+    if (spec.name == "transaction_timeout" && !process_.options.client_address.empty())
+        transaction_timer.set_limit(std::chrono::milliseconds(std::stoll(value)));
     refresh_hot(spec, value);
     if (may_affect_plans(spec) && value != Settings::value(spec.name)) ++planning_version_;
     static constexpr std::string_view kReported[] = {"application_name",

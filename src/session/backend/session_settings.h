@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "session/backend/backend_process.h"
+#include "session/backend/transaction_timer.h"
 #include "session/settings/settings.h"
 
 namespace aerolith {
@@ -17,6 +18,7 @@ struct HotSettings {
     bool default_uncommitted = false;
     std::int64_t statement_timeout_ms = 0;
     std::int64_t idle_timeout_ms = 0, idle_in_transaction_timeout_ms = 0;
+    TcpSettings tcp;
     std::size_t work_mem_bytes = 4u << 20;
     std::size_t pending_list_bytes = 4u << 20;
     double hash_mem_multiplier = 2;
@@ -75,6 +77,8 @@ class SessionSettings final : public Settings {
     /// Called with a setting's new value once it is known to be well-formed, to notify the session's other components.
     /// They may still reject the value by returning an error.
     std::function<Status(const SettingSpec&, const std::string&)> on_valid_change;
+    /// Enforces transaction_timeout in the sessions of clients.
+    TransactionTimer transaction_timer;
 
   private:
     Status changed(const SettingSpec& spec, std::string& value);

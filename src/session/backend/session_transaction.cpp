@@ -34,6 +34,7 @@ Status SessionTransaction::ensure() {
     process.meter.arm();
     has_queried = false;
     settings.begin_transaction();
+    settings.transaction_timer.set_in_transaction(true);
     settings.format().now = transaction_->start_wall_micros() - kUnixMicrosAt2000;
     return backend_.catalog_state().load();
 }
@@ -68,6 +69,7 @@ Status SessionTransaction::set_options(const TransactionOptions& options,
 
 void SessionTransaction::finish(bool committed) noexcept {
     BackendProcess& process = backend_.process();
+    backend_.settings().transaction_timer.set_in_transaction(false);
     backend_.settings().end_transaction(committed);
     savepoints_.clear();
     history_readers_.clear();

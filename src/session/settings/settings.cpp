@@ -94,7 +94,7 @@ bool is_restricted(const SettingSpec& spec) {
 
 bool is_listed(const SettingSpec& spec) {
     return spec.name != "role" && spec.name != "session_authorization" &&
-           spec.name != "is_superuser";
+           spec.name != "is_superuser" && spec.name != "default_with_oids";
 }
 
 std::string Settings::show(const SettingSpec& spec) const {

@@ -99,6 +99,7 @@ void Connection::run_fiber() {
     if (!conversation_ || conversation_->ended() || closed_) {
         finish();
     } else {
+        transport_.configure(session_->tcp_settings());
         conversation_->deliver_notifications();
         write_some();
         release_buffers();

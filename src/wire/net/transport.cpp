@@ -57,4 +57,23 @@ void Transport::close() {
     socket_.close(ignored);
 }
 
+void Transport::configure(const TcpSettings& settings) {
+    if (settings == applied_ || !socket_.is_open()) return;
+    // Linux rejects a value above `max`.
+    const auto apply = [&](int option, int TcpSettings::*member, int max) {
+        socklen_t size = sizeof(int);
+        if (applied_.*member == 0 &&
+            getsockopt(descriptor_, IPPROTO_TCP, option, &(system_defaults_.*member), &size) != 0)
+            return;
+        const int value =
+            settings.*member != 0 ? std::min(settings.*member, max) : system_defaults_.*member;
+        setsockopt(descriptor_, IPPROTO_TCP, option, &value, sizeof(value));
+    };
+    apply(TCP_KEEPIDLE, &TcpSettings::idle_seconds, INT16_MAX);
+    apply(TCP_KEEPINTVL, &TcpSettings::interval_seconds, INT16_MAX);
+    apply(TCP_KEEPCNT, &TcpSettings::probes, INT8_MAX);
+    apply(TCP_USER_TIMEOUT, &TcpSettings::user_timeout_ms, INT32_MAX);
+    applied_ = settings;
+}
+
 }  // namespace aerolith

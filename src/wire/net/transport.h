@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "security/tls.h"
+#include "session/tcp_settings.h"
 
 namespace aerolith {
 
@@ -24,11 +25,14 @@ class Transport {
     /// Shuts down the sending side. Data that was already written is still delivered.
     void finish_writing();
     void close();
+    /// Applies the settings that have changed since the previous call. Has no effect on a Unix socket.
+    void configure(const TcpSettings& settings);
     Socket& socket() { return socket_; }
 
   private:
     Socket socket_;
     int descriptor_;
+    TcpSettings applied_, system_defaults_;
     std::unique_ptr<TlsSession> tls_;
 };
 
