@@ -324,6 +324,7 @@ class DescriptorMapper {
         OPTIONAL_MESSAGE(sequence), VALUE(temporary), VALUE(on_commit), VALUE(triggers_disabled);
         VALUE(next_column), LIST(parents), VALUE(server), OPTIONAL_MESSAGE(partition_key);
         OPTIONAL_MESSAGE(partition_bound), VALUE(detach_pending), TREE(expiry);
+        VALUE(replica_identity), VALUE(identity_index);
     }
 
     void map(LargeObjectDescriptor& d, catalog_proto::LargeObjectDescriptor& m) {

@@ -83,7 +83,8 @@ MEMBERS(RelationDescriptor, static_cast<ObjectHead&>(d), d.kind, d.row_type, d.r
         d.forces_row_security, d.options, d.expiry, d.storage, d.key_columns, d.overflow,
         d.sharding, d.copy, d.was_copied, not_stored, d.replicas, d.placement, d.query, d.populated,
         d.sequence, d.temporary, d.on_commit, d.triggers_disabled, d.next_column, d.parents,
-        d.server, d.partition_key, d.partition_bound, d.detach_pending, not_stored)
+        d.server, d.partition_key, d.partition_bound, d.detach_pending, not_stored,
+        d.replica_identity, d.identity_index)
 MEMBERS(LargeObjectDescriptor, d.oid, d.owner, d.acl, d.comment)
 MEMBERS(FunctionParameter, d.name, d.type, d.mode, d.default_value)
 MEMBERS(AggregateMethod, d.state, d.initial, d.transition, d.inverse, d.final, d.final_extra,

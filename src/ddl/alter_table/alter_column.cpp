@@ -227,6 +227,10 @@ Status TableAlteration::drop_not_null(const ast::AlterTableCommand& command) {
         return error(SqlState::kSyntaxError,
                      "column \"{}\" of relation \"{}\" is an identity column", column->name,
                      changed.name);
+    if (const IndexDescriptor* index = changed.find_index(changed.identity_index);
+        index && std::ranges::count(index->columns, column->number, &IndexColumn::number) > 0)
+        return error(SqlState::kInvalidTableDefinition,
+                     "column \"{}\" is in index used as replica identity", column->name);
     column->not_null = false;
     return save(changed);
 }

@@ -108,7 +108,10 @@ Status TableAlteration::check_partitioning(const ast::AlterTableCommand& command
             .hint("Split or merge its partitions.");
     if (!leaves_partitions) return {};
     TRY(check_partitions_not_null(command, *table_, context_.catalog()));
-    if (command.kind == kDropColumn || command.kind == kDropConstraint ||
+    // A key or foreign key is dropped from the partitions too, even with ONLY.
+    const ConstraintDescriptor* constraint = table_->find_constraint(command.name);
+    if (command.kind == kDropColumn ||
+        (command.kind == kDropConstraint && constraint && constraint->kind == 'c') ||
         command.kind == kDropNotNull)
         return error(SqlState::kInvalidTableDefinition,
                      "cannot {} from only the partitioned table when partitions exist",

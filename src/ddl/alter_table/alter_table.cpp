@@ -7,6 +7,7 @@
 #include "ddl/objects/objects.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/partition_parts.h"
+#include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/stored_type.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/view_options.h"
@@ -280,6 +281,21 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
         case ast::AlterTableKind::kForceRowSecurity:
         case ast::AlterTableKind::kNoForceRowSecurity:
             return set_row_security(command);
+        case ast::AlterTableKind::kReplicaIdentity:
+            return set_replica_identity(command);
+        // Every table is logged and has no OIDs, and there is one tablespace and one access method.
+        case ast::AlterTableKind::kSetTablespace:
+            return check_tablespace(command.name);
+        case ast::AlterTableKind::kSetAccessMethod:
+            TRY(table_storage({{}, {}, command.name}, context_));
+            return {};
+        case ast::AlterTableKind::kSetLogged:
+            if (!table_->temporary) return {};
+            return error(SqlState::kInvalidTableDefinition,
+                         "cannot change logged status of table \"{}\" because it is temporary",
+                         table_->name);
+        case ast::AlterTableKind::kSetWithoutOids:
+            return {};
         default:
             break;
     }
@@ -347,16 +363,17 @@ Status TableAlteration::change_owner(const ast::AlterTableCommand& command) {
 
 namespace {
 
-bool changes_options(const ast::AlterTableCommand& command) {
-    return command.kind == ast::AlterTableKind::kSetOptions ||
-           command.kind == ast::AlterTableKind::kResetOptions;
+bool suits_indexes(const ast::AlterTableCommand& command) {
+    using enum ast::AlterTableKind;
+    return std::ranges::count(std::array{kSetOptions, kResetOptions, kSetTablespace}, command.kind);
 }
 
 bool suits_materialized_views(const ast::AlterTableCommand& command) {
     using enum ast::AlterTableKind;
     return std::ranges::count(
         std::array{kClusterOn, kSetWithoutCluster, kSetStatistics, kSetStorage, kSetCompression,
-                   kSetColumnOptions, kResetColumnOptions, kChangeOwner},
+                   kSetColumnOptions, kResetColumnOptions, kChangeOwner, kSetTablespace,
+                   kSetAccessMethod, kReplicaIdentity},
         command.kind);
 }
 
@@ -377,7 +394,7 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
         return alter_tag(statement.object_type);
     }
     if (statement.object_type == ast::ObjectType::kIndex &&
-        std::ranges::all_of(statement.commands, changes_options)) {
+        std::ranges::all_of(statement.commands, suits_indexes)) {
         TRY(set_index_options(statement, context));
         return alter_tag(statement.object_type);
     }

@@ -139,6 +139,7 @@ class TableAlteration {
     Status detach_concurrently(const ast::RelationName& name);
     /// Detaches this partition from its parent, making it a standalone table.
     Status detach_from_parent();
+    Status set_replica_identity(const ast::AlterTableCommand& command);
     Status set_clustered(const ast::AlterTableCommand& command);
     Status enable_rule(const ast::AlterTableCommand& command);
     Status set_row_security(const ast::AlterTableCommand& command);

@@ -21,6 +21,8 @@ Status set_index_options(const ast::AlterTableStatement& statement, StatementCon
     IndexDescriptor& index =
         *std::ranges::find(changed.indexes, place.index->oid, &IndexDescriptor::oid);
     for (const ast::AlterTableCommand& command : statement.commands) {
+        if (command.kind == ast::AlterTableKind::kSetTablespace)
+            TRY(check_tablespace(command.name));
         for (const ast::Option& option : command.options)
             std::erase_if(index.options, [&](const std::string& kept) {
                 return kept.starts_with(fmt::format("{}=", option.name));

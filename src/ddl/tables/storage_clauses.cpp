@@ -176,11 +176,6 @@ Result<std::vector<std::string>> read_parameters(ast::List<ast::Option> options,
     return texts;
 }
 
-Status check_tablespace(std::string_view tablespace) {
-    if (tablespace.empty() || tablespace == "pg_default") return {};
-    return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist", tablespace);
-}
-
 }  // namespace
 
 bool option_is_on(const ast::Option& option) {
@@ -216,7 +211,15 @@ Result<std::vector<std::string>> table_storage(const StorageClauses& clauses,
                      clauses.access_method);
     }
     TRY(check_tablespace(clauses.tablespace));
-    return read_parameters(clauses.parameters, kTableParameters, context);
+    std::vector<ast::Option> parameters;
+    for (const ast::Option& option : clauses.parameters) {
+        if (option.name != "oids")
+            parameters.push_back(option);
+        else if (parse_boolean_word(option_text(option)).value_or(true))
+            return Error(SqlState::kFeatureNotSupported,
+                         "tables declared WITH OIDS are not supported");
+    }
+    return read_parameters(parameters, kTableParameters, context);
 }
 
 Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
@@ -260,6 +263,11 @@ Result<std::int16_t> checked_statistics_target(std::int64_t target, StatementCon
         context.notice(Severity::kWarning, fmt::format("lowering statistics target to {}", target));
     }
     return static_cast<std::int16_t>(target);
+}
+
+Status check_tablespace(std::string_view tablespace) {
+    if (tablespace.empty() || tablespace == "pg_default") return {};
+    return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist", tablespace);
 }
 
 }  // namespace aerolith

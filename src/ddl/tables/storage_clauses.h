@@ -22,6 +22,8 @@ std::string option_text(const ast::Option& option);
 bool option_is_on(const ast::Option& option);
 /// Fails with 22023 unless `text`, the value of the option `name`, is an integer from `min` to `max`.
 Status check_integer_option(std::string_view name, const std::string& text, int min, int max);
+/// Fails with 42704 unless `tablespace` is empty or pg_default, the only tablespace.
+Status check_tablespace(std::string_view tablespace);
 /// Fails with 42601 if an option of RESET (...) has a value.
 Status check_reset(ast::List<ast::Option> options);
 

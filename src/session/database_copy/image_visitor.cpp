@@ -132,7 +132,7 @@ class ImageWalker {
         head(d);
         walk(d.row_type, d.row_array, d.columns, d.indexes, d.constraints, d.triggers, d.policies,
              d.rules, d.storage, d.overflow, d.sharding.colocated_with, d.copy, d.query, d.expiry,
-             d.sequence, d.parents, d.server, d.partition_key);
+             d.sequence, d.parents, d.server, d.partition_key, d.identity_index);
         if (visitor_.value && d.partition_bound) walk_bound(*d.partition_bound, d.parents.front());
     }
 

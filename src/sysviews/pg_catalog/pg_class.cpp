@@ -50,6 +50,7 @@ Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescri
     row.set("relpersistence", relation.temporary ? 't' : 'p')
         .set("relrewrite", relation.copy ? relation.copy->storages.front() : kInvalidOid)
         .set("relreplident", is_table ? 'd' : 'n');
+    if (relation.replica_identity) row.set("relreplident", relation.replica_identity);
     if (TableStatisticsPtr statistics = catalog.statistics(relation.oid)) {
         row.set("reltuples", static_cast<float>(statistics->rows));
         row.set("relpages",

@@ -36,7 +36,8 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
         .set("indisvalid", index.valid)
         .set("indisclustered", index.clustered)
         .set("indisready", true)
-        .set("indislive", true);
+        .set("indislive", true)
+        .set("indisreplident", table.identity_index == index.oid);
     row.set("indkey", vector_text(numbers)).set("indcollation", vector_text(collations));
     row.set("indclass", vector_text(classes)).set("indoption", vector_text(options));
     if (std::ranges::count(numbers, 0U) > 0)
