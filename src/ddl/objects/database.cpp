@@ -23,11 +23,11 @@ Status outside_block(std::string_view command, StatementContext& context) {
                  command);
 }
 
-Status require_database_creator(StatementContext& context) {
+Status require_database_creator(std::string_view verb, StatementContext& context) {
     if (authority_of(context).has_attribute(context.current_role(),
                                             &RoleDescriptor::create_database))
         return {};
-    return Error(SqlState::kInsufficientPrivilege, "permission denied to create database");
+    return error(SqlState::kInsufficientPrivilege, "permission denied to {} database", verb);
 }
 
 /// Applies an option common to CREATE and ALTER DATABASE. Returns false for any other option.
@@ -54,6 +54,14 @@ Result<DatabasePtr> find_template(std::string_view name, StatementContext& conte
         return error(SqlState::kInsufficientPrivilege, "permission denied to copy database \"{}\"",
                      name);
     return context.catalog().databases().at(model->oid);
+}
+
+Status await_no_sessions(const DatabaseDescriptor& database, StatementContext& context) {
+    const auto count_sessions = [&]() -> Result<int> {
+        TRY(cancel_expiry_jobs(database.oid, context));
+        return context.sessions_in(database.oid);
+    };
+    return await_unused(database, "database", count_sessions, context);
 }
 
 /// Both PostgreSQL strategies produce the same database, so the option is validated and ignored.
@@ -97,7 +105,7 @@ Status await_unused(const DatabaseDescriptor& database, std::string_view noun,
 Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& statement,
                                           StatementContext& context) {
     TRY(outside_block("CREATE DATABASE", context));
-    TRY(require_database_creator(context));
+    TRY(require_database_creator("create", context));
     DatabaseDescriptor database;
     database.name = statement.name;
     database.owner = context.current_role();
@@ -128,9 +136,7 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
             if (option.text != "libc")
                 return not_supported("a locale provider other than libc", option.location);
         } else if (option.name == "tablespace") {
-            if (option.text != "pg_default")
-                return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist",
-                             option.text);
+            TRY(check_tablespace(option_text(option)));
         } else {
             return not_supported(fmt::format("the database option {}", option.name),
                                  option.location);
@@ -154,7 +160,9 @@ Result<std::string> execute_alter_database(const ast::Statement& syntax,
     TRY(require_owner(*database, context));
     DatabaseDescriptor changed = *database;
     for (const ast::Option& option : statement.options) {
-        if (!apply_database_option(option, changed))
+        if (option.name == "tablespace")
+            TRY(check_tablespace(option_text(option)));
+        else if (!apply_database_option(option, changed))
             return not_supported(fmt::format("changing the database option {}", option.name),
                                  option.location);
     }
@@ -190,11 +198,7 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
     const DatabasePtr kept = context.catalog().databases().at(database->oid);
     const Oid oid = kept->oid;
     if (statement.force) TRY(context.terminate_sessions_in(oid));
-    const auto count_sessions = [&]() -> Result<int> {
-        TRY(cancel_expiry_jobs(oid, context));
-        return context.sessions_in(oid);
-    };
-    TRY(await_unused(*kept, "database", count_sessions, context));
+    TRY(await_no_sessions(*kept, context));
     CatalogStore inside(context.transaction(), oid);
     std::shared_ptr<Catalog> contents =
         TRY(inside.load(context.storage().transactions().visible()));
@@ -217,6 +221,26 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
     TRY(context.store().erase(ObjectClass::kDatabase, oid));
     TRY(context.catalog_changed());
     return std::string("DROP DATABASE");
+}
+
+Status rename_database(std::string_view name, std::string_view new_name,
+                       StatementContext& context) {
+    const DatabaseDescriptor* database = context.catalog().find_database(name);
+    if (!database)
+        return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
+    DatabaseDescriptor changed = *database;
+    TRY(require_owner(changed, context));
+    TRY(require_database_creator("rename", context));
+    if (name == new_name || !TRY(context.store().claim_name(ObjectClass::kDatabase, kInvalidOid,
+                                                            new_name, changed.oid)))
+        return database_exists(new_name);
+    if (changed.oid == context.database())
+        return Error(SqlState::kFeatureNotSupported, "current database cannot be renamed");
+    TRY(await_no_sessions(changed, context));
+    TRY(context.store().release_name(ObjectClass::kDatabase, kInvalidOid, name));
+    changed.name = new_name;
+    TRY(context.store().put(changed));
+    return context.catalog_changed();
 }
 
 }  // namespace aerolith

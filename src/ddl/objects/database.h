@@ -23,4 +23,7 @@ Status await_unused(const DatabaseDescriptor& database, std::string_view noun,
 /// Returns the 42P04 error "database ... already exists".
 Error database_exists(std::string_view name);
 
+/// Executes ALTER DATABASE ... RENAME TO. Fails with 55006 if a session on any node stays connected to the database.
+Status rename_database(std::string_view name, std::string_view new_name, StatementContext& context);
+
 }  // namespace aerolith

@@ -2,6 +2,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
+#include "ddl/objects/database.h"
 #include "ddl/objects/extension.h"
 #include "ddl/objects/objects.h"
 #include "ddl/tables/parents.h"
@@ -170,6 +171,10 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
     if (statement.object_type == ast::ObjectType::kSchema) {
         TRY(rename_schema(statement, context));
         return alter_tag(statement.object_type);
+    }
+    if (statement.object_type == ast::ObjectType::kDatabase) {
+        TRY(rename_database(statement.object.name.base(), statement.new_name, context));
+        return std::string("ALTER DATABASE");
     }
     if (statement.object_type == ast::ObjectType::kRole) {
         TRY(rename_role(statement.object.name.base(), statement.new_name, context));
