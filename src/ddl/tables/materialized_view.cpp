@@ -9,6 +9,8 @@
 #include "ddl/names.h"
 #include "ddl/tables/filled_table.h"
 #include "ddl/tables/stored_expressions.h"
+#include "executor/context.h"
+#include "executor/foreign_keys/foreign_keys.h"
 #include "parser/ast/maintenance.h"
 #include "parser/parser.h"
 #include "planner/bind/stored/stored_trees.h"
@@ -32,19 +34,79 @@ Status check_query(const ast::CreateTableAsStatement& statement, const BoundStat
     return {};
 }
 
-Result<RelationPtr> lock_view(const ast::RelationName& name, StatementContext& context) {
+Result<RelationPtr> lock_view(const ast::RelationName& name, RelationLockMode mode,
+                              StatementContext& context) {
     RelationPtr view = TRY(find_relation(name, context));
     if (!view->has_rows())
         return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
                      view->name);
     TRY(require_owner(*view, context));
-    TRY(context.transaction().lock_relation(view->oid, RelationLockMode::kAccessExclusive));
+    TRY(context.transaction().lock_relation(view->oid, mode));
     TRY(context.refresh_catalog());
     view = TRY(find_relation(name, context));
     if (view->kind != RelationKind::kMaterializedView)
         return error(SqlState::kFeatureNotSupported, "\"{}\" is not a materialized view",
                      view->name);
     return view;
+}
+
+Result<BoundStatement> prepare_view_query(const RelationDescriptor& view,
+                                          StatementContext& context) {
+    const auto bind = [&] {
+        BindEnvironment environment = context.bind_environment();
+        return bind_stored_statement(*view.query, environment);
+    };
+    return prepare_query(bind, context);
+}
+
+/// Runs `query` into storage that is dropped at commit, and returns a query that reads the result.
+Result<BoundStatement> stage_view_rows(const RelationDescriptor& view, BoundStatement query,
+                                       StatementContext& context) {
+    const auto staging = std::make_shared<RelationDescriptor>(view);
+    staging->indexes.clear();
+    TRY(allocate_new_storage(*staging, context));
+    TRY(fill_table(staging, std::move(query), context));
+    drop_storage(*staging, context);
+    auto scan = std::make_unique<LogicalScan>();
+    scan->table = staging;
+    scan->columns = numbered_row(view);
+    BoundStatement staged;
+    for (const ScanColumn& column : scan->columns)
+        staged.fields.push_back({column.name, column.type, column.id});
+    staged.next_column = static_cast<ColumnId>(view.columns.size() + 1);
+    staged.plan = std::move(scan);
+    return staged;
+}
+
+/// Replaces the rows like DELETE and INSERT, so that other transactions keep reading the old rows until the commit.
+Status refresh_concurrently(const RelationPtr& view, bool with_data, StatementContext& context) {
+    if (!view->populated)
+        return Error(SqlState::kFeatureNotSupported,
+                     "CONCURRENTLY cannot be used when the materialized view is not populated");
+    if (!with_data)
+        return Error(SqlState::kSyntaxError,
+                     "CONCURRENTLY and WITH NO DATA options cannot be used together");
+    const std::string name = CatalogNames{context.catalog(), {}}.relation(view->oid);
+    const auto is_key = [](const IndexDescriptor& index) {
+        return index.unique && index.valid && !index.predicate &&
+               std::ranges::count(index.columns, 0, &IndexColumn::number) == 0;
+    };
+    if (std::ranges::none_of(view->indexes, is_key))
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot refresh materialized view \"{}\" concurrently", name)
+            .hint(
+                "Create a unique index with no WHERE clause on one or more columns of the "
+                "materialized view.");
+    const ScopedRoleSwitch owner(view->owner, context);
+    BoundStatement bound = TRY(prepare_view_query(*view, context));
+    // A function or policy may read the view, and must see the old rows.
+    if (!bound.routines.empty() || std::ranges::any_of(bound.tables, [&](const TableUse& use) {
+            return use.table->oid == view->oid;
+        }))
+        bound = TRY(stage_view_rows(*view, std::move(bound), context));
+    TRY(context.internal_queries().run_as_owner(*view, "DELETE FROM " + name, {}));
+    TRY(fill_table(view, std::move(bound), context));
+    return {};
 }
 
 }  // namespace
@@ -63,21 +125,22 @@ Status make_materialized_view(RelationDescriptor& table,
 /// Writes the rows to new storage, so that older snapshots still see the old rows.
 Result<std::string> execute_refresh(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::RefreshMaterializedViewStatement>();
-    if (statement.concurrently) return not_supported("REFRESH MATERIALIZED VIEW CONCURRENTLY");
-    const RelationPtr view = TRY(lock_view(statement.relation, context));
+    const RelationPtr view = TRY(lock_view(
+        statement.relation,
+        statement.concurrently ? RelationLockMode::kExclusive : RelationLockMode::kAccessExclusive,
+        context));
     TRY(require_unused(*view, "REFRESH MATERIALIZED VIEW", context));
+    if (statement.concurrently) {
+        TRY(refresh_concurrently(view, statement.with_data, context));
+        return std::string("REFRESH MATERIALIZED VIEW");
+    }
     RelationDescriptor changed = *view;
     changed.populated = statement.with_data;
     TRY(allocate_new_storage(changed, context));
     // Until the catalog changes, a policy or function that reads the view sees the old rows.
     if (statement.with_data) {
         const ScopedRoleSwitch owner(view->owner, context);
-        BoundStatement bound = TRY(prepare_query(
-            [&] {
-                BindEnvironment environment = context.bind_environment();
-                return bind_stored_statement(*view->query, environment);
-            },
-            context));
+        BoundStatement bound = TRY(prepare_view_query(*view, context));
         TRY(fill_table(std::make_shared<const RelationDescriptor>(changed), std::move(bound),
                        context));
     }

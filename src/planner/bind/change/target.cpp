@@ -27,7 +27,9 @@ Result<RelationPtr> find_target(BindContext& context, const ast::RelationName& n
     }
     if (!table) table = TRY(context.names.find_relation(name));
 
-    if (table->kind == RelationKind::kMaterializedView) {
+    // Only the statement that REFRESH ... CONCURRENTLY generates can change a materialized view.
+    if (table->kind == RelationKind::kMaterializedView &&
+        std::ranges::count(context.environment.constrained_tables, table->oid) == 0) {
         return error(SqlState::kWrongObjectType, "cannot change materialized view \"{}\"",
                      table->name);
     }
