@@ -133,8 +133,9 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
 Result<std::string> execute_create_table_as(const ast::Statement& syntax,
                                             StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateTableAsStatement>();
+    // The session replaces EXECUTE with the prepared query, but only at the top level.
     if (statement.query->kind != ast::StatementKind::kSelect)
-        return not_supported("CREATE TABLE AS EXECUTE");
+        return not_supported("EXECUTE in this statement");
     const std::string tag =
         statement.materialized_view ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
     const ast::IntoClause& into = *statement.into;

@@ -2,7 +2,9 @@
 
 #include "common/scoped_value.h"
 #include "ddl/access/scoped_role_switch.h"
+#include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
+#include "parser/ast/prepare.h"
 #include "parser/ast/unsupported.h"
 #include "planner/bind/variables.h"
 #include "runtime/fiber.h"
@@ -55,9 +57,9 @@ struct BoundParameters final : Variables {
 /// Runs a DDL statement. If it conflicts with concurrent DDL, undoes and retries it, so that to the client it appears
 /// to have waited.
 Result<std::string> define(const ast::Statement& statement, UtilityHandler handler,
-                           Backend& backend) {
+                           std::span<const Value> parameters, Backend& backend) {
     const SessionEval::Away away = backend.away();
-    BoundParameters bound(backend.frame().parameters);
+    BoundParameters bound(parameters);
     const ScopedValue embedding(backend.frame().embedding, bound.values.empty()
                                                                ? backend.frame().embedding
                                                                : Embedding{&bound, &bound.values});
@@ -94,6 +96,20 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
     }
 }
 
+/// Runs CREATE TABLE AS EXECUTE as a CREATE TABLE AS with the prepared query and its parameters.
+Result<std::string> define_from_prepared(ast::CreateTableAsStatement create, UtilityHandler handler,
+                                         Backend& backend) {
+    const auto& execute = create.query->as<ast::ExecuteStatement>();
+    const PreparedPtr prepared = TRY(backend.prepared_statements().find(execute.name));
+    if (!prepared->raw || prepared->kind != ast::StatementKind::kSelect)
+        return Error(SqlState::kWrongObjectType, "prepared statement is not a SELECT");
+    create.query = prepared->raw->statement.get();
+    const std::vector<Value> parameters = TRY(arguments_of(execute, *prepared, backend));
+    // The prepared query cannot see the variables of a calling routine.
+    const ScopedValue embedding(backend.frame().embedding, Embedding{});
+    return define(create, handler, parameters, backend);
+}
+
 }  // namespace
 
 Result<std::string> run_utility(const RawStatement& raw, std::string_view text, Client& client,
@@ -123,8 +139,12 @@ Result<std::string> run_utility(const RawStatement& raw, std::string_view text, 
     }
     backend.transaction_state().has_queried = true;
     backend.transaction_state().committed_steps.clear();
-    return with_event_triggers(statement, backend,
-                               [&] { return define(statement, handler, backend); });
+    return with_event_triggers(statement, backend, [&] {
+        const auto* create = statement.try_as<ast::CreateTableAsStatement>();
+        if (create && !create->materialized_view && create->query->is<ast::ExecuteStatement>())
+            return define_from_prepared(*create, handler, backend);
+        return define(statement, handler, backend.frame().parameters, backend);
+    });
 }
 
 }  // namespace aerolith
