@@ -41,11 +41,42 @@ struct ColumnStatistics {
 /// The statistics of index expressions, by the index's OID and the zero-based position of the key column.
 using IndexExpressionStatistics = std::map<std::pair<Oid, std::uint32_t>, ColumnStatistics>;
 
+/// The statistics that ANALYZE collects for a statistics object (PostgreSQL's pg_stats_ext).
+struct ColumnGroupStatistics {
+    /// A number that describes a subset of the columns. Bit i of a mask stands for `columns[i]`.
+    struct Measure {
+        std::uint8_t subset = 0;
+        std::uint8_t dependent = 0;  // one column, for a dependency
+        double value = 0;
+    };
+
+    std::vector<std::int16_t> columns;
+    /// The number of distinct combinations of each subset of two or more columns.
+    std::vector<Measure> distinct;
+    /// The fraction of rows in which `subset` determines `dependent`, where it is not zero.
+    std::vector<Measure> dependencies;
+    /// The frequencies of the most common combinations, in descending order.
+    std::vector<double> frequencies;
+    /// For each column, its values in those combinations: `sample` has one code per combination. Empty if there are none.
+    std::vector<ColumnStatistics> common;
+
+    /// Returns the frequency that common combination `item` would have if the columns were independent.
+    double base_frequency(std::size_t item) const {
+        double product = 1;
+        for (const ColumnStatistics& column : common)
+            product *= column.sample[item] == 0
+                           ? column.null_fraction
+                           : column.common_frequencies[column.sample[item] - 1U];
+        return product;
+    }
+};
+
 struct TableStatistics {
     double rows = 0;
     double bytes = 0;
     std::map<std::int16_t, ColumnStatistics> columns;  // by attnum
     IndexExpressionStatistics expressions;
+    std::map<Oid, ColumnGroupStatistics> groups;  // by statistics object
 };
 
 using TableStatisticsPtr = std::shared_ptr<const TableStatistics>;

@@ -89,9 +89,12 @@ Status TableAlteration::finish_types() {
 
 Status TableAlteration::drop_column_statistics(std::int16_t column) {
     const TableStatisticsPtr known = context_.catalog().statistics(table_->oid);
-    if (!known || !known->columns.contains(column)) return {};
+    if (!known) return {};
     TableStatistics others = *known;
     others.columns.erase(column);
+    std::erase_if(others.groups, [&](const auto& entry) {
+        return std::ranges::count(entry.second.columns, column) > 0;
+    });
     return context_.store().put(table_->oid, others);
 }
 

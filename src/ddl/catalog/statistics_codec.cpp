@@ -75,6 +75,37 @@ Result<ColumnStatistics> get_column_statistics(ByteReader& in,
     return column;
 }
 
+void put_group_statistics(const ColumnGroupStatistics& group, ByteWriter& out) {
+    out.put(static_cast<std::uint32_t>(group.columns.size()));
+    for (const std::int16_t number : group.columns) out.put(number);
+    for (const auto* measures : {&group.distinct, &group.dependencies}) {
+        out.put(static_cast<std::uint32_t>(measures->size()));
+        for (const auto& each : *measures) out.put(each.subset).put(each.dependent).put(each.value);
+    }
+    out.put(static_cast<std::uint32_t>(group.frequencies.size()));
+    for (const double frequency : group.frequencies) out.put(frequency);
+    for (const ColumnStatistics& column : group.common) put_column_statistics(column, out);
+}
+
+Result<ColumnGroupStatistics> get_group_statistics(ByteReader& in,
+                                                   const std::function<Oid(Oid)>& map_oid) {
+    ColumnGroupStatistics group;
+    for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left)
+        group.columns.push_back(TRY(in.get<std::int16_t>()));
+    for (auto* measures : {&group.distinct, &group.dependencies})
+        for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left) {
+            ColumnGroupStatistics::Measure& each = measures->emplace_back();
+            each.subset = TRY(in.get<std::uint8_t>());
+            each.dependent = TRY(in.get<std::uint8_t>());
+            each.value = TRY(in.get<double>());
+        }
+    for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left)
+        group.frequencies.push_back(TRY(in.get<double>()));
+    while (!group.frequencies.empty() && group.common.size() < group.columns.size())
+        group.common.push_back(TRY(get_column_statistics(in, map_oid)));
+    return group;
+}
+
 }  // namespace
 
 std::string encode_statistics(const TableStatistics& statistics) {
@@ -88,6 +119,9 @@ std::string encode_statistics(const TableStatistics& statistics) {
     for (const auto& [key, column] : statistics.expressions) {
         put_column_statistics(column, out.put(key.first).put(key.second));
     }
+    out.put(static_cast<std::uint32_t>(statistics.groups.size()));
+    for (const auto& [object, group] : statistics.groups)
+        put_group_statistics(group, out.put(object));
     return out.take();
 }
 
@@ -109,6 +143,11 @@ Result<TableStatistics> decode_statistics(std::string_view bytes,
         const auto position = TRY(in.get<std::uint32_t>());
         statistics.expressions[{map_oid ? map_oid(index) : index, position}] =
             TRY(get_column_statistics(in, map_oid));
+    }
+    for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left) {
+        const Oid object = TRY(in.get<Oid>());
+        statistics.groups[map_oid ? map_oid(object) : object] =
+            TRY(get_group_statistics(in, map_oid));
     }
     return statistics;
 }

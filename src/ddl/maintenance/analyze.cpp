@@ -16,7 +16,7 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
     std::vector<RelationPtr> members{table};
     if (table->partition_key)
         members = TRY(lock_descendants(table->oid, RelationLockMode::kAccessShare, context));
-    RowSample sample(table, context.eval(), job);
+    RowSample sample(table, context.catalog(), context.eval(), job);
     const LatestRowsSnapshot newest(context);
     const bool shows_children = progress && table->partition_key;
     const auto is_leaf = [](const RelationPtr& member) { return !member->partition_key; };
@@ -57,6 +57,7 @@ Status count_rows(const RelationPtr& table, StatementContext& context) {
     counted.columns.clear();
     if (known) counted.columns = known->columns;
     if (known) counted.expressions = known->expressions;
+    if (known) counted.groups = known->groups;
     TRY(context.store().put(table->oid, counted));
     return context.catalog_changed();
 }

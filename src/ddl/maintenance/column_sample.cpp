@@ -4,17 +4,6 @@
 #include <set>
 
 namespace aerolith {
-namespace {
-
-/// Haas and Stokes' Duj1 estimator, as PostgreSQL uses it: n*d / (n - f1 + f1*n/N).
-double estimate_distinct(double sampled, double distinct, double once, double total) {
-    if (sampled <= 0) return 0;
-    if (once >= sampled) return total;
-    double estimate = sampled * distinct / (sampled - once + once * sampled / total);
-    return std::clamp(estimate, distinct, total);
-}
-
-}  // namespace
 
 SampledValue sample_value(Value value, Physical physical, std::size_t max_width) {
     if (value.is_null()) return {};
@@ -89,6 +78,13 @@ ColumnStatistics summarise(ColumnSample sample, std::size_t sampled_rows, double
     for (std::size_t i = 0; i < bounds; ++i)
         statistics.histogram.push_back(*rest[i * (rest.size() - 1) / (bounds - 1)]);
     return statistics;
+}
+
+double estimate_distinct(double sampled, double distinct, double once, double total) {
+    if (sampled <= 0) return 0;
+    if (once >= sampled) return total;
+    double estimate = sampled * distinct / (sampled - once + once * sampled / total);
+    return std::clamp(estimate, distinct, total);
 }
 
 }  // namespace aerolith

@@ -33,4 +33,8 @@ struct ColumnSample {
 ColumnStatistics summarise(ColumnSample sample, std::size_t sampled_rows, double table_rows,
                            std::size_t target, const TypeInfo& info);
 
+/// Estimates the distinct values of `total` rows from `sampled` rows with `distinct` values, of which `once` occur once.
+/// Haas and Stokes' Duj1 estimator, as PostgreSQL uses it: n*d / (n - f1 + f1*n/N).
+double estimate_distinct(double sampled, double distinct, double once, double total);
+
 }  // namespace aerolith

@@ -5,7 +5,9 @@
 #include "catalog/operator_classes/common_terms.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/catalog/catalog_store.h"
+#include "ddl/maintenance/group_sample.h"
 #include "ddl/maintenance/index_sample.h"
+#include "ddl/objects/statistics_object.h"
 #include "executor/operators/segment_scan.h"
 #include "executor/overflow/overflow_reader.h"
 #include "executor/rows/column_order.h"
@@ -28,8 +30,21 @@ std::size_t target_of(const ColumnDescriptor& column, EvalContext& eval) {
                                         : number_setting(eval, "default_statistics_target"));
 }
 
-std::size_t sample_rows(const RelationDescriptor& table, EvalContext& eval) {
+std::size_t target_of(const StatisticsDescriptor& object, const RelationDescriptor& table,
+                      EvalContext& eval) {
+    if (object.target >= 0) return static_cast<std::size_t>(object.target);
+    std::size_t target = 0;
+    for (const ColumnDescriptor& column : table.columns)
+        if (std::ranges::count(object.columns, column.number) > 0)
+            target = std::max(target, target_of(column, eval));
+    return target;
+}
+
+std::size_t sample_rows(const RelationDescriptor& table,
+                        std::span<const StatisticsDescriptor> objects, EvalContext& eval) {
     std::size_t target = 1;
+    for (const StatisticsDescriptor& object : objects)
+        target = std::max(target, target_of(object, table, eval));
     for (const ColumnDescriptor& column : table.columns)
         target = std::max(target, target_of(column, eval));
     return std::min(target * kRowsPerTarget, kMaxSampleRows);
@@ -126,12 +141,13 @@ Value sampled_value(Type type, std::string_view bytes) {
 
 }  // namespace
 
-RowSample::RowSample(RelationPtr table, EvalContext& eval, Job* job)
+RowSample::RowSample(RelationPtr table, const Catalog& catalog, EvalContext& eval, Job* job)
     : table_(std::move(table)),
       eval_(eval),
       job_(job),
+      objects_(statistics_objects(table_->oid, catalog)),
       live_(TableFormat(table_).live_columns()),
-      max_rows_(sample_rows(*table_, eval)),
+      max_rows_(sample_rows(*table_, objects_, eval)),
       random_(table_->oid) {
     for (std::int16_t number : live_) classes_.push_back(default_class_of(table_->column(number)));
 }
@@ -283,6 +299,12 @@ Result<TableStatistics> RowSample::finish() {
     TableStatistics statistics;
     statistics.rows = static_cast<double>(seen_);
     statistics.expressions = std::move(expressions_);
+    for (const StatisticsDescriptor& object : objects_) {
+        const std::size_t target = target_of(object, *table_, eval_);
+        if (!job_ || rows_.empty() || target == 0 || object.columns.size() < 2) continue;
+        const GroupSample sample{*table_, live_, rows_, statistics.rows};
+        statistics.groups[object.oid] = TRY(summarise_group(sample, object, target, eval_));
+    }
     std::vector<std::size_t> joint_places;
     while (live_.size() > 1 && rows_.size() >= kJointRows && joint_places.size() < kJointRows)
         joint_places.push_back(random_() % rows_.size());

@@ -18,8 +18,8 @@ class SegmentCursor;
 class RowSample {
   public:
     /// Progress is reported to `job`. If `job` is nullptr, there are no progress reports, and no statistics are
-    /// computed for terms and index expressions.
-    RowSample(RelationPtr table, EvalContext& eval, Job* job);
+    /// computed for terms, index expressions and statistics objects.
+    RowSample(RelationPtr table, const Catalog& catalog, EvalContext& eval, Job* job);
 
     /// Makes the scan resumable: restores the checkpoint of `job`, unless the table was altered since, and saves
     /// further checkpoints to it. Call before read(). REQUIRES: the table is not partitioned.
@@ -54,6 +54,7 @@ class RowSample {
     const RelationPtr table_;
     EvalContext& eval_;
     Job* const job_;
+    const std::vector<StatisticsDescriptor> objects_;
     const std::vector<std::int16_t> live_;
     const std::size_t max_rows_;
     std::mt19937_64 random_;  // fixed seed: the same rows give the same plans

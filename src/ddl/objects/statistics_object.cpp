@@ -28,7 +28,9 @@ Result<RelationPtr> lock_statistics_table(const ast::RelationName& name,
 
 Status add_statistics_column(std::string_view name, const RelationDescriptor& table,
                              StatisticsDescriptor& object) {
-    if (find_system_column(name)) return not_supported("statistics creation on system columns");
+    if (find_system_column(name))
+        return Error(SqlState::kFeatureNotSupported,
+                     "statistics creation on system columns is not supported");
     const ColumnDescriptor* column = table.find_column(name);
     if (!column) return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", name);
     if (!type_info(column->type.oid).compare)
@@ -84,13 +86,28 @@ Status put_with_chosen_name(StatisticsDescriptor& object, const RelationDescript
     return {};
 }
 
+Status erase_group_statistics(Oid oid, StatementContext& context) {
+    const Oid table = context.catalog().objects<StatisticsDescriptor>().find(oid)->table;
+    TRY(context.transaction().lock_relation(table, RelationLockMode::kShareUpdateExclusive));
+    const std::uint64_t read_at = context.catalog().read_at();
+    TRY(context.refresh_catalog());
+    context.store().set_read_at(read_at);
+    const TableStatisticsPtr known = context.catalog().statistics(table);
+    if (!known || !known->groups.contains(oid)) return {};
+    TableStatistics others = *known;
+    others.groups.erase(oid);
+    TRY(context.store().put(table, others));
+    return context.catalog_changed();
+}
+
 }  // namespace
 
 std::vector<ObjectKind> kinds_of(std::type_identity<StatisticsDescriptor>) {
     return {{.type = ast::ObjectType::kStatistics,
              .keywords = "STATISTICS",
              .words = StatisticsDescriptor::kWords,
-             .find = find_in_schema<StatisticsDescriptor>}};
+             .find = find_in_schema<StatisticsDescriptor>,
+             .before_drop = erase_group_statistics}};
 }
 
 Result<std::string> execute_create_statistics(const ast::Statement& syntax,

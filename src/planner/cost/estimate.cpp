@@ -5,6 +5,7 @@
 #include "catalog/index_methods.h"
 #include "catalog/virtual_table.h"
 #include "planner/cost/estimated_value.h"
+#include "planner/cost/group_estimates.h"
 #include "planner/cost/joint_selectivity.h"
 #include "planner/cost/term_selectivity.h"
 #include "planner/logical/comparisons.h"
@@ -270,8 +271,9 @@ double Estimator::join_rows(const LogicalJoin& join) const {
 /// The columns of one table cannot have more combinations than the table has rows after filtering.
 double Estimator::groups(const std::vector<const Expr*>& keys, double input_rows) const {
     struct OfTable {
-        double combinations = 1, rows = 0;
-        std::vector<const ColumnStatistics*> columns;
+        double rows = 0;
+        std::vector<const Expr*> keys;
+        std::set<std::int16_t> numbers;
     };
     std::map<std::pair<ColumnId, const TableStatistics*>, OfTable> tables;
     double all = 1;
@@ -287,13 +289,20 @@ double Estimator::groups(const std::vector<const Expr*>& keys, double input_rows
             continue;
         }
         OfTable& table = tables[{column->scan, column->keep.get()}];
-        table.combinations *= distinct(*key, input_rows);
         table.rows = std::min(column->kept_rows, column->table_rows);
-        table.columns.push_back(column->statistics);
+        table.keys.push_back(key);
+        table.numbers.insert(column->number);
     }
-    for (const auto& [scan, table] : tables) {
-        const double share = table.columns.size() > 1 ? combination_fraction(table.columns) : 1;
-        all *= std::min(table.combinations * share, table.rows);
+    for (auto& [scan, table] : tables) {
+        double combinations = take_known_combinations(table.numbers, *scan.second);
+        std::vector<const ColumnStatistics*> others;
+        for (const Expr* key : table.keys) {
+            if (!table.numbers.contains(facts(*key)->number)) continue;
+            combinations *= distinct(*key, input_rows);
+            others.push_back(facts(*key)->statistics);
+        }
+        if (others.size() > 1) combinations *= combination_fraction(others);
+        all *= std::min(combinations, table.rows);
     }
     return std::max(1.0, std::min(all, input_rows));
 }

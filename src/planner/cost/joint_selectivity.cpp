@@ -57,7 +57,6 @@ const Value* value_of_code(const ColumnStatistics& column, std::size_t code) {
 
 void JointSelectivity::add(const ColumnStatistics& column, OperatorSpec::Kind comparison,
                            std::span<const Value> values) {
-    constexpr std::size_t kMaxValues = 100;
     auto is_known = [&](const Value& value) { return is_comparable(column, value); };
     if (column.sample.empty() || values.size() > kMaxValues ||
         !std::ranges::all_of(values, is_known) ||

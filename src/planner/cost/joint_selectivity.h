@@ -11,6 +11,9 @@ namespace aerolith {
 /// the row sample that ANALYZE keeps for all columns (ColumnStatistics::sample).
 class JointSelectivity {
   public:
+    /// add() ignores a longer list of values.
+    static constexpr std::size_t kMaxValues = 100;
+
     /// Adds the condition `column <comparison> ANY (values)`. A condition that cannot be evaluated on the sample is
     /// ignored.
     void add(const ColumnStatistics& column, OperatorSpec::Kind comparison,
@@ -24,10 +27,10 @@ class JointSelectivity {
     double fraction_before_first(const JointSelectivity& range, const ColumnStatistics& order,
                                  bool descending, bool nulls_first) const;
 
-  private:
     /// `rows` has one flag per sampled row. Clears the flags of the rows that do not meet the conditions.
     void clear_mismatches(std::span<std::uint8_t> rows) const;
 
+  private:
     struct Column {
         const ColumnStatistics* statistics;
         // For each value code in ColumnStatistics::sample: whether it can match

@@ -1,7 +1,7 @@
 #include "functions/text/collation_list.h"
 #include "planner/cost/estimate.h"
 #include "planner/cost/estimated_value.h"
-#include "planner/cost/joint_selectivity.h"
+#include "planner/cost/group_estimates.h"
 #include "planner/cost/term_selectivity.h"
 #include "planner/cost/value_shares.h"
 #include "planner/logical/comparisons.h"
@@ -385,8 +385,8 @@ std::optional<Estimator::Restriction> Estimator::restriction_of(const Expr& cond
 void Estimator::add_dependence(std::span<const Expr* const> conditions,
                                std::vector<double>& shares) const {
     struct OfTable {
-        std::size_t first;
-        JointSelectivity joint;
+        std::vector<ColumnCondition> conditions = {};
+        std::vector<std::size_t> positions = {};
     };
     std::map<std::pair<ColumnId, const TableStatistics*>, OfTable> tables;
     std::map<const ColumnEstimates*, std::size_t> lists;
@@ -401,10 +401,15 @@ void Estimator::add_dependence(std::span<const Expr* const> conditions,
             if (!is_new)
                 shares[first->second] = std::min(shares[first->second], shares[at]), shares[at] = 1;
         }
-        tables.try_emplace({column.scan, column.keep.get()}, OfTable{at})
-            .first->second.joint.add(*column.statistics, found->kind, found->values);
+        OfTable& table = tables[{column.scan, column.keep.get()}];
+        table.conditions.push_back({column.number, column.statistics, found->kind, found->values});
+        table.positions.push_back(at);
     }
-    for (const auto& [scan, table] : tables) shares[table.first] *= table.joint.dependence();
+    for (auto& [scan, table] : tables) {
+        for (std::size_t i = 0; i < table.positions.size(); ++i)
+            table.conditions[i].selectivity = shares[table.positions[i]];
+        shares[table.positions.front()] *= dependence_of(std::move(table.conditions), *scan.second);
+    }
 }
 
 std::vector<double> Estimator::selectivities(std::span<const Expr* const> conditions) const {

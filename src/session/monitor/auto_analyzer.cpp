@@ -178,7 +178,8 @@ Status AutoAnalyzer::sample(Oid database, const RelationPtr& table, Job& job,
     AnalyzerEval eval(*node_.setting_files, cancel);
     StatementUse use{cancel};
     const TableStatistics statistics = TRY(metered(use, [&]() -> Result<TableStatistics> {
-        RowSample rows(table, eval, &job);
+        const CatalogPtr catalog = TRY(node_.catalog(database));
+        RowSample rows(table, *catalog, eval, &job);
         if (durable_job) TRY(rows.make_resumable(*durable_job));
         rows.set_throttle(
             [&] { rest_for(parameter(*table, "autovacuum_vacuum_cost_delay"), cancel); });
