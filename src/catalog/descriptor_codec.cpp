@@ -243,13 +243,13 @@ class DescriptorMapper {
         VALUE(identity), VALUE(generated), VALUE(default_oid), TREE(default_value);
         OPTIONAL_VALUE(missing_value), OPTIONAL_MESSAGE(acl), VALUE(comment);
         VALUE(statistics_target), VALUE(storage), VALUE(compression), VALUE(is_local);
-        VALUE(collation);
+        VALUE(collation), LIST(options);
     }
 
     void map(IndexColumn& d, catalog_proto::IndexColumn& m) {
         VALUE(number), TREE(expression), MESSAGE(type), VALUE(descending), VALUE(nulls_first);
         VALUE(operator_class), VALUE(collation), VALUE(form), VALUE(sort_collation);
-        VALUE(collation_version);
+        VALUE(collation_version), OPTIONAL_VALUE(statistics_target);
     }
 
     void map(IndexDescriptor& d, catalog_proto::IndexDescriptor& m) {

@@ -48,9 +48,9 @@ MEMBERS(ObjectHead, d.oid, d.schema, d.name, d.owner, d.acl, d.comment)
 MEMBERS(Type, d.oid, d.typmod)
 MEMBERS(ColumnDescriptor, d.number, d.name, d.type, d.not_null, d.dropped, d.identity, d.generated,
         d.default_oid, d.default_value, d.missing_value, d.acl, d.comment, d.statistics_target,
-        d.storage, d.compression, d.is_local, d.collation)
+        d.storage, d.compression, d.is_local, d.collation, d.options)
 MEMBERS(IndexColumn, d.number, d.expression, d.type, d.descending, d.nulls_first, d.operator_class,
-        d.collation, d.form, d.sort_collation, d.collation_version)
+        d.collation, d.form, d.sort_collation, d.collation_version, d.statistics_target)
 MEMBERS(IndexDescriptor, d.oid, d.storage, d.name, d.unique, d.primary, d.nulls_not_distinct,
         d.constraint, d.columns, d.included, d.attribute_names, d.stores_included, d.predicate,
         d.options, d.comment, d.method, d.valid, d.parent, d.clustered, not_stored)

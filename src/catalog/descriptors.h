@@ -116,11 +116,12 @@ struct ColumnDescriptor {
     std::optional<std::string> missing_value;
     std::optional<Acl> acl;  // column privileges, which add to those in the table's ACL
     std::string comment;
-    std::int16_t statistics_target = -1;  // pg_attribute.attstattarget; -1: the default
-    char storage = 0;                     // pg_attribute.attstorage; 0: the type's default
-    char compression = 0;                 // pg_attribute.attcompression
-    bool is_local = true;                 // false if the column is only inherited
-    std::string collation = {};           // Collation::name; empty means the type's default
+    std::int16_t statistics_target = -1;    // pg_attribute.attstattarget; -1: the default
+    char storage = 0;                       // pg_attribute.attstorage; 0: the type's default
+    char compression = 0;                   // pg_attribute.attcompression
+    bool is_local = true;                   // false if the column is only inherited
+    std::string collation = {};             // Collation::name; empty means the type's default
+    std::vector<std::string> options = {};  // n_distinct and n_distinct_inherited, as "name=value"
 };
 
 /// A key column of an index or a partition key.
@@ -143,6 +144,7 @@ struct IndexColumn {
     };
     Form form = Form::kPlain;
     std::string sort_collation = {}, collation_version = {};
+    std::optional<std::int16_t> statistics_target = {};  // of an expression; nullopt: the default
 };
 
 struct IndexDescriptor {

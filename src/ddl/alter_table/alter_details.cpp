@@ -45,9 +45,16 @@ Status TableAlteration::set_column_options(const ast::AlterTableCommand& command
     RelationDescriptor changed = *table_;
     ColumnDescriptor* column = TRY(column_of(changed, command.name));
     for (const ast::Option& option : command.options) {
-        if (option.name != "compression" || !option.name_space.empty())
-            return not_supported(fmt::format("the column option \"{}\"", option.name),
-                                 command.location);
+        if (!option.name_space.empty())
+            return error(SqlState::kInvalidParameterValue,
+                         "unrecognized parameter namespace \"{}\"", option.name_space);
+        if (option.name != "compression") {
+            std::erase_if(column->options, [&](const std::string& kept) {
+                return kept.starts_with(fmt::format("{}=", option.name));
+            });
+            if (!resets) column->options.push_back(TRY(column_option(option, context_)));
+            continue;
+        }
         column->compression =
             TRY(column_compression(resets ? "default" : lower(option_text(option)), column->type));
     }

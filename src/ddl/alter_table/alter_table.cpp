@@ -365,7 +365,8 @@ namespace {
 
 bool suits_indexes(const ast::AlterTableCommand& command) {
     using enum ast::AlterTableKind;
-    return std::ranges::count(std::array{kSetOptions, kResetOptions, kSetTablespace}, command.kind);
+    return std::ranges::count(
+        std::array{kSetOptions, kResetOptions, kSetTablespace, kSetStatistics}, command.kind);
 }
 
 bool suits_materialized_views(const ast::AlterTableCommand& command) {

@@ -11,7 +11,7 @@ bool changes_shards(const ast::AlterTableCommand& command);
 bool recurses_to_children(const ast::AlterTableCommand& command);
 /// Returns the TriggerDescriptor::enabled code that an ENABLE or DISABLE command selects.
 char firing_mode(const ast::AlterTableCommand& command);
-/// Executes ALTER INDEX ... SET (...) and RESET (...).
+/// Executes ALTER INDEX ... SET (...), RESET (...), SET TABLESPACE and SET STATISTICS.
 Status set_index_options(const ast::AlterTableStatement& statement, StatementContext& context);
 /// Executes ALTER INDEX ... ATTACH PARTITION.
 Status attach_index_partition(const ast::AlterTableStatement& statement, StatementContext& context);
@@ -110,8 +110,8 @@ class TableAlteration {
     Status set_statistics(const ast::AlterTableCommand& command);
     Status set_storage(const ast::AlterTableCommand& command);
     Status set_compression(const ast::AlterTableCommand& command);
-    /// Implements ALTER COLUMN ... SET (...). Supports only the option `compression`, which is how pg_dump prints the
-    /// methods zstd and none.
+    /// Implements ALTER COLUMN ... SET (...). In addition to PostgreSQL's options it has `compression`, which is how
+    /// pg_dump prints the methods zstd and none.
     Status set_column_options(const ast::AlterTableCommand& command);
     Status enable_triggers(const ast::AlterTableCommand& command);
     /// Rejects a command that would make the table, or with ONLY its children, inconsistent with the inherited

@@ -1,9 +1,33 @@
+#include "catalog/index_names.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/names.h"
 #include "ddl/tables/storage_clauses.h"
 
 namespace aerolith {
+namespace {
+
+Status set_index_target(const ast::AlterTableCommand& command, IndexDescriptor& index,
+                        const RelationDescriptor& table, StatementContext& context) {
+    const std::int16_t target = TRY(checked_statistics_target(command.number, context));
+    const std::vector<std::string> names = index_attribute_names(index, table);
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        if (command.name != names[i] && command.name != std::to_string(i + 1)) continue;
+        if (i >= index.columns.size() || !index.columns[i].expression)
+            return error(SqlState::kFeatureNotSupported,
+                         "cannot alter statistics on {} column \"{}\" of index \"{}\"",
+                         i < index.columns.size() ? "non-expression" : "included", names[i],
+                         index.name)
+                .hint("Alter statistics on table column instead.");
+        index.columns[i].statistics_target.reset();
+        if (target >= 0) index.columns[i].statistics_target = target;
+        return {};
+    }
+    return error(SqlState::kUndefinedColumn, "column number {} of relation \"{}\" does not exist",
+                 command.name, index.name);
+}
+
+}  // namespace
 
 Status set_index_options(const ast::AlterTableStatement& statement, StatementContext& context) {
     const Catalog::IndexLocation found =
@@ -21,6 +45,8 @@ Status set_index_options(const ast::AlterTableStatement& statement, StatementCon
     IndexDescriptor& index =
         *std::ranges::find(changed.indexes, place.index->oid, &IndexDescriptor::oid);
     for (const ast::AlterTableCommand& command : statement.commands) {
+        if (command.kind == ast::AlterTableKind::kSetStatistics)
+            TRY(set_index_target(command, index, changed, context));
         if (command.kind == ast::AlterTableKind::kSetTablespace)
             TRY(check_tablespace(command.name));
         for (const ast::Option& option : command.options)

@@ -97,12 +97,14 @@ Result<IndexExpressionStatistics> sample_index(const IndexDescriptor& index,
         }
     } while (!batch.empty());
     for (std::uint32_t position = 0; seen > 0 && position < columns.size(); ++position) {
-        if (!columns[position].expression) continue;
+        const auto& own = columns[position].statistics_target;
+        const std::size_t target = own ? static_cast<std::size_t>(*own) : sampling.target;
+        if (!columns[position].expression || target == 0) continue;
         ColumnSample values;
         for (std::vector<SampledValue>& entry : reservoir) values.add(std::move(entry[position]));
         statistics[{index.oid, position}] =
-            summarise(std::move(values), reservoir.size(), static_cast<double>(seen),
-                      sampling.target, type_info(columns[position].type.oid));
+            summarise(std::move(values), reservoir.size(), static_cast<double>(seen), target,
+                      type_info(columns[position].type.oid));
     }
     return statistics;
 }

@@ -40,6 +40,14 @@ std::size_t target_of(const StatisticsDescriptor& object, const RelationDescript
     return target;
 }
 
+/// Returns the column's option n_distinct: a count, the negated fraction of the rows, or 0 if it is not set.
+double declared_distinct(const ColumnDescriptor& column, bool is_inherited) {
+    const std::string_view prefix = is_inherited ? "n_distinct_inherited=" : "n_distinct=";
+    for (const std::string& option : column.options)
+        if (option.starts_with(prefix)) return std::strtod(option.c_str() + prefix.size(), nullptr);
+    return 0;
+}
+
 std::size_t sample_rows(const RelationDescriptor& table,
                         std::span<const StatisticsDescriptor> objects, EvalContext& eval) {
     std::size_t target = 1;
@@ -323,6 +331,10 @@ Result<TableStatistics> RowSample::finish() {
         ColumnStatistics summary =
             summarise(std::move(column), rows_.size(), statistics.rows, target, info);
         summary.terms = std::move(terms);
+        if (const double declared =
+                declared_distinct(table_->column(live_[i]), table_->partition_key.has_value());
+            declared != 0)
+            summary.distinct = declared > 0 ? declared : -declared * statistics.rows;
         if (info.compare) summary.sample = sample_codes(summary, joint, info);
         statistics.bytes += summary.average_width * statistics.rows;
         statistics.columns[live_[i]] = std::move(summary);

@@ -270,4 +270,13 @@ Status check_tablespace(std::string_view tablespace) {
     return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist", tablespace);
 }
 
+Result<std::string> column_option(const ast::Option& option, StatementContext& context) {
+    constexpr Parameter kColumnParameters[] = {
+        {"n_distinct", Parameter::Kind::kReal, -1, INT64_MAX, 0, true},
+        {"n_distinct_inherited", Parameter::Kind::kReal, -1, INT64_MAX, 0, true}};
+    const std::vector<std::string> texts =
+        TRY(read_parameters({&option, 1}, kColumnParameters, context));
+    return texts.at(0);
+}
+
 }  // namespace aerolith

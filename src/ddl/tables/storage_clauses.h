@@ -44,4 +44,7 @@ Result<char> column_storage(std::string_view mode, Type type);
 /// Returns the value of SET STATISTICS, lowered with a warning if it is too high. Fails with 22023 below -1.
 Result<std::int16_t> checked_statistics_target(std::int64_t target, StatementContext& context);
 
+/// Validates n_distinct or n_distinct_inherited, and returns it as "name=value". Fails with 22023.
+Result<std::string> column_option(const ast::Option& option, StatementContext& context);
+
 }  // namespace aerolith

@@ -51,12 +51,13 @@ Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
             column.collation.empty() ? nullptr : find_collation(column.collation))
         row.set("attcollation", collation->oid);
     if (column.storage) row.set("attstorage", column.storage);
+    std::vector<std::string> options = column.options;
     // pg_dump ignores compression methods in attcompression that PostgreSQL lacks, but it dumps all attoptions.
     if (column.compression == 'z' || column.compression == 'n')
-        row.set("attoptions",
-                array_text({column.compression == 'z' ? "compression=zstd" : "compression=none"}));
+        options.emplace_back(column.compression == 'z' ? "compression=zstd" : "compression=none");
     else if (column.compression)
         row.set("attcompression", column.compression);
+    if (!options.empty()) row.set("attoptions", array_text(options));
     if (column.generated) row.set("attgenerated", column.generated);
     if (column.identity) row.set("attidentity", column.identity);
     if (column.acl) row.set("attacl", acl_array(session, *column.acl));
@@ -81,7 +82,10 @@ Status emit_index_columns(RowBuilder& row, const RelationDescriptor& table,
         const Type type = at < index.columns.size()
                               ? index.columns[at].type
                               : table.column(index.included[at - index.columns.size()]).type;
-        TRY(attribute_part(row, index.oid, number, name, type).emit());
+        attribute_part(row, index.oid, number, name, type);
+        if (at < index.columns.size())
+            row.set("attstattarget", index.columns[at].statistics_target.value_or(-1));
+        TRY(row.emit());
     }
     return {};
 }
