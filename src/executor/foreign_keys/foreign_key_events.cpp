@@ -49,19 +49,18 @@ Status ForeignKeyEventCollector::add_referencing(const ForeignKeyUse& use, std::
             ConstraintEvent{ConstraintEvent::Kind::kUnique, use, std::move(key), {}});
         return {};
     }
-    std::size_t nulls = count_nulls(key);
-    if (nulls == key.size() || (nulls > 0 && constraint.match_type != 'f')) return {};
-    if (nulls > 0) {
-        return error(SqlState::kForeignKeyViolation,
-                     "insert or update on table \"{}\" violates foreign key constraint \"{}\"",
-                     use.table->name, constraint.name)
-            .detail("MATCH FULL does not allow mixing of null and nonnull key values.")
-            .table(use.table_schema, use.table->name)
-            .constraint(constraint.name);
+    if (const std::size_t nulls = count_nulls(key); nulls > 0) {
+        const bool can_violate = constraint.kind == 'f'
+                                     ? constraint.match_type == 'f' && nulls < key.size()
+                                     : use.table->find_index(constraint.index)->nulls_not_distinct;
+        if (!can_violate) return {};
     }
     // Many rows of a statement reference the same key, and one lookup serves them all.
     std::string once = fmt::format("{}:", constraint.oid);
-    for (const Value& value : key) type_info(value.type().oid).encode_key(value.datum(), once);
+    for (const Value& value : key) {
+        once += value.is_null() ? 'n' : 'v';
+        if (!value.is_null()) type_info(value.type().oid).encode_key(value.datum(), once);
+    }
     constexpr std::size_t kBytesPerKey = 128;
     if (context_.statement.queued_keys.size() * (kBytesPerKey + once.size()) >
         context_.settings.hash_mem_bytes)
@@ -83,6 +82,8 @@ Status ForeignKeyEventCollector::inserted(const Chunk& rows) {
 }
 
 Status ForeignKeyEventCollector::updated(const Chunk& before, const Chunk& after) {
+    // Actions precede checks, as in PostgreSQL: in a table that references itself, they can repair the new rows.
+    for (const ForeignKeyUse& use : node_.referenced_by) add_referenced(use, before, &after);
     for (const ForeignKeyUse& use : node_.references) {
         if (is_disabled() && use.constraint().kind == 'f') continue;
         for (std::size_t row = 0; row < after.size; ++row) {
@@ -92,7 +93,6 @@ Status ForeignKeyEventCollector::updated(const Chunk& before, const Chunk& after
                 TRY(add_referencing(use, std::move(key)));
         }
     }
-    for (const ForeignKeyUse& use : node_.referenced_by) add_referenced(use, before, &after);
     return {};
 }
 

@@ -31,6 +31,28 @@ std::string key_equality(const ForeignKeyUse& use, std::size_t i, const Catalog&
     return qualified_operator("=", own, other, catalog);
 }
 
+/// Returns the cast to append to a referencing value of column `i`, where operator resolution would otherwise choose
+/// another equality than that of the referenced key.
+std::string_view referencing_cast(const ForeignKeyUse& use, std::size_t i) {
+    const ConstraintDescriptor& constraint = use.constraint();
+    if (constraint.kind != 'f') return "";
+    const Oid from = base_type(use.table->column(constraint.columns[i]).type).oid;
+    const Oid to = base_type(use.referenced->column(constraint.referenced_columns[i]).type).oid;
+    if (from == to) return "";
+    if (to == type_oid::kBpchar) return "::pg_catalog.bpchar";
+    if (to == type_oid::kVarchar && from == type_oid::kBpchar) return "::pg_catalog.text";
+    if (to == type_oid::kFloat4 && from != type_oid::kFloat8) return "::pg_catalog.float4";
+    return "";
+}
+
+/// Returns false if the owner may have revoked a privilege that SELECT ... FOR KEY SHARE needs.
+bool owner_can_lock_rows(const RelationDescriptor& table) {
+    return !table.acl || std::ranges::any_of(*table.acl, [&](const AclItem& item) {
+        return item.grantee == table.owner && (item.granted & privilege::kSelect) &&
+               (item.granted & privilege::kUpdate);
+    });
+}
+
 /// Returns the operator that relates column `i` of a referencing and a referenced row: overlap for a period.
 std::string key_relation(const ForeignKeyUse& use, std::size_t i, const Catalog& catalog) {
     const bool is_period = use.constraint().has_period && i + 1 == use.constraint().columns.size();
@@ -53,9 +75,9 @@ std::string unmatched_key_query(const ForeignKeyUse& use, std::string_view filte
         column = "c." + quoted_name(use.table->column(constraint.columns[i]).name);
         key += (i ? ", " : "") + column;
         join +=
-            fmt::format("{}p.{} {} {}", i ? " AND " : "",
+            fmt::format("{}p.{} {} {}{}", i ? " AND " : "",
                         quoted_name(use.referenced->column(constraint.referenced_columns[i]).name),
-                        key_relation(use, i, catalog), column);
+                        key_relation(use, i, catalog), column, referencing_cast(use, i));
         filled += fmt::format("{}{} IS NOT NULL",
                               i ? constraint.match_type == 'f' ? " OR " : " AND " : "", column);
     }
@@ -99,10 +121,18 @@ struct Check {
     std::string match(const RelationDescriptor& of, const std::vector<std::int16_t>& columns,
                       std::size_t first = 1, decltype(&key_equality) compare = key_equality) const {
         std::string text;
-        for (std::size_t i = 0; i < columns.size(); ++i)
-            text += fmt::format("{}{} {} ${}", i ? " AND " : "",
-                                quoted_name(of.column(columns[i]).name),
-                                compare(use, i, queries.catalog()), first + i);
+        const bool is_referencing = &columns == &constraint.columns;
+        for (std::size_t i = 0; i < columns.size(); ++i) {
+            const std::string column = quoted_name(of.column(columns[i]).name);
+            const std::string_view cast = referencing_cast(use, i);
+            if (i > 0) text += " AND ";
+            // IS NULL can use an index, but also holds for a composite value whose fields are all NULL.
+            if (event.key[i].is_null())
+                text += fmt::format("{0} IS NULL AND pg_catalog.num_nulls({0}) = 1", column);
+            else
+                text += fmt::format("{}{} {} ${}{}", column, is_referencing ? cast : "",
+                                    compare(use, i, queries.catalog()), first + i, cast);
+        }
         return text;
     }
     std::string find_referenced() const {
@@ -162,16 +192,23 @@ struct Check {
     }
 
     Status referencing(bool at_commit) const {
-        if (TRY(lock_referenced())) return {};
-        // By the end of the transaction the row may have changed again.
-        if (at_commit && !TRY(referencing_exists())) return {};
+        const bool has_nulls = std::ranges::any_of(event.key, &Value::is_null);
+        if (!has_nulls && TRY(lock_referenced())) return {};
+        // A later statement, or the key's own action, may have changed the row again.
+        const bool updates_itself = table.oid == referenced.oid && constraint.on_update != 'a' &&
+                                    constraint.on_update != 'r';
+        if ((at_commit || updates_itself) && !TRY(referencing_exists())) return {};
+        if (has_nulls)
+            return missing().detail(
+                "MATCH FULL does not allow mixing of null and nonnull key values.");
         return missing();
     }
 
     /// The lock serializes checks of the same key, so the second transaction sees the row of the first.
     Status unique() const {
         std::string key = index_prefix(table.find_index(constraint.index)->storage);
-        for (const Value& value : event.key) append_key_value(value.type().oid, value.datum(), key);
+        for (const Value& value : event.key)
+            if (!value.is_null()) append_key_value(value.type().oid, value.datum(), key);
         TRY(queries.claim(key));
         const std::string sql =
             fmt::format("SELECT 1 FROM {} x WHERE {} LIMIT 2", table_name(use.table_schema, table),
@@ -201,8 +238,11 @@ struct Check {
             if (TRY(queries.inspect({table.oid, referenced.oid}, sql, event.key)) == 0) return {};
             return still_referenced();
         }
-        if (!TRY(referencing_exists())) return {};
+        // PostgreSQL always looks for a replacement row first. Skip that lookup only if it cannot be denied.
+        const bool can_skip = event.partition || owner_can_lock_rows(referenced);
+        if (can_skip && !TRY(referencing_exists())) return {};
         if (TRY(queries.run_as_owner(referenced, find_referenced(), event.key)) > 0) return {};
+        if (!can_skip) return restrict();
         return still_referenced();
     }
     Status set_columns(std::string_view value, bool on_delete) const {
@@ -383,12 +423,14 @@ namespace {
 Status verify_unique_key(const ForeignKeyUse& use, InternalQueries& queries,
                          const FormatSettings& settings) {
     const ConstraintDescriptor& constraint = use.constraint();
-    std::string columns, filled;
+    std::string columns;
     for (std::int16_t number : constraint.columns) {
         const std::string column = quoted_name(use.table->column(number).name);
         columns += (columns.empty() ? "" : ", ") + column;
-        filled += (filled.empty() ? "" : " AND ") + column + " IS NOT NULL";
     }
+    const std::string filled = use.table->find_index(constraint.index)->nulls_not_distinct
+                                   ? "true"
+                                   : fmt::format("pg_catalog.num_nulls({}) = 0", columns);
     std::vector<Value> twice;
     const std::string sql =
         fmt::format("SELECT {0} FROM {1} WHERE {2} GROUP BY {0} HAVING count(*) > 1 LIMIT 1",
