@@ -47,7 +47,7 @@ Status add_row(std::string_view key, std::string_view row, Catalog& catalog) {
             catalog.add(std::make_shared<const RelationDescriptor>(TRY(decode_relation(row))));
             break;
         case ObjectClass::kStatistics:
-            // Ignore statistics that refer to a dropped type. ANALYZE will replace them.
+            // Ignore statistics in an unknown format. ANALYZE will replace them.
             if (Result<TableStatistics> statistics = decode_statistics(row); statistics.ok())
                 catalog.set_statistics(
                     parsed.oid, std::make_shared<const TableStatistics>(std::move(*statistics)));

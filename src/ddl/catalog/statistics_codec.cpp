@@ -1,5 +1,8 @@
 #include "ddl/catalog/statistics_codec.h"
 
+#include <algorithm>
+
+#include "catalog/value_bytes.h"
 #include "common/bytes.h"
 #include "types/type_info.h"
 
@@ -8,15 +11,33 @@ namespace {
 
 constexpr std::uint8_t kStatisticsFormat = 2;
 
+/// Fixed-width values are stored in binary, so those of an enum survive the renaming of a label. Other values are stored
+/// as text, because their binary form can contain type OIDs, which differ in a copy of the database.
 void put_values(const std::vector<Value>& values, ByteWriter& out) {
     FormatSettings settings;
     out.put(static_cast<std::uint32_t>(values.size()));
     out.put(values.empty() ? kInvalidOid : values.front().type().oid);
     for (const Value& value : values) {
         std::string text;
-        type_info(value.type().oid).print(value.datum(), settings, text);
+        const TypeInfo& info = type_info(value.type().oid);
+        if (info.physical == Physical::kBytes)
+            info.print(value.datum(), settings, text);
+        else
+            text = value_bytes(value);
         out.put(std::string_view(text));
     }
+}
+
+/// Returns NULL if the type has been dropped, or no longer accepts the value.
+Value decode_statistics_value(const TypeInfo* info, std::string_view stored) {
+    if (!info) return Value();
+    if (info->physical != Physical::kBytes)
+        return stored.size() == physical_width(info->physical)
+                   ? value_from_bytes({info->oid}, stored)
+                   : Value();
+    std::string bytes;
+    if (!info->parse(stored, -1, FormatSettings(), bytes).ok()) return Value();
+    return value_from_bytes({info->oid}, bytes);
 }
 
 Result<std::vector<Value>> get_values(ByteReader& in, const std::function<Oid(Oid)>& map_oid) {
@@ -25,16 +46,8 @@ Result<std::vector<Value>> get_values(ByteReader& in, const std::function<Oid(Oi
     Oid type = TRY(in.get<Oid>());
     if (map_oid) type = map_oid(type);
     const TypeInfo* info = find_type(type);
-    if (count > 0 && !info)
-        return error(SqlState::kDataCorrupted, "table statistics refer to unknown type OID {}",
-                     type);
-    FormatSettings settings;
-    for (std::uint32_t i = 0; i < count; ++i) {
-        std::string bytes;
-        Datum datum = TRY(info->parse(TRY(in.get_string()), -1, settings, bytes));
-        if (info->physical == Physical::kBytes) datum = Datum::of<std::string_view>(bytes);
-        values.push_back(Value::from({type}, info->physical, datum));
-    }
+    for (std::uint32_t i = 0; i < count; ++i)
+        values.push_back(decode_statistics_value(info, TRY(in.get_string())));
     return values;
 }
 
@@ -72,6 +85,13 @@ Result<ColumnStatistics> get_column_statistics(ByteReader& in,
     }
     for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left)
         column.sample.push_back(TRY(in.get<std::uint16_t>()));
+    if (std::ranges::any_of(column.common_values, &Value::is_null) ||
+        std::ranges::any_of(column.histogram, &Value::is_null)) {
+        column.common_values.clear();
+        column.common_frequencies.clear();
+        column.histogram.clear();
+        column.sample.clear();
+    }
     return column;
 }
 
