@@ -10,11 +10,11 @@
 namespace aerolith {
 namespace {
 
-std::string value_text(const BoundValue& value, Oid type) {
+std::string value_text(const BoundValue& value, Oid type, const FormatSettings& format) {
     constexpr const char* kWords[] = {"MINVALUE", "", "MAXVALUE", "NULL"};
     if (value.kind != BoundValue::Kind::kValue) return kWords[static_cast<int>(value.kind)];
     std::string plain;
-    type_info(type).print(value_from_bytes({type}, value.bytes).datum(), FormatSettings(), plain);
+    type_info(type).print(value_from_bytes({type}, value.bytes).datum(), format, plain);
     if (type == type_oid::kBool) return plain == "t" ? "true" : "false";
     const bool is_number =
         type == type_oid::kInt4 || (type == type_oid::kNumeric && plain.find('.') != plain.npos);
@@ -26,22 +26,24 @@ std::string value_text(const BoundValue& value, Oid type) {
 
 }  // namespace
 
-std::string values_text(const std::vector<BoundValue>& values, const PartitionKey& key) {
+std::string values_text(const std::vector<BoundValue>& values, const PartitionKey& key,
+                        const FormatSettings& format) {
     std::vector<std::string> texts;
     for (const BoundValue& value : values)
-        texts.push_back(
-            value_text(value, key.columns[key.strategy == 'l' ? 0 : texts.size()].type.oid));
+        texts.push_back(value_text(
+            value, key.columns[key.strategy == 'l' ? 0 : texts.size()].type.oid, format));
     return fmt::format("({})", fmt::join(texts, ", "));
 }
 
-std::string bound_text(const RelationDescriptor& partition, const Catalog& catalog) {
+std::string bound_text(const RelationDescriptor& partition, const Catalog& catalog,
+                       const FormatSettings& format) {
     const PartitionBound& bound = *partition.partition_bound;
     const PartitionKey& key = *catalog.relation(partition.parents[0])->partition_key;
     if (bound.is_default) return "DEFAULT";
-    if (key.strategy == 'l') return "FOR VALUES IN " + values_text(bound.values, key);
+    if (key.strategy == 'l') return "FOR VALUES IN " + values_text(bound.values, key, format);
     if (key.strategy == 'r')
-        return fmt::format("FOR VALUES FROM {} TO {}", values_text(bound.values, key),
-                           values_text(bound.upper, key));
+        return fmt::format("FOR VALUES FROM {} TO {}", values_text(bound.values, key, format),
+                           values_text(bound.upper, key, format));
     return fmt::format("FOR VALUES WITH (modulus {}, remainder {})", bound.modulus,
                        bound.remainder);
 }

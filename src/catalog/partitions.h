@@ -1,6 +1,7 @@
 #pragma once
 
 #include "catalog/catalog.h"
+#include "types/format_settings.h"
 
 // Partitioned tables (PostgreSQL manual, 5.11; docs/guides/partitions.md).
 namespace aerolith {
@@ -19,8 +20,11 @@ std::string name_at_partition(const ConstraintDescriptor& key, const RelationDes
                               Oid partition, const Catalog& catalog);
 
 /// Formats partition bound values as SQL, for example "(1, MAXVALUE)".
-std::string values_text(const std::vector<BoundValue>& values, const PartitionKey& key);
-/// Returns the partition's bound as SQL: "FOR VALUES ..." or "DEFAULT".
-std::string bound_text(const RelationDescriptor& partition, const Catalog& catalog);
+std::string values_text(const std::vector<BoundValue>& values, const PartitionKey& key,
+                        const FormatSettings& format);
+/// Returns the partition's bound as SQL: "FOR VALUES ..." or "DEFAULT". Values of OID alias types are printed as names
+/// only if `format` belongs to a session.
+std::string bound_text(const RelationDescriptor& partition, const Catalog& catalog,
+                       const FormatSettings& format);
 
 }  // namespace aerolith

@@ -15,7 +15,7 @@ namespace aerolith {
 struct TreeAddress {
     Oid object = kInvalidOid;  ///< the relation, routine or domain
     /// The OID of the column default, constraint, index, trigger, policy or rule that holds the tree. kInvalidOid if
-    /// `object` holds it directly, as a view holds its query.
+    /// `object` holds it directly, as a view holds its query. Equal to `object` for the bound of a partition.
     Oid part = kInvalidOid;
     /// Distinguishes the trees of an object that has two kinds of them. True for an index predicate, a policy's WITH
     /// CHECK, a rule's actions, a routine's body and a table's expiration expression.

@@ -124,7 +124,8 @@ class BoundReader {
                      "empty range bound specified for partition \"{}\"", name_)
             .detail(
                 fmt::format("Specified lower bound {} is greater than or equal to upper bound {}.",
-                            values_text(bound.values, key_), values_text(bound.upper, key_)))
+                            values_text(bound.values, key_, context_.eval().format()),
+                            values_text(bound.upper, key_, context_.eval().format())))
             .at(location_);
     }
 

@@ -130,8 +130,13 @@ Result<std::vector<std::string>> shown_trees(CatalogView& session, const TreeAdd
 Result<Value> get_expression(CatalogView& session, const std::vector<Value>& arguments) {
     const std::string_view text = arguments[0].as<std::string_view>();
     const std::optional<TreeAddress> address = TreeAddress::parse(text);
-    // Partition bounds and the defaults of built-in functions are shown as SQL already.
+    // The defaults of built-in functions are shown as SQL already.
     if (!address) return Value::text(text);
+    if (address->part == address->object) {
+        const RelationPtr table = session.catalog().relation(address->object);
+        if (!table || !table->partition_bound) return no_text();
+        return Value::text(bound_text(*table, session.catalog(), session.eval().format()));
+    }
     const std::vector<std::string> texts =
         TRY(shown_trees(session, *address, arguments.size() > 2 && arguments[2].as<bool>()));
     return texts.empty() ? no_text() : Value::text(fmt::to_string(fmt::join(texts, ", ")));

@@ -215,7 +215,8 @@ class ScriptWriter {
             if (!returns_to(parent, table)) continue;
             add(checked(table.partition_bound
                             ? fmt::format("ALTER TABLE {} ATTACH PARTITION {} {}", name_of(parent),
-                                          name_of(table.oid), bound_text(table, named_))
+                                          name_of(table.oid),
+                                          bound_text(table, named_, FormatSettings()))
                             : fmt::format("{} INHERIT {}", alter(table), name_of(parent)),
                         {}, parent),
                 past_.has(parent) ? "" : part_of(table, "parent", named_.relation(parent)->name));

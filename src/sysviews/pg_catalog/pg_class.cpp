@@ -1,6 +1,7 @@
 #include <set>
 
 #include "catalog/partitions.h"
+#include "catalog/tree_owners.h"
 #include "ddl/tables/stored_expressions.h"
 #include "functions/text/text_functions.h"
 #include "session/system_view_context.h"
@@ -65,7 +66,8 @@ Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescri
     row.set("relhassubclass", !catalog.children(relation.oid).empty());
     if (relation.partition_key) row.set("relfilenode", kInvalidOid).set("relam", kInvalidOid);
     if (relation.partition_bound)
-        row.set("relispartition", true).set("relpartbound", bound_text(relation, catalog));
+        row.set("relispartition", true)
+            .set("relpartbound", TreeAddress{relation.oid, relation.oid}.text());
     if (relation.acl) row.set("relacl", acl_array(session, *relation.acl));
     return row.emit();
 }
