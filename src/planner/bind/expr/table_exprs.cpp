@@ -73,7 +73,7 @@ Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax,
         return context.coercer.coerce_to_boolean(std::move(bound), "POLICY");
     // The literal of a default or an argument takes the type it is assigned to.
     if (place == ExprPlace::kDefault || place == ExprPlace::kParameterValue ||
-        place == ExprPlace::kGenerated)
+        place == ExprPlace::kTransform || place == ExprPlace::kGenerated)
         return bound;
     return context.coercer.resolve_unknown(std::move(bound));
 }
