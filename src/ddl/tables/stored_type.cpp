@@ -28,6 +28,16 @@ std::vector<StoringColumn> columns_storing(Oid type, const Catalog& catalog) {
     return found;
 }
 
+/// Returns "index.expr" for an index that stores computed values of `type`, or an empty string.
+std::string index_expression_storing(Oid type, const Catalog& catalog) {
+    for (const auto& [oid, relation] : catalog.relations())
+        for (const IndexDescriptor& index : relation->indexes)
+            for (const IndexColumn& key : index.columns)
+                if (key.expression && type_contains(key.type.oid, type))
+                    return index.name + ".expr";
+    return {};
+}
+
 bool can_widen(const StoringColumn& place, Oid type, const Catalog& catalog) {
     const auto& [table, column] = place;
     const IndexDescriptor* key = table->primary_key();
@@ -41,13 +51,13 @@ bool can_widen(const StoringColumn& place, Oid type, const Catalog& catalog) {
 
 std::string column_storing(Oid type, const Catalog& catalog) {
     const std::vector<StoringColumn> found = columns_storing(type, catalog);
-    return found.empty() ? "" : found.front().name();
+    return found.empty() ? index_expression_storing(type, catalog) : found.front().name();
 }
 
 std::string column_blocking_widening(Oid type, const Catalog& catalog) {
     for (const StoringColumn& place : columns_storing(type, catalog))
         if (!can_widen(place, type, catalog)) return place.name();
-    return {};
+    return index_expression_storing(type, catalog);
 }
 
 Status widen_stored_values(Oid type, std::span<const ColumnDescriptor> had, std::size_t added,

@@ -8,8 +8,53 @@
 #include "executor/rows/ordered_writer.h"
 #include "executor/triggers/trigger_batch.h"
 #include "planner/logical/comparisons.h"
+#include "types/array/array.h"
+#include "types/large_value.h"
+#include "types/record/record.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
+namespace {
+
+/// Fails with 42804 if `value` contains a composite value whose fields differ from those of its type.
+Status check_current_layout(Oid type, Datum value) {
+    if (type < kFirstUserOid) return {};
+    const TypeInfo& info = type_info(base_type({type}).oid);
+    if (info.is_array()) {
+        const ArrayView array(value.as<std::string_view>());
+        for (ArrayView::Cursor element = array.elements(); element.next();)
+            if (!element.is_null()) TRY(check_current_layout(info.element, element.datum()));
+    }
+    if (info.kind != 'c') return {};
+    const std::vector<RecordField> fields = read_record(value.as<std::string_view>());
+    const std::vector<RowTypeField>& declared = row_type_fields(info);
+    if (fields.size() != declared.size())
+        return error(SqlState::kDatatypeMismatch,
+                     "cannot store a value of type {} that was created before the type was altered",
+                     info.sql_name);
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        TRY(check_field_type(fields[i], declared[i].type.oid, i));
+        if (!fields[i].is_null) TRY(check_current_layout(declared[i].type.oid, fields[i].value));
+    }
+    return {};
+}
+
+/// A variable or a cursor can hold a composite value across ALTER TYPE. Once stored, that value could not be read.
+Status check_composite_columns(const TableFormat& format, const IndexedRow& row) {
+    for (const TableFormat::LargeColumn& column : format.large_columns()) {
+        const Oid type = format.table().column(column.number).type.oid;
+        if (type < kFirstUserOid || !column.position) continue;
+        const TypeInfo& info = type_info(base_type({type}).oid);
+        const Vector& values = row.rows.columns[*column.position];
+        if ((info.kind != 'c' && !info.is_array()) || values.is_null(row.row)) continue;
+        const Datum value = values.at(row.row);
+        if (!ValueReference::matches(value.as<std::string_view>()))
+            TRY(check_current_layout(type, value));
+    }
+    return {};
+}
+
+}  // namespace
 
 std::string failing_row(const Chunk& rows, std::size_t row, const FormatSettings& settings) {
     std::string text = "(";
@@ -329,6 +374,7 @@ Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* ins
     for (std::size_t row = 0; row < rows.size; ++row) {
         const IndexedRow after{rows, row, keys[row]};
         if (!fresh && TRY(claims_.row_taken(keys[row]))) return duplicate_row(after);
+        TRY(check_composite_columns(*format_, after));
         TRY(overflow_.encode_row(nullptr, after, row_bytes_));
         TRY(transaction.put(keys[row], row_bytes_, PutKind::kInsertNew));
         if (written_) written_->push_back({std::string(keys[row]), row_bytes_});
@@ -364,6 +410,7 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
     const IndexedRow before{old_rows, row, old_key}, after{new_rows, row, key_};
     bool moved = key_ != old_key;
     if (moved && TRY(claims_.row_taken(key_))) return duplicate_row(after);
+    TRY(check_composite_columns(*format_, after));
     TRY(overflow_.encode_row(&before, after, row_bytes_));
     if (moved) TRY(transaction.erase(old_key, key_));
     TRY(transaction.put(key_, row_bytes_, moved ? PutKind::kInsertNew : PutKind::kReplace));
