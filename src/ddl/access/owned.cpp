@@ -2,7 +2,7 @@
 #include "ddl/access/default_privileges.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/handlers.h"
-#include "ddl/objects/extension.h"
+#include "ddl/extensions/extension.h"
 #include "ddl/objects/large_object.h"
 #include "parser/ast/role.h"
 

@@ -5,7 +5,7 @@
 #include "ddl/handlers.h"
 #include "ddl/indexes/drop_index.h"
 #include "ddl/names.h"
-#include "ddl/objects/extension.h"
+#include "ddl/extensions/extension.h"
 #include "ddl/objects/object_kind.h"
 #include "planner/deparse/catalog_names.h"
 

@@ -8,7 +8,7 @@
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/dependency_lock.h"
 #include "ddl/names.h"
-#include "ddl/objects/extension.h"
+#include "ddl/extensions/extension.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/table_parts.h"
 #include "planner/deparse/catalog_names.h"

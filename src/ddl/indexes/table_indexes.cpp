@@ -8,7 +8,7 @@
 #include "catalog/spatial/extent.h"
 #include "ddl/access/authorize.h"
 #include "ddl/objects/definitions.h"
-#include "ddl/objects/extension.h"
+#include "ddl/extensions/extension.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
 #include "extensions/pg_trgm/trigram_ops.h"

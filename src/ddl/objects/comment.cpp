@@ -4,7 +4,7 @@
 #include "ddl/access/role_privileges.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
-#include "ddl/objects/extension.h"
+#include "ddl/extensions/extension.h"
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/objects.h"
 

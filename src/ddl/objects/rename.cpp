@@ -3,7 +3,7 @@
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/database.h"
-#include "ddl/objects/extension.h"
+#include "ddl/extensions/extension.h"
 #include "ddl/objects/objects.h"
 #include "ddl/tables/parents.h"
 #include "parser/ast/alter_object.h"

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "ddl/catalog/retention_option.h"
-#include "ddl/objects/extension.h"
+#include "ddl/extensions/extension.h"
 #include "types/boolean/boolean.h"
 #include "types/type_info.h"
 

@@ -2,7 +2,7 @@
 #include "catalog/authority.h"
 #include "catalog/built_in_access.h"
 #include "catalog/plpgsql_oids.h"
-#include "ddl/objects/extension.h"
+#include "ddl/extensions/extension.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/pg_catalog/class_oids.h"

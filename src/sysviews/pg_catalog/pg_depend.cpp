@@ -1,6 +1,6 @@
 #include "catalog/plpgsql_oids.h"
 #include "ddl/access/default_privileges.h"
-#include "ddl/objects/extension.h"
+#include "ddl/extensions/extension.h"
 #include "functions/registry.h"
 #include "sysviews/facts.h"
 #include "sysviews/pg_catalog/dependency_rows.h"

@@ -1,4 +1,4 @@
-#include "ddl/objects/extension.h"
+#include "ddl/extensions/extension.h"
 #include "extensions/available_extensions.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"

@@ -1,6 +1,6 @@
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "catalog/operator_classes/operator_class.h"
-#include "ddl/objects/extension.h"
+#include "ddl/extensions/extension.h"
 #include "extensions/pg_trgm/trigram_ops.h"
 #include "session/system_view_context.h"
 #include "sysviews/fixed_rows.h"

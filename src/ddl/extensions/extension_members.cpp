@@ -1,4 +1,4 @@
-#include "ddl/objects/extension_members.h"
+#include "ddl/extensions/extension_members.h"
 
 #include <boost/algorithm/string/replace.hpp>
 

@@ -1,10 +1,10 @@
-#include "ddl/objects/extension.h"
+#include "ddl/extensions/extension.h"
 
 #include "ddl/access/authorize.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
-#include "ddl/objects/extension_members.h"
+#include "ddl/extensions/extension_members.h"
 #include "extensions/available_extensions.h"
 #include "parser/ast/create_extension.h"
 
