@@ -52,8 +52,14 @@ CALL emit('extension_comments.h', $$
                   replace(name, '-', '_'), literal(comment))
     FROM pg_available_extensions
     WHERE name IN ('bloom', 'btree_gin', 'btree_gist', 'citext', 'hstore', 'pg_stat_statements', 'pg_trgm', 'pgcrypto',
-                   'unaccent', 'uuid-ossp')
+                   'unaccent', 'uuid-ossp', 'cube', 'earthdistance', 'fuzzystrmatch', 'intarray', 'ltree', 'tablefunc')
     ORDER BY name $$);
+
+-- The lines of the default rules file of the unaccent extension.
+CALL emit('unaccent_rules.def', $$
+    SELECT literal(line) || ','
+    FROM pg_config, string_to_table(pg_read_file(setting || '/tsearch_data/unaccent.rules'), chr(10)) line
+    WHERE name = 'SHAREDIR' $$);
 
 -- AEROLITH_OFFSET(abbreviation, seconds east of UTC): a fixed offset.
 -- AEROLITH_ZONE(abbreviation, zone): the offset of the zone at the timestamp in question.

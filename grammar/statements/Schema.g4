@@ -4,7 +4,9 @@ createSchema
     : K_SCHEMA ifNotExists? (K_AUTHORIZATION roleSpec | colId (K_AUTHORIZATION roleSpec)?) schemaElement*
     ;
 schemaElement : K_CREATE (createTable | createIndex | createView | createSequence | createTrigger | unsupportedCreate) | grantStatement ;
-alterExtension : K_EXTENSION colId (K_SET K_SCHEMA word | (K_UPDATE | K_ADD | K_DROP) anyTokens) ;
+alterExtension
+    : K_EXTENSION colId (K_SET K_SCHEMA word | K_UPDATE (K_TO (colId | STRING))? | (K_ADD | K_DROP) commentTarget)
+    ;
 createExtension
     : K_EXTENSION ifNotExists? colId K_WITH? (K_SCHEMA colId | K_VERSION (colId | STRING) | K_CASCADE)*
     ;

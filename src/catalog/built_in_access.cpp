@@ -104,14 +104,9 @@ BuiltInRule setting_rule(std::string_view name) {
 }
 
 std::string_view rule_name(BuiltInRule rule) {
-    constexpr std::string_view kNames[] = {"",
-                                           "internal",
-                                           "superuser",
-                                           "pg_monitor",
-                                           "pg_read_all_stats",
-                                           "pg_read_all_settings",
-                                           "library",
-                                           "public"};
+    constexpr std::string_view kNames[] = {
+        "",      "internal", "superuser", "pg_monitor", "pg_read_all_stats", "pg_read_all_settings",
+        "public"};
     return kNames[static_cast<std::size_t>(rule)];
 }
 
@@ -161,7 +156,7 @@ const Language* find_language(Oid oid) {
 std::optional<Acl> initial_built_in_acl(AclKind kind, Oid object) {
     if (kind == AclKind::kFunction) {
         const BuiltInRule rule = function_rule(object);
-        if (rule >= BuiltInRule::kLibrary) return std::nullopt;
+        if (rule == BuiltInRule::kPublic) return std::nullopt;
         return acl_of_rule(rule, kind, privilege::kExecute);
     }
     if (kind != AclKind::kTable) return std::nullopt;

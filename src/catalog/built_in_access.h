@@ -19,7 +19,6 @@ enum class BuiltInRule : std::uint8_t {
     kMonitor,     ///< members of pg_monitor
     kStatistics,  ///< members of pg_read_all_stats
     kSettings,    ///< members of pg_read_all_settings
-    kLibrary,     ///< PUBLIC, even without USAGE on the function's schema
     kPublic,
 };
 

@@ -199,8 +199,13 @@ class DescriptorMapper {
         VALUE(kind), VALUE(object), VALUE(column), MESSAGE(acl);
     }
 
+    void map(ExtensionConfiguration& d, catalog_proto::ExtensionConfiguration& m) {
+        VALUE(table), VALUE(condition);
+    }
+
     void map(ExtensionDescriptor& d, catalog_proto::ExtensionDescriptor& m) {
         VALUE(oid), VALUE(name), VALUE(schema), VALUE(owner), VALUE(comment), LIST(members);
+        VALUE(version), VALUE(relocatable), LIST(required), LIST(configuration);
     }
 
     void map(DatabaseDescriptor& d, catalog_proto::DatabaseDescriptor& m) {

@@ -35,7 +35,9 @@ auto tie_all(Members&... all) {
 MEMBERS(AclItem, d.grantee, d.grantor, d.granted, d.grantable)
 MEMBERS(DefaultAcl, d.oid, d.role, d.schema, d.object_type, d.acl)
 MEMBERS(BuiltInAcl, d.kind, d.object, d.column, d.acl)
-MEMBERS(ExtensionDescriptor, d.oid, d.name, d.schema, d.owner, d.comment, d.members)
+MEMBERS(ExtensionConfiguration, d.table, d.condition)
+MEMBERS(ExtensionDescriptor, d.oid, d.name, d.schema, d.owner, d.comment, d.members, d.version,
+        d.relocatable, d.required, d.configuration)
 MEMBERS(DatabaseDescriptor, d.oid, d.name, d.owner, d.allow_connections, d.is_template,
         d.connection_limit, d.acl, d.comment, d.settings, d.plpgsql, d.default_acls, d.extensions)
 MEMBERS(SchemaDescriptor, d.oid, d.name, d.owner, d.acl, d.comment, d.built_in_acls)
@@ -133,6 +135,10 @@ struct RandomFiller {
         value = static_cast<fts::TokenKind>(random() % (std::size(fts::kTokenTypes) + 1));
     }
     void fill(BoundTree::Kind& value) { value = static_cast<BoundTree::Kind>(random() % 13); }
+    void fill(ExtensionDescriptor& value) {
+        fill<ExtensionDescriptor>(value);
+        value.version += '1';  // an empty version marks an obsolete format
+    }
     StoredTree random_tree() {
         auto tree = std::make_shared<BoundTree>();
         fill(*tree);

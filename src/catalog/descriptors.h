@@ -18,7 +18,13 @@ namespace aerolith {
 /// The storage ID of an index, which is the prefix of all its keys. TRUNCATE assigns a new one.
 using IndexId = std::uint32_t;
 
-/// An installed extension: the result of CREATE EXTENSION for an AvailableExtension.
+/// A member table or sequence of an extension whose contents pg_dump dumps.
+struct ExtensionConfiguration {
+    Oid table = kInvalidOid;
+    std::string condition;  // a WHERE clause, or empty for all rows
+};
+
+/// An installed extension.
 struct ExtensionDescriptor {
     Oid oid = kInvalidOid;
     std::string name;
@@ -26,6 +32,10 @@ struct ExtensionDescriptor {
     Oid owner = kInvalidOid;
     std::string comment;
     std::vector<Oid> members;  // OIDs of the objects that belong to the extension
+    std::string version;
+    bool relocatable = false;
+    std::vector<std::string> required;  // names of the extensions that this one depends on
+    std::vector<ExtensionConfiguration> configuration;
 };
 
 /// The definition of a database. Like all descriptors, it is immutable once published and is shared by pointer.

@@ -27,7 +27,8 @@ const Collation* likely_collation(const IndexColumn& column, const RelationDescr
     return nullptr;
 }
 
-bool has_term_class(const IndexColumn& column) {
+bool has_term_class(IndexColumn column) {
+    column.form = KeyForm::kTerms;
     const Result<const OperatorClass*> found = operator_class_of(column);
     return found.ok() && ((*found)->method == "gist" || *found == &kTsVectorOps);
 }

@@ -4,7 +4,7 @@
 #include <set>
 #include <unordered_map>
 
-#include "catalog/extension_points.h"
+#include "catalog/native_code.h"
 #include "types/text/collation.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -73,7 +73,8 @@ class Publisher {
             return;
         }
         publish_type(type.kind == 'e' ? make_enum_type(type.oid, type.name, type.array, now.labels)
-                     : type.kind == 'b' ? make_extension_type(type)
+                     : type.kind == 'b'
+                         ? make_native_type(type.oid, type.name, type.array, type.implementation)
                      : type.kind == 'c'
                          ? make_row_type(type.oid, type.name, type.array, now.fields)
                          : make_domain_type(type.oid, type.name, type.array, type.base));

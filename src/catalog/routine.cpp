@@ -1,5 +1,6 @@
 #include "catalog/routine.h"
 
+#include "catalog/native_code.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -47,6 +48,15 @@ Routine::Routine(FunctionDescriptor made)
     set = {&set_spec, scalar.signature, this};
     aggregate_spec.oid = descriptor.oid;
     aggregate = {&aggregate_spec, scalar.signature};
+    if (descriptor.language == kNativeLanguage) native = find_native_function(descriptor.body);
+    if (!native) return;
+    spec.kernel = native->kernel;
+    set_spec.open = native->open;
+}
+
+bool is_session_routine(const ScalarFunction& function) {
+    const Routine* routine = function.routine;
+    return routine && !(routine->native && routine->native->is_pure());
 }
 
 }  // namespace aerolith

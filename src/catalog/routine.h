@@ -10,6 +10,8 @@
 
 namespace aerolith {
 
+struct NativeFunction;  // catalog/native_code.h
+
 /// A user-defined function, procedure or aggregate, with the same spec structs as a built-in one, so that resolving,
 /// planning and evaluating a call treat both alike. Not copyable or movable, because the specs point to this object and
 /// into its descriptor.
@@ -21,6 +23,7 @@ struct Routine : std::enable_shared_from_this<Routine> {
     bool is_procedure() const { return descriptor.kind == 'p'; }
 
     const FunctionDescriptor descriptor;
+    const NativeFunction* native = nullptr;  ///< set for a C++ function of an extension
     FunctionSpec spec;
     ScalarFunction scalar;
     std::vector<std::pair<std::string_view, Oid>> columns;
@@ -36,5 +39,8 @@ struct Routine : std::enable_shared_from_this<Routine> {
 };
 
 using RoutinePtr = std::shared_ptr<const Routine>;
+
+/// Returns whether `function` is a routine that only the session can evaluate.
+bool is_session_routine(const ScalarFunction& function);
 
 }  // namespace aerolith

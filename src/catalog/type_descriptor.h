@@ -38,8 +38,7 @@ struct TypeDescriptor : ObjectHead {
     bool not_null = false;
     StoredTree default_value;
     std::vector<DomainCheck> checks;
-    /// For an extension's base type, selects the code that implements it: "citext" or "hstore". Renaming the type does
-    /// not change it.
+    /// For an extension's base type, the name of its NativeType. Renaming the type does not change it.
     std::string implementation;
 
     std::vector<Oid> needs() const { return {}; }

@@ -50,6 +50,8 @@ std::string choose_name(std::string_view first, std::string_view second, std::st
                         const std::vector<std::string>& also_taken = {});
 /// Reserves the name of a relation or index. Fails with 42P07 if the name is taken.
 Status claim_relation_name(Oid schema, std::string_view name, Oid oid, StatementContext& context);
+/// Moves a locked relation, its indexes and its sequences to the schema `target`. Fails with 42P07 if a name is taken.
+Status move_relation(Oid relation, Oid target, StatementContext& context);
 std::string_view relation_kind_name(RelationKind kind);
 /// Returns the SQL keywords for a relation kind, such as "MATERIALIZED VIEW".
 std::string relation_kind_command(RelationKind kind);

@@ -20,6 +20,7 @@ class RowIdSource;
 class TransactionCounts;
 class WorkerPool;
 struct ExecContext;
+struct ExtensionScript;
 struct JobOrigin;
 
 /// A validated SET or RESET that is stored in the catalog for other sessions to apply.
@@ -96,6 +97,10 @@ class StatementContext : public CatalogView {
 
     /// Validates the body of a routine, subject to check_function_bodies.
     virtual Status check_routine(const FunctionDescriptor& function) = 0;
+    /// Runs the statements of an extension's script and discards their rows. Fails with 0A000 for transaction control.
+    virtual Status run_script(std::string_view sql) = 0;
+    /// Returns the state of the running extension script, or null. The installer assigns to the returned reference.
+    ExtensionScript*& extension_script() { return extension_script_; }
 
     /// Reserves the table within this session for a change of its definition or storage. Returns false if an unfinished
     /// statement of the session is using the table.
@@ -109,6 +114,9 @@ class StatementContext : public CatalogView {
         diagnostic.message = std::move(message);
         notice(std::move(diagnostic));
     }
+
+  private:
+    ExtensionScript* extension_script_ = nullptr;
 };
 
 /// Executes a utility statement and returns its command tag.

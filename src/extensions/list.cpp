@@ -1,23 +1,36 @@
-// Lists the extensions, and the code that they add to the layers below.
+// Collects the extensions, and the code that they add to the layers below.
 #include "catalog/extension_points.h"
-#include "extensions/available_extensions.h"
-#include "extensions/citext/citext.h"
-#include "extensions/hstore/hstore.h"
-#include "extensions/pg_trgm/trigram_ops.h"
-#include "extensions/pg_trgm/trigrams.h"
+#include "extensions/extensions.h"
 #include "functions/extension_points.h"
 
 namespace aerolith {
 
-std::vector<AvailableExtension> available_extensions() {
-    return {bloom_extension(),    btree_gin_extension(), btree_gist_extension(),
-            citext_extension(),   hstore_extension(),    pg_stat_statements_extension(),
-            pg_trgm_extension(),  pgcrypto_extension(),  unaccent_extension(),
-            uuid_ossp_extension()};
+std::span<const BuiltInExtension> built_in_extensions() {
+    static const auto* const all = [] {
+        std::vector<BuiltInExtension> list{
+#define AEROLITH_EXTENSION(name) name##_extension(),
+#include "extensions/list.def"
+#undef AEROLITH_EXTENSION
+        };
+        // These OIDs appear only in system views, and are never stored.
+        Oid next_class = 14000;
+        for (BuiltInExtension& extension : list) {
+            for (OperatorClass& each : extension.operator_classes) {
+                each.extension = extension.name;
+                each.oid = next_class;
+                next_class = each.family() + 1;
+            }
+        }
+        return new std::vector<BuiltInExtension>(std::move(list));
+    }();
+    return *all;
 }
 
-std::vector<std::span<const FunctionSpec>> extension_functions() {
-    return {crypto_functions(), uuid_functions(), unaccent_functions(), trigram_functions()};
+std::vector<const NativeFunction*> extension_functions() {
+    std::vector<const NativeFunction*> all;
+    for (const BuiltInExtension& extension : built_in_extensions())
+        for (const NativeFunction& function : extension.functions) all.push_back(&function);
+    return all;
 }
 
 std::span<const fts::Template* const> extension_templates() {
@@ -26,13 +39,26 @@ std::span<const fts::Template* const> extension_templates() {
 }
 
 std::span<const OperatorClass* const> extension_operator_classes() {
-    static constexpr const OperatorClass* kAll[] = {&kTrigramOps, &kGistTrigramOps};
-    return kAll;
+    static const auto* const all = [] {
+        auto list = std::make_unique<std::vector<const OperatorClass*>>();
+        for (const BuiltInExtension& extension : built_in_extensions())
+            for (const OperatorClass& each : extension.operator_classes) list->push_back(&each);
+        return list.release();
+    }();
+    return *all;
 }
 
-std::unique_ptr<TypeInfo> make_extension_type(const TypeDescriptor& type) {
-    return (type.implementation == "hstore" ? make_hstore_type : make_citext_type)(
-        type.oid, type.name, type.array);
+bool is_stored_as_jsonb(Oid type) {
+    if (type < kFirstUserOid) return type == type_oid::kJsonb;
+    const NativeType* native = native_type_of(type_info(type));
+    return native && native->is_jsonb;
+}
+
+const NativeType* find_extension_type(std::string_view name) {
+    for (const BuiltInExtension& extension : built_in_extensions())
+        for (const NativeType& type : extension.types)
+            if (type.name == name) return &type;
+    return nullptr;
 }
 
 }  // namespace aerolith

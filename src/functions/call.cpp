@@ -20,14 +20,15 @@ class OneCall final : public SetSource {
 
 Status call_function(const ScalarFunction& function, EvalContext& context,
                      std::span<const Vector> arguments, std::size_t count, Vector& out) {
-    if (function.routine) return context.call_routine(*function.routine, arguments, count, out);
+    if (!function.spec->kernel)
+        return context.call_routine(*function.routine, arguments, count, out);
     return function.spec->kernel(context, arguments, count, out);
 }
 
 Result<std::unique_ptr<SetSource>> open_set(const SetFunction& function, EvalContext& context,
                                             std::span<const Value> arguments) {
-    if (function.routine) return context.open_routine(*function.routine, arguments);
     if (function.spec->open) return function.spec->open(context, arguments);
+    if (function.routine) return context.open_routine(*function.routine, arguments);
     std::vector<Vector> constants;
     for (const Value& argument : arguments) constants.push_back(Vector::constant(argument));
     return std::unique_ptr<SetSource>(

@@ -78,7 +78,8 @@ class EvalContext {
                                                             std::span<const Value> arguments);
 
     /// Runs `sql` as a read-only query that sees the same data as the current statement, and passes each chunk of its
-    /// result to `each`. Returns false if the result's column types differ from `columns`.
+    /// result to `each`. Returns false if the result's column types differ from `columns`. If `columns` is empty,
+    /// returns false only for a statement that is not a query.
     virtual Result<bool> read_query(std::string_view sql, std::span<const Oid> columns,
                                     const std::function<Status(const Chunk&)>& each);
 

@@ -1,9 +1,8 @@
 #pragma once
 
 #include <span>
-#include <vector>
 
-#include "functions/function.h"
+#include "common/oid.h"
 
 // Declares the code that extensions add to this layer. extensions/list.cpp defines these functions
 // and the linker binds them, so a program registers nothing when it starts. All results refer to
@@ -14,10 +13,10 @@ namespace fts {
 struct Template;
 }
 
-/// Returns the built-in functions that implement the SQL functions and operators of extensions.
-std::vector<std::span<const FunctionSpec>> extension_functions();
-
 /// Returns the text search templates of extensions.
 std::span<const fts::Template* const> extension_templates();
+
+/// Returns true for jsonb, and for the types of extensions whose values are converted to JSON like jsonb values.
+bool is_stored_as_jsonb(Oid type);
 
 }  // namespace aerolith

@@ -1,7 +1,5 @@
 #include "functions/families.h"
 
-#include "functions/extension_points.h"
-
 namespace aerolith {
 
 Families all_families() {
@@ -86,7 +84,7 @@ Families all_families() {
         trigger_functions(),
         json_schema_functions(),
     };
-    for (auto list : extension_functions()) families.scalars.push_back(list);
+
     families.aggregates = {
         sum_aggregates(),        json_aggregates(),        array_aggregates(),
         extreme_aggregates(),    ordered_set_aggregates(), regression_aggregates(),

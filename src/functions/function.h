@@ -65,7 +65,7 @@ struct Routine;  // catalog/routine.h
 struct ScalarFunction {
     const FunctionSpec* spec;
     Signature signature;
-    /// Set only for a user-defined function, which has no kernel and is called through EvalContext::call_routine().
+    /// Set only for a user-defined function. Without a kernel, it is called through EvalContext::call_routine().
     const Routine* routine = nullptr;
 };
 

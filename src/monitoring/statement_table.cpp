@@ -1,5 +1,7 @@
 #include "monitoring/statement_table.h"
 
+#include "runtime/clock.h"
+
 namespace aerolith {
 
 bool StatementRecord::Key::matches(const Key& pattern) const {
@@ -26,7 +28,10 @@ void StatementTable::add(Oid role, Oid database, const StatementShape& shape, st
     auto found = stripe.entries.find(key);
     if (found == stripe.entries.end()) {
         const std::size_t capacity = stripe_capacity_.load(std::memory_order_relaxed);
-        if (stripe.entries.size() >= capacity) make_room(stripe.entries, capacity);
+        if (stripe.entries.size() >= capacity) {
+            make_room(stripe.entries, capacity);
+            ++evictions_;
+        }
         found = stripe.entries.emplace(key, Entry{{key, shape.normalize(text)}}).first;
     }
     ++found->second.usage;
@@ -40,6 +45,10 @@ void StatementTable::add(Oid role, Oid database, const StatementShape& shape, st
 }
 
 void StatementTable::reset(const StatementRecord::Key& pattern) {
+    if (pattern == StatementRecord::Key{}) {
+        evictions_ = 0;
+        reset_time_ = system_clock().wall_micros();
+    }
     for (Stripe& stripe : stripes_) {
         const std::lock_guard lock(stripe.mutex);
         erase_if(stripe.entries, [&](const auto& entry) { return entry.first.matches(pattern); });

@@ -55,6 +55,10 @@ class StatementTable {
     void add(Oid role, Oid database, const StatementShape& shape, std::string_view text, Run run);
     void reset(const StatementRecord::Key& pattern);
     std::vector<StatementRecord> read() const;
+    /// Returns how often entries were evicted since all were last reset.
+    std::int64_t evictions() const { return evictions_; }
+    /// Returns when all entries were last reset, in microseconds since 1970, or 0 if never.
+    std::int64_t reset_time() const { return reset_time_; }
 
   private:
     static constexpr std::size_t kStripes = 8;
@@ -77,6 +81,7 @@ class StatementTable {
     static void make_room(Entries& entries, std::size_t capacity);
 
     std::atomic<std::size_t> stripe_capacity_{5000 / kStripes};
+    std::atomic<std::int64_t> evictions_{0}, reset_time_{0};
     std::array<Stripe, kStripes> stripes_;
 };
 

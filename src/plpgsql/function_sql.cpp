@@ -120,7 +120,9 @@ Result<bool> FunctionSql::read(std::string_view sql, std::span<const Oid> column
         return prepared.take_error();
     }
     auto type_of = [](const ResultField& field) { return base_type(field.type).oid; };
-    if (!std::ranges::equal((*prepared)->fields, columns, {}, type_of)) return false;
+    if (!(*prepared)->is_query) return false;
+    if (!columns.empty() && !std::ranges::equal((*prepared)->fields, columns, {}, type_of))
+        return false;
     (*prepared)->variables = &none;  // in case it must be replanned
     TRY(run(**prepared, {}, true, rows));
     return true;

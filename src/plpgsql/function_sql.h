@@ -95,7 +95,8 @@ class FunctionSql {
                                       bool reads_as_caller, PushTarget& target,
                                       const RowsByNumber* rows = nullptr) = 0;
     /// Runs `sql` as a read-only query that sees the same data as the current statement, and passes each chunk of its
-    /// result to `each`. Returns false if the result's column types differ from `columns`.
+    /// result to `each`. Returns false if the result's column types differ from `columns`. If `columns` is empty,
+    /// returns false only for a statement that is not a query.
     Result<bool> read(std::string_view sql, std::span<const Oid> columns,
                       const std::function<Status(const Chunk&)>& each);
     /// Runs a utility statement and returns its command tag. Any result rows are sent to `client`.

@@ -3,6 +3,7 @@
 #include <boost/container/static_vector.hpp>
 
 #include "catalog/extension_points.h"
+#include "catalog/native_code.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -10,20 +11,27 @@ namespace aerolith {
 namespace {
 
 constexpr const OperatorClass* kOperatorClasses[] = {&kArrayOps, &kJsonbOps, &kJsonbPathOps,
-                                                     &kTextOps, &kTsVectorOps};
+                                                     &kTsVectorOps};
 
 /// Returns the built-in operator classes, followed by those of extensions.
 std::span<const OperatorClass* const> all_operator_classes() {
     static const auto all = [] {
-        boost::container::static_vector<const OperatorClass*, 32> list;
+        boost::container::static_vector<const OperatorClass*, 128> list;
         for (const OperatorClass* built_in : kOperatorClasses) list.push_back(built_in);
-        for (const OperatorClass* added : extension_operator_classes()) list.push_back(added);
+        for (const OperatorClass* added : extension_operator_classes())
+            if (added->terms) list.push_back(added);
         return list;
     }();
     return {all.data(), all.size()};
 }
 
 bool takes_type(const OperatorClass& candidate, const TypeInfo& type) {
+    if (std::string_view name = candidate.native_type; !name.empty()) {
+        if (name.ends_with("[]") != type.is_array()) return false;
+        const NativeType* native = native_type_of(type.is_array() ? type_info(type.element) : type);
+        return native && native->name == name.substr(0, name.find('['));
+    }
+    if (candidate.type == kAnyEnum) return type.kind == 'e';
     if (candidate.type == type_oid::kText && type.oid == type_oid::kVarchar) return true;
     if (candidate.type != type_oid::kAnyArray) return candidate.type == type.oid;
     return type.category == 'A' && type.element != kInvalidOid;
@@ -48,9 +56,11 @@ Error no_default_class(const IndexColumn& column) {
 Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
     const TypeInfo& type = type_info(base_type(column.type).oid);
     const std::string_view name = column.operator_class;
+    const std::string_view method = column.form == IndexColumn::Form::kTerms ? "gist" : "gin";
     for (const OperatorClass* candidate : all_operator_classes()) {
-        if (name.empty() ? !candidate->is_default || !takes_type(*candidate, type)
-                         : candidate->name != name)
+        const bool is_default =
+            candidate->is_default && (candidate->method == method || candidate == &kTsVectorOps);
+        if (name.empty() ? !is_default || !takes_type(*candidate, type) : candidate->name != name)
             continue;
         if (!takes_type(*candidate, type))
             return error(SqlState::kDatatypeMismatch,
@@ -65,14 +75,21 @@ Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
     return name.empty() ? no_default_class(column) : no_such_class(name);
 }
 
-const ExtensionDescriptor* extension_of_class(const IndexColumn& column,
-                                              const DatabaseDescriptor& database) {
-    const auto named =
-        std::ranges::find(all_operator_classes(), column.operator_class, &OperatorClass::name);
-    if (named == all_operator_classes().end()) return nullptr;
-    const auto found =
-        std::ranges::find(database.extensions, (*named)->extension, &ExtensionDescriptor::name);
-    return found == database.extensions.end() ? nullptr : &*found;
+const OperatorClass* find_extension_class(const IndexColumn& column, std::string_view method) {
+    const TypeInfo& type = type_info(base_type(column.type).oid);
+    for (const OperatorClass* candidate : extension_operator_classes())
+        if (candidate->method == method &&
+            (column.operator_class.empty() ? candidate->is_default && takes_type(*candidate, type)
+                                           : candidate->name == column.operator_class))
+            return candidate;
+    return nullptr;
+}
+
+std::string_view term_input(bool uses_keys, Oid type, Datum value, std::string& buffer) {
+    if (!uses_keys) return value.as<std::string_view>();
+    buffer.clear();
+    type_info(type).encode_key(value, buffer);
+    return buffer;
 }
 
 Result<const OperatorClass*> operator_class_in(const DatabaseDescriptor& database,

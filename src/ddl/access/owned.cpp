@@ -1,8 +1,8 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/drop/drop_plan.h"
-#include "ddl/handlers.h"
 #include "ddl/extensions/extension.h"
+#include "ddl/handlers.h"
 #include "ddl/objects/large_object.h"
 #include "parser/ast/role.h"
 
@@ -107,15 +107,8 @@ class Owned {
             plan.add_object(object);
             names.push_back(object.text());
         }
-        std::vector<ExtensionDescriptor> extensions = extensions_of(context_);
-        auto is_dropped = [&](const ExtensionDescriptor& extension) {
-            if (!roles_.contains(extension.owner)) return false;
-            for (const SchemaObject& object : all_objects(context_))
-                if (std::ranges::count(extension.members, object.head.oid) > 0)
-                    plan.add_object(object);
-            return true;
-        };
-        const bool drops_extensions = std::erase_if(extensions, is_dropped) > 0;
+        for (const ExtensionDescriptor& extension : extensions_of(context_))
+            if (roles_.contains(extension.owner)) plan.add_extension(extension);
         std::vector<SchemaDescriptor> schemas = all(context_.catalog().schemas());
         std::erase_if(schemas, [&](const SchemaDescriptor& schema) {
             return !roles_.contains(schema.owner) ||
@@ -126,7 +119,6 @@ class Owned {
             names.push_back("schema " + schema.name);
         }
         TRY(plan.check_dependents(cascade, names.size() == 1 ? names[0] : ""));
-        if (drops_extensions) TRY(put_extensions(std::move(extensions), context_));
         TRY(plan.execute());
         for (const SchemaDescriptor& schema : schemas) TRY(erase_schema(schema, context_));
         LargeObjectStore store(context_);

@@ -2,10 +2,11 @@
 #include "ddl/access/authorize.h"
 #include "ddl/dependency_lock.h"
 #include "ddl/drop/drop_plan.h"
+#include "ddl/extensions/extension.h"
+#include "ddl/extensions/membership.h"
 #include "ddl/handlers.h"
 #include "ddl/indexes/drop_index.h"
 #include "ddl/names.h"
-#include "ddl/extensions/extension.h"
 #include "ddl/objects/object_kind.h"
 #include "planner/deparse/catalog_names.h"
 
@@ -117,6 +118,7 @@ Status drop_schema_named(const ast::ObjectReference& object, const ast::DropStat
         return error(SqlState::kDependentObjectsStillExist,
                      "cannot drop schema {} because it is required by the database system", name);
     }
+    TRY(check_not_of_extension(schema->oid, "schema " + quoted_name(name), context));
     const SchemaDescriptor dropped = *schema;
     DropPlan plan(context);
     plan.add_schema(*schema);
@@ -202,9 +204,7 @@ Result<std::string> execute_drop(const ast::Statement& syntax, StatementContext&
         return std::string("DROP SCHEMA");
     }
     if (statement.object_type == ast::ObjectType::kExtension) {
-        for (const ast::ObjectReference& object : statement.objects)
-            TRY(drop_extension(object.name.base(), statement.if_exists,
-                               statement.behavior == ast::DropBehavior::kCascade, context));
+        TRY(drop_extensions(statement, context));
         return std::string("DROP EXTENSION");
     }
     const ObjectKind* kind = find_object_kind(statement.object_type);

@@ -1,14 +1,13 @@
 #include "ddl/drop/drop_plan.h"
 
 #include "catalog/inheritance.h"
-#include "catalog/operator_classes/operator_class.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/dependency_lock.h"
-#include "ddl/names.h"
 #include "ddl/extensions/extension.h"
+#include "ddl/names.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/table_parts.h"
 #include "planner/deparse/catalog_names.h"
@@ -41,9 +40,6 @@ Status erase_schema(const SchemaDescriptor& schema, StatementContext& context) {
         return Status();
     };
     TRY(change_default_acls(discard, context));
-    std::vector<ExtensionDescriptor> extensions = extensions_of(context);
-    if (std::erase_if(extensions, [&](const auto& each) { return each.schema == schema.oid; }) > 0)
-        TRY(put_extensions(std::move(extensions), context));
     TRY(context.store().release_name(ObjectClass::kSchema, kInvalidOid, schema.name));
     TRY(context.store().erase(ObjectClass::kSchema, schema.oid));
     return context.catalog_changed();
@@ -163,26 +159,13 @@ void DropPlan::visit(Item item) {
     items_.push_back(std::move(item));
 }
 
-/// Finds the triggers that call a function, and the indexes whose operator class needs it.
+/// Finds the triggers that call a function.
 void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& object,
                           std::vector<Item>& found) {
     const Oid oid = object.head.oid;
     for (const TriggerDescriptor& trigger : relation->triggers) {
         if (trigger.function != oid || trigger.parent) continue;
         found.push_back(object_item(table_object(relation, trigger.oid, context_), object.text()));
-    }
-    // An extension's operator class depends on all of the extension's functions.
-    auto has_class_of_it = [&](const IndexColumn& column) {
-        const ExtensionDescriptor* extension =
-            extension_of_class(column, *context_.catalog().databases().at(context_.database()));
-        return extension && std::ranges::count(extension->members, oid) > 0;
-    };
-    for (const IndexDescriptor& index : relation->indexes) {
-        const auto by_class = std::ranges::find_if(index.columns, has_class_of_it);
-        if (index.parent || by_class == index.columns.end()) continue;
-        found.push_back(index_item(relation, index,
-                                   fmt::format("operator class {} for access method {}",
-                                               by_class->operator_class, index.method)));
     }
 }
 
@@ -322,6 +305,8 @@ void DropPlan::add_schema(const SchemaDescriptor& schema) {
         inside.push_back(object_item(object_of(descriptor, context_), on));
     });
     visit_all(std::move(inside));
+    for (const ExtensionDescriptor& extension : extensions_of(context_))
+        if (extension.schema == schema.oid) add_extension(extension, on);
 }
 
 void DropPlan::add_column(const RelationPtr& table, std::int16_t column) {
@@ -358,7 +343,12 @@ void DropPlan::find_column_users(const RelationPtr& table, std::int16_t column,
 }
 
 Status DropPlan::check_dependents(bool cascade, std::string_view what) {
+    add_extensions_of_members();
     std::vector<std::string> lines;
+    for (const auto& [name, on] : extensions_)
+        if (!on.empty())
+            lines.push_back(cascade ? "drop cascades to extension " + name
+                                    : fmt::format("extension {} depends on {}", name, on));
     for (std::size_t i = items_.size(); i-- > 0;) {
         const Item& item = items_[i];
         const bool is_part =
@@ -461,6 +451,7 @@ Status DropPlan::execute() {
     auto is_whole = [](const Item& item) {
         return !item.object && item.removal.empty() && item.column == 0;
     };
+    TRY(erase_extensions());
     // Lock objects before tables: a transaction that refers to the object may still need the table.
     for (const Item& item : items_)
         if (item.is_standalone() && item.named) TRY(lock_for_dependency(item.oid, true, context_));
@@ -492,7 +483,9 @@ Status DropPlan::execute() {
         if (is_whole(item)) TRY(erase_relation(*item.relation, context_.store(), context_));
     }
     TRY(context_.catalog_changed());
-    return execute_parts();
+    TRY(execute_parts());
+    for (const SchemaDescriptor& schema : member_schemas_) TRY(erase_schema(schema, context_));
+    return {};
 }
 
 }  // namespace aerolith

@@ -20,6 +20,8 @@ class DropPlan {
     void add_schema(const SchemaDescriptor& schema);
     void add_column(const RelationPtr& table, std::int16_t column);
     void add_object(const SchemaObject& object);
+    /// `on` describes the dropped object that the extension depends on, and is empty if the statement names it.
+    void add_extension(const ExtensionDescriptor& extension, const std::string& on = {});
     /// Adds every object whose stored expressions or queries use `used`. `on` is the description of `used` for the
     /// message "... depends on ...".
     void add_readers(ObjectUse used, const std::string& on);
@@ -70,6 +72,8 @@ class DropPlan {
                      std::string on) const;
     void find_column_users(const RelationPtr& table, std::int16_t column,
                            std::vector<Item>& found) const;
+    void add_extensions_of_members();
+    Status erase_extensions();
     Status check_no_new_children();
     Status execute_parts();
     /// Finds the views, routines, domains and table components (such as indexes) whose stored expressions or queries
@@ -88,6 +92,8 @@ class DropPlan {
     StatementContext& context_;
     std::vector<Item> items_;
     std::set<std::pair<Oid, std::int16_t>> seen_;
+    std::map<std::string, std::string> extensions_;  // by name: the `on` of add_extension()
+    std::vector<SchemaDescriptor> member_schemas_;
 };
 
 /// Removes a relation's descriptor, names, statistics and rows, but not its dependents. `store` must belong to the

@@ -7,11 +7,10 @@
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/spatial/extent.h"
 #include "ddl/access/authorize.h"
-#include "ddl/objects/definitions.h"
 #include "ddl/extensions/extension.h"
+#include "ddl/objects/definitions.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
-#include "extensions/pg_trgm/trigram_ops.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/expr/column_names.h"
 #include "planner/bind/resolve.h"
@@ -32,20 +31,22 @@ std::string joined_names(const IndexDescriptor& index) {
     return fmt::to_string(fmt::join(index.attribute_names, "_"));
 }
 
-/// The only operator class option is GiST's siglen. It is validated and ignored, since our GiST indexes have no
-/// signatures.
+/// The only operator class options are GiST's siglen and numranges. They are validated and ignored, since our GiST
+/// indexes have no signatures.
 Status check_class_options(ast::List<ast::Option> options, const IndexDescriptor& index,
                            std::string_view name) {
     constexpr SqlState kState = SqlState::kInvalidParameterValue;
-    constexpr int kLongestSignature = 2024;
+    constexpr int kLongestSignature = 2024, kMaxRanges = 252;
+    const bool has_ranges = name == "gist__int_ops";
     for (const ast::Option& option : options) {
         if (index.method != "gist") return error(kState, "operator class {} has no options", name);
-        if (option.name != "siglen")
+        if (option.name != (has_ranges ? "numranges" : "siglen"))
             return error(kState, "unrecognized parameter \"{}\"", option.name);
         if (&option != &options[0])
-            return Error(kState, "parameter \"siglen\" specified more than once");
+            return error(kState, "parameter \"{}\" specified more than once", option.name);
         const std::string value = TRY(option_value(option));
-        TRY(check_integer_option(option.name, value, 1, kLongestSignature));
+        TRY(check_integer_option(option.name, value, 1,
+                                 has_ranges ? kMaxRanges : kLongestSignature));
     }
     return {};
 }
@@ -339,7 +340,16 @@ Status TableBuilder::check_exclusion_operators(const IndexDescriptor& index) {
 
 Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& index,
                                    std::string_view name) {
-    if (method_of(index).kind == IndexKind::kInverted || name == kGistTrigramOps.name) {
+    const OperatorClass* added = find_extension_class(
+        {.type = part.type, .operator_class = std::string(name)}, index.method);
+    if (added && added->is_default && has_extension(added->extension, context_) &&
+        added == find_extension_class({.type = part.type}, index.method)) {
+        part.operator_class.clear();
+        return {};
+    }
+    const OperatorClass* gist =
+        find_extension_class({.type = part.type, .operator_class = std::string(name)}, "gist");
+    if (method_of(index).kind == IndexKind::kInverted || (!name.empty() && gist && gist->terms)) {
         part.operator_class = name;
         const DatabaseDescriptor& database =
             *context_.catalog().databases().at(context_.database());
@@ -362,6 +372,7 @@ Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& ind
                          format_type({type}));
         part.operator_class = name;
     }
+    if (added && !added->is_default) part.operator_class = name;
     // Without its class, the printed definition of such an index would be rejected.
     if (index.method == "gist" && type_info(base_type(part.type).oid).category != 'R')
         part.operator_class = name;

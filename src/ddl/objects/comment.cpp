@@ -2,9 +2,9 @@
 
 #include "ddl/access/authorize.h"
 #include "ddl/access/role_privileges.h"
+#include "ddl/extensions/extension.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
-#include "ddl/extensions/extension.h"
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/objects.h"
 

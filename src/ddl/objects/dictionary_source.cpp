@@ -68,7 +68,8 @@ Status set_dictionary_options(fts::DictionarySource& source, std::span<const ast
     fts::DictionaryPtr inner;
     for (const fts::DictionaryOption& option : source.options) {
         if (const fts::TemplateOption* known = kind.find_option(option.name);
-            !known->extension.empty())
+            !known->extension.empty() &&
+            (option.value.empty() || option.value != known->built_in_file))
             source.files.push_back(TRY(read_dictionary_file(option.value, *known, context)));
         if (option.name != "dictionary") continue;
         source.inner =

@@ -1,9 +1,9 @@
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
+#include "ddl/extensions/extension.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/database.h"
-#include "ddl/extensions/extension.h"
 #include "ddl/objects/objects.h"
 #include "ddl/tables/parents.h"
 #include "parser/ast/alter_object.h"
@@ -220,6 +220,25 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
     return alter_tag(of_relation ? ast::ObjectType::kTable : statement.object_type);
 }
 
+Status move_relation(Oid relation, Oid target, StatementContext& context) {
+    std::vector<Oid> moved{relation};
+    for (const auto& [oid, other] : context.catalog().relations())
+        if (other->sequence && other->sequence->owner_table == relation) moved.push_back(oid);
+    for (Oid oid : moved) {
+        RelationDescriptor changed = *context.catalog().relation(oid);
+        for (const std::string& name : names_of(changed)) {
+            TRY(context.store().release_name(ObjectClass::kRelation, changed.schema, name));
+            if (!TRY(context.store().claim_name(ObjectClass::kRelation, target, name, oid)))
+                return error(SqlState::kDuplicateTable,
+                             "relation \"{}\" already exists in schema \"{}\"", name,
+                             context.catalog().schema(target)->name);
+        }
+        changed.schema = target;
+        TRY(put_renamed(changed, context));
+    }
+    return {};
+}
+
 /// ALTER ... SET SCHEMA
 Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
                                                 StatementContext& context) {
@@ -258,21 +277,7 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
             .detail(fmt::format("Sequence \"{}\" is linked to table \"{}\".", relation->name,
                                 owner->name));
     TRY(check_permanent(relation->schema));
-    std::vector<Oid> moved{relation->oid};
-    for (const auto& [oid, other] : context.catalog().relations())
-        if (other->sequence && other->sequence->owner_table == relation->oid) moved.push_back(oid);
-    for (Oid oid : moved) {
-        RelationDescriptor changed = *context.catalog().relation(oid);
-        for (const std::string& name : names_of(changed)) {
-            TRY(context.store().release_name(ObjectClass::kRelation, changed.schema, name));
-            if (!TRY(context.store().claim_name(ObjectClass::kRelation, target, name, oid)))
-                return error(SqlState::kDuplicateTable,
-                             "relation \"{}\" already exists in schema \"{}\"", name,
-                             statement.new_schema);
-        }
-        changed.schema = target;
-        TRY(put_renamed(changed, context));
-    }
+    TRY(move_relation(relation->oid, target, context));
     return alter_tag(statement.object_type);
 }
 

@@ -3,6 +3,7 @@
 #include "catalog/trigger_types.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
+#include "ddl/extensions/membership.h"
 #include "ddl/handlers.h"
 #include "ddl/indexes/function_indexes.h"
 #include "ddl/names.h"
@@ -392,6 +393,7 @@ Status put_routine(FunctionDescriptor& function, bool replace, StatementContext&
             return error(SqlState::kDuplicateFunction,
                          "function \"{}\" already exists with same argument types", function.name);
         TRY(require_owner_of(before, "function", context));
+        TRY(check_script_may_reuse(before.oid, context));
         TRY(check_replaced(before, function));
         function.oid = before.oid;
         function.owner = before.owner;
@@ -438,6 +440,9 @@ Result<std::string> execute_alter_routine(const ast::Statement& syntax, Statemen
     FunctionDescriptor changed = routine->descriptor;
     for (const ast::RoutineOption& option : statement.options)
         TRY(apply_routine_option(option, changed, routine->is_procedure(), context));
+    if (routine->native && (changed.strict != routine->descriptor.strict ||
+                            changed.security_definer || !changed.settings.empty()))
+        return not_supported("changing STRICT, SECURITY or SET of an extension's native function");
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     if (changed.strict != routine->descriptor.strict ||

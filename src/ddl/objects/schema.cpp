@@ -1,5 +1,6 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
+#include "ddl/extensions/membership.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "functions/text/text_functions.h"
@@ -80,6 +81,7 @@ Result<std::string> execute_create_schema(const ast::Statement& syntax, Statemen
     if (context.catalog().find_schema(schema.name)) {
         if (!statement.if_not_exists)
             return error(SqlState::kDuplicateSchema, "schema \"{}\" already exists", schema.name);
+        TRY(check_script_may_reuse(context.catalog().find_schema(schema.name)->oid, context));
         context.notice(Severity::kNotice,
                        fmt::format("schema \"{}\" already exists, skipping", schema.name));
         return std::string("CREATE SCHEMA");

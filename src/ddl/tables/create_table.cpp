@@ -1,6 +1,7 @@
 #include "ddl/access/default_privileges.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
+#include "ddl/extensions/membership.h"
 #include "ddl/handlers.h"
 #include "ddl/inner_query.h"
 #include "ddl/objects/foreign_data.h"
@@ -62,6 +63,8 @@ Result<bool> exists_already(const ast::RelationName& name, Oid schema, bool if_n
         return false;
     if (!if_not_exists)
         return error(SqlState::kDuplicateTable, "relation \"{}\" already exists", name.name);
+    if (const RelationPtr existing = context.catalog().find_relation(schema, name.name))
+        TRY(check_script_may_reuse(existing->oid, context));
     Diagnostic notice;
     notice.severity = Severity::kNotice;
     notice.state = SqlState::kDuplicateTable;

@@ -1,6 +1,7 @@
 #include "parser/ast/sequence.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
+#include "ddl/extensions/membership.h"
 #include "ddl/handlers.h"
 #include "ddl/tables/table_builder.h"
 
@@ -64,8 +65,9 @@ Result<std::string> execute_create_sequence(const ast::Statement& syntax,
     sequence.temporary =
         context.catalog().schema(sequence.schema)->name == context.temporary_schema_name();
     sequence.name = statement.sequence.name;
-    bool taken = context.catalog().find_relation(sequence.schema, sequence.name) != nullptr;
+    const RelationPtr taken = context.catalog().find_relation(sequence.schema, sequence.name);
     if (taken && statement.if_not_exists) {
+        TRY(check_script_may_reuse(taken->oid, context));
         context.notice(Severity::kNotice,
                        fmt::format("relation \"{}\" already exists, skipping", sequence.name));
         return std::string("CREATE SEQUENCE");

@@ -1,6 +1,7 @@
 #include "catalog/object_lookup.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
+#include "ddl/extensions/membership.h"
 #include "ddl/handlers.h"
 #include "ddl/inner_query.h"
 #include "ddl/names.h"
@@ -137,6 +138,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
         if (existing->kind != RelationKind::kView)
             return error(SqlState::kWrongObjectType, "\"{}\" is not a view", view.name);
         TRY(require_owner(*existing, context));
+        TRY(check_script_may_reuse(existing->oid, context));
         TRY(check_replaceable(*existing, view, context.catalog()));
         std::ranges::copy(existing->columns, view.columns.begin());
         view.triggers = existing->triggers;

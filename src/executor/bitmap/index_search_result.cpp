@@ -15,17 +15,20 @@ namespace {
 
 Result<TermQuery> query_of_operand(const TermCondition& condition, const Value& operand,
                                    EvalContext& eval) {
-    const auto query_of = [&, op = *condition.op](Datum value) -> Result<TermQuery> {
-        if (op.query) return op.query(value.as<std::string_view>());
+    const auto query_of = [&, op = *condition.op](Oid type, Datum value) -> Result<TermQuery> {
+        std::string key;
+        if (op.query)
+            return op.query(
+                term_input(op.comparison != OperatorSpec::Kind::kOther, type, value, key));
         return op.query_at(value.as<std::string_view>(),
                            std::stod(TRY(eval.setting(op.threshold, false))));
     };
     if (operand.is_null()) return TermQuery::no_rows();
-    if (!condition.any) return query_of(operand.datum());
+    if (!condition.any) return query_of(operand.type().oid, operand.datum());
     TermQuery query = TermQuery::no_rows();
     const ArrayView operands(operand.as<std::string_view>());
     for (ArrayView::Cursor one = operands.elements(); one.next();)
-        if (!one.is_null()) query.allow(TRY(query_of(one.datum())));
+        if (!one.is_null()) query.allow(TRY(query_of(operands.element_type(), one.datum())));
     return query;
 }
 

@@ -17,11 +17,16 @@ Status RowTerms::read(const IndexedRow& row, TermList& out) {
         const IndexColumn& column = index_.columns[i];
         if (classes_.size() == i) classes_.push_back(TRY(operator_class_of(column)));
         out.set_column(i);
+        const auto add = [&](Datum value) {
+            std::string key;
+            return classes_[i]->terms(
+                term_input(classes_[i]->uses_keys, column.type.oid, value, key), out);
+        };
         if (column.number == 0) {
             const Value& value = *next++;
-            if (!value.is_null()) TRY(classes_[i]->terms(value.as<std::string_view>(), out));
+            if (!value.is_null()) TRY(add(value.datum()));
         } else if (const Vector& values = column_of(row, column.number); !values.is_null(row.row)) {
-            TRY(classes_[i]->terms(values.at(row.row).as<std::string_view>(), out));
+            TRY(add(values.at(row.row)));
         }
     }
     return {};
@@ -30,12 +35,15 @@ Status RowTerms::read(const IndexedRow& row, TermList& out) {
 bool RowTerms::are_alike(const IndexedRow& left, const IndexedRow& right) const {
     if (has_expressions(index_)) return false;
     return std::ranges::all_of(index_.columns, [&](const IndexColumn& column) {
-        auto bytes = [&](const IndexedRow& row) -> std::optional<std::string_view> {
+        std::string left_key, right_key;
+        auto bytes = [&](const IndexedRow& row,
+                         std::string& key) -> std::optional<std::string_view> {
             const Vector& values = column_of(row, column.number);
             if (values.is_null(row.row)) return std::nullopt;
-            return values.at(row.row).as<std::string_view>();
+            return term_input(values.physical() != Physical::kBytes, column.type.oid,
+                              values.at(row.row), key);
         };
-        return bytes(left) == bytes(right);
+        return bytes(left, left_key) == bytes(right, right_key);
     });
 }
 

@@ -1,161 +1,144 @@
-#include "extensions/citext/citext.h"
+// The citext extension: a string type that preserves case but compares case-insensitively.
+#include "extensions/support/definitions.h"
 #include "functions/registry.h"
-#include "postgresql/extension_comments.h"
-#include "types/user_defined/user_defined_type.h"
+#include "functions/text/text_functions.h"
+#include "functions/typed_order.h"
+#include "types/behaviours.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
+namespace citext {
 namespace {
 
-using type_oid::kBool, type_oid::kText, type_oid::kTextArray;
-constexpr Oid kCitext = AvailableExtension::kExtensionType;
-
-std::vector<AvailableExtension::Function> citext_functions() {
-    constexpr Volatility kImmutable = Volatility::kImmutable;
-    const std::vector<Oid> two{kCitext, kCitext}, with_text{kCitext, kCitext, kText};
-// The last flag wins, so a caller's 'c' makes the match case-sensitive.
-#define SEARCH(function, flags) \
-    "pg_catalog." function "($1::pg_catalog.text, $2::pg_catalog.text, " flags ")"
-#define FLAGS(n) "'i' OPERATOR(pg_catalog.||) $" #n
-// The second argument as a regular expression that matches it literally.
-#define LITERALLY "'***=' OPERATOR(pg_catalog.||) $2::pg_catalog.text"
-#define LOWER(n) "pg_catalog.lower($" #n "::pg_catalog.text)"
-#define COMPARE(op) LOWER(1) " OPERATOR(pg_catalog." op ") " LOWER(2)
-#define MATCH(op) "$1::pg_catalog.text OPERATOR(pg_catalog." op ") $2::pg_catalog.text"
-    std::vector<AvailableExtension::Function> functions{
-        {"citext_eq", two, kBool, COMPARE("=")},
-        {"citext_ne", two, kBool, COMPARE("<>")},
-        {"citext_lt", two, kBool, COMPARE("<")},
-        {"citext_le", two, kBool, COMPARE("<=")},
-        {"citext_gt", two, kBool, COMPARE(">")},
-        {"citext_ge", two, kBool, COMPARE(">=")},
-        {"citext_pattern_lt", two, kBool, COMPARE("~<~")},
-        {"citext_pattern_le", two, kBool, COMPARE("~<=~")},
-        {"citext_pattern_gt", two, kBool, COMPARE("~>~")},
-        {"citext_pattern_ge", two, kBool, COMPARE("~>=~")},
-        {"citext_hash", {kCitext}, type_oid::kInt4, "pg_catalog.hashtext(" LOWER(1) ")"},
-        {"citextsend",
-         {kCitext},
-         type_oid::kBytea,
-         "pg_catalog.textsend($1::pg_catalog.text)",
-         Volatility::kStable},
-        {"citext_smaller", two, kCitext,
-         "CASE WHEN " LOWER(1) " OPERATOR(pg_catalog.<) " LOWER(2) " THEN $1 ELSE $2 END",
-         kImmutable, false, true},
-        {"citext_larger", two, kCitext,
-         "CASE WHEN " LOWER(1) " OPERATOR(pg_catalog.>) " LOWER(2) " THEN $1 ELSE $2 END",
-         kImmutable, false, true},
-        {"regexp_match", two, kTextArray, SEARCH("regexp_match", "'i'")},
-        {"regexp_match", with_text, kTextArray, SEARCH("regexp_match", FLAGS(3))},
-        {"regexp_matches", two, kTextArray, SEARCH("regexp_matches", "'i'"), kImmutable, true},
-        {"regexp_matches", with_text, kTextArray, SEARCH("regexp_matches", FLAGS(3)), kImmutable,
-         true},
-        {"regexp_replace", with_text, kText, SEARCH("regexp_replace", "$3, 'i'")},
-        {"regexp_replace",
-         {kCitext, kCitext, kText, kText},
-         kText,
-         SEARCH("regexp_replace", "$3, " FLAGS(4))},
-        {"regexp_split_to_array", two, kTextArray, SEARCH("regexp_split_to_array", "'i'")},
-        {"regexp_split_to_array", with_text, kTextArray, SEARCH("regexp_split_to_array", FLAGS(3))},
-        {"regexp_split_to_table", two, kText, SEARCH("regexp_split_to_table", "'i'"), kImmutable,
-         true},
-        {"regexp_split_to_table", with_text, kText, SEARCH("regexp_split_to_table", FLAGS(3)),
-         kImmutable, true},
-        {"strpos", two, type_oid::kInt4, "pg_catalog.strpos(" LOWER(1) ", " LOWER(2) ")"},
-        {"replace",
-         {kCitext, kCitext, kCitext},
-         kText,
-         "pg_catalog.regexp_replace($1::pg_catalog.text, " LITERALLY
-         ", $3::pg_catalog.text, 'gi')"},
-        {"split_part",
-         {kCitext, kCitext, type_oid::kInt4},
-         kText,
-         "(pg_catalog.regexp_split_to_array($1::pg_catalog.text, " LITERALLY ", 'i'))[$3]"},
-        {"translate", with_text, kText,
-         "pg_catalog.translate(pg_catalog.translate($1::pg_catalog.text, " LOWER(
-             2) ", $3), "
-                "pg_catalog.upper($2::pg_catalog.text), $3)"},
-    };
-    for (std::string_view name : {"citext_cmp", "citext_pattern_cmp"})
-        functions.push_back(
-            {name, two, type_oid::kInt4, "pg_catalog.bttextcmp(" LOWER(1) ", " LOWER(2) ")"});
-    for (Oid pattern : {kCitext, kText})
-        functions.insert(functions.end(),
-                         {{"texticlike", {kCitext, pattern}, kBool, MATCH("~~*")},
-                          {"texticnlike", {kCitext, pattern}, kBool, MATCH("!~~*")},
-                          {"texticregexeq", {kCitext, pattern}, kBool, MATCH("~*")},
-                          {"texticregexne", {kCitext, pattern}, kBool, MATCH("!~*")}});
-    return functions;
-#undef COMPARE
-#undef MATCH
-#undef SEARCH
-#undef FLAGS
-#undef LITERALLY
-#undef LOWER
+std::string lowered(Datum value) {
+    std::string text;
+    lower_text(value.as<std::string_view>(), text);
+    return text;
 }
 
-std::vector<AvailableExtension::Operator> citext_operators() {
-    const Registry& registry = Registry::instance();
-    std::vector<AvailableExtension::Operator> operators;
-    struct Facts {
-        std::string_view name, commutator, negator, estimators;
-        std::string_view by = {};  // the text operator or the function that implements it
-    };
-    auto add = [&](const Facts& op, Oid right, const OperatorSpec* built_in) {
-        operators.push_back({op.name, kCitext, right, built_in ? built_in->function : kInvalidOid,
-                             kBool, built_in ? "" : op.by, op.commutator, op.negator,
-                             op.estimators});
-    };
-    // The enum comparison operators use the ordering of whatever type they are given, and indexes support them.
-    for (const Facts& op : {Facts{"=", "=", "<>", "eq"},
-                            {"<>", "<>", "=", "neq"},
-                            {"<", ">", ">=", "scalarlt"},
-                            {"<=", ">=", ">", "scalarle"},
-                            {">", "<", "<=", "scalargt"},
-                            {">=", "<=", "<", "scalarge"}})
-        add(op, kCitext, registry.find_operator(op.name, kAnyEnum, kAnyEnum));
-    for (const Facts& op : {Facts{"~<~", "~>~", "~>=~", "scalarlt", "citext_pattern_lt"},
-                            {"~<=~", "~>=~", "~>~", "scalarlt", "citext_pattern_le"},
-                            {"~>~", "~<~", "~<=~", "scalargt", "citext_pattern_gt"},
-                            {"~>=~", "~<=~", "~<~", "scalargt", "citext_pattern_ge"}})
-        add(op, kCitext, nullptr);
-    for (const Facts& op : {Facts{"~", "", "!~", "icregexeq", "~*"},
-                            {"~*", "", "!~*", "icregexeq", "~*"},
-                            {"!~", "", "~", "icregexne", "!~*"},
-                            {"!~*", "", "~*", "icregexne", "!~*"},
-                            {"~~", "", "!~~", "iclike", "~~*"},
-                            {"~~*", "", "!~~*", "iclike", "~~*"},
-                            {"!~~", "", "~~", "icnlike", "!~~*"},
-                            {"!~~*", "", "~~*", "icnlike", "!~~*"}})
-        for (Oid pattern : {kCitext, kText})
-            add(op, pattern, registry.find_operator(op.by, kText, kText));
-    return operators;
+int compare(Datum left, Datum right) {
+    return compare_bytes(lowered(left), lowered(right));
 }
 
-std::vector<CastSpec> citext_casts() {
-    using enum CastContext;
-    constexpr Oid kInet = 869;
-    std::vector<CastSpec> casts{{kCitext, kText, kImplicit, CastMethod::kBinary},
-                                {kCitext, type_oid::kVarchar, kImplicit, CastMethod::kBinary},
-                                {kCitext, type_oid::kBpchar, kAssignment, CastMethod::kBinary},
-                                {kText, kCitext, kAssignment, CastMethod::kBinary},
-                                {type_oid::kVarchar, kCitext, kAssignment, CastMethod::kBinary}};
-    for (Oid source : {type_oid::kBpchar, type_oid::kBool, kInet})
-        if (const CastSpec* to_text = Registry::instance().find_cast(source, kText))
-            casts.push_back({source, kCitext, kAssignment, to_text->method, to_text->function});
-    return casts;
+void describe_citext(TypeInfo& type) {
+    const TypeInfo& text = type_info(type_oid::kText);
+    describe_text(type);
+    type.category = text.category;
+    type.collation = text.collation;
+    type.compare = compare;
+    type.hash = [](Datum value) { return hash_bytes(lowered(value)); };
+    type.encode_key = [](Datum value, std::string& out) { (out += lowered(value)) += '\0'; };
+}
+
+template <class Is>
+std::string_view choose(std::string_view left, std::string_view right) {
+    return Is::of(compare(Datum::of(left), Datum::of(right)), 0) ? left : right;
+}
+
+void add_pattern_matching(BuiltInExtension& extension) {
+    constexpr struct {
+        const char *function, *name, *negator, *estimators;
+    } kMatches[] = {{"texticlike", "~~", "!~~", "iclike"},
+                    {"texticnlike", "!~~", "~~", "icnlike"},
+                    {"texticregexeq", "~", "!~", "icregexeq"},
+                    {"texticregexne", "!~", "~", "icregexne"}};
+    for (const auto& each : kMatches) {
+        const std::string name = each.name, negator = each.negator;
+        const Oid of_text = Registry::instance()
+                                .find_operator(name + "*", type_oid::kText, type_oid::kText)
+                                ->function;
+        for (std::string_view pattern : {"citext", "text"})
+            extension.functions.push_back(
+                {fmt::format("{}(citext, {}) -> bool", each.function, pattern),
+                 built_in_kernel(of_text),
+                 {{name, "", negator, each.estimators, of_text},
+                  {name + "*", "", negator + "*", each.estimators, of_text}}});
+    }
+}
+
+/// The string functions call those for text. The last regular expression flag wins, so a caller's 'c' makes the match
+/// case-sensitive. The prefix ***= makes a pattern literal.
+std::string string_functions() {
+    std::string script;
+    const auto add = [&](std::string_view name, std::string_view more, std::string_view result,
+                         std::string_view call) {
+        script +=
+            sql_function(fmt::format("{}(citext, citext{}) RETURNS {}", name, more, result), call);
+    };
+    for (const auto& [name, result] : {std::pair("regexp_match", "text[]"),
+                                       {"regexp_matches", "SETOF text[]"},
+                                       {"regexp_split_to_array", "text[]"},
+                                       {"regexp_split_to_table", "SETOF text"}}) {
+        add(name, "", result, fmt::format("pg_catalog.{}($1::text, $2::text, 'i')", name));
+        add(name, ", text", result,
+            fmt::format("pg_catalog.{}($1::text, $2::text, 'i' || $3)", name));
+    }
+    add("regexp_replace", ", text", "text",
+        "pg_catalog.regexp_replace($1::text, $2::text, $3, 'i')");
+    add("regexp_replace", ", text, text", "text",
+        "pg_catalog.regexp_replace($1::text, $2::text, $3, 'i' || $4)");
+    add("strpos", "", "integer", "pg_catalog.strpos(lower($1::text), lower($2::text))");
+    add("replace", ", citext", "text",
+        "pg_catalog.regexp_replace($1::text, '***=' || $2::text, $3::text, 'gi')");
+    add("split_part", ", integer", "text",
+        "(pg_catalog.regexp_split_to_array($1::text, '***=' || $2::text, 'i'))[$3]");
+    add("translate", ", text", "text",
+        "translate(translate($1::text, lower($2::text), $3), upper($2::text), $3)");
+    return script;
 }
 
 }  // namespace
+}  // namespace citext
 
-AvailableExtension citext_extension() {
-    return {"citext",
-            "1.6",
-            extension_comment::citext,
-            citext_functions(),
-            "citext",
-            citext_operators(),
-            citext_casts(),
-            {{"min", "citext_smaller"}, {"max", "citext_larger"}}};
+BuiltInExtension citext_extension() {
+    using namespace citext;
+    BuiltInExtension extension{"citext", "1.6", extension_comment::citext};
+    extension.types = {{"citext", describe_citext}};
+    extension.functions = {
+        {"citextsend(citext) -> bytea", send_kernel, {}, NativeFunction::kStable},
+        {"citext_smaller(citext, citext) -> citext", vectorise<choose<IsLess>>},
+        {"citext_larger(citext, citext) -> citext", vectorise<choose<IsGreater>>},
+        {"citext_pattern_lt(citext, citext) -> bool",
+         order_typed<IsLess>,
+         {{"~<~", "~>~", "~>=~", "scalarlt"}}},
+        {"citext_pattern_le(citext, citext) -> bool",
+         order_typed<IsLessEqual>,
+         {{"~<=~", "~>=~", "~>~", "scalarlt"}}},
+        {"citext_pattern_gt(citext, citext) -> bool",
+         order_typed<IsGreater>,
+         {{"~>~", "~<~", "~<=~", "scalargt"}}},
+        {"citext_pattern_ge(citext, citext) -> bool",
+         order_typed<IsGreaterEqual>,
+         {{"~>=~", "~<=~", "~<~", "scalargt"}}},
+        {"citext_pattern_cmp(citext, citext) -> int4", compare_typed},
+    };
+    add_comparisons(extension, "citext");
+    add_pattern_matching(extension);
+    extension.script = R"(
+        CREATE CAST (citext AS text) WITHOUT FUNCTION AS IMPLICIT;
+        CREATE CAST (citext AS varchar) WITHOUT FUNCTION AS IMPLICIT;
+        CREATE CAST (citext AS bpchar) WITHOUT FUNCTION AS ASSIGNMENT;
+        CREATE CAST (text AS citext) WITHOUT FUNCTION AS ASSIGNMENT;
+        CREATE CAST (varchar AS citext) WITHOUT FUNCTION AS ASSIGNMENT;
+        CREATE AGGREGATE min(citext) (SFUNC = citext_smaller, STYPE = citext);
+        CREATE AGGREGATE max(citext) (SFUNC = citext_larger, STYPE = citext);)";
+    for (std::string_view source : {"bpchar", "bool", "inet"}) {
+        const Oid to_text =
+            Registry::instance().find_cast(built_in_type_named(source), type_oid::kText)->function;
+        extension.functions.push_back(
+            {fmt::format("citext({}) -> citext", source), built_in_kernel(to_text)});
+        extension.script += fmt::format(
+            "CREATE CAST ({0} AS citext) WITH FUNCTION citext({0}) AS ASSIGNMENT;", source);
+    }
+    extension.script += string_functions();
+    extension.script +=
+        sql_function("citext_hash(citext) RETURNS integer", "hashtext(lower($1::text))");
+    extension.script += sql_function("citext_hash_extended(citext, bigint) RETURNS bigint",
+                                     "hashtextextended(lower($1::text), $2)");
+    extension.operator_classes = {ordered_class("citext_ops", "btree", "citext"),
+                                  ordered_class("citext_ops", "hash", "citext"),
+                                  ordered_class("citext_pattern_ops", "btree", "citext", false)};
+    return extension;
 }
 
 }  // namespace aerolith

@@ -1,130 +1,174 @@
+#include <set>
+
+#include "common/stop_point.h"
 #include "extensions/hstore/hstore.h"
-#include "functions/registry.h"
-#include "postgresql/extension_comments.h"
-#include "types/user_defined/user_defined_type.h"
+#include "functions/text/text_functions.h"
 
 namespace aerolith {
+namespace hstore {
 namespace {
 
-using type_oid::kBool, type_oid::kJson, type_oid::kJsonb, type_oid::kText, type_oid::kTextArray;
-constexpr Oid kHstore = AvailableExtension::kExtensionType;
-
-// The functions compute on jsonb and convert their result back to hstore through its text form.
-#define JSONB(n) "$" #n "::pg_catalog.jsonb"
-#define OP(name) " OPERATOR(pg_catalog." name ") "
-#define EACH(n) "pg_catalog.jsonb_each_text(" JSONB(n) ") e"
-#define QUOTED(text)                                  \
-    "'\"'" OP("||") "pg_catalog.regexp_replace(" text \
-                    ", '[\"\\\\]', '\\\\\\&', 'g')" OP("||") "'\"'"
-#define PAIR(key, value) QUOTED(key) OP("||") "'=>'" OP("||") "COALESCE(" QUOTED(value) ", 'NULL')"
-#define AS_HSTORE(text) "(" text ")::@extschema@.hstore"
-/// Builds an hstore from the rows e(key, value).
-#define PAIRS(rows)                                                  \
-    AS_HSTORE("SELECT COALESCE(pg_catalog.string_agg(" PAIR("e.key", \
-                                                            "e.value") ", ','), '') FROM " rows)
-#define FROM_JSONB(value) PAIRS("pg_catalog.jsonb_each_text(" value ") e")
-
-std::vector<AvailableExtension::Function> hstore_functions() {
-    std::vector<AvailableExtension::Function> functions{
-        {"fetchval", {kHstore, kText}, kText, JSONB(1) OP("->>") "$2"},
-        {"exist", {kHstore, kText}, kBool, JSONB(1) OP("?") "$2"},
-        {"hstore", {kText, kText}, kHstore, AS_HSTORE(PAIR("$1", "$2"))},
-        {"hstore",
-         {kTextArray, kTextArray},
-         kHstore,
-         "CASE WHEN $1 IS NOT NULL THEN " FROM_JSONB(
-             "pg_catalog.jsonb_object($1, COALESCE($2, "
-             "pg_catalog.array_fill(NULL::pg_catalog.text, "
-             "ARRAY[pg_catalog.cardinality($1)])))") " END"},
-        {"hstore_to_json", {kHstore}, kJson, JSONB(1) "::pg_catalog.json"},
-        {"hstore_to_jsonb", {kHstore}, kJsonb, JSONB(1)}};
-    const AvailableExtension::Function strict[] = {
-        {"defined", {kHstore, kText}, kBool, "(" JSONB(1) OP("->>") "$2) IS NOT NULL"},
-        {"slice_array",
-         {kHstore, kTextArray},
-         kTextArray,
-         "ARRAY(SELECT " JSONB(1) OP("->>") "k FROM pg_catalog.unnest($2) k)"},
-        {"slice", {kHstore, kTextArray}, kHstore, PAIRS(EACH(1) " WHERE e.key" OP("=") "ANY ($2)")},
-        {"hs_concat", {kHstore, kHstore}, kHstore, FROM_JSONB(JSONB(1) OP("||") JSONB(2))},
-        {"delete", {kHstore, kText}, kHstore, FROM_JSONB(JSONB(1) OP("-") "$2")},
-        {"delete", {kHstore, kTextArray}, kHstore, FROM_JSONB(JSONB(1) OP("-") "$2")},
-        {"delete",
-         {kHstore, kHstore},
-         kHstore,
-         PAIRS(EACH(1) " WHERE NOT " JSONB(2)
-                   OP("@>") "pg_catalog.jsonb_build_object(e.key, e.value)")},
-        {"hstore", {kTextArray}, kHstore, FROM_JSONB("pg_catalog.jsonb_object($1)")},
-        {"akeys", {kHstore}, kTextArray, "ARRAY(SELECT e.key FROM " EACH(1) ")"},
-        {"avals", {kHstore}, kTextArray, "ARRAY(SELECT e.value FROM " EACH(1) ")"},
-        {"hstore_to_array",
-         {kHstore},
-         kTextArray,
-         "ARRAY(SELECT pg_catalog.unnest(ARRAY[e.key, e.value]) FROM " EACH(1) ")"},
-        {"hstore_to_matrix",
-         {kHstore},
-         kTextArray,
-         "ARRAY(SELECT ARRAY[e.key, e.value] FROM " EACH(1) ")"},
-        {"skeys", {kHstore}, kText, "e.key FROM " EACH(1), Volatility::kImmutable, true},
-        {"svals", {kHstore}, kText, "e.value FROM " EACH(1), Volatility::kImmutable, true},
-        {"each",
-         {kHstore},
-         type_oid::kRecord,
-         "e.key, e.value FROM " EACH(1),
-         Volatility::kImmutable,
-         true,
-         true,
-         {"key", "value"}}};
-    for (const AvailableExtension::Function& function : strict)
-        functions.emplace_back(function).strict = true;
-    return functions;
+bool is_defined(std::string_view pairs, std::string_view key) {
+    return fetch(pairs, key).has_value();
 }
 
-#undef JSONB
-#undef OP
-#undef EACH
-#undef QUOTED
-#undef PAIR
-#undef AS_HSTORE
-#undef PAIRS
-#undef FROM_JSONB
-
-std::vector<AvailableExtension::Operator> hstore_operators() {
-    std::vector<AvailableExtension::Operator> operators;
-    auto as_of = [&](std::string_view name, Oid right, Oid left_there, Oid right_there) {
-        operators.push_back(
-            {name, kHstore, right,
-             Registry::instance().find_operator(name, left_there, right_there)->function});
-    };
-    for (std::string_view name : {"=", "<>"}) as_of(name, kHstore, kAnyEnum, kAnyEnum);
-    for (std::string_view name : {"@>", "<@"}) as_of(name, kHstore, kJsonb, kJsonb);
-    for (std::string_view name : {"?|", "?&"}) as_of(name, kTextArray, kJsonb, kTextArray);
-    as_of("?", kText, kJsonb, kText);
-    operators.push_back({"->", kHstore, kText,
-                         Registry::instance().find_operator("->>", kJsonb, kText)->function,
-                         kText});
-    operators.insert(operators.end(),
-                     {{"->", kHstore, kTextArray, kInvalidOid, kTextArray, "slice_array"},
-                      {"||", kHstore, kHstore, kInvalidOid, kHstore, "hs_concat"},
-                      {"-", kHstore, kText, kInvalidOid, kHstore, "delete"},
-                      {"-", kHstore, kTextArray, kInvalidOid, kHstore, "delete"},
-                      {"-", kHstore, kHstore, kInvalidOid, kHstore, "delete"},
-                      {"%%", kInvalidOid, kHstore, kInvalidOid, kTextArray, "hstore_to_array"},
-                      {"%#", kInvalidOid, kHstore, kInvalidOid, kTextArray, "hstore_to_matrix"}});
-    return operators;
+/// Tests for all or any of the keys, ignoring NULLs.
+template <bool all>
+bool has_keys(std::string_view pairs, std::string_view keys) {
+    for (const NullableBytes& key : byte_elements(keys)) {
+        stop_point();
+        if (key && has_key(pairs, *key) != all) return !all;
+    }
+    return all;
 }
+
+bool contains(std::string_view left, std::string_view right) {
+    return jsonb_contains(JsonbView(left), JsonbView(right));
+}
+
+void keep_if(std::string_view pairs, std::string& out, auto keeps) {
+    Pairs kept;
+    for (const auto& [key, value] : pairs_of(pairs))
+        if (keeps(key, value)) kept.add(key, value);
+    kept.finish(out);
+}
+
+void delete_key(std::string_view pairs, std::string_view deleted, std::string& out) {
+    keep_if(pairs, out, [&](std::string_view key, NullableBytes) { return key != deleted; });
+}
+
+template <bool keeps_listed>
+void filter_keys(std::string_view pairs, std::string_view array, std::string& out) {
+    const auto list = byte_elements(array);
+    const std::set<NullableBytes> keys(list.begin(), list.end());
+    keep_if(pairs, out, [&](std::string_view key, NullableBytes) {
+        return keys.contains(key) == keeps_listed;
+    });
+}
+
+void delete_pairs(std::string_view pairs, std::string_view deleted, std::string& out) {
+    keep_if(pairs, out, [&](std::string_view key, NullableBytes value) {
+        return !has_key(deleted, key) || fetch(deleted, key) != value;
+    });
+}
+
+void concatenate(std::string_view left, std::string_view right, std::string& out) {
+    Pairs all;
+    for (std::string_view side : {right, left})
+        for (const auto& [key, value] : pairs_of(side)) all.add(key, value);
+    all.finish(out);
+}
+
+Result<Value> assign(EvalContext&, std::span<const Value> arguments) {
+    if (arguments[1].is_null())
+        return Error(SqlState::kNullValueNotAllowed,
+                     "hstore subscript in assignment must not be null");
+    Pairs all;
+    all.add(arguments[1].as<std::string_view>(), nullable_bytes(arguments[2]));
+    if (const NullableBytes old = nullable_bytes(arguments[0]))
+        for (const auto& [key, value] : pairs_of(*old)) all.add(key, value);
+    return all.value();
+}
+
+std::int32_t hash(std::string_view pairs) {
+    return static_cast<std::int32_t>(hash_text_extended(pairs, 0));
+}
+
+// An index has one term for each key, and one for each pair.
+
+TermQuery key_term(std::string_view key) {
+    return TermQuery::of(hashed_term('k', key));
+}
+
+TermQuery pair_term(std::string_view key, NullableBytes value) {
+    return TermQuery::of(hashed_term('p', fmt::format("{}={}", key, value.value_or(""))));
+}
+
+Status index_terms(std::string_view pairs, TermList& out) {
+    for (const auto& [key, value] : pairs_of(pairs)) {
+        out.add(key_term(key).term);
+        out.add(pair_term(key, value).term);
+    }
+    return {};
+}
+
+Result<TermQuery> with_key(std::string_view key) {
+    return key_term(key);
+}
+
+template <bool all>
+Result<TermQuery> with_keys(std::string_view keys) {
+    TermQuery query = all ? TermQuery::all_rows() : TermQuery::no_rows();
+    for (const NullableBytes& key : byte_elements(keys)) {
+        if (key && all) query.require(key_term(*key));
+        if (key && !all) query.allow(key_term(*key));
+    }
+    return query;
+}
+
+Result<TermQuery> with_pairs(std::string_view pairs) {
+    TermQuery query = TermQuery::all_rows();
+    for (const auto& [key, value] : pairs_of(pairs)) query.require(pair_term(key, value));
+    return query;
+}
+
+constexpr TermOperator kOperators[] = {
+    {kInvalidOid, 0, with_key, "exist"},
+    {kInvalidOid, 0, with_keys<false>, "exists_any"},
+    {kInvalidOid, 0, with_keys<true>, "exists_all"},
+    {kInvalidOid, 0, with_pairs, "hs_contains"},
+    {kInvalidOid, 1, with_pairs, "hs_contained"},
+};
 
 }  // namespace
+}  // namespace hstore
 
-AvailableExtension hstore_extension() {
-    return {"hstore",
-            "1.8",
-            extension_comment::hstore,
-            hstore_functions(),
-            "hstore",
-            hstore_operators(),
-            {{kHstore, kJsonb, CastContext::kExplicit, CastMethod::kBinary}},
-            {},
-            {{kHstore, kJson, "hstore_to_json"}, {kTextArray, kHstore, "hstore"}}};
+BuiltInExtension hstore_extension() {
+    using namespace hstore;
+    BuiltInExtension extension{"hstore", "1.8", extension_comment::hstore};
+    extension.types = {{.name = "hstore",
+                        .describe = describe_hstore,
+                        .fetch = "fetchval",
+                        .assign = "hstore_assign",
+                        .is_jsonb = true}};
+    extension.functions = {
+        {"fetchval(hstore, text) -> text", vectorise<fetch>, {{"->"}}},
+        {"hstore_assign(hstore, text, text) -> hstore",
+         by_row<assign, Nulls::kCalled>,
+         {},
+         NativeFunction::kCalledOnNull},
+        {"exist(hstore, text) -> bool", vectorise<has_key>, {{"?"}}},
+        {"isexists(hstore, text) -> bool", vectorise<has_key>},
+        {"exists_any(hstore, text[]) -> bool", vectorise<has_keys<false>>, {{"?|"}}},
+        {"exists_all(hstore, text[]) -> bool", vectorise<has_keys<true>>, {{"?&"}}},
+        {"defined(hstore, text) -> bool", vectorise<is_defined>},
+        {"isdefined(hstore, text) -> bool", vectorise<is_defined>},
+        {"slice(hstore, text[]) -> hstore", vectorise<filter_keys<true>>},
+        {"delete(hstore, text) -> hstore", vectorise<delete_key>, {{"-"}}},
+        {"delete(hstore, text[]) -> hstore", vectorise<filter_keys<false>>, {{"-"}}},
+        {"delete(hstore, hstore) -> hstore", vectorise<delete_pairs>, {{"-"}}},
+        {"hs_concat(hstore, hstore) -> hstore", vectorise<concatenate>, {{"||"}}},
+        {"hs_contains(hstore, hstore) -> bool", vectorise<contains>, {{"@>", "<@"}}},
+        {"hs_contained(hstore, hstore) -> bool", commuted<vectorise<contains>>, {{"<@", "@>"}}},
+        {"hstore_hash(hstore) -> int4", vectorise<hash>},
+        {"hstore_hash_extended(hstore, int8) -> int8", vectorise<hash_text_extended>},
+        {"hstore_send(hstore) -> bytea", send_kernel},
+    };
+    std::ranges::move(conversions(), std::back_inserter(extension.functions));
+    add_comparisons(extension, "hstore", "#");
+    extension.script = R"(
+        CREATE CAST (text[] AS hstore) WITH FUNCTION hstore(text[]);
+        CREATE CAST (hstore AS json) WITH FUNCTION hstore_to_json(hstore);
+        CREATE CAST (hstore AS jsonb) WITH FUNCTION hstore_to_jsonb(hstore);)";
+    extension.operator_classes = {ordered_class("btree_hstore_ops", "btree", "hstore"),
+                                  ordered_class("hash_hstore_ops", "hash", "hstore")};
+    for (std::string_view name : {"gin_hstore_ops", "gist_hstore_ops"})
+        extension.operator_classes.push_back({.name = name,
+                                              .terms = index_terms,
+                                              .operators = kOperators,
+                                              .method = name.substr(0, name.find('_')),
+                                              .native_type = "hstore"});
+    return extension;
 }
 
 }  // namespace aerolith

@@ -1,39 +1,9 @@
 #include <strings.h>
 
-#include <map>
-
 #include "extensions/hstore/hstore.h"
-#include "types/behaviours.h"
-#include "types/json/jsonb.h"
-#include "types/user_defined/user_defined_type.h"
 
-namespace aerolith {
+namespace aerolith::hstore {
 namespace {
-
-struct KeyOrder {
-    bool operator()(std::string_view left, std::string_view right) const {
-        return compare_jsonb_keys(left, right) < 0;
-    }
-};
-
-/// Collects key/value pairs. For duplicate keys, the first value is kept.
-class Pairs {
-  public:
-    void add(std::string_view key, std::optional<std::string_view> value) {
-        std::string item(1, static_cast<char>(value ? JsonKind::kString : JsonKind::kNull));
-        items_.try_emplace(std::string(key), item.append(value.value_or("")));
-    }
-    Datum finish(std::string& bytes) const {
-        std::vector<std::pair<std::string_view, JsonbView>> members;
-        members.reserve(items_.size());
-        for (const auto& [key, item] : items_) members.emplace_back(key, JsonbView(item));
-        encode_jsonb_object(members, bytes);
-        return {};
-    }
-
-  private:
-    std::map<std::string, std::string, KeyOrder> items_;
-};
 
 class HstoreReader {
   public:
@@ -166,8 +136,7 @@ Result<Datum> receive_hstore(std::string_view wire, std::int32_t, std::string& b
     Pairs pairs;
     for (auto left = load_big<std::uint32_t>(TRY(take(4)).data()); left > 0; --left) {
         const std::optional<std::string_view> key = TRY(take_text());
-        if (!key)
-            return Error(SqlState::kNullValueNotAllowed, "null value not allowed for hstore key");
+        if (!key) return null_key();
         pairs.add(*key, TRY(take_text()));
     }
     if (!wire.empty())
@@ -175,17 +144,69 @@ Result<Datum> receive_hstore(std::string_view wire, std::int32_t, std::string& b
     return pairs.finish(bytes);
 }
 
-}  // namespace
-
-std::unique_ptr<TypeInfo> make_hstore_type(Oid oid, std::string name, Oid array) {
-    auto type = std::make_unique<UserDefinedType>(oid, std::move(name), array);
-    describe_jsonb(*type);
-    type->storage = 'x';
-    type->parse = parse_hstore;
-    type->print = print_hstore;
-    type->receive = receive_hstore;
-    type->send = send_hstore;
-    return type;
+/// Orders as PostgreSQL does: by all strings joined together, then by the number of pairs, then by the sizes.
+void encode_hstore_key(Datum datum, std::string& out) {
+    const auto pairs = pairs_of(datum.as<std::string_view>());
+    for (const auto& [key, value] : pairs) out.append(key).append(value.value_or(""));
+    append_big(out += '\0', static_cast<std::uint32_t>(pairs.size()));
+    for (const auto& [key, value] : pairs) {
+        append_big(out, static_cast<std::uint32_t>(key.size()));
+        append_big(out, static_cast<std::uint32_t>(value ? 2 * value->size() : 1));
+    }
 }
 
-}  // namespace aerolith
+NullableBytes text_of(JsonbView member) {
+    return member.kind() == JsonKind::kNull ? NullableBytes() : member.text();
+}
+
+}  // namespace
+
+void Pairs::add(std::string_view key, NullableBytes value) {
+    std::string item(1, static_cast<char>(value ? JsonKind::kString : JsonKind::kNull));
+    items_.try_emplace(std::string(key), item.append(value.value_or("")));
+}
+
+Datum Pairs::finish(std::string& bytes) const {
+    std::vector<std::pair<std::string_view, JsonbView>> members;
+    members.reserve(items_.size());
+    for (const auto& [key, item] : items_) members.emplace_back(key, JsonbView(item));
+    encode_jsonb_object(members, bytes);
+    return {};
+}
+
+Value Pairs::value() const {
+    std::string bytes;
+    finish(bytes);
+    return Value::of<std::string_view>({type_oid::kJsonb}, bytes);
+}
+
+std::vector<std::pair<std::string_view, NullableBytes>> pairs_of(std::string_view value) {
+    const JsonbView object(value);
+    std::vector<std::pair<std::string_view, NullableBytes>> pairs;
+    for (std::size_t at = 0; at < object.size(); ++at)
+        pairs.emplace_back(object.key(at), text_of(object.member(at)));
+    return pairs;
+}
+
+NullableBytes fetch(std::string_view value, std::string_view key) {
+    const std::optional<JsonbView> member = JsonbView(value).find(key);
+    return member ? text_of(*member) : std::nullopt;
+}
+
+bool has_key(std::string_view value, std::string_view key) {
+    return JsonbView(value).find(key).has_value();
+}
+
+Error null_key() {
+    return Error(SqlState::kNullValueNotAllowed, "null value not allowed for hstore key");
+}
+
+void describe_hstore(TypeInfo& type) {
+    type.parse = parse_hstore;
+    type.print = print_hstore;
+    type.receive = receive_hstore;
+    type.send = send_hstore;
+    order_by_key<encode_hstore_key>(type);
+}
+
+}  // namespace aerolith::hstore

@@ -1,19 +1,19 @@
 // The pg_stat_statements view, version 1.10 (PostgreSQL 15 manual, F.32), aggregated from the per-node rows of
 // aerolith.statements. The planning, block, WAL and JIT columns are always 0.
-#include "extensions/extensions.h"
-#include "postgresql/extension_comments.h"
+#include "extensions/support/definitions.h"
+#include "functions/misc/catalog_kernel.h"
 
 namespace aerolith {
 
-AvailableExtension pg_stat_statements_extension() {
+BuiltInExtension pg_stat_statements_extension() {
     constexpr std::string_view kAllNodes = R"(
-SELECT userid, dbid, true AS toplevel, min(queryid) AS queryid, min(query) AS query,
+SELECT userid, dbid, true AS toplevel, min(queryid) AS queryid, CASE WHEN {} THEN min(query) END AS query,
 0::bigint AS plans, 0::float8 AS total_plan_time, 0::float8 AS min_plan_time,
 0::float8 AS max_plan_time, 0::float8 AS mean_plan_time, 0::float8 AS stddev_plan_time,
 sum(calls)::bigint AS calls, sum(total_time) AS total_exec_time, min(min_time) AS min_exec_time,
 max(max_time) AS max_exec_time, sum(total_time) / sum(calls)::float8 AS mean_exec_time,
 CASE WHEN min(min_time) = max(max_time) THEN 0 ELSE
-sqrt(greatest(0, sum(squared_time) / sum(calls)::float8 - (sum(total_time) / sum(calls)::float8) ^ 2))
+sqrt(greatest(0, sum(squared_time) / sum(calls)::float8 - (sum(total_time) / sum(calls)::float8) ^ 2::float8))
 END AS stddev_exec_time, sum(rows)::bigint AS rows,
 0::bigint AS shared_blks_hit, 0::bigint AS shared_blks_read, 0::bigint AS shared_blks_dirtied,
 0::bigint AS shared_blks_written, 0::bigint AS local_blks_hit, 0::bigint AS local_blks_read,
@@ -25,21 +25,27 @@ END AS stddev_exec_time, sum(rows)::bigint AS rows,
 0::bigint AS jit_optimization_count, 0::float8 AS jit_optimization_time,
 0::bigint AS jit_emission_count, 0::float8 AS jit_emission_time
 FROM aerolith.statements GROUP BY userid, dbid, statement)";
-    using type_oid::kOid, type_oid::kVoid;
-    return {.name = "pg_stat_statements",
-            .version = "1.10",
-            .comment = extension_comment::pg_stat_statements,
-            .functions = {{"pg_stat_statements_reset",
-                           {},
-                           kVoid,
-                           "aerolith.reset_statements(0, 0, 0)",
-                           Volatility::kVolatile},
-                          {"pg_stat_statements_reset",
-                           {kOid, kOid, type_oid::kInt8},
-                           kVoid,
-                           "aerolith.reset_statements($1, $2, $3)",
-                           Volatility::kVolatile}},
-            .views = {{"pg_stat_statements", kAllNodes}}};
+    BuiltInExtension extension{"pg_stat_statements", "1.10", extension_comment::pg_stat_statements};
+    extension.trusted = false;
+    extension.functions = {
+        {"pg_stat_statements_reset(userid oid = 0, dbid oid = 0, queryid int8 = 0) -> void",
+         strict_catalog_kernel<"aerolith.reset_statements">,
+         {},
+         NativeFunction::kVolatile},
+        {"pg_stat_statements_info(OUT dealloc int8, OUT stats_reset timestamptz) -> record",
+         strict_catalog_kernel<"pg_stat_statements_info">,
+         {},
+         NativeFunction::kVolatile}};
+    extension.script =
+        fmt::format(R"(
+        CREATE VIEW pg_stat_statements AS {};
+        CREATE FUNCTION pg_stat_statements(showtext boolean) RETURNS SETOF pg_stat_statements STRICT
+            BEGIN ATOMIC {}; END;
+        CREATE VIEW pg_stat_statements_info AS SELECT * FROM pg_stat_statements_info();
+        GRANT SELECT ON pg_stat_statements, pg_stat_statements_info TO PUBLIC;
+        REVOKE ALL ON FUNCTION pg_stat_statements_reset(oid, oid, bigint) FROM PUBLIC;)",
+                    fmt::format(kAllNodes, "true"), fmt::format(kAllNodes, "showtext"));
+    return extension;
 }
 
 }  // namespace aerolith

@@ -20,10 +20,4 @@ inline constexpr std::string_view kSimilarityThreshold = "pg_trgm.similarity_thr
                                   kWordThreshold = "pg_trgm.word_similarity_threshold",
                                   kStrictWordThreshold = "pg_trgm.strict_word_similarity_threshold";
 
-/// OIDs of the functions that implement the operators %, <%, %>, <<% and %>>.
-namespace trigram_function {
-inline constexpr unsigned kSimilar = 15430, kHasWord = 15431, kHasWordMirrored = 15432,
-                          kHasStrictWord = 15433, kHasStrictWordMirrored = 15434;
-}
-
 }  // namespace aerolith

@@ -107,7 +107,7 @@ TermQuery has_enough_trigrams(std::string_view operand, double threshold) {
     return query;
 }
 
-constexpr TermOperator similarity_operator(Oid function, std::size_t side,
+constexpr TermOperator similarity_operator(std::string_view function, std::size_t side,
                                            std::string_view setting) {
     return {
         .side = side, .function = function, .threshold = setting, .query_at = has_enough_trigrams};
@@ -120,20 +120,23 @@ constexpr TermOperator kTrigramOperators[] = {
     {1228, 0, has_trigrams_of_regex<true>},         // ~*
     {98, 0, has_trigrams<each_trigram>},            // =
     {98, 1, has_trigrams<each_trigram>},
-    similarity_operator(trigram_function::kSimilar, 0, kSimilarityThreshold),
-    similarity_operator(trigram_function::kSimilar, 1, kSimilarityThreshold),
-    similarity_operator(trigram_function::kHasWord, 1, kWordThreshold),
-    similarity_operator(trigram_function::kHasWordMirrored, 0, kWordThreshold),
-    similarity_operator(trigram_function::kHasStrictWord, 1, kStrictWordThreshold),
-    similarity_operator(trigram_function::kHasStrictWordMirrored, 0, kStrictWordThreshold),
+    similarity_operator("similarity_op", 0, kSimilarityThreshold),
+    similarity_operator("similarity_op", 1, kSimilarityThreshold),
+    similarity_operator("word_similarity_op", 1, kWordThreshold),
+    similarity_operator("word_similarity_commutator_op", 0, kWordThreshold),
+    similarity_operator("strict_word_similarity_op", 1, kStrictWordThreshold),
+    similarity_operator("strict_word_similarity_commutator_op", 0, kStrictWordThreshold),
 };
 
 }  // namespace
 
-const OperatorClass kTrigramOps{"gin_trgm_ops",    15401,    type_oid::kText, false, trigram_terms,
-                                kTrigramOperators, "pg_trgm"};
-const OperatorClass kGistTrigramOps{"gist_trgm_ops", 15402,         type_oid::kText,
-                                    false,           trigram_terms, kTrigramOperators,
-                                    "pg_trgm",       "gist"};
+OperatorClass trigram_class(std::string_view name, std::string_view method) {
+    return {.name = name,
+            .type = type_oid::kText,
+            .is_default = false,
+            .terms = trigram_terms,
+            .operators = kTrigramOperators,
+            .method = method};
+}
 
 }  // namespace aerolith

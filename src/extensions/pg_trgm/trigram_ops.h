@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// The operator classes gin_trgm_ops and gist_trgm_ops. Both index a string by its trigrams.
-extern const OperatorClass kTrigramOps, kGistTrigramOps;
+/// Returns an operator class that indexes a string by its trigrams.
+OperatorClass trigram_class(std::string_view name, std::string_view method);
 
 }  // namespace aerolith

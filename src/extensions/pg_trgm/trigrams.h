@@ -17,6 +17,4 @@ void each_trigram(std::string_view text, const TrigramVisitor& visit);
 /// Calls `visit` for the trigrams that every string matching the LIKE or ILIKE `pattern` must contain.
 void each_pattern_trigram(std::string_view pattern, const TrigramVisitor& visit);
 
-std::span<const FunctionSpec> trigram_functions();
-
 }  // namespace aerolith

@@ -1,84 +1,91 @@
-#include <unicode/translit.h>
+// The unaccent extension (PostgreSQL manual, F.48): a filtering dictionary that replaces characters by rules.
+#include <unordered_map>
 
-#include "extensions/extensions.h"
+#include "common/stop_point.h"
+#include "extensions/support/definitions.h"
 #include "functions/full_text/dictionaries/templates.h"
-#include "functions/spec.h"
-#include "functions/vectorise.h"
-#include "postgresql/extension_comments.h"
-#include "types/full_text/languages.h"
-#include "types/text/utf8.h"
 
 namespace aerolith {
 namespace {
 
-/// Uses CLDR's Latin-ASCII transliteration, from which PostgreSQL's unaccent rules are generated.
-[[gnu::noinline]] Status without_accents(std::string_view text, std::string& out) {
-    static thread_local const std::unique_ptr<icu::Transliterator> to_ascii = [] {
-        UErrorCode status = U_ZERO_ERROR;
-        return std::unique_ptr<icu::Transliterator>(
-            icu::Transliterator::createInstance("Latin-ASCII", UTRANS_FORWARD, status));
-    }();
-    if (!to_ascii) return Error(SqlState::kSystemError, "could not remove accents: ICU does not provide the Latin-ASCII transliterator");
-    // Transliterate in short pieces, so that the call can be canceled between them.
-    constexpr std::size_t kPiece = 1024;
-    while (!text.empty()) {
-        std::size_t end = std::min(text.size(), kPiece);
-        while (end < text.size() && end < 2 * kPiece && (text[end] & 0x80)) ++end;
-        while (end < text.size() && (text[end] & 0xc0) == 0x80) ++end;
-        auto piece = icu::UnicodeString::fromUTF8(text.substr(0, end));
-        to_ascii->transliterate(piece);
-        std::string plain;
-        out += piece.toUTF8String(plain);
-        text.remove_prefix(end);
+class UnaccentDictionary final : public fts::Dictionary {
+  public:
+    /// A line has a source string and an optional replacement. Other lines are ignored, as in PostgreSQL.
+    explicit UnaccentDictionary(std::span<const std::string_view> lines) {
+        for (std::string_view line : lines) {
+            const std::vector<std::string_view> fields = fts::fields_of(line);
+            if (fields.empty() || fields.size() > 2) continue;
+            rules_.try_emplace(std::string(fields[0]), fields.size() == 2 ? fields[1] : "");
+            std::size_t& longest = longest_[static_cast<unsigned char>(fields[0][0])];
+            longest = std::max(longest, fields[0].size());
+        }
     }
-    return {};
-}
 
-struct UnaccentDictionary final : fts::Dictionary {
     Result<std::optional<fts::Stems>> lexize(std::string_view word, EvalContext&) const override {
         std::string plain;
-        if (!is_ascii(word)) TRY(without_accents(word, plain));
-        if (is_ascii(word) || plain == word) return std::optional<fts::Stems>();
-        return std::optional(fts::Stems{{std::move(plain)}});
+        bool is_changed = false;
+        while (!word.empty()) {
+            stop_point();
+            const auto* rule = longest_rule(word);
+            plain += rule ? std::string_view(rule->second) : word.substr(0, 1);
+            word.remove_prefix(rule ? rule->first.size() : 1);
+            is_changed |= rule != nullptr;
+        }
+        return is_changed ? std::optional(fts::Stems{{std::move(plain)}}) : std::nullopt;
     }
     bool is_filter() const override { return true; }
+
+  private:
+    const std::pair<const std::string, std::string>* longest_rule(std::string_view text) const {
+        for (std::string key(text.substr(0, longest_[static_cast<unsigned char>(text[0])]));
+             !key.empty(); key.pop_back())
+            if (const auto found = rules_.find(key); found != rules_.end()) return &*found;
+        return nullptr;
+    }
+
+    std::unordered_map<std::string, std::string> rules_;
+    std::array<std::size_t, 256> longest_{};  // the longest source string for each first byte
+};
+
+constexpr std::string_view kStandardAccentRules[] = {
+#include "postgresql/unaccent_rules.def"
 };
 
 Result<fts::DictionaryPtr> make_unaccent(const fts::DictionaryParts& parts) {
-    if (parts.option("rules")->value != "unaccent")
-        return not_supported("a custom rules file for unaccent");
-    return fts::DictionaryPtr(std::make_shared<UnaccentDictionary>());
+    if (!parts.source.files.empty())
+        return fts::DictionaryPtr(std::make_shared<UnaccentDictionary>(parts.lines("rules")));
+    static const auto* const standard =
+        new fts::DictionaryPtr(std::make_shared<UnaccentDictionary>(kStandardAccentRules));
+    return *standard;
 }
 
-constexpr fts::TemplateOption kUnaccentOptions[] = {{"Rules", true}};
+constexpr fts::TemplateOption kUnaccentOptions[] = {
+    {"Rules", true, "rules", "unaccent", "unaccent"}};
 
-constexpr FunctionSpec kUnaccentFunctions[] = {
-    function(15953, "aerolith.without_accents(text) -> text", vectorise<without_accents>,
-             "Removes accents by transliterating Latin letters to ASCII.", {}),
-};
+Status without_accents(EvalContext& context, std::int32_t dictionary, std::string_view text,
+                       std::string& out) {
+    const fts::DictionaryPtr rules =
+        TRY(context.text_search_dictionary(static_cast<Oid>(dictionary)));
+    const std::optional<fts::Stems> stems = TRY(rules->lexize(text, context));
+    out += stems && !stems->empty() ? std::string_view(stems->front().text) : text;
+    return {};
+}
 
 }  // namespace
-
-std::span<const FunctionSpec> unaccent_functions() {
-    return kUnaccentFunctions;
-}
 
 const fts::Template fts::kUnaccentTemplate{
     "unaccent", 15410, 0, 0, "Unaccent", kUnaccentOptions, make_unaccent, "unaccent"};
 
-AvailableExtension unaccent_extension() {
-    using type_oid::kText;
-    AvailableExtension extension{
-        "unaccent",
-        "1.1",
-        extension_comment::unaccent,
-        {{"unaccent", {kText}, kText, "aerolith.without_accents($1)", Volatility::kStable},
-         {"unaccent",
-          {fts::kRegdictionary, kText},
-          kText,
-          "coalesce((pg_catalog.ts_lexize($1, $2))[1], $2)",
-          Volatility::kStable}}};
-    extension.dictionary = {fts::kUnaccentTemplate.oid, {{"rules", "unaccent"}}};
+BuiltInExtension unaccent_extension() {
+    BuiltInExtension extension{"unaccent", "1.1", extension_comment::unaccent};
+    extension.functions = {{"unaccent(regdictionary, text) -> text",
+                            vectorise<without_accents>,
+                            {},
+                            NativeFunction::kStable}};
+    extension.script = R"(
+        CREATE TEXT SEARCH DICTIONARY unaccent (TEMPLATE = unaccent, RULES = 'unaccent');
+        CREATE FUNCTION unaccent(text) RETURNS text STABLE PARALLEL SAFE
+            RETURN unaccent('unaccent'::regdictionary, $1);)";
     return extension;
 }
 

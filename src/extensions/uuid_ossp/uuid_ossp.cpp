@@ -1,8 +1,6 @@
+#include <openssl/evp.h>
 
-#include "extensions/extensions.h"
-#include "functions/spec.h"
-#include "functions/vectorise.h"
-#include "postgresql/extension_comments.h"
+#include "extensions/support/definitions.h"
 
 /// Generators for the UUID versions of RFC 4122.
 namespace aerolith {
@@ -14,17 +12,17 @@ Uuid with_version(Uuid uuid, std::int32_t version) {
     return uuid;
 }
 
-Uuid uuid_of_version(std::string_view bytes, std::int32_t version) {
-    Uuid uuid{};
-    std::ranges::copy(bytes.substr(0, sizeof uuid.bytes), std::begin(uuid.bytes));
-    return with_version(uuid, version);
+Uuid random_uuid(EvalContext& context) {
+    return context.random_uuid();
 }
 
 /// Builds a version 1 UUID. The node field stays random, which its multicast bit indicates.
-Uuid uuid_of_time(std::int64_t timestamp, Uuid uuid) {
+Uuid uuid_of_time(EvalContext& context) {
+    Uuid uuid = context.random_uuid();
     constexpr std::uint64_t kSecondsFrom1582To2000 = 13'165'977'600;
     const std::uint64_t ticks =
-        (static_cast<std::uint64_t>(timestamp) + kSecondsFrom1582To2000 * 1'000'000) * 10;
+        (static_cast<std::uint64_t>(context.clock_time()) + kSecondsFrom1582To2000 * 1'000'000) *
+        10;
     std::size_t at = 0;
     for (int shift : {24, 16, 8, 0, 40, 32, 56, 48})
         uuid.bytes[at++] = static_cast<std::uint8_t>(ticks >> shift);
@@ -32,52 +30,45 @@ Uuid uuid_of_time(std::int64_t timestamp, Uuid uuid) {
     return with_version(uuid, 1);
 }
 
-Status uuid_and_name(Uuid uuid, std::string_view name, std::string& out) {
-    out.append(std::begin(uuid.bytes), std::end(uuid.bytes)).append(name);
+template <std::int32_t version>
+Result<Uuid> uuid_of_name(Uuid uuid, std::string_view name) {
+    const std::string input = std::string(uuid.bytes.begin(), uuid.bytes.end()).append(name);
+    unsigned char hash[EVP_MAX_MD_SIZE];
+    if (EVP_Digest(input.data(), input.size(), hash, nullptr, version == 3 ? EVP_md5() : EVP_sha1(),
+                   nullptr) != 1)
+        return Error(SqlState::kSystemError, "could not compute the hash for a UUID");
+    std::copy_n(hash, uuid.bytes.size(), uuid.bytes.begin());
+    return with_version(uuid, version);
+}
+
+Uuid nil_uuid() {
     return {};
 }
 
-constexpr FunctionSpec kUuidFunctions[] = {
-    function(15140, "aerolith.uuid_of_version(bytea, integer) -> uuid", vectorise<uuid_of_version>,
-             "Creates a UUID from the first 16 bytes of the input and sets its version and variant bits.", {}),
-    function(15141, "aerolith.uuid_of_time(timestamptz, uuid) -> uuid", vectorise<uuid_of_time>,
-             "Creates a version 1 UUID from a timestamp and the second half of a random UUID.", {}),
-    function(15142, "aerolith.uuid_and_name(uuid, text) -> bytea", vectorise<uuid_and_name>,
-             "Concatenates a namespace UUID and a name into the hash input of a version 3 or 5 UUID.", {}),
-};
+/// The predefined namespaces differ in one byte.
+template <std::uint8_t byte>
+Uuid namespace_uuid() {
+    return {{0x6b, 0xa7, 0xb8, byte, 0x9d, 0xad, 0x11, 0xd1, 0x80, 0xb4, 0x00, 0xc0, 0x4f, 0xd4,
+             0x30, 0xc8}};
+}
 
 }  // namespace
 
-std::span<const FunctionSpec> uuid_functions() {
-    return kUuidFunctions;
-}
-
-AvailableExtension uuid_ossp_extension() {
-    using type_oid::kText, type_oid::kUuid;
-    constexpr std::string_view kOfNow =
-        "aerolith.uuid_of_time(pg_catalog.clock_timestamp(), pg_catalog.gen_random_uuid())";
-    return {
-        "uuid-ossp",
-        "1.1",
-        extension_comment::uuid_ossp,
-        {
-            {"uuid_nil", {}, kUuid, "pg_catalog.uuid '00000000-0000-0000-0000-000000000000'"},
-            {"uuid_ns_dns", {}, kUuid, "pg_catalog.uuid '6ba7b810-9dad-11d1-80b4-00c04fd430c8'"},
-            {"uuid_ns_url", {}, kUuid, "pg_catalog.uuid '6ba7b811-9dad-11d1-80b4-00c04fd430c8'"},
-            {"uuid_ns_oid", {}, kUuid, "pg_catalog.uuid '6ba7b812-9dad-11d1-80b4-00c04fd430c8'"},
-            {"uuid_ns_x500", {}, kUuid, "pg_catalog.uuid '6ba7b814-9dad-11d1-80b4-00c04fd430c8'"},
-            {"uuid_generate_v1", {}, kUuid, kOfNow, Volatility::kVolatile},
-            {"uuid_generate_v1mc", {}, kUuid, kOfNow, Volatility::kVolatile},
-            {"uuid_generate_v3",
-             {kUuid, kText},
-             kUuid,
-             "aerolith.uuid_of_version(aerolith.hash(aerolith.uuid_and_name($1, $2), 'md5'), 3)"},
-            {"uuid_generate_v4", {}, kUuid, "pg_catalog.gen_random_uuid()", Volatility::kVolatile},
-            {"uuid_generate_v5",
-             {kUuid, kText},
-             kUuid,
-             "aerolith.uuid_of_version(aerolith.hash(aerolith.uuid_and_name($1, $2), 'sha1'), 5)"},
-        }};
+BuiltInExtension uuid_ossp_extension() {
+    BuiltInExtension extension{"uuid-ossp", "1.1", extension_comment::uuid_ossp};
+    extension.functions = {
+        {"uuid_nil() -> uuid", vectorise<nil_uuid>},
+        {"uuid_ns_dns() -> uuid", vectorise<namespace_uuid<0x10>>},
+        {"uuid_ns_url() -> uuid", vectorise<namespace_uuid<0x11>>},
+        {"uuid_ns_oid() -> uuid", vectorise<namespace_uuid<0x12>>},
+        {"uuid_ns_x500() -> uuid", vectorise<namespace_uuid<0x14>>},
+        {"uuid_generate_v1() -> uuid", vectorise<uuid_of_time>, {}, NativeFunction::kVolatile},
+        {"uuid_generate_v1mc() -> uuid", vectorise<uuid_of_time>, {}, NativeFunction::kVolatile},
+        {"uuid_generate_v3(namespace uuid, name text) -> uuid", vectorise<uuid_of_name<3>>},
+        {"uuid_generate_v4() -> uuid", vectorise<random_uuid>, {}, NativeFunction::kVolatile},
+        {"uuid_generate_v5(namespace uuid, name text) -> uuid", vectorise<uuid_of_name<5>>},
+    };
+    return extension;
 }
 
 }  // namespace aerolith

@@ -1,6 +1,7 @@
 #include "functions/json/to_json.h"
 
 #include "common/stack_depth.h"
+#include "functions/extension_points.h"
 #include "types/array/array.h"
 #include "types/datetime/datetime_text.h"
 #include "types/numeric/numeric.h"
@@ -120,7 +121,7 @@ Result<JsonTree> bounded_tree(JsonbView value) {
 Result<JsonTree> tree_of_datum(const FormatSettings& settings, Oid type, Datum value) {
     type = base_type({type}).oid;
     if (type == type_oid::kBool) return JsonTree::boolean(value.as<bool>());
-    if (type == type_oid::kJsonb) return bounded_tree(JsonbView(value.as<std::string_view>()));
+    if (is_stored_as_jsonb(type)) return bounded_tree(JsonbView(value.as<std::string_view>()));
     if (type == type_oid::kJson) return parse_json(value.as<std::string_view>());
     const TypeInfo& info = type_info(type);
     if (type == type_oid::kRecord || info.kind == 'c') {
@@ -184,7 +185,7 @@ Status append_json(const FormatSettings& settings, Oid type, Datum value, std::s
     type = base_type({type}).oid;
     if (type == type_oid::kJson) {
         out += value.as<std::string_view>();
-    } else if (type == type_oid::kJsonb) {
+    } else if (is_stored_as_jsonb(type)) {
         print_jsonb(JsonbView(value.as<std::string_view>()), out);
     } else if (type == type_oid::kRecord || type_info(type).kind == 'c') {
         return append_record_json(settings, type, value.as<std::string_view>(), false, out);

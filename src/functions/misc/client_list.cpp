@@ -3,7 +3,7 @@
 
 #include "functions/families.h"
 #include "functions/misc/catalog_kernel.h"
-#include "functions/set/session_rows.h"
+#include "functions/set/value_rows.h"
 #include "types/numeric/numeric.h"
 #include "types/text/text.h"
 #include "types/text/utf8.h"
@@ -51,6 +51,9 @@ constexpr FunctionSpec kClientFunctions[] = {
              "Difference in bytes between two write-ahead log locations."),
     internal(3237, "pg_lsn_mi(pg_lsn, pg_lsn) -> numeric", vectorise<log_distance>),
     volatile_(internal(1294, "currtid2(text, tid) -> tid", vectorise<newest_place>)),
+    volatile_(function(3086, "pg_extension_config_dump(regclass, text) -> void",
+                       strict_catalog_kernel<"pg_extension_config_dump">,
+                       "Marks a table of an extension, so that pg_dump dumps its rows.")),
     stable(internal(3808, "pg_get_function_arg_default(oid, integer) -> text",
                     strict_catalog_kernel<"pg_get_function_arg_default">)),
     stable(function(6197, "pg_get_function_sqlbody(oid) -> text",
@@ -148,13 +151,20 @@ constexpr std::pair<std::string_view, Oid> kKeywordColumns[] = {{"word", type_oi
 constexpr std::pair<std::string_view, Oid> kExtensionColumns[] = {
     {"name", type_oid::kName}, {"default_version", type_oid::kText}, {"comment", type_oid::kText}};
 
+Result<std::unique_ptr<SetSource>> open_available_extensions(EvalContext& context,
+                                                             std::span<const Value>) {
+    PendingRows rows = TRY(query_rows(
+        context, "SELECT name, default_version, comment FROM pg_catalog.pg_available_extensions"));
+    return listed_rows(std::move(rows), {"name", "default_version", "comment"});
+}
+
 constexpr SetFunctionSpec kClientSets[] = {
     {.oid = 3082,
      .signature = "pg_available_extensions() -> setof record",
      .summary = "Lists the extensions that CREATE EXTENSION can install.",
      .columns = kExtensionColumns,
      .volatility = Volatility::kStable,
-     .open = SessionRows<"pg_available_extensions">::open},
+     .open = open_available_extensions},
     {.oid = 5029,
      .signature = "pg_ls_tmpdir() -> setof record",
      .summary = "Lists the name, size and modification time of each temporary file on this node.",

@@ -4,6 +4,7 @@
 
 #include "functions/families.h"
 #include "functions/spec.h"
+#include "functions/text/text_functions.h"
 #include "functions/vectorise.h"
 
 namespace aerolith {
@@ -68,8 +69,13 @@ struct Lookup3 {
     }
 };
 
-std::int32_t hash_text(std::string_view text) {
+Lookup3 seeded_hash(std::string_view text, std::int64_t seed) {
     Lookup3 hash(text.size());
+    if (seed != 0) {
+        hash.a += static_cast<std::uint32_t>(seed >> 32);
+        hash.b += static_cast<std::uint32_t>(seed);
+        hash.mix();
+    }
     // Little-endian number of up to four bytes from `at` on.
     auto word = [&](std::size_t at) {
         std::uint32_t value = 0;
@@ -87,27 +93,45 @@ std::int32_t hash_text(std::string_view text) {
     hash.b += word(4);
     hash.c += word(8) << 8;  // the lowest byte is reserved for the length
     hash.finish();
-    return static_cast<std::int32_t>(hash.c);
+    return hash;
+}
+
+std::int32_t hash_text(std::string_view text) {
+    return static_cast<std::int32_t>(seeded_hash(text, 0).c);
 }
 
 constexpr FunctionSpec kDigestFunctions[] = {
-    function(2311, "md5(text) -> text", vectorise<md5_hex>, "MD5 hash of the input, in hexadecimal.",
+    function(2311, "md5(text) -> text", vectorise<md5_hex>,
+             "MD5 hash of the input, in hexadecimal.",
              {"SELECT md5('abc')", "900150983cd24fb0d6963f7d28e17f72"}),
-    function(2321, "md5(bytea) -> text", vectorise<md5_hex>, "MD5 hash of the input, in hexadecimal.",
+    function(2321, "md5(bytea) -> text", vectorise<md5_hex>,
+             "MD5 hash of the input, in hexadecimal.",
              {"SELECT md5('abc'::bytea)", "900150983cd24fb0d6963f7d28e17f72"}),
-    function(3419, "sha224(bytea) -> bytea", vectorise<digest<EVP_sha224>>, "SHA-224 hash of a byte string.", {}),
-    function(3420, "sha256(bytea) -> bytea", vectorise<digest<EVP_sha256>>, "SHA-256 hash of a byte string.",
+    function(3419, "sha224(bytea) -> bytea", vectorise<digest<EVP_sha224>>,
+             "SHA-224 hash of a byte string.", {}),
+    function(3420, "sha256(bytea) -> bytea", vectorise<digest<EVP_sha256>>,
+             "SHA-256 hash of a byte string.",
              {"SELECT sha256('abc'::bytea)",
               "\\xba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"}),
-    function(3421, "sha384(bytea) -> bytea", vectorise<digest<EVP_sha384>>, "SHA-384 hash of a byte string.", {}),
-    function(3422, "sha512(bytea) -> bytea", vectorise<digest<EVP_sha512>>, "SHA-512 hash of a byte string.", {}),
-    function(400, "hashtext(text) -> integer", vectorise<hash_text>, "32-bit hash of a string, compatible with PostgreSQL.", {}),
+    function(3421, "sha384(bytea) -> bytea", vectorise<digest<EVP_sha384>>,
+             "SHA-384 hash of a byte string.", {}),
+    function(3422, "sha512(bytea) -> bytea", vectorise<digest<EVP_sha512>>,
+             "SHA-512 hash of a byte string.", {}),
+    function(448, "hashtextextended(text, bigint) -> bigint", vectorise<hash_text_extended>,
+             "64-bit hash of a string with a seed, compatible with PostgreSQL.", {}),
+    function(400, "hashtext(text) -> integer", vectorise<hash_text>,
+             "32-bit hash of a string, compatible with PostgreSQL.", {}),
 };
 
 }  // namespace
 
 std::span<const FunctionSpec> digest_functions() {
     return kDigestFunctions;
+}
+
+std::int64_t hash_text_extended(std::string_view text, std::int64_t seed) {
+    const Lookup3 hash = seeded_hash(text, seed);
+    return static_cast<std::int64_t>(std::uint64_t{hash.b} << 32 | hash.c);
 }
 
 }  // namespace aerolith

@@ -31,4 +31,7 @@ void quote_literal(std::string_view text, std::string& out);
 /// `text` and checks for cancellation periodically.
 std::size_t find_part(std::string_view text, std::string_view part, std::size_t from = 0);
 
+/// Implements hashtextextended(). With seed 0, the low 32 bits are those of hashtext().
+std::int64_t hash_text_extended(std::string_view text, std::int64_t seed);
+
 }  // namespace aerolith

@@ -1,4 +1,5 @@
 #include "parser/ast/alter_object.h"
+#include "parser/ast/create_extension.h"
 #include "parser/ast/database.h"
 #include "parser/ast/object.h"
 #include "parser/ast/option.h"
@@ -35,9 +36,18 @@ const ast::Statement* alter_extension(BuildContext& b, Cursor c) {
     ast::ObjectReference object;
     object.location = b.place(c.token());
     object.name = plain_name(b, ident(b, c), object.location);
-    if (!c.is(sql::K_SET))
-        refuse(not_supported("this form of ALTER EXTENSION", b.place(c.token())));
-    return alter_object(b, ast::ObjectType::kExtension, object, c, location);
+    if (c.is(sql::K_SET)) return alter_object(b, ast::ObjectType::kExtension, object, c, location);
+    auto* alter = b.make<ast::AlterExtensionStatement>(location);
+    alter->name = object.name.base();
+    if (c.accept(sql::K_UPDATE)) {
+        if (c.accept(sql::K_TO)) alter->version = extension_version(b, c);
+        return alter;
+    }
+    using Action = ast::AlterExtensionStatement::Action;
+    alter->action = c.is(sql::K_ADD) ? Action::kAdd : Action::kDrop;
+    c.skip();
+    std::tie(alter->object_type, alter->object) = any_object(b, c.enter());
+    return alter;
 }
 
 const ast::Statement* alter_sequence(BuildContext& b, Cursor c) {

@@ -14,6 +14,7 @@
 #include "parser/build/dml.h"
 #include "parser/build/from.h"
 #include "parser/build/names.h"
+#include "parser/build/objects.h"
 #include "parser/build/operators.h"
 #include "parser/build/options.h"
 #include "parser/build/select.h"
@@ -267,9 +268,10 @@ const ast::Statement* create_extension(BuildContext& b, Cursor c) {
     while (!c.done()) {
         if (c.accept(sql::K_SCHEMA))
             extension->schema = ident(b, c);
+        else if (c.accept(sql::K_CASCADE))
+            extension->cascade = true;
         else if (c.accept(sql::K_VERSION))
-            extension->version = c.is(sql::STRING) ? string_value(b, c.token()) : ident(b, c);
-        if (!c.done() && !c.is(sql::K_SCHEMA) && !c.is(sql::K_VERSION)) c.skip();
+            extension->version = extension_version(b, c);
     }
     return extension;
 }

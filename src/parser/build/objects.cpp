@@ -300,4 +300,17 @@ const ast::Statement* comment(BuildContext& b, Cursor c) {
     return comment;
 }
 
+std::pair<ast::ObjectType, ast::ObjectReference> any_object(BuildContext& b, Cursor c) {
+    auto* target = b.make<ast::CommentStatement>(b.place(c.token()));
+    comment_target(b, c, *target);
+    return {target->object_type, target->object};
+}
+
+std::string_view extension_version(BuildContext& b, Cursor& c) {
+    if (!c.is(sql::STRING)) return ident(b, c);
+    const std::string_view version = string_value(b, c.token());
+    c.skip();
+    return version;
+}
+
 }  // namespace aerolith::build

@@ -12,4 +12,9 @@ ast::List<ast::ObjectReference> references(BuildContext& b, Cursor c);
 /// Builds a function name with its optional argument types.
 ast::ObjectReference function_reference(BuildContext& b, Cursor c);
 
+/// Builds the kind and the name of an object from a commentTarget.
+std::pair<ast::ObjectType, ast::ObjectReference> any_object(BuildContext& b, Cursor c);
+/// Consumes the version of an extension, which is a name or a string.
+std::string_view extension_version(BuildContext& b, Cursor& c);
+
 }  // namespace aerolith::build

@@ -30,7 +30,7 @@ std::shared_ptr<TermSelectivity> term_shares_of(const RelationDescriptor& table,
         if (kind_of(index) != IndexKind::kInverted) continue;
         const auto column = std::ranges::find(index.columns, number, &IndexColumn::number);
         if (column == index.columns.end()) continue;
-        if (const auto served = operator_class_of(*column); served.ok())
+        if (const auto served = operator_class_of(*column); served.ok() && !(*served)->uses_keys)
             return std::make_shared<TermSelectivity>(statistics, **served);
     }
     return nullptr;

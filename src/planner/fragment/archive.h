@@ -26,7 +26,7 @@ class PlanWriter : public BasicFieldWriter<PlanWriter> {
     void write(const ExprPtr& expr);
     void write(const SortKey& key) { (*this)(key.expr, key.descending, key.nulls_first); }
     void write(const RelationPtr& relation);
-    void write(const ScalarFunction* function) { write(function->spec->oid); }
+    void write(const ScalarFunction* function);
     void write(const AggregateFunction* function) { write(function->spec->oid); }
     void write(const OperatorSpec* op) { write(op ? op->oid : kInvalidOid); }
 

@@ -1,3 +1,5 @@
+#include "catalog/native_code.h"
+#include "catalog/routine.h"
 #include "functions/registry.h"
 #include "planner/fragment/archive.h"
 #include "planner/fragment/expr_kinds.h"
@@ -161,10 +163,21 @@ void PlanReader::read(Value& value) {
     });
 }
 
+void PlanWriter::write(const ScalarFunction* function) {
+    write(function->spec->oid);
+    if (const Routine* routine = function->routine)
+        write(routine->native ? routine->native->declaration : std::string());
+}
+
 void PlanReader::read(const ScalarFunction*& function) {
     Oid oid = kInvalidOid;
     read(oid);
     function = Registry::instance().scalar(oid);
+    if (oid >= kFirstUserOid) {
+        std::string declaration;
+        read(declaration);
+        function = find_pure_native_function(declaration);
+    }
     if (!function) fail();
 }
 

@@ -1,3 +1,4 @@
+#include "catalog/native_code.h"
 #include "functions/registry.h"
 #include "functions/text/collated_case.h"
 #include "functions/text/collation_list.h"
@@ -9,14 +10,31 @@
 namespace aerolith {
 namespace {
 
+Oid stored_type_of(Type type) {
+    const Oid base = base_type(type).oid;
+    constexpr Oid kCidr = 650, kInet = 869;
+    if (base == kCidr) return kInet;
+    return base == type_oid::kVarchar ? type_oid::kText : base;
+}
+
+/// Returns whether `call` applies the operator `op` of an operator class. `called` is null for a native function.
+bool calls_term_operator(const TermOperator& op, const Expr& call, const OperatorSpec* called,
+                         const ScalarFunction& function) {
+    if (!op.function.empty())
+        return function.routine && function.routine->native &&
+               function.routine->native->name() == op.function;
+    if (!called) return false;
+    if (op.comparison == OperatorSpec::Kind::kOther) return op.oid == called->oid;
+    Type right = base_type(call.children[1]->type);
+    if (call.kind == ExprKind::kAnyAll) right = {type_info(right.oid).element};
+    return op.comparison == called->kind &&
+           stored_type_of(call.children[0]->type) == stored_type_of(right);
+}
+
 /// Returns the expression below casts that change only the name of the type.
 const Expr& same_values(const Expr& expr) {
-    auto stored = [](Type type) {
-        const Oid base = base_type(type).oid;
-        return base == type_oid::kVarchar ? type_oid::kText : base;
-    };
-    const bool renames =
-        expr.kind == ExprKind::kRelabel && stored(expr.type) == stored(expr.children[0]->type);
+    const bool renames = expr.kind == ExprKind::kRelabel &&
+                         stored_type_of(expr.type) == stored_type_of(expr.children[0]->type);
     // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the plan owns the argument
     return renames ? same_values(*expr.children[0]) : expr;
 }
@@ -80,10 +98,8 @@ class TermMatcher {
             const Result<const OperatorClass*> served = operator_class_of(index_.columns[column]);
             if (!served.ok()) continue;
             for (const TermOperator& op : (*served)->operators) {
-                const bool is_called = op.function != kInvalidOid
-                                           ? op.function == function.spec->oid
-                                           : called && op.oid == called->oid;
-                if (!is_called || (any && op.side != 0)) continue;
+                if (!calls_term_operator(op, call, called, function) || (any && op.side != 0))
+                    continue;
                 const Expr& operand = *call.children[1 - op.side];
                 if (!usable_bound(scan_.columns, operand)) continue;
                 if (is_column(*call.children[op.side], column))
@@ -117,7 +133,8 @@ bool narrows(const TermCondition& condition) {
         return condition.any ? std::ranges::all_of(condition.parts, narrows)
                              : std::ranges::any_of(condition.parts, narrows);
     const Expr& operand = *condition.operand;
-    if (condition.any || !condition.op->query || !operand.is_constant() ||
+    if (condition.any || !condition.op->query ||
+        condition.op->comparison != OperatorSpec::Kind::kOther || !operand.is_constant() ||
         operand.value().is_null())
         return true;
     const Result<TermQuery> query = condition.op->query(operand.value().as<std::string_view>());

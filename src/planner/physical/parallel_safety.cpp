@@ -1,5 +1,6 @@
 #include "planner/physical/parallel_safety.h"
 
+#include "catalog/routine.h"
 #include "types/full_text/languages.h"
 #include "types/type_info.h"
 
@@ -43,7 +44,7 @@ bool may_be_own_text_search(const ExprPtr& argument) {
 bool node_runs_anywhere(const Expr& node) {
     switch (node.kind) {
         case ExprKind::kFunction: {
-            if (node.call().function->routine ||
+            if (is_session_routine(*node.call().function) ||
                 std::ranges::any_of(node.children, may_be_own_text_search))
                 return false;  // needs the session
             const FunctionSpec& spec = *node.call().function->spec;

@@ -1,3 +1,4 @@
+#include "catalog/routine.h"
 #include "planner/logical/cast_value.h"
 #include "planner/logical/comparisons.h"
 #include "planner/logical/make.h"
@@ -41,7 +42,7 @@ void fold_call(ExprPtr& expr, EvalContext& eval) {
         expr = make_constant(Value::null(expr->type), expr->location);
         return;
     }
-    if (spec.volatility != Volatility::kImmutable || expr->call().function->routine ||
+    if (spec.volatility != Volatility::kImmutable || is_session_routine(*expr->call().function) ||
         !std::ranges::all_of(expr->children,
                              [](const ExprPtr& child) { return child->is_constant(); }))
         return;

@@ -32,7 +32,7 @@ bool fires_on_route(const Route& route) {
 void collect(const LogicalOp& op, Effects& effects) {
     auto add_call = [&](const auto& function) {
         const bool is_program =
-            function.routine && function.spec->volatility == Volatility::kVolatile;
+            !function.spec->kernel && function.spec->volatility == Volatility::kVolatile;
         effects.calls += is_program || function.spec->in_turn;
         effects.runs_statements |= is_program;
     };

@@ -11,6 +11,7 @@
 #include "session/catalog_functions/signals.h"
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
+#include "session/run/script.h"
 #include "session/run/statement_run.h"
 #include "storage/segments/segment_store.h"
 
@@ -191,6 +192,10 @@ Status Backend::commit_separately(const CatalogChange& change, CancelToken* canc
     store.set_read_at(now->read_at());
     TRY(change(*now, store, *transaction));
     return transaction->commit();
+}
+
+Status Backend::run_script(std::string_view sql) {
+    return run_extension_script(sql, *this);
 }
 
 Status Backend::check_routine(const FunctionDescriptor& function) {

@@ -112,6 +112,7 @@ class Backend final : public StatementContext {
     int sessions_in(Oid database) override;
     Status terminate_sessions_in(Oid database) override;
     Status check_routine(const FunctionDescriptor& function) override;
+    Status run_script(std::string_view sql) override;
     bool claim_table_for_ddl(Oid table) override { return tables_in_use_.take(table); }
 
   private:

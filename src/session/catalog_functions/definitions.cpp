@@ -1,10 +1,13 @@
 #include "session/catalog_functions/definitions.h"
 
 #include <fmt/ranges.h>
+#include "catalog/extension_points.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/partitions.h"
 #include "catalog/tree_owners.h"
 #include "ddl/catalog/catalog_view.h"
+#include "ddl/extensions/extension.h"
+#include "ddl/extensions/membership.h"
 #include "ddl/objects/objects.h"
 #include "executor/triggers/row_triggers.h"
 #include "planner/bind/settings_update.h"
@@ -42,8 +45,10 @@ Result<std::string> index_column_text(CatalogView& session, const RelationDescri
 
 std::string operator_class_text(CatalogView& session, const IndexColumn& column) {
     const Catalog& catalog = session.catalog();
-    const ExtensionDescriptor* extension =
-        extension_of_class(column, *catalog.databases().at(session.database()));
+    const ExtensionDescriptor* extension = nullptr;
+    for (const OperatorClass* each : extension_operator_classes())
+        if (!each->is_default && each->name == column.operator_class)
+            extension = find_extension(each->extension, session);
     const SchemaDescriptor* schema = extension ? catalog.schema(extension->schema) : nullptr;
     if (!schema || std::ranges::count(session.search_path(), schema->oid) > 0)
         return column.operator_class;
@@ -255,6 +260,17 @@ Result<Value> get_statistics_expressions(CatalogView& session,
 Result<Value> describe_object(StatementContext& session, const std::vector<Value>& arguments) {
     const auto catalog = static_cast<Oid>(arguments[0].as<std::int32_t>()),
                object = static_cast<Oid>(arguments[1].as<std::int32_t>());
+    constexpr Oid kPgClass = 1259, kPgNamespace = 2615, kPgOpclass = 2616, kPgOpfamily = 2753;
+    if ((catalog == kPgClass && arguments[2].as<std::int32_t>() == 0 &&
+         session.catalog().relation(object)) ||
+        (catalog == kPgNamespace && session.catalog().schema(object)))
+        return Value::text(describe_member(object, session));
+    for (const OperatorClass* each : extension_operator_classes())
+        if ((catalog == kPgOpclass && object == each->oid) ||
+            (catalog == kPgOpfamily && object == each->family()))
+            return Value::text(fmt::format("operator {} {} for access method {}",
+                                           catalog == kPgOpclass ? "class" : "family", each->name,
+                                           each->method));
     if (catalog == kInvalidOid || session.catalog().catalog_of(object) != catalog)
         return Value::null({type_oid::kText});
     return Value::text(object_of(object, session).text());

@@ -1,8 +1,8 @@
 #include <sys/stat.h>
 
 #include "ddl/access/authorize.h"
+#include "ddl/extensions/membership.h"
 #include "executor/rows/table_format.h"
-#include "extensions/available_extensions.h"
 #include "runtime/disk.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
@@ -254,20 +254,14 @@ Result<Value> log_position(CatalogView& session, const std::vector<Value>&) {
         {kPgLsn}, static_cast<std::int64_t>(session.storage().transactions().visible().value));
 }
 
-/// See SessionRows for the calling convention.
-Result<Value> extension_rows(CatalogView&, const std::vector<Value>& arguments) {
-    const std::vector<AvailableExtension> all = available_extensions();
-    if (arguments.empty()) return Value::int8(std::ssize(all) + 1);
-    const auto row = static_cast<std::size_t>(arguments[0].as<std::int64_t>());
-    const AvailableExtension source = row < all.size() ? all[row] : plpgsql_extension();
-    const std::string_view texts[] = {source.name, source.version, source.comment};
-    const std::int64_t column = arguments[1].as<std::int64_t>();
-    return Value::of<std::string_view>({column == 0 ? type_oid::kName : type_oid::kText},
-                                       texts[column]);
+Result<Value> extension_config_dump(Backend& session, const std::vector<Value>& arguments) {
+    TRY(mark_configuration_table(oid_at(arguments, 0), arguments[1].as<std::string_view>(),
+                                 session));
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
 constexpr CatalogFunction kNodeFunctions[] = {
-    {"pg_available_extensions", extension_rows},
+    {"pg_extension_config_dump", extension_config_dump},
     {"pg_export_snapshot", export_snapshot},
     {"pg_current_wal_lsn", log_position},
     {"pg_relation_size", relation_size<true, false>},

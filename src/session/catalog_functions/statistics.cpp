@@ -1,6 +1,7 @@
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "types/datetime/epoch.h"
+#include "types/record/record.h"
 
 namespace aerolith {
 namespace {
@@ -74,7 +75,18 @@ Result<Value> reset_statements(Backend& session, const std::vector<Value>& argum
     return nothing_to_do(session, arguments);
 }
 
+Result<Value> statements_info(Backend& session, const std::vector<Value>&) {
+    const StatementTable& table = session.parts().statements;
+    const std::int64_t since =
+        std::max(table.reset_time(), session.parts().start_time) - kUnixMicrosAt2000;
+    RecordBuilder row(2);
+    row.add("dealloc", Vector::constant(Value::int8(table.evictions())), 0);
+    row.add("stats_reset", Vector::constant(Value::of({type_oid::kTimestamptz}, since)), 0);
+    return Value::of({type_oid::kRecord}, row.bytes());
+}
+
 constexpr CatalogFunction kStatistics[] = {
+    {"pg_stat_statements_info", statements_info},
     {"pg_stat_get_numscans", counted<of_relation, Count::kScans>},
     {"pg_stat_get_tuples_returned", counted<of_relation, Count::kReturned>},
     {"pg_stat_get_tuples_fetched", counted<of_relation, Count::kFetched>},

@@ -45,7 +45,10 @@ class ImageWalker {
     void walk(AclItem& item) { role(item.grantee), role(item.grantor); }
     void walk(DefaultAcl& d) { role(d.role), walk(d.oid, d.schema, d.acl); }
     void walk(BuiltInAcl& d) { walk(d.acl); }
-    void walk(ExtensionDescriptor& d) { role(d.owner), walk(d.oid, d.schema, d.members); }
+    void walk(ExtensionConfiguration& d) { walk(d.table); }
+    void walk(ExtensionDescriptor& d) {
+        role(d.owner), walk(d.oid, d.schema, d.members, d.configuration);
+    }
     void walk(SchemaDescriptor& d) { role(d.owner), walk(d.oid, d.acl, d.built_in_acls); }
     void head(ObjectHead& d) { role(d.owner), walk(d.oid, d.schema, d.acl); }
 

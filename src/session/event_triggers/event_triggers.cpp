@@ -70,6 +70,8 @@ constexpr CatalogFunction kEventCalls[] = {
 Result<std::string> with_event_triggers(const ast::Statement& statement, Backend& session,
                                         const std::function<Result<std::string>()>& run) {
     if (session.catalog().objects<EventTriggerDescriptor>().empty()) return run();
+    // The statement that runs an extension's script reports all its objects.
+    if (session.extension_script()) return run();
     const std::string tag = event_tag(statement);
     if (tag.empty()) return run();
     TRY(session.transaction().begin_statement());

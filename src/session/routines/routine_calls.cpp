@@ -1,5 +1,6 @@
 #include "session/routines/routine_calls.h"
 
+#include "catalog/native_code.h"
 #include "common/scoped_value.h"
 #include "executor/spill/row_spool.h"
 #include "planner/physical/builder.h"
@@ -82,6 +83,9 @@ class ReturnedRows final : public SetSource {
 Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine,
                                                           std::span<const Value> arguments) {
     const FunctionDescriptor& function = routine.descriptor;
+    if (function.language == kNativeLanguage)
+        return error(SqlState::kUndefinedFunction,
+                     "could not find function \"{}\" in this server version", function.body);
     const std::uint64_t catalog = sql_.catalog().number();
     auto type_of = [](const Value& argument) { return argument.type().oid; };
     if (called_last_.get() == &routine && found_last_->second.catalog == catalog &&
@@ -207,6 +211,13 @@ Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> ar
     constexpr unsigned kCallsBetween = 16;  // calls between time slice checks
     TRY(calls_++ % kCallsBetween == 0 ? session_.eval().check_interrupts()
                                       : session_.cancel_token().check());
+    if (routine.spec.kernel) {
+        std::vector<Vector> constants;
+        for (const Value& argument : arguments) constants.push_back(Vector::constant(argument));
+        Vector out(result, 1);
+        TRY(routine.spec.kernel(session_.eval(), constants, 1, out));
+        return out.value(0);
+    }
     const ProgramPtr program = TRY(program_of(routine, arguments));
     if (program->is_trigger)
         return Error(SqlState::kFeatureNotSupported,
@@ -269,10 +280,15 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::rows_of(const Routine& routine,
                                                          std::vector<RowTypeField> fields) {
     const Oid result = resolved_polymorphic_type(
         routine.descriptor.result, routine.descriptor.input_types(), types_of(arguments));
-    const ProgramPtr program = TRY(program_of(routine, arguments));
     const std::unique_ptr<ExecContext> context = sql_.expression_context();
     auto rows = std::make_unique<ReturnedRows>(std::move(fields), context->temp,
                                                context->settings.work_mem_bytes);
+    if (routine.spec.kernel) {
+        TRY(add_one(TRY(call_one(routine, arguments, {result})), *rows));
+        TRY(rows->spool.finish());
+        return std::unique_ptr<SetSource>(std::move(rows));
+    }
+    const ProgramPtr program = TRY(program_of(routine, arguments));
     Activation function(*program, sql_);
     function.result_type = {result};
     function.result_columns = rows->fields;

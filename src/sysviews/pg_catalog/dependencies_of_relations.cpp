@@ -135,7 +135,7 @@ class RelationDependencies {
             collations.insert(column.collation.empty() && column.number > 0
                                   ? table_->column(column.number).collation
                                   : column.collation);
-            classes.insert(listed_class(column, method, rows_.catalog));
+            classes.insert(listed_class(column, method));
             std::ranges::copy(own_columns(column.expression), std::inserter(read, read.end()));
             TRY(rows_.on_trees(self, {column.expression}));
         }

@@ -67,12 +67,16 @@ Status add_attachment(DependencyRows& rows, const AttachedDescriptor auto& objec
 Status add_dependencies(DependencyRows& rows, const ExtensionDescriptor& extension) {
     const DependencyRows::End self{kClassOfExtensions, extension.oid};
     TRY(rows.add(self, {kClassOfSchemas, extension.schema}));
+    for (const std::string& name : extension.required)
+        if (const ExtensionDescriptor* required = find_extension(name, rows.session))
+            TRY(rows.add(self, {kClassOfExtensions, required->oid}));
     for (Oid member : extension.members) {
-        const Oid listed_in =
-            rows.catalog.relation(member) ? kClassOfRelations : rows.catalog.catalog_of(member);
+        const Oid listed_in = rows.catalog.relation(member) ? kClassOfRelations
+                              : rows.catalog.schema(member) ? kClassOfSchemas
+                                                            : rows.catalog.catalog_of(member);
         TRY(rows.add({listed_in, member}, self, 'e'));
     }
-    for (const ExtensionClass& each : classes_of(extension)) {
+    for (const OperatorClass& each : classes_of(extension)) {
         TRY(rows.add({kClassOfOperatorClasses, each.oid}, self, 'e'));
         TRY(rows.add({kClassOfOperatorFamilies, each.family()}, self, 'e'));
     }

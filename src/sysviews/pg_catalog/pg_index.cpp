@@ -10,7 +10,7 @@ namespace aerolith {
 namespace {
 
 Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
-                      const IndexDescriptor& index, const Catalog& catalog) {
+                      const IndexDescriptor& index) {
     std::vector<Oid> numbers, collations, classes, options;
     for (const IndexColumn& column : index.columns) {
         numbers.push_back(static_cast<Oid>(column.number));
@@ -19,7 +19,7 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
                                        : column.collation;
         const Collation* collation = named.empty() ? nullptr : find_collation(named);
         collations.push_back(collation ? collation->oid : type_info(column.type.oid).collation);
-        classes.push_back(listed_class(column, index.method, catalog));
+        classes.push_back(listed_class(column, index.method));
         options.push_back((column.descending ? 1U : 0U) | (column.nulls_first ? 2U : 0U));
     }
     for (std::int16_t number : index.included) numbers.push_back(static_cast<Oid>(number));
@@ -53,7 +53,7 @@ Status produce_pg_index(SystemViewContext& context, const VirtualTable::Emit& em
     for (const Catalog* catalog : {&context.session.catalog(), &VirtualTables::keys()}) {
         for (const auto& [oid, relation] : catalog->relations())
             for (const IndexDescriptor& index : relation->indexes)
-                TRY(emit_index_row(row, *relation, index, *catalog));
+                TRY(emit_index_row(row, *relation, index));
     }
     return {};
 }

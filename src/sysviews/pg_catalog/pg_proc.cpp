@@ -1,4 +1,5 @@
 #include "catalog/built_in_access.h"
+#include "catalog/native_code.h"
 #include "catalog/plpgsql_oids.h"
 #include "catalog/tree_owners.h"
 #include "functions/registry.h"
@@ -47,7 +48,8 @@ Status emit_procedure(RowBuilder& row, CatalogView& session, const ProcedureFact
 }
 
 Oid language_of(const FunctionDescriptor& function) {
-    constexpr Oid kSql = 14;
+    constexpr Oid kC = 13, kSql = 14;
+    if (function.language == kNativeLanguage) return kC;
     if (function.aggregate) return kInternalLanguage;
     return function.language == "sql" ? kSql : kPlpgsqlLanguage;
 }

@@ -15,6 +15,7 @@ struct TemplateOption {
     /// For an option that names a file: the file's extension (e.g. "dict"), and the term for the file in error
     /// messages.
     std::string_view extension = {}, file_kind = {};
+    std::string_view built_in_file = {};  ///< a value for which the template needs no file
 };
 
 /// The input from which a template builds a dictionary.

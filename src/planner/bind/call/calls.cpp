@@ -1,6 +1,7 @@
 #include "planner/bind/call/calls.h"
 
 #include "catalog/built_in_access.h"
+#include "catalog/native_code.h"
 #include "functions/registry.h"
 #include "planner/bind/call/aggregates.h"
 #include "planner/bind/call/arguments.h"
@@ -49,13 +50,6 @@ Status reject_aggregate_clauses(const ast::FunctionCall& call) {
         .at(call.location);
 }
 
-bool is_library_function(const ast::ObjectName& name) {
-    return name.qualified() && name.parts[0] == "aerolith" &&
-           std::ranges::any_of(Registry::instance().scalars(name.base()), [](const auto* function) {
-               return function_rule(function->spec->oid) == BuiltInRule::kLibrary;
-           });
-}
-
 std::string types_of(const std::vector<ExprPtr>& arguments) {
     std::string types;
     for (const ExprPtr& argument : arguments)
@@ -63,12 +57,27 @@ std::string types_of(const std::vector<ExprPtr>& arguments) {
     return types;
 }
 
+/// Returns the built-in or extension type with the name of the called function, or null. `is_used` records the
+/// dependency on it.
+const TypeInfo* type_named_like(BindContext& context, const ast::FunctionCall& call, bool is_used) {
+    if (const TypeInfo* built_in = find_type_by_name(call.name.base())) return built_in;
+    if (context.environment.catalog.types().empty()) return nullptr;
+    // A type that is newer than a stored tree must not change its meaning.
+    const Symbols& symbols = context.symbols;
+    if (symbols.is_replaying() && !symbols.find(symbols.key(Symbols::Kind::kType, call.name.parts)))
+        return nullptr;
+    ast::TypeName written{};
+    written.name = call.name;
+    const Result<Type> type = context.names.bind_type_name(written, is_used);
+    return type.ok() && native_type_of(type_info(type->oid)) ? &type_info(type->oid) : nullptr;
+}
+
 /// Binds field(row) as row.field, or type(value) as a cast, if no function of that name accepts the argument. Returns
 /// null and leaves `arguments` intact if neither applies.
 Result<ExprPtr> bind_field_or_cast(BindContext& context, const ast::FunctionCall& call,
                                    std::vector<ExprPtr>& arguments) {
     const std::string_view name = call.name.base();
-    const TypeInfo* type = find_type_by_name(name);
+    const TypeInfo* type = type_named_like(context, call, false);
     const std::vector<RowField> fields = context.row_types.fields_of_row(*arguments.front());
     if (!fields.empty() &&
         !resolve_call(context, call.name, arguments, false, call.location).ok() &&
@@ -82,6 +91,7 @@ Result<ExprPtr> bind_field_or_cast(BindContext& context, const ast::FunctionCall
         if (literal ||
             (!as_function.ok() && context.coercer.can_coerce(arguments.front()->type.oid, type->oid,
                                                              CastContext::kExplicit))) {
+            type_named_like(context, call, true);
             return context.coercer.coerce(std::move(arguments.front()), {type->oid},
                                           CastContext::kExplicit, call.location);
         }
@@ -140,7 +150,7 @@ Result<ResolvedCall> resolve_call(BindContext& context, const ast::ObjectName& n
                                   int location, bool is_syntax) {
     const RoutineScope routines{context.environment.catalog, context.environment.search_path};
     const std::string_view schema = name.qualified() ? name.parts[0] : std::string_view{};
-    if (!is_syntax && !is_library_function(name)) TRY(context.names.use_schema_of(name));
+    if (!is_syntax) TRY(context.names.use_schema_of(name));
     ResolvedCall resolved = TRY(resolve_function(schema, name.base(), arguments, variadic_call,
                                                  context.coercer, location, &routines));
     if (!is_syntax && !context.names_internal_functions && is_internal_function(resolved.oid()))

@@ -3,6 +3,7 @@
 #include "planner/bind/call/calls.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/native_subscripts.h"
 #include "planner/bind/resolve.h"
 #include "types/array/stacked_arrays.h"
 #include "types/type_info.h"
@@ -114,6 +115,8 @@ Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
         whole.push_back(std::move(operand));
         operand = TRY(call_builtin(context, "aerolith_fixed_array", std::move(whole), location));
     }
+    if (has_native_subscript(operand->type))
+        return bind_native_subscript(context, std::move(operand), steps, nullptr, scope, place);
     const Type array_type = operand->type;
     const TypeInfo& info = type_info(array_type.oid);
     if (array_type.oid == type_oid::kJsonb)

@@ -8,6 +8,7 @@
 #include "planner/bind/expr/arrays.h"
 #include "planner/bind/expr/columns.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/native_subscripts.h"
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/json/json_binder.h"
 #include "types/array/stacked_arrays.h"
@@ -188,6 +189,7 @@ Result<Type> type_of_part(BindContext& context, Type type, ast::List<ast::Indire
                 .at(target.location);
         }
         if (type.oid == type_oid::kJsonb) return type;
+        if (has_native_subscript(type)) return Type{type_oid::kText};
         type = TRY(subscripted_type(type, steps.first(count), target.location));
         steps = steps.subspan(count);
     }
@@ -208,6 +210,11 @@ Result<ExprPtr> assign_part(BindContext& context, ExprPtr whole, Type type,
     if (count == 0)
         return assign_field(context, std::move(whole), type, steps, std::move(value), target,
                             scope);
+    if (has_native_subscript(type)) {
+        value = TRY(convert_part(context, std::move(value), {type_oid::kText}, target));
+        return bind_native_subscript(context, std::move(whole), steps, std::move(value), scope,
+                                     ExprPlace::kUpdateSource);
+    }
     if (type.oid == type_oid::kJsonb)
         return assign_json_part(context, std::move(whole), steps, std::move(value), target, scope);
     const ast::List<ast::IndirectionStep> subscripts = steps.first(count),

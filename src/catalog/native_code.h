@@ -1,0 +1,90 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "functions/function.h"
+#include "types/user_defined/user_defined_type.h"
+
+// The C++ types and functions of extensions. They have no fixed OIDs: CREATE EXTENSION stores a descriptor that refers
+// to the code by name, and no other statement can create such a descriptor.
+namespace aerolith {
+
+/// A base type of an extension.
+struct NativeType {
+    std::string_view
+        name;  ///< unique among all extensions; stored as TypeDescriptor::implementation
+    /// Fills in the text and binary formats, the ordering and the type modifier functions, as for a built-in type.
+    void (*describe)(TypeInfo& type) = nullptr;
+    /// For a type with a text subscript: the names of the functions (type, text) and (type, text, text) that read and
+    /// replace an element.
+    std::string_view fetch = {}, assign = {};
+    bool is_jsonb =
+        false;  ///< values have the format of jsonb, which to_json() and related functions then return
+};
+
+/// An operator whose operand and result types are those of its NativeFunction.
+struct NativeOperator {
+    std::string name, commutator = {}, negator = {};
+    std::string_view estimators = {};  ///< "eq" stands for eqsel and eqjoinsel
+    /// An equivalent built-in function to call instead, so that the planner recognizes the operator.
+    Oid built_in = kInvalidOid;
+};
+
+/// A C++ function of an extension. It is strict and immutable unless `traits` specifies otherwise.
+struct NativeFunction {
+    enum Trait : unsigned {
+        kStable = 1,
+        kVolatile = 2,
+        kCalledOnNull = 4,
+        kUsesSession = 8,  ///< immutable, but needs the session's EvalContext
+    };
+
+    /// `name([OUT] [parameter] type [= default], ...) -> [setof] type`. A type is the pg_type.typname of a built-in
+    /// type or a type of the same extension, optionally followed by []. A default contains no comma.
+    /// The catalog stores this string, so a changed declaration never matches a descriptor with the old types.
+    std::string declaration;
+    ScalarKernel kernel = nullptr;
+    std::vector<NativeOperator> operators = {};
+    unsigned traits = 0;
+    decltype(SetFunctionSpec::open) open =
+        nullptr;  ///< replaces `kernel` in a set-returning function
+
+    std::string_view name() const {
+        return std::string_view(declaration).substr(0, declaration.find('('));
+    }
+    /// Returns whether any thread or node may evaluate the function at any time.
+    bool is_pure() const { return kernel && !(traits & (kStable | kVolatile | kUsesSession)); }
+};
+
+/// A parsed NativeFunction::declaration. The strings point into the declaration.
+struct NativeDeclaration {
+    struct Parameter {
+        std::string_view name, type, default_value;
+        bool is_output = false;
+    };
+    explicit NativeDeclaration(std::string_view text);
+
+    std::vector<Parameter> parameters;
+    std::string_view result;
+    bool returns_set = false;
+};
+
+/// The FunctionDescriptor::language of a native function. The body is its declaration.
+inline constexpr std::string_view kNativeLanguage = "c";
+
+/// Returns the built-in type that a declaration names, or kInvalidOid for a type of the extension.
+Oid built_in_type_named(std::string_view name);
+/// Returns the function with this declaration, or null if the server has none.
+const NativeFunction* find_native_function(std::string_view declaration);
+/// Returns a pure function in a form that needs no catalog, for a plan fragment from another node, or null if there is
+/// none. In the signature, bytea stands for the extension's types.
+const ScalarFunction* find_pure_native_function(std::string_view declaration);
+
+/// Creates the TypeInfo of an extension's base type. If the server lacks `implementation`, values are shown as bytea.
+std::unique_ptr<TypeInfo> make_native_type(Oid oid, std::string name, Oid array,
+                                           std::string_view implementation);
+/// Returns the definition of an extension's base type, or null for any other type.
+const NativeType* native_type_of(const TypeInfo& type);
+
+}  // namespace aerolith

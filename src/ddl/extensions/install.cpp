@@ -1,0 +1,263 @@
+// CREATE EXTENSION and ALTER EXTENSION ... UPDATE.
+#include "ddl/extensions/install.h"
+
+#include <boost/algorithm/string/replace.hpp>
+
+#include "ddl/access/authorize.h"
+#include "ddl/access/scoped_role_switch.h"
+#include "ddl/dependency_lock.h"
+#include "ddl/extensions/extension.h"
+#include "ddl/extensions/membership.h"
+#include "ddl/extensions/native_members.h"
+#include "ddl/extensions/package.h"
+#include "ddl/handlers.h"
+#include "ddl/names.h"
+#include "functions/text/text_functions.h"
+#include "parser/ast/create_extension.h"
+
+namespace aerolith {
+namespace {
+
+/// Replaces a placeholder by a quoted name. The placeholder may be inside a literal or a function body, where no
+/// quoting is safe for some characters.
+Status substitute_name(std::string& script, const std::string& placeholder, const std::string& name,
+                       std::string_view what) {
+    if (script.find(placeholder) == script.npos) return {};
+    if (name.find_first_of("\"$'\\") != name.npos)
+        return error(SqlState::kInvalidTextRepresentation,
+                     "invalid character in extension {}: must not contain any of \"\"$'\\\"", what);
+    if (name.find_first_of("@\r\n") != name.npos || name.find("*/") != name.npos)
+        return not_supported(
+            fmt::format("\"@\", \"*/\" or a line break in the name of the extension {}", what));
+    boost::replace_all(script, placeholder, quoted_name(name));
+    return {};
+}
+
+/// Removes the lines that start with \echo, which stop psql from running the script.
+std::string without_echo_lines(std::string script) {
+    script.insert(0, 1, '\n');
+    for (std::size_t at = 0; (at = script.find("\n\\echo", at)) != script.npos;)
+        script.erase(at, script.find('\n', at + 1) - at);
+    return script;
+}
+
+Result<std::string> chosen_version(const ExtensionPackage& package, std::string_view version) {
+    if (!version.empty()) return std::string(version);
+    if (!package.control.default_version.empty()) return package.control.default_version;
+    return Error(SqlState::kInvalidParameterValue, "version to install must be specified");
+}
+
+class ExtensionInstaller {
+  public:
+    ExtensionInstaller(StatementContext& context, std::string_view schema, bool cascade)
+        : context_(context), schema_(schema), cascade_(cascade) {}
+
+    Status create(std::string_view name, std::string_view wanted_version) {
+        const ExtensionPackage package = TRY(find_package(name, context_.data_directory()));
+        const std::string version = TRY(chosen_version(package, wanted_version));
+        const std::vector<std::string> path = package.path("", version);
+        if (path.empty())
+            return error(
+                SqlState::kInvalidParameterValue,
+                "extension \"{}\" has no installation script nor update path for version \"{}\"",
+                name, version);
+        const ExtensionControl control = TRY(package.control_of(path.front()));
+        if (!control.schema.empty() && !schema_.empty() && control.schema != schema_ && !cascade_)
+            return error(SqlState::kFeatureNotSupported,
+                         "extension \"{}\" must be installed in schema \"{}\"", name,
+                         control.schema);
+        if (name == kPlpgsqlName) return put_plpgsql(control.comment, context_);
+        TRY(script_role(package.name, control, "create"));
+        // Locks the list of extensions. If another transaction has changed it, the statement is retried.
+        TRY(put_extensions(extensions_of(context_), context_));
+        ExtensionDescriptor extension;
+        extension.oid = TRY(context_.new_oid());
+        extension.name = name;
+        extension.schema = TRY(target_schema(control));
+        extension.owner = context_.current_role();
+        extension.comment = control.comment;
+        return follow(package, std::move(extension), path);
+    }
+
+    /// Runs the scripts that lead from the extension's version through the versions of `path`.
+    Status follow(const ExtensionPackage& package, ExtensionDescriptor extension,
+                  const std::vector<std::string>& path) {
+        pending_.insert(package.name);
+        for (const std::string& version : path) {
+            const ExtensionControl control = TRY(package.control_of(version));
+            const std::string from = std::exchange(extension.version, version);
+            const Oid role =
+                TRY(script_role(package.name, control, from.empty() ? "create" : "update"));
+            extension.relocatable = control.relocatable;
+            extension.required = control.required;
+            for (const std::string& required : control.required)
+                TRY(require(required, extension.name));
+            TRY(put_extension(extension, context_));
+            TRY(run(package, extension, without_echo_lines(TRY(package.script(from, version))),
+                    role));
+            extension = *find_extension(package.name, context_);
+        }
+        pending_.erase(package.name);
+        return {};
+    }
+
+  private:
+    Status require(const std::string& name, const std::string& by) {
+        if (has_extension(name, context_)) return {};
+        if (!cascade_)
+            return error(SqlState::kUndefinedObject, "required extension \"{}\" is not installed",
+                         name)
+                .hint("Use CREATE EXTENSION ... CASCADE to install required extensions too.");
+        if (pending_.contains(name))
+            return error(SqlState::kInvalidRecursion,
+                         "cyclic dependency detected between extensions \"{}\" and \"{}\"", name,
+                         by);
+        context_.notice(Severity::kNotice,
+                        fmt::format("installing required extension \"{}\"", name));
+        return create(name, {});
+    }
+
+    /// Returns the role that runs a script. Fails with 42501 if the current role may not start it.
+    Result<Oid> script_role(const std::string& name, const ExtensionControl& control,
+                            std::string_view verb) {
+        const Oid role = context_.current_role();
+        if (!control.superuser || authority_of(context_).is_superuser(role)) return role;
+        const DatabaseDescriptor& database =
+            *context_.catalog().databases().at(context_.database());
+        if (control.trusted && (authority_of(context_).on(role, database) & privilege::kCreate))
+            return kBootstrapRole;
+        return error(SqlState::kInsufficientPrivilege, "permission denied to {} extension \"{}\"",
+                     verb, name)
+            .hint(fmt::format(
+                "Must {} to {} this extension.",
+                control.trusted ? "have CREATE privilege on current database" : "be superuser",
+                verb));
+    }
+
+    Result<Oid> target_schema(const ExtensionControl& control) {
+        std::string name = control.schema.empty() ? std::string(schema_) : control.schema;
+        for (Oid oid : context_.search_path())
+            if (const SchemaDescriptor* schema = context_.catalog().schema(oid);
+                name.empty() && schema && !schema->name.starts_with("pg_"))
+                name = schema->name;
+        if (name.empty())
+            return Error(SqlState::kInvalidSchemaName, "no schema has been selected to create in");
+        if (name.starts_with("pg_") || name == "information_schema" || name == "aerolith")
+            return not_supported("an extension in a system schema");
+        if (!control.schema.empty() && !context_.catalog().find_schema(name))
+            TRY(context_.run_script("CREATE SCHEMA " + quoted_name(name)));
+        const SchemaDescriptor* schema = context_.catalog().find_schema(name);
+        if (!schema)
+            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name);
+        const Oid oid = schema->oid;
+        TRY(lock_for_dependency(oid, false, context_));
+        return oid;
+    }
+
+    Result<std::string> schema_name(const ExtensionDescriptor& extension) {
+        const SchemaDescriptor* schema = context_.catalog().schema(extension.schema);
+        if (!schema)
+            return Error(SqlState::kUndefinedObject, "referenced schema was concurrently dropped");
+        // In search_path, this name would denote a different schema.
+        if (schema->name == "$user")
+            return not_supported("an extension in a schema named \"$user\"");
+        return schema->name;
+    }
+
+    /// Fills in the placeholders of `script`, and returns its search path: pg_catalog is implicitly first, and
+    /// temporary objects come last.
+    Result<std::string> prepare(const ExtensionDescriptor& extension, std::string& script) {
+        TRY(require_existing_role(context_));
+        TRY(substitute_name(script, "@extowner@",
+                            context_.catalog().role(context_.current_role())->name, "owner"));
+        const std::string schema = TRY(schema_name(extension));
+        if (!extension.relocatable)
+            TRY(substitute_name(script, "@extschema@", schema,
+                                fmt::format("\"{}\" schema", extension.name)));
+        std::string path = quoted_name(schema);
+        for (const std::string& name : extension.required) {
+            const ExtensionDescriptor* required = find_extension(name, context_);
+            if (!required) continue;  // plpgsql
+            const std::string other = TRY(schema_name(*required));
+            TRY(substitute_name(script, fmt::format("@extschema:{}@", name), other,
+                                fmt::format("\"{}\" schema", name)));
+            path += ", " + quoted_name(other);
+        }
+        return path + ", pg_temp";
+    }
+
+    Status run(const ExtensionPackage& package, const ExtensionDescriptor& extension,
+               std::string script, Oid role) {
+        const std::string path = TRY(prepare(extension, script));
+        const std::string_view outer = context_.role_restriction();
+        const ScopedRoleSwitch as_role(
+            role, context_,
+            outer.empty() && role != context_.current_role() ? kDefinerFunction : outer);
+        EvalContext& eval = context_.eval();
+        TRY(eval.set_setting("search_path", path, true));
+        TRY(eval.set_setting("check_function_bodies", "off", true));
+        TRY(eval.set_setting("standard_conforming_strings", "on", true));
+        if (TRY(eval.setting("client_min_messages", false)) != "error")
+            TRY(eval.set_setting("client_min_messages", "warning", true));
+        ExtensionScript state{extension.name, context_.catalog(),
+                              context_.store().changes().size()};
+        const ScopedValue running(context_.extension_script(), &state);
+        if (package.built_in) {
+            TRY(create_native_types(*package.built_in, extension.schema, context_));
+            TRY(context_.run_script(package.built_in->prologue));
+            TRY(create_native_functions(*package.built_in, extension.schema, context_));
+        }
+        TRY(context_.run_script(script));
+        return record_new_members(context_);
+    }
+
+    StatementContext& context_;
+    const std::string_view schema_;
+    const bool cascade_;
+    std::set<std::string> pending_;  // the extensions whose requirements are being installed
+};
+
+}  // namespace
+
+Result<std::string> execute_create_extension(const ast::Statement& syntax,
+                                             StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateExtensionStatement>();
+    if (has_extension(statement.name, context)) {
+        if (!statement.if_not_exists)
+            return error(SqlState::kDuplicateObject, "extension \"{}\" already exists",
+                         statement.name);
+        context.notice(Severity::kNotice,
+                       fmt::format("extension \"{}\" already exists, skipping", statement.name));
+    } else if (context.extension_script()) {
+        return Error(SqlState::kFeatureNotSupported, "nested CREATE EXTENSION is not supported");
+    } else {
+        TRY(ExtensionInstaller(context, statement.schema, statement.cascade)
+                .create(statement.name, statement.version));
+    }
+    return std::string("CREATE EXTENSION");
+}
+
+Status update_extension(std::string_view name, std::string_view version,
+                        StatementContext& context) {
+    if (context.extension_script())
+        return Error(SqlState::kFeatureNotSupported, "nested ALTER EXTENSION is not supported");
+    ExtensionDescriptor extension{.version = "1.0"};
+    if (name != kPlpgsqlName || !has_plpgsql(context))
+        extension = TRY(owned_extension(name, context));
+    const ExtensionPackage package = TRY(find_package(name, context.data_directory()));
+    const std::string target = TRY(chosen_version(package, version));
+    if (target == extension.version) {
+        context.notice(
+            Severity::kNotice,
+            fmt::format("version \"{}\" of extension \"{}\" is already installed", target, name));
+        return {};
+    }
+    const std::vector<std::string> path = package.path(extension.version, target);
+    if (path.empty())
+        return error(SqlState::kInvalidParameterValue,
+                     "extension \"{}\" has no update path from version \"{}\" to version \"{}\"",
+                     name, extension.version, target);
+    return ExtensionInstaller(context, {}, false).follow(package, std::move(extension), path);
+}
+
+}  // namespace aerolith
