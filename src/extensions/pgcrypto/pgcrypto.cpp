@@ -112,7 +112,9 @@ BuiltInExtension pgcrypto_extension() {
         {"gen_random_bytes(int4) -> bytea", vectorise<strong_random_bytes>, {}, kVolatile},
         {"gen_random_uuid() -> uuid", built_in_kernel(kRandomUuid), {}, kVolatile},
     };
-    std::ranges::move(pgcrypto::cipher_functions(), std::back_inserter(extension.functions));
+    for (const auto group :
+         {pgcrypto::cipher_functions, pgcrypto::armor_functions, pgcrypto::pgp_functions})
+        std::ranges::move(group(), std::back_inserter(extension.functions));
     return extension;
 }
 
