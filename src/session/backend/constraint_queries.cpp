@@ -153,7 +153,22 @@ Result<std::uint64_t> ConstraintQueries::run_as_owner(const RelationDescriptor& 
 Result<std::uint64_t> ConstraintQueries::inspect(std::vector<Oid> tables, std::string_view sql,
                                                  std::vector<Value> parameters,
                                                  std::vector<Value>* first_row) {
-    return run_at(std::nullopt, {std::move(tables), true}, sql, std::move(parameters), first_row);
+    const RelationPtr table =
+        backend_.routines().is_unattended() ? catalog().relation(tables.front()) : nullptr;
+    std::uint64_t rows = 0;
+    const auto query = [&]() -> Status {
+        rows = TRY(
+            run_at(std::nullopt, {std::move(tables), true}, sql, std::move(parameters), first_row));
+        return {};
+    };
+    if (!table) {
+        TRY(query());
+        return rows;
+    }
+    // A job's foreign key action can reach another role's table, whose index expressions must not run as the job's role.
+    const AsTableOwner owner(*table, backend_);
+    TRY(with_safe_search_path(query));
+    return rows;
 }
 
 Result<bool> ConstraintQueries::finds_and_locks(const RelationDescriptor& table,

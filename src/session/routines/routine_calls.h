@@ -45,6 +45,8 @@ class RoutineCalls {
     [[nodiscard]] ScopedValue<bool> allow_only_trusted_triggers() {
         return {only_trusted_triggers_, true};
     }
+    /// Returns whether allow_only_trusted_triggers() is in effect.
+    bool is_unattended() const { return only_trusted_triggers_; }
     /// Calls the function of an event trigger.
     Status fire(const Routine& routine, const DdlEvent& event);
     /// Returns the innermost event whose trigger is running, or nullptr.
