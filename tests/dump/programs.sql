@@ -39,3 +39,16 @@ CREATE TABLE public.article (body text, plain tsvector, own tsvector GENERATED A
 CREATE INDEX article_words ON public.article USING gin (to_tsvector('english', body));
 CREATE TRIGGER plain BEFORE INSERT ON public.article FOR EACH ROW EXECUTE FUNCTION tsvector_update_trigger(plain, 'public.words', body);
 INSERT INTO public.article VALUES ('postgres has indices');
+
+CREATE COLLATION public.by_number (provider = icu, locale = 'und-u-kn');
+CREATE COLLATION public.by_bytes FROM "C";
+COMMENT ON COLLATION public.by_number IS 'natural order';
+CREATE TABLE public.address (house text COLLATE public.by_number NOT NULL UNIQUE, city text, zip int);
+CREATE INDEX address_city ON public.address (lower(city) COLLATE public.by_bytes);
+ALTER INDEX public.address_city ALTER 1 SET STATISTICS 500;
+ALTER TABLE public.address ALTER zip SET (n_distinct = -0.5), REPLICA IDENTITY USING INDEX address_house_key;
+ALTER TABLE public.article REPLICA IDENTITY FULL;
+CREATE VIEW public.cities AS SELECT city COLLATE public.by_number AS city FROM public.address;
+CREATE STATISTICS public.address_zip (dependencies) ON city, zip FROM public.address;
+ALTER STATISTICS public.address_zip SET STATISTICS 200;
+COMMENT ON STATISTICS public.address_zip IS 'a zip code has one city';

@@ -10,3 +10,5 @@ foreach(name ${names})
 endforeach()
 aerolith_suite(operations.every_function operations ${server} every_function LABELS sanitize)
 aerolith_suite(operations.full_disk ${CMAKE_CURRENT_SOURCE_DIR}/full_disk.sh ${server})
+aerolith_suite(operations.connection_limits
+  with_server --binary ${server} -- ${CMAKE_CURRENT_SOURCE_DIR}/connection_limits.sh)

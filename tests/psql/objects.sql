@@ -39,3 +39,10 @@ GRANT SELECT ON LARGE OBJECT 4202 TO reader;
 \lo_unlink 4201
 \lo_unlink 4203
 \lo_list
+CREATE COLLATION by_number (provider = icu, locale = 'und-u-kn');
+CREATE TABLE address (house text COLLATE by_number, city text, zip int);
+CREATE STATISTICS address_zip (ndistinct, mcv) ON city, zip FROM address;
+ALTER STATISTICS address_zip SET STATISTICS 200;
+\d address
+\dX
+\dO
