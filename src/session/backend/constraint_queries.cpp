@@ -44,7 +44,7 @@ class GuardedReads {
 };
 
 /// Makes the owner of a table the current user for a foreign key's check or action. Settings that a
-/// trigger changes meanwhile last, as in PostgreSQL.
+/// trigger changes meanwhile last, as in PostgreSQL, except those of another role in a background job.
 class AsTableOwner {
   public:
     AsTableOwner(const RelationDescriptor& table, Backend& backend)
@@ -56,13 +56,16 @@ class AsTableOwner {
         if (table.owner != caller_) backend.become(table.owner);
     }
     ~AsTableOwner() {
-        if (backend_.current_role() != caller_) backend_.become(caller_);
+        if (backend_.current_role() == caller_) return;
+        if (backend_.routines().is_unattended()) backend_.undo_settings(setting_changes_);
+        backend_.become(caller_);
     }
     AsTableOwner(const AsTableOwner&) = delete;
 
   private:
     Backend& backend_;
     const Oid caller_;
+    const std::size_t setting_changes_ = backend_.setting_changes();
     const ScopedValue<Oid> viewer_;
     const ScopedValue<std::string_view> pinned_;
 };

@@ -1,4 +1,5 @@
 #include "common/scoped_value.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "executor/triggers/row_triggers.h"
 #include "plpgsql/compiler.h"
 #include "session/routines/built_in_triggers.h"
@@ -158,6 +159,11 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
         return error(SqlState::kUndefinedFunction, "function with OID {} does not exist",
                      call.trigger->function);
     const Routine& routine = *found;
+    // Converting the result can run casts and domain checks, and the function can change search_path. Neither may give
+    // its author the privileges of a job.
+    std::optional<ScopedRoleSwitch> definer;
+    if (only_trusted_triggers_ && routine.descriptor.security_definer)
+        definer.emplace(routine.descriptor.owner, session_);
     const ProgramPtr program = TRY(trigger_program(routine, *call.table));
     Activation function(*program, sql_);
     TRY(begin_trigger(call, function));
