@@ -2,3 +2,4 @@
 set(dump_run ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${CMAKE_CURRENT_SOURCE_DIR}/dump.out)
 aerolith_suite(pg_dump with_server --binary ${server} -- ${dump_run})
 aerolith_suite(oracle.pg_dump with_server --server postgres -- ${dump_run})
+aerolith_suite(pg_dump.extension_files with_server --binary ${server} -- ${CMAKE_CURRENT_SOURCE_DIR}/extension_files.sh)
