@@ -1,5 +1,5 @@
 aerolith_library(extensions DEPENDS aerolith_catalog pkg_crypt pkg_zlib OpenSSL::Crypto
-  SPLIT_AT intarray/ pgcrypto/)
+  SPLIT_AT intarray/ pgcrypto/ vector/)
 target_link_libraries(aerolith_extensions PRIVATE postgresql_facts)
 
 # list.cpp defines the functions that the two extension_points.h headers declare, so a program that links

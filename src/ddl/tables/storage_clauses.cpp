@@ -235,6 +235,10 @@ Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
         return read_parameters(clauses.parameters, kBloomParameters, context);
     if (clauses.access_method == "brin")
         return read_parameters(clauses.parameters, kBrinParameters, context);
+    if ((clauses.access_method == "hnsw" || clauses.access_method == "ivfflat") &&
+        has_extension("vector", context))
+        return not_supported(fmt::format("index method \"{}\"", clauses.access_method))
+            .hint("Omit the index. A search without it is exact, and reads the whole table.");
     if (!clauses.access_method.empty() && clauses.access_method != "btree") {
         return error(SqlState::kUndefinedObject, "access method \"{}\" does not exist",
                      clauses.access_method);
