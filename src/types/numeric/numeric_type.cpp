@@ -93,14 +93,13 @@ struct NumericType {
         }
         return (numbers[0] << 16 | (scale & 0x7FF)) + 4;
     }
-    /// Key format: `class byte, exponent (u16), base-100 digits + 1, terminator 00`, with all bytes inverted for
-    /// negative numbers. Special values are one byte: -Infinity 10, zero 80, Infinity F0, NaN F8.
+    /// Key format: see storage/encoding/key_codec.h, whose KeyReader decodes it.
     static void encode_key(Datum datum, std::string& out) {
         Numeric value = of(datum);
         if (value.nan)
-            out += '\xF8';
+            out += '\xF0';
         else if (value.infinite)
-            out += value.negative ? '\x10' : '\xF0';
+            out += value.negative ? '\x20' : '\xE0';
         else if (value.is_zero())
             out += '\x80';
         else
@@ -121,8 +120,8 @@ struct NumericType {
         if (digits.size() % 2) digits.insert(0, 1, '0');
         int exponent = static_cast<int>(digits.size() / 2) - scale / 2;
         while (digits.ends_with("00")) digits.resize(digits.size() - 2);
-        std::size_t start = out.size();
-        out += '\xC0';
+        out += value.negative ? '\x40' : '\xC0';
+        const std::size_t start = out.size();
         append_big(out, static_cast<std::uint16_t>(exponent + 0x8000));
         for (std::size_t at = 0; at < digits.size(); at += 2)
             out += static_cast<char>((digits[at] - '0') * 10 + (digits[at + 1] - '0') + 1);
